@@ -41,6 +41,10 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 22
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: adapters/etcd/go.mod
+          cache: false
       - uses: actions/cache@v5
         with:
           path: ~/.cache/raftworks

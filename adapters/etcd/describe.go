@@ -1,11 +1,11 @@
 package main
 
 import (
-	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
-	"go.etcd.io/etcd/raft/tracker"
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
 
-	raftworks "../../clients/go"
+	"raftworks"
 )
 
 var roles = map[raft.StateType]string{
@@ -16,13 +16,13 @@ var roles = map[raft.StateType]string{
 }
 
 func (n *node) status() *raftworks.Status {
-	basic, members, snapshotIndex := n.raw.BasicStatus(), &n.store.members, n.store.snapshotIndex()
+	basic, members, snapshotIndex := n.raw.BasicStatus(), n.store.members, n.store.snapshotIndex()
 	status := &raftworks.Status{
-		Term:          basic.Term,
+		Term:          basic.GetTerm(),
 		Role:          roles[basic.RaftState],
-		VotedFor:      basic.Vote,
+		VotedFor:      basic.GetVote(),
 		Leader:        basic.Lead,
-		CommitIndex:   basic.Commit,
+		CommitIndex:   basic.GetCommit(),
 		LastIndex:     must(n.store.LastIndex()),
 		SnapshotIndex: snapshotIndex,
 		SnapshotTerm:  must(n.store.Term(snapshotIndex)),
@@ -48,20 +48,17 @@ func (s *storage) takeLogChange() *raftworks.Log {
 	if s.changedFrom == 0 {
 		return nil
 	}
-	change := &raftworks.Log{First: s.changedFrom, Entries: []raftworks.Entry{}}
-	if first := s.snapshotIndex() + 1; change.First < first {
-		change.First = first
-	}
+	change := &raftworks.Log{First: max(s.changedFrom, s.snapshotIndex()+1), Entries: []raftworks.Entry{}}
 	for _, entry := range s.suffix(change.First) {
-		change.Entries = append(change.Entries, describeEntry(&entry))
+		change.Entries = append(change.Entries, describeEntry(entry))
 	}
 	s.changedFrom = 0
 	return change
 }
 
 func describeEntry(entry *pb.Entry) raftworks.Entry {
-	described := raftworks.Entry{Term: entry.Term}
-	if entry.Type != pb.EntryNormal {
+	described := raftworks.Entry{Term: entry.GetTerm()}
+	if entry.GetType() != pb.EntryNormal {
 		described.Membership = &raftworks.Membership{}
 	} else if len(entry.Data) > 0 {
 		described.Command = decodeNumber(entry.Data)
@@ -71,34 +68,34 @@ func describeEntry(entry *pb.Entry) raftworks.Entry {
 
 func describeMessage(m *pb.Message) raftworks.Object {
 	type info = raftworks.Object
-	switch m.Type {
+	switch m.GetType() {
 	case pb.MsgVote:
-		return info{"type": "RequestVote", "term": m.Term, "last_log_index": m.Index, "last_log_term": m.LogTerm}
+		return info{"type": "RequestVote", "term": m.GetTerm(), "last_log_index": m.GetIndex(), "last_log_term": m.GetLogTerm()}
 	case pb.MsgVoteResp:
-		return info{"type": "RequestVoteReply", "term": m.Term, "granted": !m.Reject}
+		return info{"type": "RequestVoteReply", "term": m.GetTerm(), "granted": !m.GetReject()}
 	case pb.MsgPreVote:
 		return info{"type": "RequestPreVote"}
 	case pb.MsgPreVoteResp:
-		return info{"type": "RequestPreVoteReply", "granted": !m.Reject}
+		return info{"type": "RequestPreVoteReply", "granted": !m.GetReject()}
 	case pb.MsgApp:
 		return info{
-			"type": "AppendEntries", "term": m.Term, "prev_log_index": m.Index, "prev_log_term": m.LogTerm,
-			"entries": len(m.Entries), "leader_commit": m.Commit,
+			"type": "AppendEntries", "term": m.GetTerm(), "prev_log_index": m.GetIndex(), "prev_log_term": m.GetLogTerm(),
+			"entries": len(m.Entries), "leader_commit": m.GetCommit(),
 		}
 	case pb.MsgAppResp:
-		if m.Reject {
-			return info{"type": "AppendEntriesReply", "term": m.Term, "success": false}
+		if m.GetReject() {
+			return info{"type": "AppendEntriesReply", "term": m.GetTerm(), "success": false}
 		}
-		return info{"type": "AppendEntriesReply", "term": m.Term, "success": true, "match_index": m.Index}
+		return info{"type": "AppendEntriesReply", "term": m.GetTerm(), "success": true, "match_index": m.GetIndex()}
 	case pb.MsgHeartbeat:
-		return info{"type": "Heartbeat", "term": m.Term}
+		return info{"type": "Heartbeat", "term": m.GetTerm()}
 	case pb.MsgHeartbeatResp:
 		return info{"type": "HeartbeatReply"}
 	case pb.MsgSnap:
-		last := m.Snapshot.Metadata
+		last := m.GetSnapshot().GetMetadata()
 		return info{
-			"type": "InstallSnapshot", "term": m.Term,
-			"last_included_index": last.Index, "last_included_term": last.Term,
+			"type": "InstallSnapshot", "term": m.GetTerm(),
+			"last_included_index": last.GetIndex(), "last_included_term": last.GetTerm(),
 		}
 	case pb.MsgTimeoutNow:
 		return info{"type": "TimeoutNow"}

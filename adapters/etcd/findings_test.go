@@ -1,17 +1,17 @@
-// These tests reproduce bugs in etcd/raft 3.4. They use only the library's public API and nothing
+// These tests reproduce bugs in etcd/raft 3.7.0. They use only the library's public API and nothing
 // of the adapter, so `go test findings_test.go` runs them on their own. Each passes while its bug
 // exists.
 
 package main_test
 
 import (
-	"fmt"
 	"io"
 	"log"
 	"testing"
 
-	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 // server handles each Ready as the library's documentation describes.
@@ -24,21 +24,22 @@ type server struct {
 // cluster delivers messages in order, and sets aside those that `blocks` matches.
 type cluster struct {
 	servers []*server // The server with ID i is at index i; index 0 is unused.
-	blocks  func(pb.Message) bool
-	blocked []pb.Message
+	blocks  func(*pb.Message) bool
+	blocked []*pb.Message
 }
 
 // newCluster starts `size` voters from a snapshot at index 1, and elects server 1.
 func newCluster(size uint64) *cluster {
 	c := &cluster{servers: []*server{nil}}
-	var members pb.ConfState
+	members := &pb.ConfState{}
 	for id := uint64(1); id <= size; id++ {
 		members.Voters = append(members.Voters, id)
 	}
 	for _, id := range members.Voters {
 		storage := raft.NewMemoryStorage()
-		storage.ApplySnapshot(pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: 1, Term: 1, ConfState: members}})
-		storage.SetHardState(pb.HardState{Term: 1, Commit: 1})
+		metadata := &pb.SnapshotMetadata{Index: proto.Uint64(1), Term: proto.Uint64(1), ConfState: members}
+		storage.ApplySnapshot(&pb.Snapshot{Metadata: metadata})
+		storage.SetHardState(&pb.HardState{Term: proto.Uint64(1), Commit: proto.Uint64(1)})
 		c.servers = append(c.servers, start(id, storage))
 	}
 	c.servers[1].Campaign()
@@ -55,16 +56,16 @@ func start(id uint64, storage *raft.MemoryStorage) *server {
 	return &server{RawNode: node, storage: storage}
 }
 
-func (s *server) handleReady() []pb.Message {
+func (s *server) handleReady() []*pb.Message {
 	ready := s.Ready()
 	s.storage.Append(ready.Entries)
 	if !raft.IsEmptyHardState(ready.HardState) {
 		s.storage.SetHardState(ready.HardState)
 	}
 	for _, entry := range ready.CommittedEntries {
-		if entry.Type == pb.EntryConfChangeV2 {
-			var change pb.ConfChangeV2
-			change.Unmarshal(entry.Data)
+		if entry.GetType() == pb.EntryConfChangeV2 {
+			change := &pb.ConfChangeV2{}
+			proto.Unmarshal(entry.Data, change)
 			s.ApplyConfChange(change)
 		}
 	}
@@ -88,16 +89,16 @@ func (c *cluster) settle() {
 	}
 }
 
-func (c *cluster) deliver(m pb.Message) {
+func (c *cluster) deliver(m *pb.Message) {
 	if c.blocks != nil && c.blocks(m) {
 		c.blocked = append(c.blocked, m)
 	} else {
-		c.servers[m.To].Step(m)
+		c.servers[m.GetTo()].Step(m)
 	}
 }
 
 func (c *cluster) isolate(id uint64) {
-	c.blocks = func(m pb.Message) bool { return m.From == id || m.To == id }
+	c.blocks = func(m *pb.Message) bool { return m.GetFrom() == id || m.GetTo() == id }
 }
 
 // commitAt elects a server, and returns the index of a write that it has committed.
@@ -108,43 +109,22 @@ func (c *cluster) commitAt(t *testing.T, id uint64) uint64 {
 	err := s.Propose([]byte("write"))
 	c.settle()
 	last, _ := s.storage.LastIndex()
-	if err != nil || s.Status().Commit != last {
+	if err != nil || s.Status().GetCommit() != last {
 		t.Fatalf("server %d did not commit the write: %v", id, err)
 	}
 	return last
 }
 
-func removal(transition pb.ConfChangeTransition, id uint64) pb.ConfChangeV2 {
-	remove := pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode, NodeID: id}
-	return pb.ConfChangeV2{Transition: transition, Changes: []pb.ConfChangeSingle{remove}}
+func removal(id uint64) *pb.ConfChangeV2 {
+	remove := &pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode.Enum(), NodeId: new(id)}
+	return &pb.ConfChangeV2{Changes: []*pb.ConfChangeSingle{remove}}
 }
 
-func TestAutoLeaveIsProposedTwiceAndPanics(t *testing.T) {
-	defer func() {
-		if text := fmt.Sprint(recover()); text != "can't leave a non-joint config" {
-			t.Errorf("panic: %s", text)
-		}
-	}()
-	c := newCluster(3)
-	leader := c.servers[1]
-	// The write commits after the change is applied, but before the entry that leaves it.
-	c.blocks = func(m pb.Message) bool { return m.Type == pb.MsgAppResp }
-	leader.ProposeConfChange(removal(pb.ConfChangeTransitionJointImplicit, 3))
-	leader.Propose([]byte("write"))
-	c.settle()
-	c.blocks = nil
-	for _, m := range c.blocked {
-		c.deliver(m)
-		c.settle()
-	}
-	leader.Tick()
-	c.settle()
-}
-
+// This bug needs the default configuration, in which StepDownOnRemoval is off.
 func TestRemovedLeaderServesStaleRead(t *testing.T) {
 	c := newCluster(2)
 	removed := c.servers[1]
-	removed.ProposeConfChange(removal(pb.ConfChangeTransitionAuto, 1))
+	removed.ProposeConfChange(removal(1))
 	c.settle()
 	c.isolate(1)
 	written := c.commitAt(t, 2)
@@ -156,38 +136,35 @@ func TestRemovedLeaderServesStaleRead(t *testing.T) {
 	}
 }
 
-func TestDuplicatedReadIndexMessageCausesStaleRead(t *testing.T) {
-	c := newCluster(3)
-	old := c.servers[1]
-	// Server 2 forwards a read. The network keeps a copy, and delays server 3's heartbeat response.
-	var duplicate pb.Message
-	c.blocks = func(m pb.Message) bool {
-		if m.Type == pb.MsgReadIndex {
-			duplicate = m
-		}
-		return m.Type == pb.MsgHeartbeatResp && m.From == 3
+func TestRestartedSoleVoterServesStaleRead(t *testing.T) {
+	c := newCluster(1)
+	s := c.servers[1]
+	s.Propose([]byte("write"))
+	s.handleReady()
+	// The write is applied and acknowledged, but its commit index does not have to be synced.
+	ready := s.Ready()
+	if ready.MustSync || len(ready.CommittedEntries) != 1 {
+		t.Fatalf("the write did not commit without a sync: %v", ready)
 	}
-	c.servers[2].ReadIndex([]byte("first"))
-	c.settle()
-	delayed := c.blocked[0]
-	c.isolate(1)
-	written := c.commitAt(t, 2)
+	written := ready.CommittedEntries[0].GetIndex()
 
-	// The old response now confirms the duplicate, and with it every read that is queued earlier.
-	old.ReadIndex([]byte("second"))
-	old.Step(duplicate)
-	old.Step(delayed)
+	// A crash loses that commit index. The read arrives before the next no-op entry commits.
+	s = start(1, s.storage)
+	c.servers[1] = s
+	s.Campaign()
+	s.handleReady()
+	s.ReadIndex([]byte("read"))
 	c.settle()
-	if len(old.reads) != 1 || string(old.reads[0].RequestCtx) != "second" || old.reads[0].Index >= written {
-		t.Errorf("reads %v do not miss the write at index %d", old.reads, written)
+	if len(s.reads) != 1 || s.reads[0].Index >= written {
+		t.Errorf("reads %v do not miss the write at index %d", s.reads, written)
 	}
 }
 
 func TestRemovedServerWithLongerLogBlocksElectionsForever(t *testing.T) {
 	c := newCluster(2)
 	// Server 2 stores the removal of server 1, but neither the next entry nor the commit index.
-	c.blocks = func(m pb.Message) bool { return m.From == 2 }
-	c.servers[1].ProposeConfChange(removal(pb.ConfChangeTransitionAuto, 1))
+	c.blocks = func(m *pb.Message) bool { return m.GetFrom() == 2 }
+	c.servers[1].ProposeConfChange(removal(1))
 	c.settle()
 	acknowledgment := c.blocked[0]
 	c.isolate(1)
@@ -206,7 +183,7 @@ func TestRemovedServerWithLongerLogBlocksElectionsForever(t *testing.T) {
 			s.Tick()
 		}
 	}
-	if term := c.servers[2].Status().Term; term < 500 {
+	if term := c.servers[2].Status().GetTerm(); term < 500 {
 		t.Errorf("server 2 has campaigned only up to term %d", term)
 	}
 }

@@ -6,59 +6,44 @@ package main
 
 import (
 	"flag"
-	"fmt"
+	"runtime/debug"
+	"strings"
 
-	"go.etcd.io/etcd/version"
-
-	raftworks "../../clients/go"
+	"raftworks"
 )
 
-// A workaround is a precaution against a bug in the library. findings_test.go reproduces each bug.
-type workaround string
-
-const (
-	// The adapter leaves a joint configuration itself, instead of asking the library to.
-	explicitLeave workaround = "explicit-leave"
-	// A leader steps down when it stops being a voter.
-	stepDown workaround = "step-down"
-	// A server drops a forwarded read that it has seen before.
-	dropDuplicateReads workaround = "drop-duplicate-reads"
-)
-
-var workarounds = []workaround{explicitLeave, stepDown, dropDuplicateReads}
+const library = "go.etcd.io/raft/v3"
 
 func main() {
-	hello := raftworks.Hello{Name: "etcd/raft", Version: version.Version, Capabilities: raftworks.Object{
+	hello := raftworks.Hello{Name: "etcd/raft", Version: libraryVersion(), Capabilities: raftworks.Object{
 		"reports_status": true, "reports_log": true, "reports_messages": true, "reports_progress": true,
 		"persistence": true, "forced_elections": true, "reads": true, "snapshots": true,
 		"transfers": true, "pre_vote": true, "check_quorum": true,
 		"membership": "on_apply", "learners": true, "joint_changes": true,
 	}}
-	disabled := map[workaround]bool{}
-	flag.Func("without", fmt.Sprint("disable one of the workarounds ", workarounds), func(name string) error {
-		if !contains(workarounds, workaround(name)) {
-			return fmt.Errorf("unknown workaround")
-		}
-		disabled[workaround(name)] = true
-		hello.Version += " without " + name
-		return nil
-	})
+	noStepDown := flag.Bool("no-step-down", false, "leave StepDownOnRemoval off, which is the library's default")
 	fixedMembers := flag.Bool("fixed-members", false, "do not declare membership changes")
 	flag.Parse()
+	if *noStepDown {
+		hello.Version += " without StepDownOnRemoval"
+	}
 	if *fixedMembers {
 		hello.Capabilities["membership"], hello.Capabilities["joint_changes"] = "fixed", false
 		hello.Version += " with fixed members"
 	}
-	raftworks.Serve(hello, func() raftworks.Node { return &node{disabled: disabled} })
+	raftworks.Serve(hello, func() raftworks.Node { return &node{stepDownOnRemoval: !*noStepDown} })
 }
 
-func contains[T comparable](items []T, wanted T) bool {
-	for _, item := range items {
-		if item == wanted {
-			return true
+// libraryVersion returns the version of the library that this program was built with.
+func libraryVersion() string {
+	if build, ok := debug.ReadBuildInfo(); ok {
+		for _, module := range build.Deps {
+			if module.Path == library {
+				return strings.TrimPrefix(module.Version, "v")
+			}
 		}
 	}
-	return false
+	return "unknown"
 }
 
 // check panics on an error that only a bug can cause.

@@ -1,16 +1,19 @@
 package main
 
 import (
+	cryptorand "crypto/rand"
 	"encoding/json"
 	"io"
 	"log"
+	"math/rand"
 	"strconv"
 
-	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
-	"go.etcd.io/etcd/raft/tracker"
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
+	"google.golang.org/protobuf/proto"
 
-	raftworks "../../clients/go"
+	"raftworks"
 )
 
 // entryBytes is the approximate encoded size of an entry.
@@ -18,71 +21,64 @@ const entryBytes = 12
 
 // node is one server.
 type node struct {
-	raw            *raft.RawNode
-	config         raft.Config
-	store          *storage
-	timer          electionTimer
-	tickUs         uint64
-	forwardedReads map[uint64]bool
-	disabled       map[workaround]bool
+	raw               *raft.RawNode
+	store             *storage
+	rng               *rand.Rand
+	tickUs            uint64
+	stepDownOnRemoval bool
 }
 
 // Step implements raftworks.Node.
 func (n *node) Step(in *raftworks.Input, out *raftworks.Reply) {
 	if in.Type == "start" {
-		n.start(in, out)
+		n.rng = rand.New(rand.NewSource(in.Seed))
 	}
-	before := n.raw.BasicStatus()
+	// The library draws its election timeouts from this global reader. Only one node runs at a
+	// time, so each can substitute its own seeded generator.
+	cryptorand.Reader = n.rng
 	n.handle(in, out)
 	n.handleReadys(out)
-	if n.isLeader() && !n.isVoter() && !n.disabled[stepDown] {
-		// RawNode has no method to step down, but a new one starts as a follower.
-		n.newRawNode()
-	}
-	if after := n.raw.BasicStatus(); after.Term != before.Term || after.RaftState != before.RaftState {
-		n.timer.reset()
-	}
 	out.Status, out.Log = n.status(), n.store.takeLogChange()
 }
 
 func (n *node) start(in *raftworks.Input, out *raftworks.Reply) {
-	n.store, n.timer = recoverStorage(&in.Setup), newElectionTimer(&in.Setup)
-	n.tickUs, n.forwardedReads = in.HeartbeatUs, map[uint64]bool{}
-	n.config = raft.Config{
+	n.store, n.tickUs = recoverStorage(&in.Setup), in.HeartbeatUs
+	// A tick is one heartbeat interval. The first can come at once, so it does not count toward the
+	// minimum timeout. The library draws each timeout from [ElectionTick, 2*ElectionTick).
+	minTimeoutTicks := (in.ElectionTimeoutMinUs + n.tickUs - 1) / n.tickUs
+	n.raw = must(raft.NewRawNode(&raft.Config{
 		ID:            in.ID,
 		HeartbeatTick: 1,
-		ElectionTick:  n.timer.min,
+		ElectionTick:  int(minTimeoutTicks) + 1,
 		Storage:       n.store,
+		Applied:       n.store.applied,
 		MaxSizePerMsg: in.MaxEntriesPerMessage * entryBytes,
 		// Half of the runs have a window that is small enough to fill up.
 		MaxInflightMsgs:           []int{8, 256}[in.ClusterSeed%2],
 		CheckQuorum:               in.CheckQuorum,
 		PreVote:                   in.PreVote,
 		DisableProposalForwarding: true,
+		StepDownOnRemoval:         n.stepDownOnRemoval,
 		Logger:                    quietLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
-	}
-	n.newRawNode()
+	}))
 	if n.store.applied > 0 {
 		out.Restore(n.store.applied)
 	}
-	out.WakeAt(in.NowUs + 1 + uint64(n.timer.random.Int63n(int64(n.tickUs))))
-}
-
-func (n *node) newRawNode() {
-	n.config.Applied = n.store.applied
-	n.raw = must(raft.NewRawNode(&n.config))
+	out.WakeAt(in.NowUs + 1 + uint64(n.rng.Int63n(int64(n.tickUs))))
 }
 
 func (n *node) handle(in *raftworks.Input, out *raftworks.Reply) {
 	switch in.Type {
+	case "start":
+		n.start(in, out)
 	case "timer":
 		out.WakeAt(in.NowUs + n.tickUs)
 		n.tick()
 	case "election_timeout":
-		n.timer.reset()
 		check(n.raw.Campaign())
 	case "message":
-		n.receive(decodeMessage(in.Message))
+		// An error means a response from a server that is not a member.
+		_ = n.raw.Step(decodeMessage(in.Message))
 	case "propose":
 		if n.raw.Propose(encodeNumber(in.Command)) != nil {
 			out.Reject(in.Command)
@@ -100,20 +96,12 @@ func (n *node) handle(in *raftworks.Input, out *raftworks.Reply) {
 		n.proposeChange(in.Change)
 	case "compact":
 		if n.store.applied > n.store.snapshotIndex() {
-			snapshot := must(n.store.Snapshot())
-			n.write(record{Compact: &snapshot}, out)
+			n.write(record{Compact: must(n.store.Snapshot())}, out)
 		}
 	}
 }
 
 func (n *node) tick() {
-	if !n.isLeader() {
-		n.raw.TickQuiesced()
-		if n.timer.tick() {
-			check(n.raw.Campaign())
-		}
-		return
-	}
 	// If a snapshot was lost, the follower rejects the next entries, and the leader sends another.
 	n.raw.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
 		if progress.State == tracker.StateSnapshot {
@@ -123,27 +111,11 @@ func (n *node) tick() {
 	n.raw.Tick()
 }
 
-func (n *node) receive(m pb.Message) {
-	if m.Type == pb.MsgReadIndex && !n.disabled[dropDuplicateReads] {
-		read := decodeNumber(m.Entries[0].Data)
-		if n.forwardedReads[read] {
-			return
-		}
-		n.forwardedReads[read] = true
-	}
-	// An error means a response from a server that is not a member.
-	_ = n.raw.Step(m)
-	isFromLeader := m.Type == pb.MsgApp || m.Type == pb.MsgHeartbeat || m.Type == pb.MsgSnap
-	if isFromLeader && m.Term == n.raw.BasicStatus().Term {
-		n.timer.reset()
-	}
-}
-
 // handleReadys handles all pending Readys. They share one sync, which precedes all their effects.
 func (n *node) handleReadys(out *raftworks.Reply) {
 	var effects raftworks.Reply
 	mustSync := false
-	for n.raw.HasReady() || n.proposeLeave() {
+	for n.raw.HasReady() {
 		ready := n.raw.Ready()
 		n.persist(&ready, out)
 		mustSync = mustSync || ready.MustSync || !raft.IsEmptySnap(ready.Snapshot)
@@ -159,10 +131,10 @@ func (n *node) handleReadys(out *raftworks.Reply) {
 func (n *node) persist(ready *raft.Ready, out *raftworks.Reply) {
 	r := record{Entries: ready.Entries}
 	if !raft.IsEmptySnap(ready.Snapshot) {
-		r.Snapshot = &ready.Snapshot
+		r.Snapshot = ready.Snapshot
 	}
 	if !raft.IsEmptyHardState(ready.HardState) {
-		r.HardState = &ready.HardState
+		r.HardState = ready.HardState
 	}
 	if len(r.Entries) > 0 || r.Snapshot != nil || r.HardState != nil {
 		n.write(r, out)
@@ -176,21 +148,18 @@ func (n *node) write(r record, out *raftworks.Reply) {
 
 func (n *node) perform(ready *raft.Ready, out *raftworks.Reply) {
 	if !raft.IsEmptySnap(ready.Snapshot) {
-		out.Restore(ready.Snapshot.Metadata.Index)
+		out.Restore(ready.Snapshot.Metadata.GetIndex())
 	}
 	for _, m := range ready.Messages {
-		if m.Type == pb.MsgVoteResp && !m.Reject {
-			n.timer.reset()
-		}
-		out.Send(m.To, must(m.Marshal()), describeMessage(&m))
+		out.Send(m.GetTo(), must(proto.Marshal(m)), describeMessage(m))
 	}
 	for _, entry := range ready.CommittedEntries {
-		out.Apply(entry.Index, describeEntry(&entry).Command)
-		n.store.applied = entry.Index
-		if entry.Type == pb.EntryConfChangeV2 {
-			var change pb.ConfChangeV2
-			check(change.Unmarshal(entry.Data))
-			n.store.members = *n.raw.ApplyConfChange(change)
+		out.Apply(entry.GetIndex(), describeEntry(entry).Command)
+		n.store.applied = entry.GetIndex()
+		if entry.GetType() == pb.EntryConfChangeV2 {
+			change := &pb.ConfChangeV2{}
+			check(proto.Unmarshal(entry.Data, change))
+			n.store.members = n.raw.ApplyConfChange(change)
 		}
 	}
 	for _, read := range ready.ReadStates {
@@ -200,16 +169,12 @@ func (n *node) perform(ready *raft.Ready, out *raftworks.Reply) {
 
 func (n *node) isLeader() bool { return n.raw.BasicStatus().RaftState == raft.StateLeader }
 
-func (n *node) isVoter() bool {
-	members := &n.store.members
-	return contains(members.Voters, n.config.ID) || contains(members.VotersOutgoing, n.config.ID)
-}
-
 // decodeMessage decodes a protocol buffer, which travels as a Base64 string.
-func decodeMessage(encoded json.RawMessage) (m pb.Message) {
+func decodeMessage(encoded json.RawMessage) *pb.Message {
 	var data []byte
 	check(json.Unmarshal(encoded, &data))
-	check(m.Unmarshal(data))
+	m := &pb.Message{}
+	check(proto.Unmarshal(data, m))
 	return m
 }
 

@@ -8,6 +8,7 @@ mod diagnose;
 mod diagnostic;
 mod fmt;
 mod fuzz;
+mod go;
 mod input;
 mod json_lines;
 mod lab;
@@ -46,6 +47,7 @@ Examples:
   raftworks fuzz --seeds 0..1000
   raftworks fuzz -- ./my-raft
   raftworks test --stage 1 raft.js
+  raftworks go fuzz ./raft1
   raftworks diagnose m1.log m2.log m3.log
   raftworks plan quorum --voters 1..5
 
@@ -112,6 +114,9 @@ enum Command {
         "test --stage all --seeds 5000..5500 --junit results.xml raft.js",
     ))]
     Test(stages::TestArguments),
+    /// Test Go code that uses goroutines, without changing it
+    #[command(subcommand, after_help = examples!("go fuzz ./raft1", "go test ./raft --seed 7"))]
+    Go(Go),
     /// Diagnose an outage from the logs of a cluster
     #[command(after_help = examples!(
         "diagnose m1.log m2.log m3.log",
@@ -169,6 +174,23 @@ enum Command {
 }
 
 #[derive(Subcommand)]
+enum Go {
+    /// Search for bugs in a Raft lab or an adapter
+    #[command(after_help = examples!(
+        "go fuzz ./raft1",
+        "go fuzz ./raft --part b --field log=entries",
+        "go fuzz ./my-adapter --seeds 0..1000",
+    ))]
+    Fuzz(Box<go::FuzzArguments>),
+    /// Run a package's own tests in virtual time
+    #[command(after_help = examples!("go test ./raft", "go test ./raft --seed 7 --run Election"))]
+    Test(go::TestArguments),
+    /// Create a program for fuzz, run and shrink
+    #[command(after_help = examples!("go build ./raft1", "go build ./my-adapter -o my-raft"))]
+    Build(go::BuildArguments),
+}
+
+#[derive(Subcommand)]
 enum Plan {
     /// Compute fault tolerance and availability
     #[command(after_help = examples!(
@@ -203,6 +225,9 @@ fn main() -> ExitCode {
         Command::Shrink(arguments) => shrink::run(&arguments),
         Command::New(arguments) => stages::new::run(&arguments),
         Command::Test(arguments) => stages::run(&arguments),
+        Command::Go(Go::Fuzz(arguments)) => go::fuzz(*arguments),
+        Command::Go(Go::Test(arguments)) => go::test(&arguments),
+        Command::Go(Go::Build(arguments)) => go::build(&arguments),
         Command::Diagnose(arguments) => diagnose::run(&arguments),
         Command::Bench(arguments) => lab::bench::run(&arguments),
         Command::Plan(Plan::Quorum(arguments)) => lab::plan::quorum::run(&arguments),

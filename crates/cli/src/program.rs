@@ -38,7 +38,13 @@ pub(crate) struct ProgramArguments {
     shrink_time_limit: Option<Duration>,
     /// Program to test in place of raftworks-core, and its arguments
     #[arg(last = true)]
-    command: Vec<OsString>,
+    pub(crate) command: Vec<OsString>,
+    /// The shell code that stands for the program in a command that reproduces a failure.
+    #[arg(skip)]
+    pub(crate) shell_code: Option<String>,
+    /// Whether the program is a student's lab, whose reports teach more and list less.
+    #[arg(skip)]
+    pub(crate) is_lab: bool,
 }
 
 pub(crate) fn parse_timeout(text: &str) -> Result<Duration, String> {
@@ -98,7 +104,11 @@ impl ProgramArguments {
             .map(|pattern| format!("--set-aside={pattern}"));
         let command = self.command.iter().map(|word| word.display().to_string());
         let words = ignored.chain(set_aside).chain(["--".to_owned()]);
-        let words: Vec<String> = words.chain(command).map(shell_quote).collect();
+        let mut words: Vec<String> = words.map(shell_quote).collect();
+        match &self.shell_code {
+            Some(code) => words.push(code.clone()),
+            None => words.extend(command.map(shell_quote)),
+        }
         format!("raftworks run {{file}} {}", words.join(" "))
     }
 

@@ -8,6 +8,8 @@ mod experiments;
 mod explanations;
 mod fuzz;
 mod gallery;
+#[cfg(unix)]
+mod go;
 mod hostile;
 mod incident;
 mod lab;

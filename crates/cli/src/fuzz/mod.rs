@@ -65,7 +65,7 @@ pub(crate) struct FuzzArguments {
     #[arg(long, requires = "command", conflicts_with_all = NOT_FOR_CONFORMANCE)]
     conformance: bool,
     #[command(flatten)]
-    program: ProgramArguments,
+    pub(crate) program: ProgramArguments,
 }
 
 const NOT_FOR_CONFORMANCE: [&str; 6] = [
@@ -216,13 +216,24 @@ impl Fuzzer<'_> {
             }
         };
         let limit = directory.map_or(1, |_| usize::MAX);
-        let explained = program.explain(&self.source, failures, limit);
+        let mut explained = program.explain(&self.source, failures, limit);
+        let is_lab = self.arguments.program.is_lab;
+        if is_lab {
+            for report in &mut explained {
+                report.cite_rules(program::related_rules);
+            }
+        }
         print_text(
             &explained
                 .iter()
                 .map(Report::failure_text)
                 .collect::<String>(),
         )?;
+        // The lists of properties would push the failure off a student's screen.
+        if is_lab && !explained.is_empty() {
+            print_text("\n")?;
+            return Ok(explained);
+        }
         print_text(&(program.properties(throughput.seeds < self.totals.seeds()) + "\n"))?;
         Ok(explained)
     }

@@ -2,6 +2,7 @@
 
 use std::time::Instant;
 
+use raftworks_check::Property;
 use raftworks_harness::{FailureKind, Harness, Report, Trial, Verdict};
 use raftworks_sim::external::NodeErrorKind;
 use serde_json::{Value, json};
@@ -10,6 +11,9 @@ use super::chunks::Next;
 use super::run_seed::{FuzzFailure, FuzzSource, SeedResult};
 use crate::output::{print, print_json, success_if, warning};
 use crate::program::{self, ProgramArguments};
+
+const SNAPSHOT_RULE: &str = "A follower that installs a snapshot keeps the entries after it if and \
+    only if it has the snapshot's last entry, with the same term (Figure 13).";
 
 /// Collects the results of a program's seeds that a result file does not keep.
 pub(super) struct ProgramSearch {
@@ -106,6 +110,15 @@ impl ProgramSearch {
         let failures = explained.iter().filter_map(Report::failure);
         program::report_json(&self.report, failures.map(program::failure_json).collect())
     }
+}
+
+/// Returns the rules that Build teaches for `property`, and the one for snapshots, which it omits.
+pub(super) fn related_rules(property: Property) -> Vec<&'static str> {
+    let mut rules = raftworks_stages::explain::related_rules(property);
+    if let Property::LogMatching | Property::NoCommittedTruncation = property {
+        rules.push(SNAPSHOT_RULE);
+    }
+    rules
 }
 
 fn failure_kind(trial: &Trial) -> Option<&FailureKind> {

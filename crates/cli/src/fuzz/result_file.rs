@@ -391,6 +391,8 @@ impl FuzzTotals {
                 writeln!(out, "seed {seed}: {detail}")
             } else {
                 let time = time(*time_us);
+                // A stack may follow, which only the full report shows.
+                let detail = detail.lines().next().unwrap_or_default();
                 writeln!(
                     out,
                     "seed {seed}, event {event} at {time}: {property}: {detail}"

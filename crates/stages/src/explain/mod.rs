@@ -37,6 +37,7 @@ pub use raftworks_view::explain::counterexample::Highlights;
 pub use reports::{Notice, PassSummary, RunLabel, progress_text, scenario_title, trial_title};
 pub use source::{SourceLanguage, handler_lines};
 pub use text::{Span, Text};
+pub use violations::related_rules;
 
 use crate::Replay;
 use crate::check::Problem;

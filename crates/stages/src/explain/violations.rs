@@ -24,6 +24,27 @@ pub(super) fn explain(history: &History<'_>, violation: &Violation) -> Story {
     }
 }
 
+/// Returns the rules of the stages that uphold `property`.
+pub fn related_rules(property: Property) -> Vec<&'static str> {
+    match property {
+        Property::OneVotePerTerm => vec![t!("rule-one-vote")],
+        Property::VoteDurable => vec![t!("rule-save")],
+        Property::UpToDateVote => vec![t!("rule-up-to-date")],
+        Property::LeadershipQuorum => vec![t!("rule-majority")],
+        Property::TermMonotonicity => vec![t!("rule-terms"), t!("rule-restore")],
+        Property::LeaderAppendOnly => vec![t!("rule-append-only")],
+        Property::LogMatching => vec![t!("rule-consistency"), t!("rule-truncate")],
+        Property::NoCommittedTruncation => vec![t!("rule-truncate")],
+        Property::AppendsFromLeaders => vec![t!("rule-only-leader"), t!("rule-append-fields")],
+        Property::CommitJustified => vec![
+            t!("rule-leader-commit"),
+            t!("rule-own-term"),
+            t!("rule-follower-commit"),
+        ],
+        _ => Vec::new(),
+    }
+}
+
 /// Reports what the checker saw. The rules of Figure 2 catch nearly all of these cases earlier.
 fn observation(call: Option<&Record>, violation: &Violation) -> Story {
     let details = capitalize(&describe::detail(&violation.detail)) + ".";

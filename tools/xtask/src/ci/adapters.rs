@@ -7,16 +7,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::install::prerequisites::{ETCD_SOURCE, GO, require};
+use crate::install::prerequisites::{GO, require};
 use crate::install::tools;
-use crate::process::{cargo, run};
+use crate::process::{cargo, output, run};
 
 const CURRENT: &str = "adapters";
 const OLD: &str = "adapters/old";
 const TARGET: &str = "target/adapters";
-
-/// The folder in which Debian installs the sources of Go libraries.
-const DEBIAN_GOPATH: &str = "/usr/share/gocode";
 
 /// Checks the formatting of all Rust adapters.
 pub(crate) fn check_formatting() -> TaskResult {
@@ -31,7 +28,7 @@ pub(crate) fn test_current() -> TaskResult {
     build_etcd()?;
     run(Command::new("go")
         .args(["test", "."])
-        .current_dir("clients/go"))?;
+        .current_dir("crates/go/client"))?;
     run(Command::new("go")
         .args(["vet", "./..."])
         .current_dir("crates/cli/templates/go"))?;
@@ -42,6 +39,50 @@ pub(crate) fn test_current() -> TaskResult {
         run(&mut adapter_command("test", &manifest))?;
     }
     test_pysyncobj()
+}
+
+/// Tests that `raftworks go` finds one planted bug.
+pub(crate) fn go_quick() -> TaskResult {
+    require_recent_go()?;
+    run_ignored_cli_tests("go::quick::")
+}
+
+/// Tests the rest of `raftworks go`, with each supported release of Go, and the adapter that uses it.
+pub(crate) fn go_full() -> TaskResult {
+    require_recent_go()?;
+    let mut patch = cargo(&["test", "--workspace", "--quiet", "--lib"]);
+    run(patch.args(["--", "--ignored", "patch::"]))?;
+    run_ignored_cli_tests("go::full::")?;
+    run_ignored_cli_tests("go::hashicorp::")
+}
+
+/// Searches for each planted bug, and for false alarms.
+pub(crate) fn go_campaign() -> TaskResult {
+    run_go_tests_optimized("go::campaign::")
+}
+
+fn run_go_tests_optimized(filter: &str) -> TaskResult {
+    require_recent_go()?;
+    let mut test = cargo(&[
+        "test",
+        "--release",
+        "--package",
+        "raftworks",
+        "--test",
+        "all",
+    ]);
+    // They measure time, so they must not compete for a CPU core.
+    run(test.args(["--", "--ignored", "--nocapture", "--test-threads=1", filter]))
+}
+
+/// Requires a release of Go that can download others. The package in Debian 12 is too old.
+fn require_recent_go() -> TaskResult {
+    require(&[GO])?;
+    let setting = output(Command::new("go").args(["env", "GOTOOLCHAIN"]));
+    if setting.is_none_or(|setting| setting.trim().is_empty()) {
+        return Err("Go 1.21 or later is needed; see https://go.dev/doc/install".to_owned());
+    }
+    Ok(())
 }
 
 /// Tests the adapter for PySyncObj, and reproduces its known bug with and without the simulator.
@@ -91,7 +132,8 @@ pub(crate) fn bench() -> TaskResult {
     fuzz_etcd(
         &["--seeds", "0..300", "--threads", "1"],
         &["--fixed-members"],
-    )
+    )?;
+    run_go_tests_optimized("go::benchmark")
 }
 
 fn fuzz_etcd(options: &[&str], adapter_options: &[&str]) -> TaskResult {
@@ -112,9 +154,9 @@ fn fuzz_etcd(options: &[&str], adapter_options: &[&str]) -> TaskResult {
         .args(adapter_options))
 }
 
-/// Builds the adapter for etcd/raft against Debian's source, and returns the program's path.
+/// Builds the adapter for etcd/raft, and returns the program's path.
 fn build_etcd() -> TaskResult<PathBuf> {
-    require(&[GO, ETCD_SOURCE])?;
+    require(&[GO])?;
     let program = std::path::absolute(Path::new(TARGET).join("etcd-raft"));
     let program = program.map_err(|error| error.to_string())?;
     run(go_in_etcd(&["build", "-o"]).arg(&program).arg("."))?;
@@ -124,7 +166,6 @@ fn build_etcd() -> TaskResult<PathBuf> {
 fn go_in_etcd(arguments: &[&str]) -> Command {
     let mut go = Command::new("go");
     go.args(arguments).current_dir("adapters/etcd");
-    go.env("GO111MODULE", "off").env("GOPATH", DEBIAN_GOPATH);
     go
 }
 

@@ -56,10 +56,6 @@ pub(crate) const WEBKIT_DRIVER: Prerequisite =
     linux_only(&["WebKitWebDriver"], "webkit2gtk-driver");
 pub(crate) const XVFB: Prerequisite = linux_only(&["Xvfb"], "xvfb");
 pub(crate) const GO: Prerequisite = optional(&["go"], "golang-go", "run `brew install go`");
-pub(crate) const ETCD_SOURCE: Prerequisite = linux_only(
-    &["/usr/share/gocode/src/go.etcd.io/etcd/raft/raft.go"],
-    "golang-etcd-server-dev",
-);
 pub(crate) const SHELLCHECK: Prerequisite = optional(
     &["shellcheck"],
     "shellcheck",

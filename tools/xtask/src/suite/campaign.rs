@@ -39,6 +39,11 @@ const STEPS: &[TaskStep] = &[
         adapters::etcd_campaign,
     ),
     step(
+        "go",
+        "`raftworks go` finds each planted and known bug, and passes correct code with 5,000 seeds",
+        adapters::go_campaign,
+    ),
+    step(
         "stage-languages",
         "the solutions in Python and Go pass every stage with the digests of JavaScript",
         adapters::stage_solutions,

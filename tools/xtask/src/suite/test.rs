@@ -12,7 +12,7 @@ use crate::TaskResult;
 use crate::build::{npm_package, playground, site, size};
 use crate::ci::{adapters, release, static_checks};
 use crate::install::prerequisites::{
-    CURL, ETCD_SOURCE, GIT, GO, Host, NPM, PYTHON, Prerequisite, SHELLCHECK, require,
+    CURL, GIT, GO, Host, NPM, PYTHON, Prerequisite, SHELLCHECK, require,
 };
 use crate::install::{browsers, tools};
 use crate::measure::bench;
@@ -67,6 +67,12 @@ const NATIVE: &[TaskStep] = &[
     )
     .needs(&[GIT]),
     step("native", "native tests of all crates", native).needs(&[PYTHON, CURL]),
+    step(
+        "go-lab",
+        "`raftworks go` finds a planted bug",
+        adapters::go_quick,
+    )
+    .needs(&[GO]),
 ];
 
 /// First phase, background: link-time optimization uses only one core.
@@ -141,7 +147,13 @@ const FULL_BUILDS: &[TaskStep] = &[
         "the adapters for all current releases, and the Go clients",
         adapters::test_current,
     )
-    .needs(&[GO, ETCD_SOURCE]),
+    .needs(&[GO]),
+    step(
+        "go-releases",
+        "`raftworks go` with each supported release of Go",
+        adapters::go_full,
+    )
+    .needs(&[GO]),
     step("benchmarks", "the benchmarks compile", bench::compile),
     step(
         "release",

@@ -23,6 +23,11 @@ type Node interface {
 	Step(in *Input, out *Reply)
 }
 
+// Dropper is a Node that has resources to free after its last input.
+type Dropper interface {
+	Drop()
+}
+
 // Object is a JSON object, such as the capabilities or the description of a message.
 type Object = map[string]any
 
@@ -33,6 +38,7 @@ type Reply struct {
 	Status  *Status           `json:"status,omitempty"`
 	Log     *Log              `json:"log,omitempty"`
 	Error   string            `json:"error,omitempty"`
+	Stack   []string          `json:"stack,omitempty"`
 }
 
 // Send sends a message, which can be any JSON value. info describes it, and may be nil.
@@ -74,6 +80,11 @@ func (r *Reply) ReadAt(read, index uint64) { r.output("read_at", Object{"read": 
 // Restore replaces the state machine with its state after the entry at index.
 func (r *Reply) Restore(index uint64) { r.output("restore", Object{"index": index}) }
 
+// Stalled reports that a goroutine begins a pause that the input "stall" has requested.
+func (r *Reply) Stalled(durationUs uint64, place string) {
+	r.output("stalled", Object{"duration_us": durationUs, "place": place})
+}
+
 // output encodes at once, so that later changes to a message or record do not affect it.
 func (r *Reply) output(kind string, fields Object) {
 	fields["type"] = kind
@@ -106,6 +117,9 @@ func serve(inputs io.Reader, replies io.Writer, hello Hello, newNode func() Node
 		case "hello":
 			reply = helloReply{Seq: in.Seq, Protocol: 1, Hello: hello}
 		case "drop":
+			if node, ok := nodes[in.Node].(Dropper); ok {
+				node.Drop()
+			}
 			delete(nodes, in.Node)
 		case "start":
 			nodes[in.Node] = newNode()

@@ -24,6 +24,14 @@ type Input struct {
 	Message                            json.RawMessage
 	Change                             Change
 	Setup
+	Stall
+}
+
+// Stall holds the fields of the input "stall".
+type Stall struct {
+	DurationUs uint64 `json:"duration_us"`
+	FirstPoint uint64 `json:"first_point"`
+	LastPoint  uint64 `json:"last_point"`
 }
 
 // Setup holds the fields of the input "start".

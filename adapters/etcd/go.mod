@@ -1,0 +1,11 @@
+module raftworks/adapters/etcd
+
+go 1.26
+
+require (
+	go.etcd.io/raft/v3 v3.7.0
+	google.golang.org/protobuf v1.36.11
+	raftworks v0.0.0
+)
+
+replace raftworks => ../../crates/go/client

@@ -1,0 +1,271 @@
+//! `raftworks go`: builds Go code for virtual time, and fuzzes it or runs its tests.
+
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use clap::{ArgAction, Args, ValueEnum};
+use indicatif::ProgressBar;
+use raftworks_fuzz::Verdict;
+use raftworks_go::{FIELDS_DISAGREE, LabOptions, Package, Program, TestResult, Toolchain};
+use raftworks_harness::Pool;
+
+use crate::fuzz::seeds::{SeedRange, parse_seeds};
+use crate::input::io_error;
+use crate::output::{self, SUCCESS, counted, print, print_data, status, warning};
+use crate::program::shell_quote;
+use crate::progress::bar;
+
+const PACKAGE_HELP: &str = "Directory of the lab's Raft package, or of an adapter";
+/// The number of lines of a failed test's output that a search prints.
+const MAX_OUTPUT_LINES: usize = 60;
+
+#[derive(Args, Clone)]
+#[command(next_help_heading = "Testing a lab")]
+struct LabArguments {
+    /// Last part of the lab that is finished [default: detected]
+    #[arg(long, value_enum, ignore_case = true)]
+    part: Option<Part>,
+    /// Name a private field: log, commit, vote or snapshot, e.g. log=entries (repeatable)
+    #[arg(long = "field", value_name = "ROLE=NAME", value_parser = parse_field)]
+    fields: Vec<String>,
+    /// Read no private fields, which leaves fewer properties to check
+    #[arg(long, conflicts_with = "fields")]
+    public_api: bool,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Part {
+    /// Leader election
+    A,
+    /// Log replication
+    B,
+    /// Persistence
+    C,
+    /// Snapshots
+    D,
+}
+
+fn parse_field(text: &str) -> Result<String, String> {
+    let is_name = |name: &str| {
+        !name.is_empty()
+            && name
+                .chars()
+                .all(|c| c.is_alphanumeric() || "._".contains(c))
+    };
+    match text.split_once('=') {
+        Some(("log" | "commit" | "vote" | "snapshot", name)) if is_name(name) => {
+            Ok(text.to_owned())
+        }
+        _ => Err("expected log=NAME, commit=NAME, vote=NAME or snapshot=NAME".to_owned()),
+    }
+}
+
+impl LabArguments {
+    fn options(&self) -> LabOptions {
+        LabOptions {
+            parts: self.part.map(|part| part as u8 + 1),
+            fields: self.fields.clone(),
+            public_api: self.public_api,
+        }
+    }
+
+    /// Returns shell code that builds the program again, so that it has the user's latest edits.
+    fn shell_code(&self, package: &Path) -> String {
+        let mut words = vec![shell_quote(package.display().to_string())];
+        let part = self.part.and_then(|part| part.to_possible_value());
+        words.extend(part.map(|part| format!("--part {}", part.get_name())));
+        words.extend(self.fields.iter().map(|field| format!("--field {field}")));
+        words.extend(self.public_api.then(|| "--public-api".to_owned()));
+        format!("\"$(raftworks go build {})\"", words.join(" "))
+    }
+}
+
+/// The arguments of `raftworks fuzz`, with a package in place of the program.
+#[derive(Args)]
+#[group(skip)]
+#[command(
+    mut_arg("command", |arg| arg
+        .last(false)
+        .required(true)
+        .num_args(1)
+        .action(ArgAction::Set)
+        .value_name("PACKAGE")
+        .help(PACKAGE_HELP)
+        .help_heading(None)),
+    mut_arg("file", |arg| arg.long("scenario")),
+    mut_arg("profile", |arg| arg.hide(true)),
+    mut_arg("rules_off", |arg| arg.hide(true)),
+    mut_arg("protection", |arg| arg.hide(true)),
+)]
+pub(crate) struct FuzzArguments {
+    #[command(flatten)]
+    fuzz: crate::fuzz::FuzzArguments,
+    #[command(flatten)]
+    lab: LabArguments,
+}
+
+#[derive(Args)]
+pub(crate) struct BuildArguments {
+    #[arg(help = PACKAGE_HELP)]
+    package: PathBuf,
+    /// Copy the program to this file [default: print its path in Go's build cache]
+    #[arg(short, long, value_name = "FILE")]
+    output: Option<PathBuf>,
+    #[command(flatten)]
+    lab: LabArguments,
+}
+
+#[derive(Args)]
+pub(crate) struct TestArguments {
+    /// Directory of the package
+    package: PathBuf,
+    /// Seed range, end exclusive
+    #[arg(long, value_name = "RANGE", value_parser = parse_seeds, default_value = "0..20")]
+    seeds: SeedRange,
+    /// Run only this seed, and print all output
+    #[arg(long, conflicts_with = "seeds")]
+    seed: Option<u64>,
+    /// Run only the tests whose names match this regular expression
+    #[arg(long, value_name = "PATTERN", default_value = ".")]
+    run: String,
+    /// Number of tests to run at once [default: one per CPU core]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
+    threads: Option<u16>,
+}
+
+pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
+    let package = PathBuf::from(&arguments.fuzz.program.command[0]);
+    match fuzz_package(&package, &mut arguments) {
+        Err(error) if error.contains(FIELDS_DISAGREE) && !arguments.lab.public_api => {
+            let reason = error.lines().find(|line| line.contains(FIELDS_DISAGREE));
+            warning(reason.unwrap_or_default().trim());
+            arguments.lab.public_api = true;
+            arguments.lab.fields.clear();
+            fuzz_package(&package, &mut arguments)
+        }
+        result => result.map_err(raftworks_go::with_advice),
+    }
+}
+
+fn fuzz_package(package: &Path, arguments: &mut FuzzArguments) -> Result<u8, String> {
+    let program = build_program(package, &arguments.lab)?;
+    program.describe()?.lines().for_each(status);
+    arguments.fuzz.program.command = vec![program.path().into()];
+    arguments.fuzz.program.shell_code = Some(arguments.lab.shell_code(package));
+    arguments.fuzz.program.is_lab = program.is_lab();
+    crate::fuzz::run(&arguments.fuzz)
+}
+
+pub(crate) fn build(arguments: &BuildArguments) -> Result<u8, String> {
+    let program = build_program(&arguments.package, &arguments.lab)?;
+    // A wrong name would otherwise show only when the program runs.
+    if !arguments.lab.fields.is_empty() {
+        program.describe()?;
+    }
+    match &arguments.output {
+        Some(path) => {
+            std::fs::copy(program.path(), path).map_err(|error| io_error("write", path, &error))?;
+        }
+        None => print_data(&format!("{}\n", program.path().display()))?,
+    }
+    Ok(SUCCESS)
+}
+
+fn build_program(directory: &Path, lab: &LabArguments) -> Result<Program, String> {
+    with_package(directory, |package, on_compile| {
+        package.build_program(&lab.options(), on_compile)
+    })
+}
+
+/// Finds the package, and calls `build` with a function that shows what is being compiled.
+fn with_package<T>(
+    directory: &Path,
+    build: impl FnOnce(&Package, &mut dyn FnMut(&str)) -> Result<T, String>,
+) -> Result<T, String> {
+    let package = Package::find(Toolchain::find(&mut status)?, directory)?;
+    let spinner = ProgressBar::new_spinner();
+    let result = build(&package, &mut |name| {
+        if name == "runtime" {
+            spinner.suspend(|| status("Compiling Go's standard library for virtual time, once."));
+        }
+        spinner.set_message(format!("compiling {name}"));
+    });
+    spinner.finish_and_clear();
+    result
+}
+
+pub(crate) fn test(arguments: &TestArguments) -> Result<u8, String> {
+    let program = with_package(&arguments.package, |package, on_compile| {
+        package.build_tests(on_compile)
+    })?;
+    let tests = program.list(&arguments.run)?;
+    if tests.is_empty() {
+        return output::verdict(Verdict::Inconclusive, "no test matches");
+    }
+    let seeds = arguments.seeds.range();
+    let seeds = arguments
+        .seed
+        .map_or(seeds.start..=seeds.end - 1, |seed| seed..=seed);
+    let seed_count = (seeds.end() - seeds.start()).saturating_add(1);
+    let jobs = seeds.flat_map(|seed| tests.iter().map(move |test| (seed, test.clone())));
+
+    let mut pool = Pool::default();
+    pool.threads = arguments.threads.map_or(pool.threads, usize::from);
+    let bar = bar(seed_count.saturating_mul(tests.len() as u64), 0);
+    let (start, mut virtual_time, mut end) = (Instant::now(), Duration::ZERO, Ok(None));
+    let program = Arc::new(program);
+    let run = move |(seed, test): (u64, String)| program.run(&test, seed);
+    let searched = pool.run(jobs, run, |(seed, test), result| {
+        bar.inc(1);
+        end = result.and_then(|result| {
+            virtual_time += result.virtual_time;
+            if arguments.seed.is_some() {
+                bar.suspend(|| print(&result.output))?;
+            }
+            Ok((!result.has_passed).then_some((seed, test, result)))
+        });
+        match end {
+            Ok(None) => ControlFlow::Continue(()),
+            _ => ControlFlow::Break(()),
+        }
+    });
+    bar.finish_and_clear();
+    searched.map_err(|hang| hang.to_string())?;
+    if let Some((seed, test, result)) = end? {
+        return report_failure(arguments, seed, &test, &result);
+    }
+    let summary = format!(
+        "{} with {}, {:.0} s of virtual time in {:.1} s",
+        counted(tests.len(), "test"),
+        counted(seed_count as usize, "seed"),
+        virtual_time.as_secs_f64(),
+        start.elapsed().as_secs_f64()
+    );
+    output::verdict(true, &summary)
+}
+
+fn report_failure(
+    arguments: &TestArguments,
+    seed: u64,
+    test: &str,
+    result: &TestResult,
+) -> Result<u8, String> {
+    if arguments.seed.is_none() {
+        let lines: Vec<&str> = result.output.lines().collect();
+        let earlier = lines.len().saturating_sub(MAX_OUTPUT_LINES);
+        if earlier > 0 {
+            print(&format!("\u{2026} {}\n", counted(earlier, "earlier line")))?;
+        }
+        print(&format!("{}\n", lines[earlier..].join("\n")))?;
+    }
+    if result.is_unsupported {
+        return Err(format!("{test} cannot run in virtual time"));
+    }
+    let package = shell_quote(arguments.package.display().to_string());
+    print(&format!(
+        "\nReproduce: raftworks go test {package} --seed {seed} --run '^{test}$'\n"
+    ))?;
+    output::verdict(false, &format!("{test} with seed {seed}"))
+}

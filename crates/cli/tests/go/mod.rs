@@ -1,0 +1,466 @@
+//! Tests `raftworks go` on a Raft with planted bugs.
+//!
+//! These tests need Go, so they are ignored by default. `cargo xtask test` runs `quick`, `--full` runs
+//! `full`, and `cargo xtask campaign` runs `campaign`.
+
+mod lab;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+use crate::common::{stderr, stdout, temp_path};
+
+const TESTDATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../go/testdata");
+const STYLES: [&str; 3] = ["mutex", "channels", "polling"];
+
+/// A generated solution of the lab, in a folder of its own.
+struct Lab {
+    package: PathBuf,
+}
+
+impl Lab {
+    fn new(year: u32, style: &str, flaw: &str) -> Lab {
+        let root = PathBuf::from(temp_path(&format!("{year}-{style}-{flaw}")));
+        let package = lab::generate(Path::new(TESTDATA), &root, year, style, flaw);
+        Lab { package }
+    }
+
+    fn with_flaw(flaw: &str) -> Lab {
+        Lab::new(2024, "mutex", flaw)
+    }
+
+    /// Runs a line of shell code in the package's directory.
+    fn shell(&self, code: &str) -> Output {
+        let binary = Path::new(env!("CARGO_BIN_EXE_raftworks"));
+        let folder = binary.parent().expect("a folder").display();
+        let path = format!("{folder}:{}", std::env::var("PATH").expect("a path"));
+        let mut shell = Command::new("sh");
+        shell.args(["-c", code]).current_dir(&self.package);
+        shell.env("PATH", path).output().expect("a shell")
+    }
+
+    /// Runs shell code, asserts its exit status, and returns all that it printed.
+    #[track_caller]
+    fn expect(&self, status: i32, code: &str) -> String {
+        let output = self.shell(code);
+        let text = stderr(&output) + &stdout(&output);
+        assert_eq!(output.status.code(), Some(status), "{code}:\n{text}");
+        text
+    }
+
+    /// Returns the contents of all files of the module.
+    fn files(&self) -> BTreeMap<PathBuf, Vec<u8>> {
+        let mut files = BTreeMap::new();
+        let mut folders = vec![self.package.join("..")];
+        while let Some(folder) = folders.pop() {
+            for entry in std::fs::read_dir(folder).expect("a folder").flatten() {
+                match std::fs::read(entry.path()) {
+                    Ok(bytes) => _ = files.insert(entry.path(), bytes),
+                    Err(_) => folders.push(entry.path()),
+                }
+            }
+        }
+        files
+    }
+}
+
+#[track_caller]
+fn assert_says(text: &str, phrases: &[&str]) {
+    // A report may wrap a sentence anywhere.
+    let unwrapped = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for phrase in phrases {
+        let is_there = unwrapped(text).contains(&unwrapped(phrase));
+        assert!(is_there, "no “{phrase}” in:\n{text}");
+    }
+}
+
+/// Returns the rest of the line that begins with `label`.
+fn after<'a>(text: &'a str, label: &str) -> &'a str {
+    let mut lines = text.lines();
+    lines
+        .find_map(|line| line.strip_prefix(label))
+        .expect(label)
+        .trim()
+}
+
+mod quick {
+    use raftworks_scenario::Run;
+    use raftworks_scenario::recording::Recording;
+    use raftworks_view::explain::counterexample::{RecordedFailure, explain_recording};
+
+    use super::*;
+
+    /// Plays a recording, and returns what the playground says about its violation.
+    fn explain(recording: &str) -> String {
+        let recording = Recording::parse(recording).expect("a recording");
+        let (world, _) = recording.play().expect("it plays as recorded");
+        let scenario = recording.scenario();
+        let mut run = Run::new(scenario.clone(), recording.seed());
+        while run.next_event_by(scenario.until).is_some() {}
+        let failure = RecordedFailure::Violation(world.violations()[0].clone());
+        explain_recording(&run, &failure).details
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn race_is_found_named_and_reproduced_until_it_is_fixed() {
+        let lab = Lab::new(2025, "mutex", "race-sends-in-later-term");
+        let before = lab.files();
+        let report = lab.expect(1, "raftworks go fuzz . --shrink-time-limit 600s");
+        let phrases = [
+            "is violated",
+            "Related rules: - Only the leader of a term sends AppendEntries.",
+            "Why it matters",
+            "before the lock at style.go:",
+            "called from replica.go:",
+        ];
+        assert_says(&report, &phrases);
+        let recording = std::fs::read_to_string(lab.package.join(after(&report, "Recording:")));
+        let explanation = explain(&recording.expect("a recording"));
+        assert_says(&explanation, &["paused for", "called from replica.go:"]);
+
+        let mut files = lab.files();
+        files.retain(|path, _| !path.to_string_lossy().contains("raftworks-failures"));
+        assert_eq!(files, before);
+
+        let reproduce = after(&report, "Reproduce:");
+        lab.expect(1, reproduce);
+        lab.expect(0, "sed -i.old s/race-sends-in-later-term/none/ flaw.go");
+        lab.expect(0, reproduce);
+    }
+}
+
+mod full {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn api_of_each_year_is_detected() {
+        for (year, style) in (2021..=2026).zip(STYLES.iter().cycle()) {
+            let report =
+                Lab::new(year, style, "none").expect(0, "raftworks go fuzz . --seeds 0..10");
+            let fields = "vote=Replica.votedFor, log=Replica.log, commit=Replica.commitIndex";
+            assert_says(&report, &["C (persistence), D (snapshots)", fields]);
+            assert!(!report.contains("RPCs"), "{report}");
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn each_supported_release_of_go_runs_a_lab() {
+        let lab = Lab::with_flaw("none");
+        for release in raftworks_go::RELEASES {
+            lab.expect(
+                0,
+                &format!("GOTOOLCHAIN={release} raftworks go fuzz . --seeds 0..10"),
+            );
+            lab.expect(
+                0,
+                &format!("GOTOOLCHAIN={release} raftworks go test . --seeds 0..4"),
+            );
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn other_release_of_go_is_replaced() {
+        let code = r#"mkdir -p bin && real=$(command -v go) && cat > bin/go <<END
+#!/bin/sh
+if [ -z "\$GOTOOLCHAIN" ]; then printf 'go1.99.0\n/\n/\n/\n'; else exec $real "\$@"; fi
+END
+chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seeds 0..2"#;
+        let report = Lab::with_flaw("none").expect(0, code);
+        assert_says(&report, &["does not support go1.99.0, so it uses go1."]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn unfinished_lab_is_tested_for_what_it_has() {
+        for (flaw, parts) in [
+            ("ends-with-a", "A (elections)"),
+            ("ends-with-b", "A (elections), B (log)"),
+            ("ends-with-c", "A (elections), B (log), C (persistence)"),
+        ] {
+            let report = Lab::with_flaw(flaw).expect(0, "raftworks go fuzz . --seeds 0..20");
+            assert_eq!(after(&report, "Testing parts:"), parts);
+        }
+        let lab = Lab::with_flaw("ends-with-b");
+        lab.expect(1, "raftworks go fuzz . --part c --shrink-time-limit 1s");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn harmless_oddities_cause_no_false_alarm() {
+        for (flaw, phrase) in [
+            ("sleeps-with-lock", "log=Replica.log"),
+            ("compacts-before-storing", "snapshot=Replica.base"),
+            ("commits-with-half", "commit=Replica.commitIndex"),
+            ("hides-no-ops", "Name it with --field log=NAME"),
+            ("hides-no-ops-later", "the private fields disagree"),
+        ] {
+            let report = Lab::with_flaw(flaw).expect(0, "raftworks go fuzz . --seeds 0..60");
+            assert_says(&report, &[phrase]);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn harmless_habits_cause_no_false_alarm() {
+        let lab = Lab::with_flaw("none");
+        lab.expect(0, &format!("cp '{TESTDATA}/habits.go' ."));
+        let habits = "s/go r.runTimers()/&; r.practiceHabits()/";
+        lab.expect(0, &format!("sed -i.old '{habits}' replica.go"));
+        lab.expect(0, "raftworks go test . --run Agreement --seeds 0..2");
+
+        let no_op = "s/r.role, r.nextIndex, r.matchIndex =/r.log = append(r.log, Entry{r.currentTerm, 1}); r.store(); &/";
+        lab.expect(0, &format!("sed -i.old '{no_op}' replica.go"));
+        let report = lab.expect(0, "raftworks go fuzz . --seeds 0..4");
+        assert_says(&report, &["D (snapshots)", "log=Replica.log"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn channel_shared_by_servers_is_explained() {
+        let lab = Lab::with_flaw("none");
+        lab.expect(0, "echo 'var shared chan bool' >> flaw.go");
+        let sharing =
+            "s/r.load()/&; if shared == nil { shared = make(chan bool, 99) }; shared <- true/";
+        lab.expect(0, &format!("sed -i.old '{sharing}' replica.go"));
+        let report = lab.expect(2, "raftworks go fuzz .");
+        assert_says(&report, &["replica.go:", "create it in `init`"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn lab_that_never_campaigns_has_no_measured_timeouts() {
+        let lab = Lab::with_flaw("none");
+        lab.expect(0, "sed -i.old '/go r.runTimers()/d' replica.go");
+        let report = lab.expect(1, "raftworks go fuzz . --shrink-time-limit 1s");
+        assert_says(&report, &["sent no request within 10 s", "no leader"]);
+        assert!(!report.contains("Measured"), "{report}");
+    }
+
+    /// An empty log does not show where it begins, and an event loop can pause before it persists.
+    #[test]
+    #[ignore = "needs Go"]
+    fn pause_while_a_snapshot_is_installed_causes_no_false_alarm() {
+        let fuzz = "raftworks go fuzz . --seeds 0..60 --field log=Replica.tail";
+        let report = Lab::new(2024, "channels", "indexed-log").expect(0, fuzz);
+        assert_says(&report, &["log=Replica.tail"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn term_and_log_are_found_under_other_names() {
+        let lab = Lab::with_flaw("none");
+        let names =
+            r"s/currentTerm/epoch/g; s/\([^a-zA-Z]\)Term\([^a-zA-Z]\)/\1Epoch\2/g; s/base/origin/g";
+        lab.expect(0, &format!("sed -i.old '{names}' replica.go"));
+        let report = lab.expect(0, "raftworks go fuzz . --seeds 0..5");
+        assert_says(&report, &["log=Replica.log", "snapshot=Replica.origin"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn fields_can_be_named() {
+        let lab = Lab::with_flaw("none");
+        lab.expect(0, "sed -i.old s/votedFor/choice/g replica.go");
+        let fuzz = "raftworks go fuzz . --seeds 0..2";
+        assert_says(&lab.expect(0, fuzz), &["--field vote=NAME"]);
+        let named = lab.expect(0, &format!("{fuzz} --field vote=Replica.choice"));
+        assert_says(&named, &["vote=Replica.choice, "]);
+        let wrong = lab.expect(0, &format!("{fuzz} --field vote=Replica.self"));
+        assert_says(&wrong, &["--field vote=NAME"]);
+        lab.expect(0, "sed -i.old s/commitIndex/decided/g replica.go");
+        let loss = "commit index, so Log Matching, commit rules and the RPCs are not checked";
+        assert_says(&lab.expect(0, fuzz), &[loss, "--field commit=NAME"]);
+        let named = lab.expect(0, &format!("{fuzz} --field commit=Replica.decided"));
+        assert_says(&named, &["log=Replica.log, commit=Replica.decided"]);
+        let missing = lab.expect(2, &format!("{fuzz} --field log=journal"));
+        assert_says(&missing, &["no field journal"]);
+        lab.expect(2, "raftworks go build . --field log=journal");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn misbehavior_gets_a_message_with_the_stack() {
+        for (flaw, status, message) in [
+            ("panic", 1, "index out of range"),
+            ("deadlock", 1, "deadlock: a lock is never released"),
+            ("endless-loop", 2, "endless loop"),
+            ("file", 2, "uses a real file"),
+            ("socket", 2, "uses a real socket"),
+        ] {
+            let lab = Lab::with_flaw(flaw);
+            let phrases = [message, "(*Replica).Submit at replica.go:"];
+            let report = lab.expect(status, "raftworks go fuzz . --shrink-time-limit 1s");
+            assert_says(&report, &phrases);
+            let status = if message.starts_with("uses") { 2 } else { 1 };
+            let report = lab.expect(status, "raftworks go test . --run Agreement");
+            assert_says(&report, &phrases);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn deadlock_on_channels_gets_a_message_with_the_stack() {
+        let lab = Lab::new(2024, "channels", "deadlock");
+        let report = lab.expect(1, "raftworks go fuzz . --shrink-time-limit 1s");
+        assert_says(&report, &["deadlock", "(*Replica).misbehave"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn failed_test_is_repeated_exactly() {
+        let lab = Lab::with_flaw("race-delivers-out-of-order");
+        let search = lab.expect(1, "raftworks go test .");
+        assert_says(&search, &["leads term", "out of order"]);
+        let reproduce = after(&search, "Reproduce:");
+        let first = lab.expect(1, reproduce);
+        assert_eq!(first, lab.expect(1, reproduce));
+        assert_says(&search, &first.lines().rev().take(8).collect::<Vec<_>>());
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn tester_with_sockets_points_to_the_fuzzer() {
+        let report = Lab::new(2026, "mutex", "none").expect(2, "raftworks go test . --run Daemon");
+        assert_says(&report, &["real socket", "raftworks go fuzz"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn invalid_package_is_an_error() {
+        let lab = Lab::with_flaw("none");
+        assert_says(&lab.expect(2, "raftworks go fuzz ../labrpc"), &["neither"]);
+        assert_says(&lab.expect(2, "raftworks go fuzz .."), &["no Go package"]);
+        assert_says(
+            &lab.expect(2, "raftworks go test missing"),
+            &["cannot read"],
+        );
+        lab.expect(0, "echo 'var x int = \"\"' >> flaw.go");
+        assert_says(&lab.expect(2, "raftworks go build ."), &["flaw.go:4:"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn seeds_have_the_same_digests_in_twenty_processes_at_once() {
+        let code = "raftworks go build . -o program && for n in $(seq 20); do
+            GOMAXPROCS=$n raftworks fuzz --seeds 0..3 --threads $((n % 3 + 1)) --json -- ./program > $n.json &
+        done; wait; cat *.json | grep digest | sort | uniq -c";
+        let counts = stdout(&Lab::new(2024, "channels", "none").shell(code));
+        assert!(!counts.is_empty());
+        for line in counts.lines() {
+            assert!(line.trim().starts_with("20 "), "{counts}");
+        }
+    }
+}
+
+mod campaign {
+    use super::*;
+
+    /// Each bug, and a part of the report on it.
+    const BUGS: [(&str, &str); 12] = [
+        ("keeps-conflicting-suffix", "Log Matching"),
+        ("repeated-snapshot-erases-log", "(Figure 13)"),
+        ("stores-vote-only-in-new-term", "Vote Durable"),
+        ("replies-before-storing", "Vote Durable"),
+        ("vote-not-stored", "Vote Durable"),
+        ("vote-not-stored-before-reply", "Vote Durable"),
+        ("placeholder-keeps-old-term", "is violated"),
+        ("candidate-forgets-vote", "One Vote per Term"),
+        ("withdraws-own-vote", "One Vote per Term"),
+        ("counts-old-votes", "Quorum for Leadership"),
+        ("race-sends-in-later-term", "Appends Come from Leaders"),
+        ("race-delivers-out-of-order", "applyCh got index"),
+    ];
+
+    /// Without `--seeds`, a search ends after a minute.
+    #[test]
+    #[ignore = "needs Go"]
+    fn each_planted_bug_is_found_within_a_minute() {
+        for (flaw, phrase) in BUGS {
+            let report = Lab::with_flaw(flaw).expect(1, "raftworks go fuzz . --threads 1");
+            assert_says(&report, &[phrase]);
+        }
+    }
+
+    /// These seeds take about a minute on one CPU core.
+    #[test]
+    #[ignore = "needs Go"]
+    fn search_finds_the_known_bugs_of_hashicorp_raft() {
+        let directory = temp_path("failures");
+        let code = format!("raftworks go fuzz . --seeds 0..400 --output-dir '{directory}'");
+        let symptoms = [
+            "Term Monotonicity in",
+            "Log Matching in",
+            "a client received no response",
+        ];
+        assert_says(&hashicorp::adapter().expect(1, &code), &symptoms);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn each_style_passes_5000_seeds() {
+        for style in STYLES {
+            let lab = Lab::new(2025, style, "none");
+            println!(
+                "{style}: {}",
+                lab.expect(0, "raftworks go fuzz . --seeds 0..5000")
+            );
+        }
+    }
+}
+
+/// `cargo xtask bench` prints this.
+#[test]
+#[ignore = "is a benchmark"]
+fn benchmark() {
+    for style in STYLES {
+        let lab = Lab::new(2025, style, "none");
+        let fuzz = lab.expect(0, "raftworks go fuzz . --seeds 0..100 --threads 1");
+        let speed = fuzz.lines().find(|line| line.contains("events/s"));
+        let tests = lab.expect(0, "raftworks go test . --threads 1");
+        println!(
+            "{style}: {}; {}",
+            speed.expect("a speed"),
+            after(&tests, "PASSED:")
+        );
+    }
+}
+
+mod hashicorp {
+    use super::*;
+
+    pub(super) fn adapter() -> Lab {
+        let package = concat!(env!("CARGO_MANIFEST_DIR"), "/../../adapters/hashicorp").into();
+        Lab { package }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn adapter_conforms() {
+        let directory = temp_path("failures");
+        let code = format!("raftworks go fuzz . --conformance --output-dir '{directory}'");
+        adapter().expect(0, &code);
+    }
+
+    /// The library commits that entry with the previous configuration, which is safe.
+    #[test]
+    #[ignore = "needs Go"]
+    fn sole_voter_may_commit_the_addition_of_a_server() {
+        let path = temp_path("sole-voter.raft");
+        let scenario = "servers 2\nmembers 1\nuntil 3s\nat 1s add voter 2\n";
+        std::fs::write(&path, scenario).expect("a file");
+        let code = format!("raftworks run '{path}' -- \"$(raftworks go build .)\"");
+        assert_says(&adapter().expect(0, &code), &["Commit Justified"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn findings_reproduce_without_the_adapter() {
+        let report = adapter().expect(0, "raftworks go test findings --seeds 0..4");
+        assert_says(&report, &["7 tests"]);
+    }
+}

@@ -1,0 +1,274 @@
+package lab
+
+// This file reads the state of Figure 2 from private fields. infer.go finds out which they are.
+
+import (
+	"fmt"
+	"hash/fnv"
+	"raftworks"
+	"reflect"
+	"strings"
+)
+
+// state is what is known about a server at the end of a step.
+type state struct {
+	raftworks.Status
+	// entries is the log after the snapshot.
+	entries []raftworks.Entry
+	// isCurrent is set if GetState has returned, so that no update is in progress.
+	isCurrent bool
+}
+
+func (s *state) setRole(term uint64, isLeader bool) {
+	if s.Term, s.Role = term, ""; isLeader {
+		s.Role = "leader"
+	}
+}
+
+func (s *state) entry(index uint64) (entry raftworks.Entry, isKnown bool) {
+	if index <= s.SnapshotIndex || index > s.SnapshotIndex+uint64(len(s.entries)) {
+		return entry, false
+	}
+	return s.entries[index-s.SnapshotIndex-1], true
+}
+
+// field is a private field of Raft, or of a struct inside it.
+type field struct {
+	// name is its path, such as "log.entries".
+	name  string
+	index []int
+}
+
+// in returns the field of a server, which is invalid if a pointer on the way is nil.
+func (f *field) in(s *server) reflect.Value {
+	value := reflect.ValueOf(s.raft)
+	for _, i := range f.index {
+		if value = reflect.Indirect(value); !value.IsValid() {
+			break
+		}
+		value = value.Field(i)
+	}
+	return value
+}
+
+// scalar returns a number for an integer, a boolean, a string, an atomic or a pointer to one of them. A
+// nil pointer is -1.
+func scalar(value reflect.Value) (int64, bool) {
+	switch {
+	case !value.IsValid():
+		return -1, false
+	case value.CanInt():
+		return value.Int(), true
+	case value.CanUint():
+		return int64(value.Uint()), true
+	case value.Kind() == reflect.Bool:
+		if value.Bool() {
+			return 1, true
+		}
+		return 0, true
+	case value.Kind() == reflect.String:
+		hash := fnv.New64a()
+		hash.Write([]byte(value.String()))
+		return int64(hash.Sum64()), true
+	case value.Kind() == reflect.Pointer && value.IsNil():
+		zero := reflect.Zero(value.Type().Elem())
+		return -1, zero.CanInt() || zero.CanUint()
+	case value.Kind() == reflect.Pointer:
+		return scalar(value.Elem())
+	case value.Kind() == reflect.Struct && value.Type().PkgPath() == "sync/atomic":
+		return scalar(value.FieldByName("v"))
+	}
+	return -1, false
+}
+
+func (f *field) number(s *server) int64 {
+	number, _ := scalar(f.in(s))
+	return number
+}
+
+// layout has the fields that the trial has confirmed. Any of them may be nil.
+type layout struct {
+	term, role, commit, vote *field
+	// leaderRole is the value of role on a leader.
+	leaderRole int64
+	// commitOffset is 1 if the solution counts from 0 internally.
+	commitOffset int64
+	log          *logLayout
+	// lacksOnlyCommit is set if the log was found, but is not used without the commit index.
+	lacksOnlyCommit   bool
+	describesMessages bool
+}
+
+// logLayout says how to read the log.
+type logLayout struct {
+	entries entrySlice
+	// placeholders is the length of an empty log.
+	placeholders int64
+	// The index of the first element is origin plus offset.
+	origin      origin
+	originField *field
+	offset      int64
+}
+
+// origin is a way to know the indexes of a log's entries.
+type origin int
+
+const (
+	fromZero origin = iota
+	fromEntry
+	fromField
+	fromPersistedSnapshot
+)
+
+// entrySlice is a field that looks like a log.
+type entrySlice struct {
+	field
+	// The fields of an entry. index may be nil.
+	term, command, entryIndex []int
+}
+
+// rawLog is the contents of an entrySlice.
+type rawLog struct {
+	entries []raftworks.Entry
+	// lastIndex is the index that the last element has in its own field.
+	lastIndex int64
+}
+
+func (l *entrySlice) read(s *server) (raw rawLog) {
+	slice := l.in(s)
+	if !slice.IsValid() {
+		return raw
+	}
+	raw.entries = make([]raftworks.Entry, slice.Len())
+	for i := range raw.entries {
+		entry := reflect.Indirect(slice.Index(i))
+		if !entry.IsValid() {
+			continue
+		}
+		term, _ := scalar(entry.FieldByIndex(l.term))
+		raw.entries[i].Term = uint64(max(term, 0))
+		if command := entry.FieldByIndex(l.command).Elem(); command.Kind() == reflect.Int {
+			raw.entries[i].Command = commandNumber(command.Int())
+		}
+		if l.entryIndex != nil {
+			raw.lastIndex, _ = scalar(entry.FieldByIndex(l.entryIndex))
+		}
+	}
+	return raw
+}
+
+// interpret returns the index of the snapshot and the entries after it. The log and the persisted
+// snapshot need not change together, so the later of the two counts.
+func (l *logLayout) interpret(raw rawLog, originValue int64, persisted uint64) (uint64, []raftworks.Entry) {
+	length, first := int64(len(raw.entries)), l.offset
+	switch l.origin {
+	case fromEntry:
+		if length == 0 {
+			return persisted, nil
+		}
+		first += raw.lastIndex - (length - 1)
+	case fromField:
+		first += originValue
+	case fromPersistedSnapshot:
+		first += int64(persisted)
+	}
+	base := max(first+l.placeholders-1, int64(persisted))
+	return uint64(base), raw.entries[min(base+1-first, length):]
+}
+
+// read updates the state of a server.
+func (l *layout) read(s *server) {
+	state := &s.state
+	if !state.isCurrent && l.term != nil {
+		// The server may be halfway through a step-down, with the new term and the old role.
+		term := uint64(max(l.term.number(s), 0))
+		isLeader := state.Role == "leader"
+		if l.role != nil {
+			isLeader = l.role.number(s) == l.leaderRole
+		}
+		state.setRole(term, isLeader && term == state.Term)
+	}
+	if state.VotedFor = 0; l.vote != nil && state.Term > 0 {
+		if vote, voters := l.vote.number(s), s.node.Setup.Voters; 0 <= vote && vote < int64(len(voters)) {
+			state.VotedFor = voters[vote]
+		}
+	}
+	if l.log == nil {
+		state.CommitIndex, state.LastIndex = s.highest, s.highest
+		return
+	}
+	l.readLog(s)
+}
+
+// readLog updates the log, the snapshot and the commit index of a server.
+func (l *layout) readLog(s *server) {
+	state := &s.state
+	var originValue int64
+	if l.log.origin == fromField {
+		originValue = l.log.originField.number(s)
+	}
+	base, entries := l.log.interpret(l.log.entries.read(s), originValue, s.learnSnapshot(s.saved.Snapshot).index)
+	// Halfway through an update, the entries may have made way for a snapshot that we cannot see yet.
+	isHalfway := !state.isCurrent && len(entries) == 0 && base <= state.SnapshotIndex
+	if !isHalfway {
+		state.SnapshotIndex, state.entries = base, entries
+	}
+	// A solution may deliver a snapshot before it replaces its log.
+	if entry, isKnown := state.entry(s.compacted); s.compacted > state.SnapshotIndex && (!isKnown || entry.Term != s.snapshotTerms[s.compacted]) {
+		state.SnapshotIndex, state.entries = s.compacted, nil
+	}
+	state.SnapshotTerm = s.snapshotTerms[state.SnapshotIndex]
+	state.LastIndex = state.SnapshotIndex + uint64(len(state.entries))
+	if isHalfway {
+		state.CommitIndex = max(state.CommitIndex, s.highest, state.SnapshotIndex)
+		return
+	}
+	state.CommitIndex = max(s.highest, state.SnapshotIndex)
+	if l.commit != nil {
+		// It may also commit a snapshot before that. The entries in its log are then not the committed ones.
+		if commit := uint64(max(l.commit.number(s)+l.commitOffset, 0)); commit <= state.LastIndex {
+			state.CommitIndex = max(state.CommitIndex, commit)
+		}
+	}
+}
+
+var roleNames = map[string]string{"vote": "vote", "log": "log", "commit": "commit index"}
+
+// describe says which fields are read, and what is not checked without the others.
+func (l *layout) describe(lab *lab) string {
+	const withoutLog = "Log Matching, commit rules and the RPCs are not checked"
+	if lab.PublicAPI {
+		return "Reading no private fields, so votes, " + withoutLog + ".\n"
+	}
+	var found []string
+	var missing string
+	note := func(role string, f *field, loss string) {
+		if f != nil {
+			found = append(found, role+"="+f.name)
+		} else {
+			missing += fmt.Sprintf("No field agrees with GetState, Start and applyCh as the %s, so %s. Name it with --field %s=NAME.\n", roleNames[role], loss, role)
+		}
+	}
+	note("vote", l.vote, "a forgotten vote is noticed later, if at all")
+	switch {
+	case l.log != nil:
+		note("log", &l.log.entries.field, "")
+		if lab.parts.replication {
+			note("commit", l.commit, "")
+		}
+		if l.log.origin == fromField {
+			note("snapshot", l.log.originField, "")
+		}
+		if !l.describesMessages {
+			missing += "The RPCs could not be matched with those of Figure 2, so their contents are not checked.\n"
+		}
+	case l.lacksOnlyCommit:
+		note("commit", nil, withoutLog)
+	case lab.parts.replication:
+		note("log", nil, withoutLog)
+	}
+	if len(found) == 0 {
+		return missing
+	}
+	return "Reading the fields: " + strings.Join(found, ", ") + "\n" + missing
+}

@@ -1,0 +1,123 @@
+// Package lab tests a solution of the Raft lab of MIT's 6.824 and 6.5840.
+//
+// It takes the place of the lab's network and of the service that reads applyCh. Before it serves the
+// protocol, it runs the solution in a short trial, to learn its timeouts, which parts are finished, and
+// which of its private fields hold the state of Figure 2.
+package lab
+
+import (
+	"fmt"
+	"os"
+	"raftworks"
+	"raftworks/sim"
+	"reflect"
+	"strings"
+)
+
+// Options describes a solution. `raftworks go` generates a main package that fills it in.
+type Options struct {
+	// Make is the solution's function Make, and Package the import path of its package.
+	Make    any
+	Package string
+	Version string
+	// AllowsRepeats is set for 2021, whose tester ignores commands that it has applied before.
+	AllowsRepeats bool
+	// CallsCondInstall is set for 2021 and 2022, whose tester asks before it installs a snapshot.
+	CallsCondInstall bool
+	// Parts is the number of finished parts, or 0 to detect them.
+	Parts int
+	// Fields names private fields, as in "log=entries vote=votedFor".
+	Fields    string
+	PublicAPI bool
+}
+
+// lab has what all servers share. It does not change after the trial.
+type lab struct {
+	Options
+	parts    parts
+	timeouts timeouts
+	layout   layout
+	// isSilent is set if a lone server never sent a request. The timeouts are then a guess.
+	isSilent bool
+}
+
+// parts says which parts of the lab are tested, besides elections.
+type parts struct{ replication, persistence, snapshots bool }
+
+type timeouts struct {
+	ElectionMinUs uint64 `json:"election_min_us"`
+	ElectionMaxUs uint64 `json:"election_max_us"`
+	HeartbeatUs   uint64 `json:"heartbeat_us"`
+}
+
+// Main serves the process protocol. With the argument "describe", it prints what it has detected.
+func Main(options Options) {
+	if signature := reflect.TypeOf(options.Make); signature.NumIn() != 4 || signature.NumOut() != 1 {
+		sim.Fatal("Make must have the lab's parameters: peers, me, persister and applyCh")
+	}
+	l := &lab{Options: options}
+	silently(l.detect)
+	if len(os.Args) > 1 && os.Args[1] == "describe" {
+		fmt.Fprint(sim.Stdout, l.describe())
+		return
+	}
+	sim.Serve(l.config())
+}
+
+func (l *lab) detect() {
+	// The trial attempts every part that the student has not ruled out.
+	l.parts = parts{l.Parts != 1, l.Parts == 0 || l.Parts >= 3, l.Parts == 0 || l.Parts >= 4}
+	t := runTrial(l)
+	if l.Parts == 0 {
+		l.parts = t.parts
+	}
+	l.layout = t.infer()
+}
+
+func (l *lab) config() sim.Config {
+	capabilities := raftworks.Object{
+		// The lab's tests use no other sizes, and many solutions rely on that.
+		"cluster_sizes":    []int{3, 7},
+		"odd_sizes":        true,
+		"timeouts":         l.timeouts,
+		"elections_only":   !l.parts.replication,
+		"persistence":      l.parts.persistence,
+		"snapshots":        l.parts.snapshots,
+		"reports_log":      l.layout.log != nil,
+		"reports_messages": l.layout.describesMessages,
+	}
+	return sim.Config{
+		Hello:   raftworks.Hello{Name: "lab", Version: l.Version, Capabilities: capabilities},
+		Package: l.Package,
+		New:     func(node *sim.Node, setup *raftworks.Setup) sim.Server { return newServer(l, node, setup) },
+	}
+}
+
+func (l *lab) describe() string {
+	tested := []string{"A (elections)"}
+	for i, isTested := range []bool{l.parts.replication, l.parts.persistence, l.parts.snapshots} {
+		if isTested {
+			tested = append(tested, []string{"B (log)", "C (persistence)", "D (snapshots)"}[i])
+		}
+	}
+	text := fmt.Sprintf("Testing parts: %s\n", strings.Join(tested, ", "))
+	if l.isSilent {
+		return text + fmt.Sprintf("A new server sent no request within %d s, so nothing else could be detected.\n", maxTimeoutUs/1_000_000)
+	}
+	text += fmt.Sprintf("Measured election timeouts: %d to %d ms\n", l.timeouts.ElectionMinUs/1000, l.timeouts.ElectionMaxUs/1000)
+	if 2*l.timeouts.ElectionMaxUs < 3*l.timeouts.ElectionMinUs {
+		text += "With so narrow a range, split votes may repeat for any time, so liveness is not checked.\n"
+	}
+	return text + l.layout.describe(l)
+}
+
+// silently calls f without the solution's debugging output.
+func silently(f func()) {
+	if null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0); err == nil {
+		// Loggers have captured the pointers.
+		stdout, stderr := *os.Stdout, *os.Stderr
+		*os.Stdout, *os.Stderr = *null, *null
+		defer func() { *os.Stdout, *os.Stderr = stdout, stderr }()
+	}
+	f()
+}

@@ -1,0 +1,348 @@
+package lab
+
+// This file runs one server: it is the solution's network, disk and service.
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/gob"
+	"encoding/json"
+	"fmt"
+	"math/rand"
+	"raftworks"
+	"raftworks/sim"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+)
+
+// raft has the methods that every year's API has.
+type raft interface {
+	GetState() (term int, isLeader bool)
+	Start(command any) (index, term int, isLeader bool)
+}
+
+type persister interface {
+	ReadRaftState() []byte
+	ReadSnapshot() []byte
+}
+
+// record is the contents of a Persister.
+type record struct{ State, Snapshot []byte }
+
+// position identifies a log entry.
+type position struct{ index, term uint64 }
+
+type server struct {
+	lab  *lab
+	node *sim.Node
+	// raft is nil until Make has returned, which closes made.
+	raft      raft
+	made      chan struct{}
+	persister persister
+	saved     record
+
+	// applied is the service's last applied index. A snapshot may move it back, which the lab allows, so
+	// highest has the last one that was reported.
+	applied, highest uint64
+	// compacted is the index of the service's latest snapshot, and compactAt receives the next one.
+	compacted uint64
+	compactAt chan position
+	// snapshotTerms has the term at the index of each snapshot that the server has seen.
+	snapshotTerms map[uint64]uint64
+
+	// claims has what Start and applyCh have said about the log since the last report.
+	claims []claim
+	state  state
+	// isObserving is set while a call of GetState is blocked.
+	isObserving bool
+}
+
+// claim says that a command has an index and, unless that is 0, a term.
+type claim struct {
+	position
+	command uint64
+}
+
+func newServer(l *lab, node *sim.Node, setup *raftworks.Setup) *server {
+	s := &server{lab: l, node: node, made: make(chan struct{}), compactAt: make(chan position, 1), snapshotTerms: map[uint64]uint64{}}
+	if len(setup.Disk) > 0 {
+		check(json.Unmarshal(setup.Disk[len(setup.Disk)-1], &s.saved))
+	}
+	s.persister = reflect.New(reflect.TypeOf(l.Make).In(2).Elem()).Interface().(persister)
+	node.Atomically(func() {
+		state, snapshot := bytes.Clone(s.saved.State), bytes.Clone(s.saved.Snapshot)
+		switch p := s.persister.(type) {
+		case interface{ Save([]byte, []byte) }:
+			p.Save(state, snapshot)
+		case interface{ SaveStateAndSnapshot([]byte, []byte) }:
+			p.SaveStateAndSnapshot(state, snapshot)
+		default:
+			sim.Fatal("Persister has neither Save nor SaveStateAndSnapshot")
+		}
+	})
+	s.restore(s.learnSnapshot(s.saved.Snapshot).index)
+	return s
+}
+
+// Start implements sim.Server.
+func (s *server) Start() {
+	setup, makeRaft := &s.node.Setup, reflect.ValueOf(s.lab.Make)
+	peers := reflect.MakeSlice(makeRaft.Type().In(0), 0, len(setup.Voters))
+	for _, id := range setup.Voters {
+		end := reflect.New(peers.Type().Elem().Elem())
+		end.Elem().FieldByName("RaftworksCall").Set(reflect.ValueOf(func(method string, args, reply any) bool {
+			sim.Point(1)
+			return s.call(id, method, args, reply)
+		}))
+		peers = reflect.Append(peers, end)
+	}
+	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
+	go s.runService(applyCh)
+	me := reflect.ValueOf(slices.Index(setup.Voters, setup.ID))
+	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), applyCh})[0].Interface().(raft)
+	close(s.made)
+}
+
+// call replaces ClientEnd.Call. Like that, it always returns, and may take long to report a loss.
+func (s *server) call(to uint64, method string, args, reply any) bool {
+	request := sim.Message{Method: method[strings.LastIndex(method, ".")+1:], Body: encode(args)}
+	request.Info = s.describe(request.Method, args, nil)
+	s.sync()
+	longest := int64(s.node.Setup.ElectionTimeoutMaxUs) * (1 + s.node.Setup.ClusterSeed/3%3)
+	response, ok := s.node.Call(to, request, time.Duration(longest/2+rand.Int63n(longest/2+1))*time.Microsecond)
+	if ok {
+		decode(response.Body, reply)
+	}
+	return ok
+}
+
+// Serve implements sim.Server.
+func (s *server) Serve(_ uint64, request sim.Message) (sim.Message, bool) {
+	<-s.made
+	method := reflect.ValueOf(s.raft).MethodByName(request.Method)
+	if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Pointer {
+		panic(fmt.Sprintf("an RPC names %s, which is not a method of Raft with arguments and a reply", request.Method))
+	}
+	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
+	decode(request.Body, args.Interface())
+	if fields := reflect.Indirect(args.Elem()); fields.Kind() == reflect.Struct {
+		for i := range fields.NumField() {
+			if field := fields.Field(i); field.Type() == reflect.TypeFor[[]byte]() {
+				s.learnSnapshot(field.Bytes())
+			}
+		}
+	}
+	// The handler may change its arguments.
+	original := reflect.New(method.Type().In(0))
+	shallowCopy(original.Elem(), args.Elem())
+	method.Call([]reflect.Value{args.Elem(), reply})
+	response := sim.Message{Body: encode(reply.Interface()), Info: s.describe(request.Method, original.Elem().Interface(), reply.Interface())}
+	s.sync()
+	return response, true
+}
+
+// shallowCopy makes a shallow copy of a struct, or of a pointer to one.
+func shallowCopy(to, from reflect.Value) {
+	if from.Kind() == reflect.Pointer {
+		to.Set(reflect.New(from.Type().Elem()))
+		to, from = to.Elem(), from.Elem()
+	}
+	to.Set(from)
+}
+
+func (s *server) describe(method string, args, reply any) raftworks.Object {
+	if !s.lab.layout.describesMessages {
+		return nil
+	}
+	return describe(method, args, reply)
+}
+
+// save writes what the solution has passed to its Persister.
+func (s *server) save() {
+	var current record
+	s.node.Atomically(func() { current = record{s.persister.ReadRaftState(), s.persister.ReadSnapshot()} })
+	if bytes.Equal(current.State, s.saved.State) && bytes.Equal(current.Snapshot, s.saved.Snapshot) {
+		return
+	}
+	s.saved = record{bytes.Clone(current.State), bytes.Clone(current.Snapshot)}
+	if s.lab.parts.persistence {
+		s.node.Write(s.saved)
+	}
+}
+
+// sync waits until that is durable. The lab's Persister has no latency, so nothing may leave the server
+// before.
+func (s *server) sync() {
+	s.save()
+	s.node.Sync()
+}
+
+// Handle implements sim.Server.
+func (s *server) Handle(in *raftworks.Input) {
+	switch in.Type {
+	case "propose":
+		index, term, isLeader := s.raft.Start(firstCommand + int(in.Command))
+		if !isLeader {
+			s.node.Outputs.Reject(in.Command)
+		} else if index > 0 && term > 0 {
+			s.claims = append(s.claims, claim{position{uint64(index), uint64(term)}, in.Command})
+		}
+	case "compact":
+		s.compact(s.applied)
+	}
+}
+
+func (s *server) compact(index uint64) {
+	entry, isKnown := s.state.entry(index)
+	if (isKnown || s.lab.layout.log == nil) && len(s.compactAt) == 0 {
+		s.compactAt <- position{index, entry.Term}
+	}
+}
+
+// runService reads applyCh and takes snapshots in one goroutine, as the lab's tester does.
+func (s *server) runService(applyCh reflect.Value) {
+	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: applyCh}, {Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.compactAt)}}
+	for {
+		chosen, value, isOpen := reflect.Select(cases)
+		switch {
+		case !isOpen:
+			return
+		case chosen == 1:
+			s.takeSnapshot(value.Interface().(position))
+		case value.FieldByName("SnapshotValid").IsValid() && value.FieldByName("SnapshotValid").Bool():
+			s.installSnapshot(value)
+		case value.FieldByName("CommandValid").Bool():
+			s.apply(value.FieldByName("CommandIndex").Int(), value.FieldByName("Command").Interface())
+		}
+	}
+}
+
+func (s *server) takeSnapshot(last position) {
+	if raft, ok := s.raft.(interface{ Snapshot(int, []byte) }); ok && s.compacted < last.index && last.index <= s.applied {
+		s.compacted, s.snapshotTerms[last.index] = last.index, last.term
+		data := binary.BigEndian.AppendUint64([]byte(snapshotMagic), last.index)
+		raft.Snapshot(int(last.index), binary.BigEndian.AppendUint64(data, last.term))
+	}
+}
+
+// snapshotMagic begins each snapshot. Its last index and term follow.
+const snapshotMagic = "raftworks snapshot"
+
+// learnSnapshot returns the position of a snapshot, or zero if data is none.
+func (s *server) learnSnapshot(data []byte) position {
+	// In 2021, a solution may store more than the service's data.
+	_, numbers, ok := bytes.Cut(data, []byte(snapshotMagic))
+	if !ok || len(numbers) < 16 {
+		return position{}
+	}
+	last := position{binary.BigEndian.Uint64(numbers), binary.BigEndian.Uint64(numbers[8:])}
+	s.snapshotTerms[last.index] = last.term
+	return last
+}
+
+func (s *server) installSnapshot(message reflect.Value) {
+	index, data := message.FieldByName("SnapshotIndex").Int(), message.FieldByName("Snapshot").Bytes()
+	<-s.made
+	raft, ok := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
+	if ok && s.lab.CallsCondInstall && !raft.CondInstallSnapshot(int(message.FieldByName("SnapshotTerm").Int()), int(index), data) {
+		return
+	}
+	if actual := s.learnSnapshot(data).index; int64(actual) != index {
+		panic(fmt.Sprintf("the reader of applyCh got a snapshot with SnapshotIndex %d, but its data ends at index %d", index, actual))
+	}
+	s.restore(uint64(index))
+}
+
+func (s *server) restore(index uint64) {
+	if s.applied, s.compacted = index, index; index > s.highest {
+		s.highest = index
+		s.node.Outputs.Restore(index)
+	}
+}
+
+func (s *server) apply(index int64, command any) {
+	// Only the tester for snapshots insists on each index exactly once.
+	if index <= int64(s.applied) && (index == 0 || s.lab.AllowsRepeats || !s.lab.parts.snapshots) {
+		return
+	}
+	if index != int64(s.applied)+1 {
+		panic(fmt.Sprintf("the reader of applyCh got index %d after index %d", index, s.applied))
+	}
+	if s.applied++; s.applied > s.highest {
+		s.highest = s.applied
+		value, _ := command.(int)
+		number := commandNumber(int64(value))
+		s.node.Outputs.Apply(s.applied, number)
+		s.claims = append(s.claims, claim{position{index: s.applied}, number})
+	}
+}
+
+// firstCommand is added to the number of each command, so that it looks like no index, term or no-op.
+const firstCommand = 1_000_000
+
+// commandNumber returns the number of a client's command, or 0 for the solution's own no-op.
+func commandNumber(value int64) uint64 { return uint64(max(value, firstCommand) - firstCommand) }
+
+// Report implements sim.Server.
+func (s *server) Report() (raftworks.Status, []raftworks.Entry) {
+	if s.raft == nil {
+		return raftworks.Status{CommitIndex: s.highest, LastIndex: s.highest}, nil
+	}
+	s.observeRole()
+	s.save()
+	s.lab.layout.read(s)
+	if s.lab.layout.log != nil {
+		s.checkClaims()
+	}
+	return s.state.Status, s.state.entries
+}
+
+// observeRole calls GetState. That blocks while a goroutine sleeps with the lock, and the layout must
+// then supply the term and the role.
+func (s *server) observeRole() {
+	var term int
+	var isLeader bool
+	s.state.isCurrent = false
+	if !s.isObserving {
+		s.isObserving = true
+		s.state.isCurrent = s.node.Observe(func() {
+			term, isLeader = s.raft.GetState()
+			s.isObserving = false
+		})
+	}
+	if s.state.isCurrent {
+		s.state.setRole(uint64(max(term, 0)), isLeader)
+	}
+}
+
+// checkClaims ends the process if the log, as we read it, contradicts the public API. Every verdict on
+// the log would then be suspect.
+func (s *server) checkClaims() {
+	if !s.state.isCurrent {
+		return
+	}
+	for _, claim := range s.claims {
+		entry, isKnown := s.state.entry(claim.index)
+		// An entry from Start may have been replaced already.
+		if isKnown && entry.Command != claim.command && (claim.term == 0 || claim.term == entry.Term) {
+			sim.Fatal("the private fields disagree with Start or applyCh about index %d, so only the public API can be checked", claim.index)
+		}
+	}
+	s.claims = s.claims[:0]
+}
+
+func encode(value any) []byte {
+	var buffer bytes.Buffer
+	check(gob.NewEncoder(&buffer).Encode(value))
+	return buffer.Bytes()
+}
+
+func decode(body []byte, value any) { check(gob.NewDecoder(bytes.NewReader(body)).Decode(value)) }
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}

@@ -1,0 +1,285 @@
+package lab
+
+// This file runs a solution on a reliable network, through each part of the lab, and records its state.
+// A solution may fail at any point. The fuzzer then reports that, so the trial only ends early.
+
+import (
+	"encoding/json"
+	"raftworks"
+	"raftworks/sim"
+	"slices"
+)
+
+const (
+	latencyUs = 1_000
+	// maxTimeoutUs is the longest election timeout that is measured.
+	maxTimeoutUs = 10_000_000
+	// timeoutSamples is the number of servers whose first election timeout is measured.
+	timeoutSamples = 24
+	// maxSteps limits a trial whose servers flood the network.
+	maxSteps = 50_000
+)
+
+type trial struct {
+	lab     *lab
+	config  sim.Config
+	members []*member
+	nowUs   uint64
+	pending []delivery
+	// isolated is the ID of the server whose messages are lost, or 0.
+	isolated  uint64
+	steps     int
+	hasFailed bool
+	commands  uint64
+
+	// parts has the parts that the solution attempts.
+	parts parts
+	evidence
+}
+
+type member struct {
+	id       uint64
+	node     *sim.Node
+	server   *server
+	disk     []json.RawMessage
+	wakeAtUs uint64
+	// requestTimes has the times of its requests to one other server.
+	requestTimes []uint64
+	// sampledApplied is its applied index in its latest sample.
+	sampledApplied uint64
+}
+
+type delivery struct {
+	atUs  uint64
+	to    *member
+	input raftworks.Input
+}
+
+// output has the fields of the outputs that the trial performs.
+type output struct {
+	Type    string
+	To      uint64
+	Token   uint64
+	TimeUs  uint64 `json:"time_us"`
+	Message json.RawMessage
+	Record  json.RawMessage
+	Info    *description
+}
+
+// runTrial sets the timeouts of l, and returns the finished trial.
+func runTrial(l *lab) *trial {
+	l.layout.describesMessages = true
+	l.timeouts = timeouts{ElectionMaxUs: 1_000_000}
+	l.timeouts.ElectionMinUs, l.timeouts.ElectionMaxUs = measureTimeouts(l)
+	t := newTrial(l)
+	t.members = []*member{{id: 1}, {id: 2}, {id: 3}}
+	for i, m := range t.members {
+		t.start(m, int64(i))
+	}
+	t.run()
+	for _, m := range t.members {
+		m.node.Drop()
+	}
+	// A server that campaigns as soon as it starts has no shortest timeout.
+	own := &l.timeouts
+	own.HeartbeatUs = max(own.HeartbeatUs, own.ElectionMaxUs/100, 1)
+	own.ElectionMinUs = max(own.ElectionMinUs, own.HeartbeatUs*3/2+1, own.ElectionMaxUs/10)
+	own.ElectionMaxUs = max(own.ElectionMaxUs, own.ElectionMinUs)
+	return t
+}
+
+func newTrial(l *lab) *trial { return &trial{lab: l, config: l.config()} }
+
+// measureTimeouts returns the range of the times after which a lone server sends its first request.
+func measureTimeouts(l *lab) (minUs, maxUs uint64) {
+	var times []uint64
+	for seed := range int64(timeoutSamples) {
+		t, m := newTrial(l), &member{id: 1}
+		t.members, t.isolated = []*member{m}, m.id
+		t.start(m, 7919*seed)
+		if t.runUntil(maxTimeoutUs, func() bool { return len(m.requestTimes) > 0 }) {
+			times = append(times, m.requestTimes[0])
+		}
+		// If it has campaigned at once, its next campaign shows the timeout.
+		if term := m.server.state.Term; t.nowUs < 20*latencyUs && t.runUntil(maxTimeoutUs, func() bool { return m.server.state.Term > term }) {
+			times = append(times, t.nowUs)
+		}
+		m.node.Drop()
+	}
+	if l.isSilent = len(times) == 0; l.isSilent {
+		return 300_000, 600_000
+	}
+	return slices.Min(times), max(slices.Max(times), 20*latencyUs)
+}
+
+func (t *trial) run() {
+	first := t.awaitLeader()
+	t.parts.persistence = slices.ContainsFunc(t.members, func(m *member) bool { return len(m.server.saved.State) > 0 })
+	if first == nil {
+		return
+	}
+	first.requestTimes = nil
+	t.runUntil(2*t.lab.timeouts.ElectionMaxUs, func() bool { return len(first.requestTimes) >= 5 })
+	var gaps []uint64
+	for i := 1; i < len(first.requestTimes); i++ {
+		gaps = append(gaps, first.requestTimes[i]-first.requestTimes[i-1])
+	}
+	t.lab.timeouts.HeartbeatUs = slices.Max(append(gaps, 0))
+	t.replicate(2)
+
+	// The first leader misses an election, some commands and a snapshot.
+	t.isolated = first.id
+	t.replicate(3)
+	t.compact()
+	t.replicate(1)
+	t.isolated = 0
+	t.replicate(2)
+	t.compact()
+	t.replicate(1)
+	if t.parts.persistence && t.lab.parts.persistence && !t.hasFailed {
+		first.node.Drop()
+		t.pending = slices.DeleteFunc(t.pending, func(d delivery) bool { return d.to == first })
+		t.start(first, 3)
+		t.replicate(1)
+	}
+}
+
+// awaitLeader returns the leader whose term all connected servers have, or nil.
+func (t *trial) awaitLeader() (leader *member) {
+	t.runUntil(20*t.lab.timeouts.ElectionMaxUs, func() bool {
+		for _, m := range t.members {
+			state := &m.server.state
+			if m.id != t.isolated && state.Role == "leader" && t.all(func(s *server) bool { return s.state.Term == state.Term }) {
+				leader = m
+			}
+		}
+		return leader != nil
+	})
+	return leader
+}
+
+func (t *trial) all(holds func(*server) bool) bool {
+	return !slices.ContainsFunc(t.members, func(m *member) bool { return m.id != t.isolated && !holds(m.server) })
+}
+
+// replicate submits commands, and waits until the connected servers have applied them.
+func (t *trial) replicate(count int) {
+	leader := t.awaitLeader()
+	if leader == nil || !t.lab.parts.replication {
+		return
+	}
+	for range count {
+		t.commands++
+		t.step(leader, raftworks.Input{Type: "propose", Command: t.commands})
+		t.runUntil(t.lab.timeouts.ElectionMaxUs, func() bool { return leader.server.state.isCurrent })
+	}
+	if t.parts.replication = len(t.claims) > 0 || t.hasFailed; len(t.claims) > 0 {
+		t.runUntil(10*t.lab.timeouts.ElectionMaxUs, func() bool {
+			return t.all(func(s *server) bool { return s.applied >= t.lastClaimed })
+		})
+	}
+}
+
+// compact takes a snapshot on the connected servers. It leaves out the last applied entry, so that the
+// snapshot's index differs from all others that a server keeps.
+func (t *trial) compact() {
+	if !t.lab.parts.snapshots || !t.parts.replication || t.hasFailed {
+		return
+	}
+	for _, m := range t.members {
+		if s := m.server; m.id != t.isolated && s.applied > 1 {
+			t.lastSnapshot = max(t.lastSnapshot, s.applied-1)
+			m.node.Observe(func() { s.compact(s.applied - 1) })
+			t.step(m, raftworks.Input{Type: "timer"})
+		}
+	}
+	hasSnapshot := func(s *server) bool { return len(s.saved.Snapshot) > 0 }
+	t.parts.snapshots = t.runUntil(t.lab.timeouts.ElectionMaxUs, func() bool { return t.all(hasSnapshot) }) || t.hasFailed
+}
+
+func (t *trial) start(m *member, seed int64) {
+	config := t.config
+	config.New = func(node *sim.Node, setup *raftworks.Setup) sim.Server {
+		m.server = newServer(t.lab, node, setup)
+		return m.server
+	}
+	m.node, m.wakeAtUs = sim.NewNode(&config), 0
+	t.step(m, raftworks.Input{Type: "start", Setup: raftworks.Setup{
+		ID: m.id, Voters: []uint64{1, 2, 3}, Disk: m.disk, Incarnation: uint64(min(len(m.disk), 1)),
+		Seed: 104729 * (seed + 1), ElectionTimeoutMaxUs: t.lab.timeouts.ElectionMaxUs,
+	}})
+}
+
+// runUntil runs the cluster until isDone, and returns whether that happened in time.
+func (t *trial) runUntil(limitUs uint64, isDone func() bool) bool {
+	for end := t.nowUs + limitUs; !t.hasFailed && t.steps < maxSteps; {
+		if isDone() {
+			return true
+		}
+		next := delivery{atUs: end + 1}
+		for _, m := range t.members {
+			if m.wakeAtUs != 0 && m.wakeAtUs < next.atUs {
+				next = delivery{m.wakeAtUs, m, raftworks.Input{Type: "timer"}}
+			}
+		}
+		if len(t.pending) > 0 && t.pending[0].atUs <= min(next.atUs, end) {
+			next, t.pending = t.pending[0], t.pending[1:]
+		}
+		if next.to == nil {
+			break
+		}
+		t.nowUs = max(t.nowUs, next.atUs)
+		t.step(next.to, next.input)
+	}
+	return false
+}
+
+func (t *trial) step(m *member, in raftworks.Input) {
+	if t.hasFailed && in.Type != "start" {
+		return
+	}
+	if in.NowUs = t.nowUs; in.Type == "timer" {
+		m.wakeAtUs = 0
+	}
+	var reply raftworks.Reply
+	m.node.Step(&in, &reply)
+	if t.steps++; reply.Error != "" || m.server.raft == nil {
+		t.hasFailed = true
+		return
+	}
+	var sent []*description
+	for _, encoded := range reply.Outputs {
+		var out output
+		check(json.Unmarshal(encoded, &out))
+		if t.perform(m, &out); out.Info != nil {
+			sent = append(sent, out.Info)
+		}
+	}
+	if len(t.members) > 1 {
+		t.record(m, sent)
+	}
+}
+
+func (t *trial) perform(m *member, out *output) {
+	switch out.Type {
+	case "wake_at":
+		m.wakeAtUs = out.TimeUs
+	case "write":
+		m.disk = []json.RawMessage{out.Record}
+	case "flush":
+		t.pending = append(t.pending, delivery{t.nowUs + latencyUs, m, raftworks.Input{Type: "flushed", Token: out.Token}})
+	case "send":
+		var envelope struct {
+			IsReply bool `json:"is_reply"`
+		}
+		check(json.Unmarshal(out.Message, &envelope))
+		if !envelope.IsReply && out.To == m.id%3+1 {
+			m.requestTimes = append(m.requestTimes, t.nowUs)
+			t.noteRequest(m)
+		}
+		if m.id != t.isolated && out.To != t.isolated {
+			input := raftworks.Input{Type: "message", From: m.id, Message: out.Message}
+			t.pending = append(t.pending, delivery{t.nowUs + latencyUs, t.members[out.To-1], input})
+		}
+	}
+}

@@ -1,0 +1,347 @@
+// An overlay adds this file to package runtime, and src/patch.rs lists the edits that call it. It gives
+// each simulated node its own clock, run queue and random numbers. All policy is in package sim.
+//
+// The process must run on one thread, and collect garbage only between steps.
+
+package runtime
+
+// RwPointKind is the operation at a scheduling point.
+type RwPointKind uint8
+
+const (
+	RwLocking RwPointKind = iota
+	RwChannel
+	RwYield
+	RwCall
+)
+
+// RwHooks are called in a goroutine of the node, and have no scheduling points themselves.
+type RwHooks interface {
+	// Point is called before an operation at pc that the scheduler may delay.
+	Point(pc uintptr, kind RwPointKind, holdsLock bool)
+	// Fail is called instead of ending the process. The node never runs again.
+	Fail(value any)
+	// Use is called before the node uses something that is not simulated.
+	Use(what string)
+}
+
+// RwNode is a set of goroutines that run only inside Run.
+type RwNode struct {
+	// IsNoisy makes runnable goroutines run in a random order, and not first in, first out. Starting or
+	// resuming one then takes up to a microsecond, so that two of them never read the same time.
+	IsNoisy bool
+
+	bubble     synctestBubble
+	hooks      RwHooks
+	runnable   guintptr // A list that is linked through schedlink, newest first.
+	count      uint64   // The length of that list.
+	seed, step uint64
+	// The scheduler and math/rand have separate streams of random numbers.
+	schedulerRandom, userRandom uint64
+	hasFailed                   bool
+}
+
+// rwGoroutine is a field of each goroutine.
+type rwGoroutine struct {
+	parkedAt int64
+	locks    int32 // The locks that it holds or waits for.
+	spins    int32 // The calls of RwSpin since it last waited.
+	isInHook bool
+}
+
+// RwEpochSeconds is the time outside nodes, in seconds since 1970. No node's clock starts earlier.
+const RwEpochSeconds = 1_700_000_000
+
+const (
+	// The checks of sysmon, 10 ms apart, after which a step counts as an endless loop.
+	rwMaxChecks = 500
+	// The size of the heap at which it does so earlier.
+	rwMaxHeap = 2 << 30
+)
+
+var (
+	// RwRunTests, if set, replaces testing.M.Run, which it receives.
+	RwRunTests func(run func() int) int
+
+	rwCurrent    *RwNode  // The node inside Run.
+	rwDriver     guintptr // The caller of Run.
+	rwLatest     guintptr // The goroutine that was scheduled last.
+	rwScheduling bool     // Whether the driver is waiting for the node.
+	rwInStep     bool
+	rwChecks     int // The number of sysmon's checks in this step.
+	rwIsStuck    bool
+)
+
+// rwMix is the output function of SplitMix64.
+//
+//go:nosplit
+func rwMix(x uint64) uint64 {
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
+
+//go:nosplit
+func rwNext(state *uint64) uint64 {
+	*state += 0x9e3779b97f4a7c15
+	return rwMix(*state)
+}
+
+//go:nosplit
+func rwNodeOf(gp *g) *RwNode {
+	if gp.bubble == nil {
+		return nil
+	}
+	return gp.bubble.rw
+}
+
+// RwNew creates a node without goroutines.
+func RwNew(seed uint64, hooks RwHooks) *RwNode {
+	// Most goroutines are short-lived, and would spend much of their time growing their stacks.
+	debug.adaptivestackstart, startingStackSize = 0, 16<<10
+	n := &RwNode{hooks: hooks, seed: rwNext(&seed), schedulerRandom: rwNext(&seed), userRandom: rwNext(&seed)}
+	n.bubble.rw = n
+	return n
+}
+
+// Go starts a goroutine in the node. It runs in the next call of Run.
+func (n *RwNode) Go(f func()) {
+	gp := getg()
+	outer := gp.bubble
+	gp.bubble = &n.bubble
+	go f()
+	gp.bubble = outer
+}
+
+// Run sets the node's clock, and runs its goroutines until all are blocked. It returns the time of the
+// next timer, or 0. If they do not stop, it returns the stack of the one that ran last.
+func (n *RwNode) Run(now int64) (next int64, stuck []uintptr) {
+	b := &n.bubble
+	b.now = max(b.now, now)
+	n.step++
+	rwCurrent, rwChecks, rwIsStuck, rwInStep = n, 0, false, true
+	for !n.hasFailed && !rwIsStuck {
+		systemstack(func() { b.timers.check(now, b) })
+		// A goroutine that a package has started, such as a logger, belongs to no node. One may wait for it.
+		for n.count == 0 && !runqempty(getg().m.p.ptr()) && !rwIsStuck {
+			mcall(gosched_m)
+		}
+		if n.count == 0 {
+			break
+		}
+		rwDriver.set(getg())
+		rwScheduling = true
+		gopark(nil, nil, waitReasonSynctestRun, traceBlockSynctest, 0)
+	}
+	rwInStep = false
+	if rwIsStuck {
+		return 0, rwStack(rwLatest.ptr())
+	}
+	// Discard the timers that were stopped, so that nobody wakes the node for them.
+	systemstack(func() {
+		b.timers.lock()
+		b.timers.adjust(b.now, true)
+		b.timers.unlock()
+	})
+	return b.timers.wakeTime(), nil
+}
+
+func (n *RwNode) passTime() { n.bubble.now += int64(1 + rwNext(&n.schedulerRandom)%1000) }
+
+// rwSpawn prepares a new goroutine, which may reuse the memory of an old one.
+func rwSpawn(gp *g) {
+	gp.rw = rwGoroutine{}
+	if n := rwNodeOf(gp); n != nil && n.IsNoisy {
+		n.passTime()
+	}
+}
+
+func (n *RwNode) put(gp *g) {
+	gp.schedlink = n.runnable
+	n.runnable.set(gp)
+	n.count++
+}
+
+// pick returns the next runnable goroutine, or else the driver.
+func (n *RwNode) pick() *g {
+	if n.count == 0 || n.hasFailed || rwIsStuck {
+		rwScheduling = false
+		casgstatus(rwDriver.ptr(), _Gwaiting, _Grunnable)
+		return rwDriver.ptr()
+	}
+	skip := n.count - 1
+	if n.IsNoisy {
+		n.passTime()
+		skip = rwNext(&n.schedulerRandom) % n.count
+	}
+	link := &n.runnable
+	for ; skip > 0; skip-- {
+		link = &link.ptr().schedlink
+	}
+	gp := link.ptr()
+	*link, gp.schedlink = gp.schedlink, 0
+	n.count--
+	rwLatest.set(gp)
+	return gp
+}
+
+// rwWatch runs on sysmon's thread, and interrupts a step that does not end. It always returns true.
+func rwWatch() bool {
+	// A goroutine may wait for any time to print to a pipe.
+	if gp := rwLatest.ptr(); rwInStep && gp != nil && readgstatus(gp) != _Gsyscall {
+		if rwChecks++; rwChecks > rwMaxChecks || RwHeap() > rwMaxHeap {
+			rwIsStuck = true
+			preemptone(allp[0])
+		}
+	}
+	return true
+}
+
+// Drop frees the node's goroutines without running their deferred calls, as a crash would. It follows
+// gdestroy. Goroutines that wait for a semaphore are in a global table, and so are leaked.
+func (n *RwNode) Drop() {
+	systemstack(func() {
+		pp := getg().m.p.ptr()
+		forEachGRace(func(gp *g) {
+			if gp.bubble != &n.bubble {
+				return
+			}
+			status, reason := readgstatus(gp), gp.waitreason
+			if status == _Gwaiting && (reason.isMutexWait() || reason == waitReasonSemacquire ||
+				reason == waitReasonSyncWaitGroupWait || reason == waitReasonSynctestWaitGroupWait) {
+				return
+			}
+			// Its channels may outlive it, and must not point into its stack.
+			for waiting := gp.waiting; waiting != nil; waiting = waiting.waitlink {
+				waiting.elem.set(nil)
+			}
+			casgstatus(gp, status, _Gdead)
+			gcController.addScannableStack(pp, -int64(gp.stack.hi-gp.stack.lo))
+			gp._defer, gp._panic, gp.param, gp.timer, gp.bubble, gp.waiting = nil, nil, nil, nil, nil, nil
+			gp.waitreason, gp.activeStackChans, gp.schedlink, gp.labels = waitReasonZero, false, 0, nil
+			gp.parkingOnChan.Store(false)
+			gp.selectDone.Store(0)
+			gfput(pp, gp)
+		})
+	})
+}
+
+// RwBlocked describes a goroutine that is blocked.
+type RwBlocked struct {
+	Since                   int64
+	WaitsForLock, HoldsLock bool
+	g                       *g
+}
+
+// Stack returns the goroutine's program counters. It is valid until the node runs again.
+func (b RwBlocked) Stack() []uintptr { return rwStack(b.g) }
+
+// Blocked returns the node's goroutines between two steps.
+func (n *RwNode) Blocked() (all []RwBlocked) {
+	forEachGRace(func(gp *g) {
+		if gp.bubble == &n.bubble && readgstatus(gp) == _Gwaiting {
+			waits := gp.waitreason.isMutexWait()
+			holds := gp.rw.locks > 1 || gp.rw.locks == 1 && !waits
+			all = append(all, RwBlocked{gp.rw.parkedAt, waits, holds, gp})
+		}
+	})
+	return all
+}
+
+func rwStack(gp *g) []uintptr {
+	pcs := make([]uintptr, 64)
+	if readgstatus(gp) == _Gdead {
+		return pcs[:0]
+	}
+	return pcs[:gcallers(gp, 0, pcs)]
+}
+
+func rwPark() {
+	if gp := getg(); gp.bubble != nil {
+		gp.rw.parkedAt, gp.rw.spins = gp.bubble.now, 0
+	}
+}
+
+// RwSpin returns how often the goroutine has called it since it last waited.
+func RwSpin() int {
+	gp := getg()
+	gp.rw.spins++
+	return int(gp.rw.spins)
+}
+
+// rwEnterHook returns the node if the goroutine may call a hook now.
+func rwEnterHook(gp *g) *RwNode {
+	n := rwNodeOf(gp)
+	// The functions of timers run on the system stack.
+	if n == nil || gp.rw.isInHook || gp != gp.m.curg || gp.m.locks > 0 {
+		return nil
+	}
+	gp.rw.isInHook = true
+	return n
+}
+
+func rwPoint(pc uintptr, kind RwPointKind) {
+	gp := getg()
+	if n := rwEnterHook(gp); n != nil {
+		n.hooks.Point(pc, kind, gp.rw.locks > 0)
+		gp.rw.isInHook = false
+	}
+}
+
+// RwPoint is a scheduling point for the call at pc.
+func RwPoint(pc uintptr) { rwPoint(pc, RwCall) }
+
+// RwLock is a scheduling point, after which the goroutine has this many more locks.
+func RwLock(pc uintptr, locks int32) {
+	rwPoint(pc, RwLocking)
+	getg().rw.locks += locks
+}
+
+// RwUnlock counts the release of a lock.
+func RwUnlock() {
+	if gp := getg(); gp.rw.locks > 0 {
+		gp.rw.locks--
+	}
+}
+
+// RwFail ends the current node. Outside a node, it returns.
+func RwFail(value any) {
+	gp := getg()
+	if n := rwNodeOf(gp); n != nil {
+		gp.rw.isInHook = true
+		n.hooks.Fail(value)
+		n.hasFailed = true
+		gopark(nil, nil, waitReasonSelectNoCases, traceBlockForever, 0)
+	}
+}
+
+// RwUse reports that the current node is about to use something that is not simulated.
+func RwUse(what string) {
+	gp := getg()
+	if n := rwEnterHook(gp); n != nil {
+		n.hooks.Use(what)
+		gp.rw.isInHook = false
+	}
+}
+
+// RwInNode returns whether the goroutine belongs to a node.
+func RwInNode() bool { return rwNodeOf(getg()) != nil }
+
+// RwRand is the source of math/rand and crypto/rand.
+func RwRand() uint64 {
+	if n := rwNodeOf(getg()); n != nil {
+		return rwNext(&n.userRandom)
+	}
+	return rand()
+}
+
+// RwChoose returns a random number below limit, for a decision of the scheduler.
+func RwChoose(limit uint32) uint32 {
+	if n := rwNodeOf(getg()); n != nil {
+		return uint32(rwNext(&n.schedulerRandom) % uint64(limit))
+	}
+	return cheaprandn(limit)
+}
+
+// RwHeap returns the size of the heap, including garbage.
+func RwHeap() uint64 { return gcController.heapLive.Load() }

@@ -1,0 +1,174 @@
+package sim
+
+// This file reports panics, deadlocks and the use of things that are not simulated.
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+const (
+	// unsupportedStatus is the exit status after the use of a real file, socket or process.
+	unsupportedStatus = 3
+	// deadlockChecks is the number of checks through which a lock must stay unavailable.
+	deadlockChecks = 20
+	// maxStacks is the number of different stacks that a deadlock lists for each role.
+	maxStacks = 4
+)
+
+// failure is the reason why a node has stopped. Its text is the same in every process.
+type failure struct {
+	// text ends with the position in the implementation, if there is one.
+	text  string
+	stack []string
+}
+
+var addresses = regexp.MustCompile(`0x[0-9a-f]{8,}`)
+
+// standardLibrary is the folder of the standard library, which also holds our packages.
+var standardLibrary = func() string {
+	_, file, _, _ := runtime.Caller(0)
+	return path.Dir(path.Dir(path.Dir(file))) + "/"
+}()
+
+// frames returns the frames outside the standard library, innermost first.
+func frames(pcs []uintptr) (own []runtime.Frame) {
+	all := runtime.CallersFrames(pcs)
+	for more := len(pcs) > 0; more; {
+		var frame runtime.Frame
+		if frame, more = all.Next(); !strings.HasPrefix(frame.File, standardLibrary) && frame.Line > 1 {
+			own = append(own, frame)
+		}
+	}
+	return own
+}
+
+func stack(pcs []uintptr) (lines []string) {
+	for _, frame := range frames(pcs) {
+		lines = append(lines, fmt.Sprintf("  in %s at %s", path.Base(frame.Function), position(frame)))
+	}
+	return lines
+}
+
+func callers() []uintptr {
+	pcs := make([]uintptr, 64)
+	return pcs[:runtime.Callers(2, pcs)]
+}
+
+func (s *scheduler) newFailure(text string, pcs []uintptr, lines []string) *failure {
+	own := frames(pcs)
+	if len(own) > 0 {
+		first := max(slices.IndexFunc(own, s.isInImplementation), 0)
+		text = fmt.Sprintf("%s (%s)", text, position(own[first]))
+	}
+	return &failure{addresses.ReplaceAllString(text, "0x…"), lines}
+}
+
+// Fail implements runtime.RwHooks.
+func (s *scheduler) Fail(value any) {
+	pcs := callers()
+	s.failure = s.newFailure(strings.TrimSpace(fmt.Sprint(value)), pcs, stack(pcs))
+}
+
+// Use implements runtime.RwHooks.
+func (s *scheduler) Use(what string) {
+	pcs := callers()
+	own := frames(pcs)
+	isTester := s.isTest && (len(own) == 0 || !s.isInImplementation(own[0]) || strings.HasSuffix(own[0].File, "_test.go"))
+	advice := "To log, print to standard output or standard error."
+	switch isFile := strings.HasSuffix(what, "file"); {
+	case isTester && isFile:
+		return
+	case isTester:
+		advice = "Use `raftworks go fuzz`, which does not need this tester."
+	case !isFile:
+		advice = "Servers can reach each other only through the simulated network."
+	}
+	exit(unsupportedStatus, fmt.Sprintf("the code uses %s, which Raftworks does not simulate. %s", what, advice), stack(pcs))
+}
+
+// exit ends the process with a message, even from inside a node.
+func exit(status int, text string, stack []string) {
+	fmt.Fprintln(stderr, strings.Join(append([]string{text}, stack...), "\n"))
+	syscall.Exit(status)
+}
+
+// Fatal ends the process with a message. Use it for a problem that says nothing about Raft.
+func Fatal(format string, arguments ...any) { exit(1, fmt.Sprintf(format, arguments...), nil) }
+
+// deadlockWatch counts the checks at which the locks of a node have not moved.
+type deadlockWatch struct {
+	nextCheck int64
+	// since is the time of the first of those checks.
+	since  int64
+	checks int
+	// blockedObservations counts the checks through which an observation has been blocked.
+	blockedObservations int
+}
+
+// checkDeadlock fails the node if one goroutine has waited for a lock through many checks, and no
+// goroutine that holds a lock has run. Counting checks excuses a node that was paused as a whole.
+func (s *scheduler) checkDeadlock(now int64, interval time.Duration, isExcused bool) {
+	watch := &s.deadlock
+	if now < watch.nextCheck {
+		return
+	}
+	watch.nextCheck = now + int64(interval)
+	var waiters, holders []runtime.RwBlocked
+	for _, g := range s.node.Blocked() {
+		if g.WaitsForLock && g.Since <= watch.since {
+			waiters = append(waiters, g)
+		}
+		if g.HoldsLock {
+			holders = append(holders, g)
+			isExcused = isExcused || g.Since > watch.since
+		}
+	}
+	// A deadlock on channels involves no lock, but blocks the observation.
+	if s.observers > 0 && len(waiters) == 0 && !isExcused {
+		if watch.blockedObservations++; watch.blockedObservations >= deadlockChecks && s.failure == nil {
+			all := s.node.Blocked()
+			sortByTime(all)
+			s.failure = &failure{"deadlock: the server no longer reports its state", stacks("A goroutine is blocked", all)}
+		}
+	}
+	if len(waiters) == 0 || isExcused {
+		watch.since, watch.checks = now, 0
+		return
+	}
+	if watch.checks++; watch.checks < deadlockChecks || s.failure != nil {
+		return
+	}
+	sortByTime(holders)
+	sortByTime(waiters)
+	lines := append(stacks("A goroutine that holds a lock is blocked", holders), stacks("A goroutine waits for a lock", waiters)...)
+	if len(holders) == 0 {
+		lines = append(lines, "No goroutine holds a lock, so one has probably returned without unlocking it.")
+	}
+	s.failure = s.newFailure("deadlock: a lock is never released", append(holders, waiters...)[0].Stack(), lines)
+}
+
+// sortByTime puts goroutines in an order that is the same in every process.
+func sortByTime(all []runtime.RwBlocked) {
+	key := func(g runtime.RwBlocked) string { return fmt.Sprint(g.Since, stack(g.Stack())) }
+	slices.SortFunc(all, func(a, b runtime.RwBlocked) int { return strings.Compare(key(a), key(b)) })
+}
+
+// stacks lists the first few different stacks, each under the heading.
+func stacks(heading string, all []runtime.RwBlocked) (lines []string) {
+	seen := map[string]bool{}
+	for _, g := range all {
+		own := stack(g.Stack())
+		if key := fmt.Sprint(own); len(own) > 0 && !seen[key] && len(seen) < maxStacks {
+			seen[key] = true
+			lines = append(append(lines, heading), own...)
+		}
+	}
+	return lines
+}

@@ -1,0 +1,123 @@
+//! Connects a solution of the Raft lab of MIT's 6.824 and 6.5840, from the years 2021 to 2026.
+//!
+//! The Go package `lab` finds most differences between the years by reflection. This module adds a
+//! main package, and diverts the calls of the lab's RPC package.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::patch::{enter, replace_once};
+use crate::{Overlay, hash, io_error, read};
+
+/// The folder of the generated main package.
+pub(crate) const MAIN_FOLDER: &str = "./raftworks_main";
+
+/// The start of the message with which a lab's program exits if it has misread a private field.
+pub const FIELDS_DISAGREE: &str = "the private fields disagree";
+
+/// The student's settings for a solution. Everything else is detected.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub struct LabOptions {
+    /// The number of finished parts, from 1 for elections to 4 for snapshots.
+    pub parts: Option<u8>,
+    /// The names of private fields, such as `log=entries`.
+    pub fields: Vec<String>,
+    /// Whether to use only the lab's public API.
+    pub public_api: bool,
+}
+
+const CALL: &str = "
+func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
+	return e.RaftworksCall(method, args, reply)
+}
+";
+
+/// Returns the files that make a program of the lab with the import path `path`. `dependencies` has the
+/// directories of the packages that it imports.
+pub(crate) fn overlay(
+    path: &str,
+    directory: &Path,
+    dependencies: &[PathBuf],
+    options: &LabOptions,
+) -> Result<Overlay, String> {
+    let sources = go_files(directory)?;
+    let has = |wanted: &str| sources.values().any(|text| text.contains(wanted));
+    let dependency = |name| dependencies.iter().find(|folder| folder.ends_with(name));
+    let Some(labrpc) = dependency("labrpc").filter(|_| has("func Make(")) else {
+        return Err(format!(
+            "{path} is neither a main package nor a Raft lab, which has `func Make` and imports labrpc"
+        ));
+    };
+    let mut files = Overlay::from([divert_calls(labrpc)?]);
+    if let Some(tester) = dependency("tester1") {
+        files.extend(without_annotations(tester)?);
+    }
+    let version = &hash(&sources.values().collect::<Vec<_>>())[..8];
+    let (parts, public_api) = (options.parts.unwrap_or(0), options.public_api);
+    let fields = options.fields.join(" ");
+    // The tester was part of the package until 2024, and changed its rules twice.
+    let allows_repeats = has("m.CommandIndex > lastApplied");
+    let tester = sources.get(&directory.join("config.go"));
+    let asks_first = tester.is_some_and(|text| text.contains(".CondInstallSnapshot("));
+    let main = format!(
+        "package main
+
+import (
+	\"raftworks/lab\"
+
+	raft {path:?}
+)
+
+func main() {{
+	lab.Main(lab.Options{{
+		Make: raft.Make, Package: {path:?}, Version: {version:?},
+		AllowsRepeats: {allows_repeats}, CallsCondInstall: {asks_first},
+		Parts: {parts}, Fields: {fields:?}, PublicAPI: {public_api},
+	}})
+}}
+"
+    );
+    files.insert(directory.join("raftworks_main").join("main.go"), main);
+    Ok(files)
+}
+
+/// Returns the file of `labrpc` that defines `ClientEnd`, with a `Call` that we control.
+fn divert_calls(labrpc: &Path) -> Result<(PathBuf, String), String> {
+    const TYPE: &str = "type ClientEnd struct {";
+    let field = format!("{TYPE} RaftworksCall func(string, interface{{}}, interface{{}}) bool;");
+    let diverted = go_files(labrpc)?.into_iter().find_map(|(path, text)| {
+        let text = replace_once(&text, TYPE, &field)?;
+        let text = replace_once(&text, "*ClientEnd) Call(", "*ClientEnd) originalCall(")?;
+        Some((path, text + CALL))
+    });
+    diverted.ok_or_else(|| format!("{} does not define `ClientEnd.Call`", labrpc.display()))
+}
+
+/// Disables the functions with which a solution annotates the tester's timeline, since 2025. They
+/// share their state between servers.
+fn without_annotations(tester: &Path) -> Result<Overlay, String> {
+    let mut files = Overlay::new();
+    for (path, text) in go_files(tester)? {
+        let is_annotation = |line: &&str| {
+            line.starts_with("func Annotate") && line.ends_with(") {") && !line.contains(") (")
+        };
+        for line in text.lines().filter(is_annotation) {
+            let current = files.get(&path).unwrap_or(&text);
+            let edited = enter(current, line, "if true { return }");
+            files.extend(edited.map(|edited| (path.clone(), edited)));
+        }
+    }
+    Ok(files)
+}
+
+/// Returns the source files in a directory, without the tests.
+fn go_files(directory: &Path) -> Result<Overlay, String> {
+    let entries = fs::read_dir(directory).map_err(|error| io_error("read", directory, &error))?;
+    let paths = entries.flatten().map(|entry| entry.path());
+    let is_source = |path: &PathBuf| {
+        path.extension().is_some_and(|extension| extension == "go")
+            && !path.to_string_lossy().ends_with("_test.go")
+    };
+    let with_text = |path: PathBuf| read(&path).map(|text| (path, text));
+    paths.filter(is_source).map(with_text).collect()
+}

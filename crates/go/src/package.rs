@@ -1,0 +1,184 @@
+//! Builds a package with the patched standard library.
+
+use std::fs;
+use std::io::{BufRead as _, BufReader};
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+
+use crate::lab::{self, LabOptions};
+use crate::programs::{Program, TestProgram};
+use crate::toolchain::{Toolchain, cannot_run, standard_output};
+use crate::{Overlay, hash, io_error, patch};
+
+macro_rules! sources {
+    ($($target:literal: $source:literal,)*) => {
+        [$(($target, include_str!(concat!("../", $source)))),*]
+    };
+}
+
+/// The files that are added to the standard library, so that no `go.mod` has to name them.
+const SOURCES: [(&str, &str); 14] = sources! {
+    "runtime/raftworks.go": "runtime/raftworks.go",
+    "raftworks/protocol.go": "client/protocol.go",
+    "raftworks/raftworks.go": "client/raftworks.go",
+    "raftworks/sim/failure.go": "sim/failure.go",
+    "raftworks/sim/node.go": "sim/node.go",
+    "raftworks/sim/scheduler.go": "sim/scheduler.go",
+    "raftworks/sim/sim.go": "sim/sim.go",
+    "raftworks/sim/tests.go": "sim/tests.go",
+    "raftworks/lab/fields.go": "lab/fields.go",
+    "raftworks/lab/infer.go": "lab/infer.go",
+    "raftworks/lab/lab.go": "lab/lab.go",
+    "raftworks/lab/messages.go": "lab/messages.go",
+    "raftworks/lab/server.go": "lab/server.go",
+    "raftworks/lab/trial.go": "lab/trial.go",
+};
+
+/// A Go package of the user.
+#[derive(Debug)]
+pub struct Package {
+    toolchain: Toolchain,
+    name: String,
+    import_path: String,
+    directory: PathBuf,
+    /// The directories of the packages that it imports, directly or not.
+    dependencies: Vec<PathBuf>,
+}
+
+impl Package {
+    /// Returns the package in `directory`.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error unless the directory has Go files and is part of a module.
+    pub fn find(toolchain: Toolchain, directory: &Path) -> Result<Package, String> {
+        fs::read_dir(directory).map_err(|error| io_error("read", directory, &error))?;
+        let format = "{{if not .Standard}}{{.Name}}\t{{.ImportPath}}\t{{.Dir}}{{end}}";
+        let mut list = toolchain.go(directory);
+        let list = standard_output(list.args(["list", "-e", "-deps", "-f", format]).output())?;
+        let mut rows = list
+            .lines()
+            .map(|line| line.split('\t').collect::<Vec<_>>());
+        let last = rows.next_back().unwrap_or_default();
+        let Some([name, import_path, path]) = last.first_chunk().filter(|row| !row[0].is_empty())
+        else {
+            return Err(format!("{} has no Go package", directory.display()));
+        };
+        Ok(Package {
+            toolchain,
+            name: (*name).to_owned(),
+            import_path: (*import_path).to_owned(),
+            directory: path.into(),
+            dependencies: rows.filter_map(|row| Some(row.get(2)?.into())).collect(),
+        })
+    }
+
+    /// Builds a program that speaks the process protocol. A main package is an adapter, and any other
+    /// a lab. `on_compile` receives the name of each package that is compiled.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the package is neither, or does not compile.
+    pub fn build_program(
+        &self,
+        options: &LabOptions,
+        on_compile: &mut dyn FnMut(&str),
+    ) -> Result<Program, String> {
+        let is_lab = self.name != "main";
+        if !is_lab && *options != LabOptions::default() {
+            return Err("--part, --field and --public-api apply only to a lab".to_owned());
+        }
+        let (files, target) = if is_lab {
+            let (path, dependencies) = (&self.import_path, &self.dependencies);
+            let files = lab::overlay(path, &self.directory, dependencies, options)?;
+            (files, lab::MAIN_FOLDER)
+        } else {
+            (Overlay::new(), ".")
+        };
+        let path = self.compile(&["build"], target, &hash(options), files, on_compile)?;
+        Ok(Program { path, is_lab })
+    }
+
+    /// Builds the package's own tests. `on_compile` receives the name of each package that is compiled.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the tests do not compile.
+    pub fn build_tests(&self, on_compile: &mut dyn FnMut(&str)) -> Result<TestProgram, String> {
+        let (name, path) = (&self.name, &self.import_path);
+        let text = format!(
+            "package {name}\n\nimport raftworks_sim \"raftworks/sim\"\n\n\
+             func init() {{ raftworks_sim.UseVirtualTime({path:?}) }}\n"
+        );
+        let files = Overlay::from([(self.directory.join("raftworks_overlay_test.go"), text)]);
+        Ok(TestProgram {
+            path: self.compile(&["test", "-c", "-vet=off"], ".", "tests", files, on_compile)?,
+            directory: self.directory.clone(),
+        })
+    }
+
+    /// Runs a `go` command that compiles `target`, and returns the path of the executable. That
+    /// replaces the previous one of the same `variant`.
+    fn compile(
+        &self,
+        command: &[&str],
+        target: &str,
+        variant: &str,
+        mut files: Overlay,
+        on_compile: &mut dyn FnMut(&str),
+    ) -> Result<PathBuf, String> {
+        let source = self.toolchain.root.join("src");
+        files.extend(patch::apply(&source)?);
+        files.extend(SOURCES.map(|(name, text)| (source.join(name), text.to_owned())));
+        let overlay = self.store_overlay(&files)?;
+        let folder = self.toolchain.cache.join(hash(&(&self.directory, variant)));
+        let executable = folder.join(format!("program{}", std::env::consts::EXE_SUFFIX));
+
+        let mut go = self.toolchain.go(&self.directory);
+        go.args(command).arg("-overlay").arg(overlay);
+        go.args(["-v", "-buildvcs=false", "-ldflags=-checklinkname=0", "-o"]);
+        go.arg(&executable).arg(target);
+        let child = go.stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
+        let mut child = child.map_err(|error| cannot_run(&error))?;
+        let stderr = BufReader::new(child.stderr.take().expect("it is piped"));
+        let mut errors = Vec::new();
+        for line in stderr.split(b'\n').map_while(Result::ok) {
+            let line = String::from_utf8_lossy(&line).into_owned();
+            if line.contains([' ', '\t']) {
+                errors.push(line);
+            } else {
+                on_compile(&line);
+            }
+        }
+        if !child.wait().map_err(|error| cannot_run(&error))?.success() {
+            let (package, errors) = (&self.import_path, errors.join("\n"));
+            return Err(format!("cannot build {package}:\n{errors}"));
+        }
+        Ok(executable)
+    }
+
+    /// Writes the files to the cache, and returns the path of the list that `-overlay` takes.
+    fn store_overlay(&self, files: &Overlay) -> Result<PathBuf, String> {
+        let mut replacements = serde_json::Map::new();
+        for (path, text) in files {
+            let stored = self.store(text)?.display().to_string();
+            replacements.insert(path.display().to_string(), stored.into());
+        }
+        self.store(&serde_json::json!({ "Replace": replacements }).to_string())
+    }
+
+    /// Writes a file whose name follows from its text, so that concurrent builds cannot disturb each
+    /// other.
+    fn store(&self, text: &str) -> Result<PathBuf, String> {
+        let folder = self.toolchain.cache.join("files");
+        let path = folder.join(hash(&text));
+        if !path.exists() {
+            let partial = folder.join(format!("partial-{}", std::process::id()));
+            fs::create_dir_all(&folder)
+                .and_then(|()| fs::write(&partial, text))
+                .and_then(|()| fs::rename(&partial, &path))
+                .map_err(|error| io_error("write", &path, &error))?;
+        }
+        Ok(path)
+    }
+}

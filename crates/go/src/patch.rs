@@ -1,0 +1,183 @@
+//! The edits to Go's standard library. They call the functions in `runtime/raftworks.go`.
+//!
+//! No edit adds a line, so the positions in a stack trace stay valid.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use self::Edit::{Enter, Import, Replace};
+use crate::read;
+
+enum Edit {
+    /// Inserts a statement at the start of the function whose declaration begins with this text.
+    Enter(&'static str, &'static str),
+    /// Replaces the only occurrence of a text.
+    Replace(&'static str, &'static str),
+    /// Imports a package.
+    Import(&'static str),
+}
+
+const AT_CHANNEL: &str = "rwPoint(sys.GetCallerPC(), RwChannel)";
+const NOT_SYNCTEST: &str = "if bubble.rw != nil { return }";
+const OWN_QUEUE: &str = "if n := rwNodeOf(gp); n != nil { n.put(gp); return }";
+const AT_LOCK: &str = "runtime.RwLock(sys.GetCallerPC(), 1)";
+
+#[rustfmt::skip]
+const EDITS: &[(&str, Edit)] = &[
+    // A node is a synctest bubble, which already has a clock and timers of its own.
+    ("runtime/synctest.go", Replace("type synctestBubble struct {", "type synctestBubble struct { rw *RwNode")),
+    // synctest does not count a goroutine that waits for a mutex as blocked, so we do not use its counts.
+    ("runtime/synctest.go", Enter("func (bubble *synctestBubble) changegstatus(", NOT_SYNCTEST)),
+    ("runtime/synctest.go", Enter("func (bubble *synctestBubble) incActive(", NOT_SYNCTEST)),
+    ("runtime/synctest.go", Enter("func (bubble *synctestBubble) decActive(", NOT_SYNCTEST)),
+    // We keep a few facts about each goroutine. The runtime reuses goroutines, so they are reset.
+    ("runtime/runtime2.go", Replace("bubble  *synctestBubble", "bubble  *synctestBubble; rw rwGoroutine")),
+    ("runtime/proc.go", Replace("newg.bubble = callergp.bubble", "newg.bubble = callergp.bubble; rwSpawn(newg)")),
+    ("runtime/proc.go", Enter("func gopark(", "rwPark()")),
+
+    // Each node has its own run queue, and only one node runs at a time.
+    ("runtime/proc.go", Enter("func runqput(", OWN_QUEUE)),
+    ("runtime/proc.go", Enter("func globrunqput(", OWN_QUEUE)),
+    ("runtime/proc.go", Enter("func findRunnable(", "if rwScheduling { return rwCurrent.pick(), false, false }")),
+    // Real time must not preempt a goroutine, except to report an endless loop.
+    ("runtime/proc.go", Enter("func retake(", "if rwWatch() { return 0 }")),
+    // A second thread, or the workers of the garbage collector, would bypass that queue.
+    ("runtime/debug.go", Enter("func GOMAXPROCS(", "if RwInNode() { return 1 }")),
+    ("runtime/mgc.go", Enter("func GC(", "if RwInNode() { return }")),
+
+    // The scheduling points, at which a goroutine may yield or stall.
+    ("runtime/chan.go", Enter("func chansend1(", AT_CHANNEL)),
+    ("runtime/chan.go", Enter("func chanrecv1(", AT_CHANNEL)),
+    ("runtime/chan.go", Enter("func chanrecv2(", AT_CHANNEL)),
+    ("runtime/chan.go", Enter("func selectnbsend(", AT_CHANNEL)),
+    ("runtime/chan.go", Enter("func selectnbrecv(", AT_CHANNEL)),
+    ("runtime/select.go", Enter("func selectgo(", AT_CHANNEL)),
+    ("runtime/proc.go", Enter("func Gosched(", "rwPoint(sys.GetCallerPC(), RwYield)")),
+    // Locks are scheduling points too, and are counted. RWMutex.Lock takes a Mutex, which counts it.
+    ("sync/mutex.go", Import("runtime")),
+    ("sync/mutex.go", Import("internal/runtime/sys")),
+    ("sync/mutex.go", Enter("func (m *Mutex) Lock(", AT_LOCK)),
+    ("sync/mutex.go", Enter("func (m *Mutex) Unlock(", "runtime.RwUnlock()")),
+    ("sync/rwmutex.go", Import("runtime")),
+    ("sync/rwmutex.go", Import("internal/runtime/sys")),
+    ("sync/rwmutex.go", Enter("func (rw *RWMutex) Lock(", "runtime.RwLock(sys.GetCallerPC(), 0)")),
+    ("sync/rwmutex.go", Enter("func (rw *RWMutex) RLock(", AT_LOCK)),
+    ("sync/rwmutex.go", Enter("func (rw *RWMutex) RUnlock(", "runtime.RwUnlock()")),
+    // A mutex becomes fair after a goroutine has waited for 1 ms.
+    ("runtime/sema.go", Enter("func internal_sync_nanotime(", "if RwInNode() { return getg().bubble.now }")),
+
+    // On a real clock, the deadline has always passed when a timer fires, and code relies on that.
+    ("runtime/time.go", Enter("func (t *timer) modify(", "if t.isFake && when < maxWhen { when++ }")),
+
+    // The node's seed chooses among the ready cases of a select, and among timers that expire together.
+    ("runtime/select.go", Replace("cheaprandn(uint32(norder + 1))", "RwChoose(uint32(norder + 1))")),
+    ("runtime/time.go", Replace("t.rand = cheaprand()", "t.rand = RwChoose(1 << 31)")),
+    // The order of a map depends on the hash keys of the process, and on `rand`. That is constant within a
+    // step, because a cache that an earlier node has filled would shift a stream of numbers.
+    ("runtime/rand.go", Replace("globalRand.state.Init(*seed)", "globalRand.state.Init([32]byte{1})")),
+    ("runtime/rand.go", Enter("func rand(", "if n := rwNodeOf(getg()); n != nil { return rwMix(n.seed + n.step) }")),
+    // Each node has its own random numbers. A generator in a package variable would be shared.
+    ("math/rand/rand.go", Import("runtime")),
+    ("math/rand/rand.go", Replace("runtime_rand runtime.rand", "runtime_rand runtime.RwRand")),
+    ("math/rand/rand.go", Enter("func globalRand(", "if true { return New(&runtimeSource{}) }")),
+    ("math/rand/rand.go", Enter("func Seed(", "if true { return }")),
+    ("math/rand/rand.go", Enter("func NewSource(", "if !runtime.RwInNode() { return &runtimeSource{} }")),
+    ("math/rand/rand.go", Enter("func (*runtimeSource) Seed(", "if true { return }")),
+    ("math/rand/v2/rand.go", Replace("runtime_rand runtime.rand", "runtime_rand runtime.RwRand")),
+    ("crypto/internal/fips140/drbg/rand.go", Import("runtime")),
+    ("crypto/internal/fips140/drbg/rand.go", Enter("func Read(", "if runtime.RwInNode() { for i := range b { b[i] = byte(runtime.RwRand()) }; return }")),
+    // A logger often measures time from the start of the program.
+    ("runtime/time.go", Enter("func time_runtimeNow(", "if getg().bubble == nil { return RwEpochSeconds, 0, 0 }")),
+
+    // A panic, a misused lock or an exit ends only the node.
+    ("runtime/panic.go", Replace("\tpreprintpanics(&p)\n", "\tif RwInNode() { runningPanicDefers.Add(-1); RwFail(e) }; preprintpanics(&p)\n")),
+    ("runtime/panic.go", Enter("func sync_fatal(", "RwFail(s)")),
+    ("runtime/panic.go", Enter("func internal_sync_fatal(", "RwFail(s)")),
+    ("os/proc.go", Enter("func Exit(", "runtime.RwFail(\"os.Exit or log.Fatal was called\")")),
+    // Real files, sockets and processes are not simulated.
+    ("os/file.go", Enter("func OpenFile(", "runtime.RwUse(\"a real file\")")),
+    ("os/exec.go", Enter("func StartProcess(", "runtime.RwUse(\"another process\")")),
+    ("net/sock_posix.go", Import("runtime")),
+    ("net/sock_posix.go", Enter("func socket(", "runtime.RwUse(\"a real socket\")")),
+    // Standard output carries the protocol, and a logger may capture os.Stdout before our code runs.
+    ("os/file.go", Replace("NewFile(uintptr(syscall.Stdout), ", "NewFile(uintptr(syscall.Stderr), ")),
+    // Tests run in a node, even if their package has its own TestMain.
+    ("testing/testing.go", Enter("func (m *M) Run(", "if runtime.RwRunTests != nil && !runtime.RwInNode() { return runtime.RwRunTests(m.Run) }")),
+];
+
+/// Returns the new text of each edited file in the standard library at `source`.
+pub(crate) fn apply(source: &Path) -> Result<BTreeMap<PathBuf, String>, String> {
+    let mut files = BTreeMap::new();
+    for (name, edit) in EDITS {
+        let path = source.join(name);
+        let text = files.remove(&path).map_or_else(|| read(&path), Ok)?;
+        let (anchor, edited) = match *edit {
+            Enter(declaration, statement) => (declaration, enter(&text, declaration, statement)),
+            Replace(old, new) => (old, replace_once(&text, old, new)),
+            Import(package) => ("package", import(&text, package)),
+        };
+        let edited = edited.ok_or_else(|| {
+            format!(
+                "this release of Go is not supported: {} does not have `{}` exactly once",
+                path.display(),
+                anchor.trim()
+            )
+        })?;
+        files.insert(path, edited);
+    }
+    Ok(files)
+}
+
+pub(crate) fn replace_once(text: &str, old: &str, new: &str) -> Option<String> {
+    (text.matches(old).count() == 1).then(|| text.replace(old, new))
+}
+
+/// Inserts `statement` at the start of the only function whose line begins with `declaration`.
+pub(crate) fn enter(text: &str, declaration: &str, statement: &str) -> Option<String> {
+    let mut lines = text.lines().filter(|line| line.starts_with(declaration));
+    let line = lines.next().filter(|line| line.ends_with('{'))?;
+    let edited = replace_once(
+        text,
+        &format!("\n{line}"),
+        &format!("\n{line} {statement};"),
+    );
+    edited.filter(|_| lines.next().is_none())
+}
+
+fn import(text: &str, package: &str) -> Option<String> {
+    let line = text.lines().find(|line| line.starts_with("package "))?;
+    let edited = format!("\n{line}; import \"{package}\"\n");
+    replace_once(text, &format!("\n{line}\n"), &edited)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::toolchain::{RELEASES, Toolchain};
+
+    const ADVICE: &str = "To support a new release of Go, put it first in RELEASES and drop the oldest. \
+        If an edit no longer applies, its comment says what it must achieve. Compare `Drop` in \
+        runtime/raftworks.go with `gdestroy` in Go's proc.go, and run \
+        `cargo xtask test --only go-releases`, which tests each release.";
+
+    #[test]
+    #[ignore = "downloads Go"]
+    fn patch_applies_to_each_supported_release() {
+        for release in RELEASES {
+            let source = Toolchain::download(release).expect("Go").root.join("src");
+            let files = apply(&source).unwrap_or_else(|error| panic!("{error}\n{ADVICE}"));
+            for (path, text) in files {
+                let original = read(&path).expect("a file");
+                assert_eq!(text.lines().count(), original.lines().count());
+            }
+        }
+    }
+
+    #[test]
+    fn ambiguous_or_missing_function_is_not_edited() {
+        let text = "package p\nfunc f(a int) {\n}\nfunc fg() {\n}\n";
+        assert!(enter(text, "func f(", "x()").is_some_and(|text| text.contains("{ x();\n")));
+        assert_eq!(enter(text, "func f", "x()"), None);
+        assert_eq!(enter(text, "func g(", "x()"), None);
+    }
+}
