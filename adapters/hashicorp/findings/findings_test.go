@@ -36,11 +36,12 @@ type server struct {
 	pipelines *raft.NetworkTransport
 	// isMonotonic is set if the log store cannot have gaps, like raft-wal.
 	isMonotonic bool
+	usesPreVote bool
 }
 
 func (s *server) start(t *testing.T, id raft.ServerID, electionTimeout time.Duration, voters ...raft.ServerID) *server {
 	config := raft.DefaultConfig()
-	config.LocalID, config.Logger, config.PreVoteDisabled = id, hclog.NewNullLogger(), true
+	config.LocalID, config.Logger, config.PreVoteDisabled = id, hclog.NewNullLogger(), !s.usesPreVote
 	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
 	var members raft.Configuration
 	for _, voter := range voters {
@@ -370,4 +371,24 @@ func TestDeposedLeaderSendsItsSuccessorsEntries(t *testing.T) {
 	close(mayRead)
 
 	await(t, "a request with an entry from a later term than its own", func() bool { return len(mixed) > 0 })
+}
+
+func TestCandidateThatInstallsSnapshotRefusesPreVotesPermanently(t *testing.T) {
+	s := (&server{requests: make(chan raft.RPC), usesPreVote: true}).start(t, "1", timeout, "1", "2", "3")
+	await(t, "a pre-vote", func() bool { return s.State() == raft.Candidate })
+	isGranted := func() bool {
+		request := &raft.RequestPreVoteRequest{RPCHeader: from("3"), Term: 2, LastLogIndex: 9, LastLogTerm: 1}
+		return (<-s.deliver(request)).Response.(*raft.RequestPreVoteResponse).Granted
+	}
+	if !isGranted() {
+		t.Fatal("the pre-vote was refused from the start")
+	}
+
+	// This is the last request of the current term's leader before it crashes.
+	s.installUpToThree(t, "2", 1)
+
+	time.Sleep(10 * timeout)
+	if isGranted() {
+		t.Error("the pre-vote was granted")
+	}
 }
