@@ -194,6 +194,7 @@ pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
         return steps.iter().try_for_each(|step| run_step("test", step));
     }
     let if_full = |steps: &'static [TaskStep]| if full { steps } else { &[] };
+    let mut native = NATIVE.to_vec();
     let mut foreground = [BROWSER, if_full(FULL_BROWSER)].concat();
     let mut background = [WASM, if_full(FULL_BUILDS)].concat();
 
@@ -210,8 +211,9 @@ pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
         }
     };
     print_skipped();
-    foreground.retain(|step| !skipped.contains(&step.name));
-    background.retain(|step| !skipped.contains(&step.name));
+    for steps in [&mut native, &mut foreground, &mut background] {
+        steps.retain(|step| !skipped.contains(&step.name));
+    }
 
     // Install the target first: both lanes need it, and rustup cannot run concurrently.
     tools::wasm_target()?;
@@ -236,7 +238,7 @@ pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
             }
         })
     };
-    run_in_parallel(NATIVE, BUILD, true)?;
+    run_in_parallel(&native, BUILD, true)?;
     run_in_parallel(&foreground, &background, false)?;
     print_skipped();
     let passed = all.len() - skipped.len();
