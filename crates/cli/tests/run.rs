@@ -306,6 +306,14 @@ fn explain_prints_the_incident_report() {
     assert_eq!(outcome["explanation"]["report"]["headline"], headline);
 }
 
+#[test]
+fn explanation_of_a_violation_names_no_unrelated_scenario() {
+    let outcome = json(&["run", "--explain", "--json", &scenario("forgotten-vote")]);
+    let finding = &outcome["explanation"]["report"]["findings"][0];
+    assert_eq!(finding["kind"], "violation");
+    assert!(finding["scenario"].is_null(), "{finding}");
+}
+
 /// A failed write must not exit with 0, or a script could mistake an empty file for the result.
 #[cfg(target_os = "linux")]
 #[test]

@@ -149,8 +149,8 @@ fn tables(report: &Report, selected: usize, chosen: &UseStateHandle<Table>) -> H
                 if rows.len() > MAX_ROWS {
                     <p class="quiet">{ t!("diagnose-more-rows", count = MAX_ROWS) }</p>
                 }
-                if let Some(finding) = finding.filter(|_| *shown == Table::Evidence) {
-                    <a href={format!("./#v=2&scenario={}&play=1", finding.scenario)} target="_blank" rel="noopener">
+                if let Some(scenario) = finding.and_then(|finding| finding.scenario).filter(|_| *shown == Table::Evidence) {
+                    <a href={format!("./#v=2&scenario={scenario}&play=1")} target="_blank" rel="noopener">
                         { t!("diagnose-scenario") }
                     </a>
                 }

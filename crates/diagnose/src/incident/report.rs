@@ -57,8 +57,8 @@ pub struct Finding {
     pub text: String,
     /// At least one line.
     pub evidence: Vec<Quote>,
-    /// The key of a built-in scenario that shows the same effect and its remedy.
-    pub scenario: &'static str,
+    /// The key of a built-in scenario that shows the same effect and its remedy, if any.
+    pub scenario: Option<&'static str>,
 }
 
 /// A line of a log, or an event of a simulated run.

@@ -26,7 +26,10 @@ impl fmt::Display for Report {
             return section(f, "Suggestions", &suggestions);
         }
         for (number, finding) in (1..).zip(&self.findings) {
-            let link = format!("#v=2&scenario={}", finding.scenario);
+            let Some(scenario) = finding.scenario else {
+                continue;
+            };
+            let link = format!("#v=2&scenario={scenario}");
             if !suggestions.iter().any(|row| row.ends_with(&link)) {
                 suggestions.push(format!(
                     "To see a case like finding {number} simulated, add this to the playground's URL: {link}"

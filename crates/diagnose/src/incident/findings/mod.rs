@@ -67,12 +67,14 @@ pub enum FindingKind {
 }
 
 impl FindingKind {
-    /// Returns the key of the built-in scenario that shows the same effect and its remedy.
-    pub fn scenario(self) -> &'static str {
+    /// Returns the key of a built-in scenario that shows the same effect and its remedy, if any.
+    pub fn scenario(self) -> Option<&'static str> {
         use FindingKind as Kind;
-        match self {
+        Some(match self {
+            // This kind covers every property that the simulator checks.
+            Kind::Violation => return None,
             Kind::LostEntries | Kind::FallingTerm => "wiped-disk",
-            Kind::Violation | Kind::TwoLeaders | Kind::DoubleVote => "forgotten-vote",
+            Kind::TwoLeaders | Kind::DoubleVote => "forgotten-vote",
             Kind::NotMember => "disruptive-server",
             Kind::NoQuorum => "majority-down",
             Kind::Disruptive | Kind::NoHeartbeats | Kind::CutLink => "election-loop",
@@ -81,7 +83,7 @@ impl FindingKind {
             Kind::Stalled | Kind::LateHeartbeats => "stalled-leader",
             Kind::CutOff | Kind::NoAnswer | Kind::Rejected => "pre-vote",
             Kind::RestartLoop | Kind::Down | Kind::Unexplained => "leader-crash",
-        }
+        })
     }
 
     /// Returns whether the finding is a violation of Raft's guarantees.
