@@ -601,7 +601,7 @@ fn fmt_log(detail: &ViolationDetail, f: &mut fmt::Formatter<'_>) -> fmt::Result 
         } => write!(
             f,
             "server {server} and another server both have entry {index} of term {term}, but \
-             their earlier entries differ"
+             that entry or an earlier one differs"
         ),
         ViolationDetail::LeaderLacks {
             leader,

@@ -158,7 +158,7 @@ fn violation_with_all_rules_enabled_has_a_counterexample() {
     );
     let first = &counterexample.steps[0];
     assert!(
-        first.sentence.contains("earlier entries differ"),
+        first.sentence.contains("an earlier one differs"),
         "{first:?}"
     );
     assert!(first.objection.is_some(), "{first:?}");
