@@ -14,4 +14,5 @@ mod resumed_leader;
 mod rules;
 mod search;
 mod simulator;
+mod threads;
 mod verdicts;

@@ -12,6 +12,9 @@
 //! - A node may drop an entry above its commit index that it has not stored, even if others have
 //!   committed it.
 //! - A change of the learners follows no rule, and joint consensus follows fewer.
+//! - A node with threads can pass through a term between two reports. Its messages from that term
+//!   need no reported leadership if it had the votes, and no entry that it has replaced since.
+//! - Such a node may compare a candidate's log with any that it has had since the request arrived.
 //!
 //! **Rules that make up for what the checker cannot see:**
 //!
@@ -97,6 +100,17 @@ impl ExternalRecord {
             return;
         }
         *earlier = request;
+    }
+
+    /// Compares the vote requests with a log that now ends at `own`, where that permits the vote. A
+    /// thread may handle a request long after its delivery, when a leader has replaced entries.
+    fn reconsider_vote_requests(&mut self, own: Position) {
+        for request in &mut self.vote_requests {
+            let current = VoteRequest { own, ..*request };
+            if current.is_up_to_date() || own.term >= request.term {
+                *request = current;
+            }
+        }
     }
 }
 
@@ -304,7 +318,13 @@ impl Checker {
         }
         let was_leader = before.role == Role::Leader && before.term == node.term;
         self.replay_log_change(node, first, was_leader);
+        let has_threads = self.has_threads();
         let record = self.record_mut(server);
+        if has_threads {
+            record
+                .external
+                .reconsider_vote_requests(record.memory.last());
+        }
         record.observed.term = node.term;
         record.observed.role = node.role;
         record.external.snapshot = base;
@@ -420,6 +440,11 @@ impl Checker {
                 match_index,
             }
         });
+    }
+
+    fn has_threads(&self) -> bool {
+        self.external
+            .is_some_and(|capabilities| capabilities.stalls)
     }
 
     fn reports_log(&self) -> bool {
@@ -854,13 +879,10 @@ impl Checker {
             self.ghost_entries.add_holder(claimed, entry, server);
             return self.results.record_passes(Property::AckTruthful, 1);
         }
-        // A later leader has replaced the entry, possibly before any report showed it.
-        let record = self.record(server);
-        let is_gone = record.durable.get(claimed).is_none_or(|entry| {
-            let leadership = self.elections.won_by(term, leader);
-            leadership.is_none_or(|leadership| !leadership.leader_had(claimed, entry))
-        });
-        if is_gone && self.may_have_missed_term(server, term) {
+        // A later leader may have replaced the entry before any report showed it.
+        if self.may_have_missed_term(server, term)
+            && !self.has_entry_of(server, leader, term, claimed)
+        {
             return;
         }
         self.check_acknowledgement(server, leader, term, claimed);
@@ -879,10 +901,39 @@ impl Checker {
 
     /// Returns whether the reports of `server` may lack its last state in `term`. When a stall ends,
     /// a node handles all the inputs that have waited for it in one step.
-    pub(super) fn may_have_missed_term(&self, server: ServerId, term: Term) -> bool {
-        self.external
-            .is_some_and(|capabilities| capabilities.stalls)
-            && self.record(server).observed.term > term
+    fn may_have_missed_term(&self, server: ServerId, term: Term) -> bool {
+        self.has_threads() && self.record(server).observed.term > term
+    }
+
+    /// Returns whether `server` may have won and left `term` between two reports.
+    pub(super) fn may_have_led_unreported(&self, server: ServerId, term: Term) -> bool {
+        if !self.may_have_missed_term(server, term) {
+            return false;
+        }
+        let record = self.record(server);
+        let mut votes = server_bit(server);
+        for received in [&record.received_votes, &record.external.possible_votes] {
+            if received.has_forgotten(term) {
+                return true;
+            }
+            votes |= received.in_term(term);
+        }
+        let mut configurations = record.external.quorums();
+        configurations.any(|quorums| quorums.is_election_quorum(votes))
+    }
+
+    /// Returns whether `server` has, in memory or on disk, the entry that `leader` had at `index` in
+    /// `term`.
+    fn has_entry_of(&self, server: ServerId, leader: ServerId, term: Term, index: Index) -> bool {
+        let Some(election) = self.elections.won_by(term, leader) else {
+            return false;
+        };
+        let record = self.record(server);
+        let copies = [record.memory.get(index), record.durable.get(index)];
+        copies
+            .into_iter()
+            .flatten()
+            .any(|entry| election.leader_had(index, entry))
     }
 
     /// Returns the entry at `index` that `server` had from `leader` at the end of `term`, if a later

@@ -144,7 +144,7 @@ impl Checker {
         entries: &[Entry<Command>],
     ) {
         let leader = self.elections.leader(term);
-        let violation = if leader.is_none() && self.may_have_missed_term(server, term) {
+        let violation = if leader.is_none() && self.may_have_led_unreported(server, term) {
             None
         } else if leader != Some(server) {
             Some(ViolationDetail::AppendFromNonLeader { server, term })

@@ -104,6 +104,11 @@ impl ReceivedVotes {
         }
     }
 
+    /// Returns whether the votes of a later term have replaced those of `term`.
+    pub(super) fn has_forgotten(&self, term: Term) -> bool {
+        self.term > term
+    }
+
     /// Returns the votes received in `term`.
     pub(super) fn in_term(&self, term: Term) -> ServerSet {
         if term == self.term { self.votes } else { 0 }
