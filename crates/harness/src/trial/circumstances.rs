@@ -3,57 +3,43 @@
 use raftworks_check::ViolationDetail;
 use raftworks_fuzz::external::{Failure, FailureKind};
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::external::{Input, MessageInfo, Output};
+use raftworks_sim::external::{Input, MessageInfo, Output, StalledThread};
 
 use super::{Life, outputs};
 
 /// The number of inputs of one event that are listed.
 const MAX_INPUTS: usize = 3;
 
-/// The number of the latest pauses of threads that are listed.
+/// The number of pauses of threads that are listed.
 const MAX_STALLS: usize = 5;
 
 /// Returns sentences about `failure`, which has ended the run of `world`.
 pub(super) fn describe(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -> Vec<String> {
     let mut sentences = last_step(world, lives, failure);
-    sentences.extend(pauses(world, failure));
+    sentences.extend(pauses(world));
     sentences
 }
 
-/// Lists the pauses that ended last. If one server's step has caused the failure, only its own count.
-fn pauses(world: &ScenarioWorld, failure: &Failure) -> Vec<String> {
-    let has_acted = |server| {
-        let node = world.host(server).and_then(|host| host.node().external());
-        node.is_some_and(|node| !node.inputs_in(failure.event).is_empty())
-    };
-    let is_immediate = is_immediate(failure);
-    let mut stalls: Vec<_> = world
-        .stalls()
-        .filter(|stall| !is_immediate || has_acted(stall.server))
-        .collect();
-    stalls.sort_by_key(|stall| stall.time.after_us(stall.duration_us));
-    let earlier = stalls.len().saturating_sub(MAX_STALLS);
+/// Lists the pauses near the failure. A race on one server may first show on another, so all count.
+fn pauses(world: &ScenarioWorld) -> Vec<String> {
+    let count = world.stalls().count();
     let mut sentences = Vec::new();
-    if earlier > 0 {
-        let count = stalls.len();
-        sentences.push(format!("The last {MAX_STALLS} of {count} pauses:"));
+    if count > MAX_STALLS {
+        sentences.push(format!(
+            "The {MAX_STALLS} of {count} pauses that end nearest to the failure:"
+        ));
     }
-    for stall in &stalls[earlier..] {
+    for stall in StalledThread::nearest(world.stalls(), world.now(), MAX_STALLS) {
         sentences.push(format!("At {:.3} s, {stall}.", stall.time.0 as f64 / 1e6));
     }
     sentences
 }
 
-/// Returns whether the last event has caused `failure`, and not the lack of some event.
-fn is_immediate(failure: &Failure) -> bool {
-    matches!(
+fn last_step(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -> Vec<String> {
+    if !matches!(
         failure.kind,
         FailureKind::Violation(_) | FailureKind::Panic(_)
-    )
-}
-
-fn last_step(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -> Vec<String> {
-    if !is_immediate(failure) {
+    ) {
         return Vec::new();
     }
     let inputs = world.hosts().iter().filter_map(|host| {
@@ -86,6 +72,7 @@ fn input_text(input: &Input<MessageInfo>) -> String {
             message: MessageInfo::Other,
         } => format!("a message from server {from}"),
         Input::Message { from, message } => format!("{message:?} from server {from}"),
+        Input::Stall(stall) if stall.duration_us == 0 => "the end of all pauses".to_owned(),
         _ => format!("{input:?}"),
     }
 }

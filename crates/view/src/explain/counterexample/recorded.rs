@@ -7,6 +7,7 @@ use raftworks_check::liveness::LivenessFailure;
 use raftworks_check::{Violation, ViolationDetail, liveness};
 use raftworks_scenario::Run;
 use raftworks_scenario::recording::ReportedFailure;
+use raftworks_sim::external::StalledThread;
 use raftworks_sim::{Event, EventKind, Note, ServerId};
 
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};
@@ -79,7 +80,7 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
             Vec::new(),
         ),
     };
-    let details = details + &latest_pauses(run, &servers);
+    let details = details + &nearest_pauses(run, failure);
     let last = failure.event();
     let mut earlier = run
         .latest()
@@ -112,14 +113,16 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
     }
 }
 
-/// Returns a sentence for each of the last pauses of threads on `servers`, or else on any server.
-fn latest_pauses(run: &Run, servers: &[(ServerId, String)]) -> String {
-    let stalls = run.latest().stalls();
-    let stalls: Vec<_> = stalls
-        .filter(|stall| servers.is_empty() || servers.iter().any(|(id, _)| *id == stall.server))
-        .collect();
+/// Returns a sentence for each pause near the failure.
+fn nearest_pauses(run: &Run, failure: &RecordedFailure) -> String {
+    let world = run.latest();
+    let failed_at = match failure {
+        RecordedFailure::Violation(violation) => violation.time,
+        RecordedFailure::Liveness(..) => world.now(),
+    };
+    let stalls = world.stalls().filter(|stall| stall.time <= failed_at);
     let mut text = String::new();
-    for stall in &stalls[stalls.len().saturating_sub(MAX_PAUSES)..] {
+    for stall in StalledThread::nearest(stalls, failed_at, MAX_PAUSES) {
         let (time, duration) = (i18n::time(stall.time.0), i18n::duration(stall.duration_us));
         text.push(' ');
         text += &t!(
