@@ -240,19 +240,25 @@ func describeRequest(r *request) info {
 	return info{"type": "TimeoutNow"}
 }
 
+// describeResponse attributes a vote or an acknowledgement to the request's term, as its receiver does. The
+// response has an older term if a heartbeat has raised the server's term since the handler began.
 func describeResponse(r *request, response any) info {
 	switch m := response.(type) {
 	case *raft.AppendEntriesResponse:
 		if isHeartbeat(r.Append) {
 			return info{"type": "HeartbeatReply"}
 		}
-		described := info{"type": "AppendEntriesReply", "term": m.Term, "success": m.Success}
+		described := info{"type": "AppendEntriesReply", "term": max(m.Term, r.Append.Term), "success": m.Success}
 		if count := len(r.Append.Entries); m.Success && count > 0 {
 			described["match_index"] = r.Append.Entries[count-1].Index
 		}
 		return described
 	case *raft.RequestVoteResponse:
-		return info{"type": "RequestVoteReply", "term": m.Term, "granted": m.Granted}
+		term := m.Term
+		if m.Granted {
+			term = r.Vote.Term
+		}
+		return info{"type": "RequestVoteReply", "term": term, "granted": m.Granted}
 	case *raft.RequestPreVoteResponse:
 		return info{"type": "RequestPreVoteReply", "granted": m.Granted}
 	case *raft.InstallSnapshotResponse:
