@@ -184,7 +184,7 @@ fn with_package<T>(
     directory: &Path,
     build: impl FnOnce(&Package, &mut dyn FnMut(&str)) -> Result<T, String>,
 ) -> Result<T, String> {
-    let package = Package::find(Toolchain::find(&mut status)?, directory)?;
+    let package = Package::find(Toolchain::find(directory, &mut status)?, directory)?;
     let spinner = ProgressBar::new_spinner();
     let result = build(&package, &mut |name| {
         if name == "runtime" {

@@ -115,8 +115,12 @@ fn go_files(directory: &Path) -> Result<Overlay, String> {
     let entries = fs::read_dir(directory).map_err(|error| io_error("read", directory, &error))?;
     let paths = entries.flatten().map(|entry| entry.path());
     let is_source = |path: &PathBuf| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        // Go ignores these names, which editors use for locks and backups.
+        let is_ignored = name.starts_with(['.', '_']);
         path.extension().is_some_and(|extension| extension == "go")
-            && !path.to_string_lossy().ends_with("_test.go")
+            && !is_ignored
+            && !name.ends_with("_test.go")
     };
     let with_text = |path: PathBuf| read(&path).map(|text| (path, text));
     paths.filter(is_source).map(with_text).collect()

@@ -10,7 +10,8 @@ use crate::io_error;
 const UNSUPPORTED_STATUS: i32 = 3;
 
 const SHARING_ADVICE: &str = "help: one server has used a channel, timer or WaitGroup that another \
-    has created. If it is in a package variable, create it in `init`.";
+    has created. If it is in a package variable, create it in `init`. If you use go-deadlock, \
+    replace its locks with those of `sync`.";
 
 /// A program that speaks the process protocol.
 #[derive(Debug)]

@@ -18,14 +18,15 @@ pub struct Toolchain {
 }
 
 impl Toolchain {
-    /// Returns the installed Go if it is supported. Otherwise, has it download a release that is,
-    /// and passes a sentence about that to `on_notice`.
+    /// Returns the release that `go` uses in `directory` if it is supported. Otherwise, has it
+    /// download one that is, and passes a sentence about that to `on_notice`.
     ///
     /// # Errors
     ///
-    /// Returns an error if Go is not installed, or if the download fails.
-    pub fn find(on_notice: &mut dyn FnMut(&str)) -> Result<Toolchain, String> {
-        let installed = Environment::query(None)?;
+    /// Returns an error if the directory or Go is missing, or if the download fails.
+    pub fn find(directory: &Path, on_notice: &mut dyn FnMut(&str)) -> Result<Toolchain, String> {
+        fs::read_dir(directory).map_err(|error| io_error("read", directory, &error))?;
+        let installed = Environment::query(Command::new("go").current_dir(directory))?;
         if RELEASES
             .iter()
             .any(|release| installed.is_patch_of(release))
@@ -40,7 +41,7 @@ impl Toolchain {
     }
 
     pub(crate) fn download(release: &str) -> Result<Toolchain, String> {
-        let downloaded = Environment::query(Some(release))?;
+        let downloaded = Environment::query(Command::new("go").env("GOTOOLCHAIN", release))?;
         if !downloaded.is_patch_of(release) {
             let version = downloaded.version;
             return Err(format!(
@@ -56,6 +57,7 @@ impl Toolchain {
         go.current_dir(directory)
             .env("GOROOT", &self.root)
             .env("GOTOOLCHAIN", "local")
+            .env("GO111MODULE", "on")
             // C code would run outside our scheduler.
             .env("CGO_ENABLED", "0");
         go
@@ -71,10 +73,8 @@ struct Environment {
 }
 
 impl Environment {
-    fn query(release: Option<&str>) -> Result<Environment, String> {
-        let mut go = Command::new("go");
+    fn query(go: &mut Command) -> Result<Environment, String> {
         go.args(["env", "GOVERSION", "GOROOT", "GOCACHE", "GOMODCACHE"]);
-        go.envs(release.map(|release| ("GOTOOLCHAIN", release)));
         let text = standard_output(go.output())?;
         match text.lines().collect::<Vec<_>>()[..] {
             [version, root, build_cache, module_cache] => Ok(Environment {
@@ -97,6 +97,9 @@ impl Environment {
     }
 
     fn into_toolchain(self) -> Result<Toolchain, String> {
+        if !self.build_cache.is_absolute() {
+            return Err("Go's build cache is off; set GOCACHE to an absolute path".to_owned());
+        }
         let cache = self.build_cache.join("raftworks");
         if !self.root.starts_with(&self.module_cache) {
             let root = self.root;
