@@ -319,6 +319,7 @@ func (e *evidence) messagesAgree(view func(*sample) (uint64, uint64)) bool {
 			return false
 		}
 	}
+	hasCampaigned := map[[2]uint64]bool{}
 	return e.always(func(s *sample) bool {
 		_, last := view(s)
 		return !slices.ContainsFunc(s.sent, func(m *description) bool {
@@ -326,7 +327,15 @@ func (e *evidence) messagesAgree(view func(*sample) (uint64, uint64)) bool {
 			if m.Term > s.term {
 				return true
 			}
-			return m.Term == s.term && (m.Type == "RequestVote" && m.LastLogIndex != last || m.Type == "AppendEntries" && m.PrevLogIndex+m.Entries > last)
+			if m.Term < s.term {
+				return false
+			}
+			// Only the first request counts, because the log may grow before a lost one is repeated.
+			if campaign := [2]uint64{s.id, s.term}; m.Type == "RequestVote" && !hasCampaigned[campaign] {
+				hasCampaigned[campaign] = true
+				return m.LastLogIndex != last
+			}
+			return m.Type == "AppendEntries" && m.PrevLogIndex+m.Entries > last
 		})
 	})
 }
