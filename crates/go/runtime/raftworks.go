@@ -60,8 +60,10 @@ const (
 )
 
 var (
-	// RwRunTests, if set, replaces testing.M.Run, which it receives.
-	RwRunTests func(run func() int) int
+	// RwRunMain, if set, replaces the main function, which it receives.
+	RwRunMain func(main func())
+	// RwMayExit is set while os.Exit ends the process, and not only the node.
+	RwMayExit bool
 
 	rwCurrent    *RwNode  // The node inside Run.
 	rwDriver     guintptr // The caller of Run.

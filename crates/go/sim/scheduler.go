@@ -136,7 +136,7 @@ func frameAt(pc uintptr) runtime.Frame {
 func (s *scheduler) isInImplementation(frame runtime.Frame) bool {
 	// The linker escapes the dots in the last element of a path.
 	rest, ok := strings.CutPrefix(strings.ReplaceAll(frame.Function, "%2e", "."), s.implementation)
-	return ok && strings.IndexAny(rest, "./") == 0
+	return ok && strings.IndexAny(strings.TrimPrefix(rest, "_test"), "./") == 0
 }
 
 func position(frame runtime.Frame) string {

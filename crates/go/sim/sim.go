@@ -8,11 +8,15 @@
 package sim
 
 import (
+	"cmp"
+	"internal/runtime/maps"
 	"os"
 	"raftworks"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"syscall"
+	"unsafe"
 )
 
 // Config describes an implementation.
@@ -68,6 +72,23 @@ func init() {
 	debug.SetMaxStack(64 << 20)
 	// A module for an old release of Go gets a kind of timer that cannot use a virtual clock.
 	os.Setenv("GODEBUG", "asynctimerchan=0")
+	maps.RwKeyOrder = &assignmentOrder{latest: map[uintptr]uint64{}}
+}
+
+// assignmentOrder orders the keys of a map by their latest assignment to any map. An object that reuses an
+// address replaces its entry.
+type assignmentOrder struct {
+	count  uint64
+	latest map[uintptr]uint64
+}
+
+func (o *assignmentOrder) Record(key unsafe.Pointer) {
+	o.count++
+	o.latest[uintptr(key)] = o.count
+}
+
+func (o *assignmentOrder) Sort(keys []unsafe.Pointer) {
+	slices.SortFunc(keys, func(a, b unsafe.Pointer) int { return cmp.Compare(o.latest[uintptr(a)], o.latest[uintptr(b)]) })
 }
 
 // Serve runs nodes until standard input ends.

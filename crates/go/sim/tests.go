@@ -6,7 +6,6 @@ import (
 	"os"
 	"runtime"
 	"strconv"
-	"syscall"
 	"time"
 )
 
@@ -39,12 +38,13 @@ func UseVirtualTime(implementation string) {
 		}
 	})
 	s.isTest, s.node.IsNoisy = true, true
-	runtime.RwRunTests = func(run func() int) int { return s.runTests(run, epoch+int64(seed%1e9)) }
+	runtime.RwMayExit = true
+	runtime.RwRunMain = func(main func()) { s.runTests(main, epoch+int64(seed%1e9)) }
 }
 
-func (s *scheduler) runTests(run func() int, start int64) int {
-	// Goroutines that outlive the tests may never block again, so do not wait for them.
-	s.node.Go(func() { syscall.Exit(run()) })
+// runTests runs the main function that `go test` has generated, which ends the process.
+func (s *scheduler) runTests(main func(), start int64) {
+	s.node.Go(main)
 	for now := start; ; collectGarbage() {
 		next := s.run(now)
 		s.checkDeadlock(now, 3*time.Second, false)

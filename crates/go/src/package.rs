@@ -17,7 +17,8 @@ macro_rules! sources {
 }
 
 /// The files that are added to the standard library, so that no `go.mod` has to name them.
-const SOURCES: [(&str, &str); 14] = sources! {
+const SOURCES: [(&str, &str); 15] = sources! {
+    "internal/runtime/maps/raftworks.go": "runtime/maps.go",
     "runtime/raftworks.go": "runtime/raftworks.go",
     "raftworks/protocol.go": "client/protocol.go",
     "raftworks/raftworks.go": "client/raftworks.go",
@@ -52,7 +53,6 @@ impl Package {
     ///
     /// Returns an error unless the directory has Go files and is part of a module.
     pub fn find(toolchain: Toolchain, directory: &Path) -> Result<Package, String> {
-        fs::read_dir(directory).map_err(|error| io_error("read", directory, &error))?;
         let format = "{{if not .Standard}}{{.Name}}\t{{.ImportPath}}\t{{.Dir}}{{end}}";
         let mut list = toolchain.go(directory);
         let list = standard_output(list.args(["list", "-e", "-deps", "-f", format]).output())?;
@@ -136,6 +136,8 @@ impl Package {
 
         let mut go = self.toolchain.go(&self.directory);
         go.args(command).arg("-overlay").arg(overlay);
+        // GOFLAGS may ask for the race detector, which needs cgo.
+        go.arg("-race=false");
         go.args(["-v", "-buildvcs=false", "-ldflags=-checklinkname=0", "-o"]);
         go.arg(&executable).arg(target);
         let child = go.stdout(Stdio::null()).stderr(Stdio::piped()).spawn();

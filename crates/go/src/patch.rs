@@ -1,4 +1,4 @@
-//! The edits to Go's standard library. They call the functions in `runtime/raftworks.go`.
+//! The edits to Go's standard library. They call the functions in `runtime/`.
 //!
 //! No edit adds a line, so the positions in a stack trace stay valid.
 
@@ -76,6 +76,9 @@ const EDITS: &[(&str, Edit)] = &[
     // step, because a cache that an earlier node has filled would shift a stream of numbers.
     ("runtime/rand.go", Replace("globalRand.state.Init(*seed)", "globalRand.state.Init([32]byte{1})")),
     ("runtime/rand.go", Enter("func rand(", "if n := rwNodeOf(getg()); n != nil { return rwMix(n.seed + n.step) }")),
+    // It also depends on the addresses of keys that are pointers.
+    ("internal/runtime/maps/runtime_fast64.go", Enter("func runtime_mapassign_fast64ptr(", "if RwKeyOrder != nil { RwKeyOrder.Record(key) }")),
+    ("internal/runtime/maps/table.go", Enter("func (it *Iter) Next(", "if it.rwNext() { return }")),
     // Each node has its own random numbers. A generator in a package variable would be shared.
     ("math/rand/rand.go", Import("runtime")),
     ("math/rand/rand.go", Replace("runtime_rand runtime.rand", "runtime_rand runtime.RwRand")),
@@ -93,7 +96,7 @@ const EDITS: &[(&str, Edit)] = &[
     ("runtime/panic.go", Replace("\tpreprintpanics(&p)\n", "\tif RwInNode() { runningPanicDefers.Add(-1); RwFail(e) }; preprintpanics(&p)\n")),
     ("runtime/panic.go", Enter("func sync_fatal(", "RwFail(s)")),
     ("runtime/panic.go", Enter("func internal_sync_fatal(", "RwFail(s)")),
-    ("os/proc.go", Enter("func Exit(", "runtime.RwFail(\"os.Exit or log.Fatal was called\")")),
+    ("os/proc.go", Enter("func Exit(", "if !runtime.RwMayExit { runtime.RwFail(\"os.Exit or log.Fatal was called\") }")),
     // Real files, sockets and processes are not simulated.
     ("os/file.go", Enter("func OpenFile(", "runtime.RwUse(\"a real file\")")),
     ("os/exec.go", Enter("func StartProcess(", "runtime.RwUse(\"another process\")")),
@@ -101,8 +104,9 @@ const EDITS: &[(&str, Edit)] = &[
     ("net/sock_posix.go", Enter("func socket(", "runtime.RwUse(\"a real socket\")")),
     // Standard output carries the protocol, and a logger may capture os.Stdout before our code runs.
     ("os/file.go", Replace("NewFile(uintptr(syscall.Stdout), ", "NewFile(uintptr(syscall.Stderr), ")),
-    // Tests run in a node, even if their package has its own TestMain.
-    ("testing/testing.go", Enter("func (m *M) Run(", "if runtime.RwRunTests != nil && !runtime.RwInNode() { return runtime.RwRunTests(m.Run) }")),
+    // Tests run in a node, together with their TestMain. That may call os.Exit, but a test may not.
+    ("runtime/proc.go", Replace("fn := main_main", "if RwRunMain != nil { RwRunMain(main_main) }; fn := main_main")),
+    ("testing/testing.go", Enter("func (m *M) Run(", "runtime.RwMayExit = false; defer func() { runtime.RwMayExit = true }()")),
 ];
 
 /// Returns the new text of each edited file in the standard library at `source`.
