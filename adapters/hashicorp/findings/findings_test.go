@@ -37,12 +37,15 @@ type server struct {
 	// isMonotonic is set if the log store cannot have gaps, like raft-wal.
 	isMonotonic bool
 	usesPreVote bool
+	// notify, if set, receives each change of leadership. The main goroutine waits for that.
+	notify chan bool
 }
 
 func (s *server) start(t *testing.T, id raft.ServerID, electionTimeout time.Duration, voters ...raft.ServerID) *server {
 	config := raft.DefaultConfig()
 	config.LocalID, config.Logger, config.PreVoteDisabled = id, hclog.NewNullLogger(), !s.usesPreVote
 	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
+	config.NotifyCh = s.notify
 	var members raft.Configuration
 	for _, voter := range voters {
 		members.Servers = append(members.Servers, raft.Server{ID: voter, Address: raft.ServerAddress(voter)})
@@ -182,6 +185,24 @@ func TestHeartbeatRacesWithMainGoroutineAndTermDecreases(t *testing.T) {
 	}
 }
 
+func TestHeartbeatRacesWithNewLeaderWhichAppendsInAnotherLeadersTerm(t *testing.T) {
+	s := &server{notify: make(chan bool)}
+	s.answer = func(_ raft.ServerID, request *raft.AppendEntriesRequest) uint64 { return request.Term }
+	s.start(t, "1", timeout, "1", "2", "3")
+
+	// The server has won, but server 3 wins the next term before the main goroutine continues.
+	<-s.LeaderCh()
+	next := s.CurrentTerm() + 1
+	s.heartbeat(raft.RPC{Command: &raft.AppendEntriesRequest{RPCHeader: from("3"), Term: next}, RespChan: make(chan raft.RPCResponse, 1)})
+	<-s.notify
+
+	var entry raft.Log
+	await(t, "the no-op entry", func() bool { return s.store.GetLog(2, &entry) == nil })
+	if entry.Term != next {
+		t.Errorf("the entry has term %d, and server 3 leads term %d", entry.Term, next)
+	}
+}
+
 // appendUpToFive gives a follower the entries 2 to 5 of term 2.
 func (s *server) appendUpToFive(t *testing.T, commitIndex uint64) {
 	request := &raft.AppendEntriesRequest{RPCHeader: from("2"), Term: 2, PrevLogEntry: 1, PrevLogTerm: 1, LeaderCommitIndex: commitIndex}
@@ -241,6 +262,27 @@ func TestSnapshotKeepsConflictingEntries(t *testing.T) {
 	next := &raft.AppendEntriesRequest{RPCHeader: from("3"), Term: 3, PrevLogEntry: 3, PrevLogTerm: 3, Entries: []*raft.Log{{Index: 4, Term: 3}}}
 	if (<-s.deliver(next)).Response.(*raft.AppendEntriesResponse).Success {
 		t.Error("the entry was accepted")
+	}
+}
+
+func TestFollowerRefusesEntriesThatFollowItsSnapshot(t *testing.T) {
+	s := (&server{requests: make(chan raft.RPC)}).start(t, "1", time.Hour, "1", "2", "3")
+	config := s.ReloadableConfig()
+	config.TrailingLogs = 2
+	if err := s.ReloadConfig(config); err != nil {
+		t.Fatal(err)
+	}
+	// The snapshot agrees with the log, which keeps only the uncommitted entries 4 and 5.
+	s.appendUpToFive(t, 0)
+	s.installUpToThree(t, "2", 2)
+
+	// The next leader must replace those, and tries each previous entry that the two have in common.
+	entries := []*raft.Log{{Index: 1, Term: 1}, {Index: 2, Term: 2}, {Index: 3, Term: 2}, {Index: 4, Term: 3}}
+	for previous, term := range []uint64{0, 1, 2, 2} {
+		request := &raft.AppendEntriesRequest{RPCHeader: from("3"), Term: 3, PrevLogEntry: uint64(previous), PrevLogTerm: term, Entries: entries[previous:]}
+		if (<-s.deliver(request)).Response.(*raft.AppendEntriesResponse).Success {
+			t.Errorf("the entries after %d were accepted", previous)
+		}
 	}
 }
 

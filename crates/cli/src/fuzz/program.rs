@@ -14,6 +14,8 @@ use crate::program::{self, ProgramArguments};
 
 const SNAPSHOT_RULE: &str = "A follower that installs a snapshot keeps the entries after it if and \
     only if it has the snapshot's last entry, with the same term (Figure 13).";
+const START_RULE: &str = "`Start` appends a command only if the server is still the leader \
+    when it does so (§5.3).";
 
 /// Collects the results of a program's seeds that a result file does not keep.
 pub(super) struct ProgramSearch {
@@ -112,11 +114,14 @@ impl ProgramSearch {
     }
 }
 
-/// Returns the rules that Build teaches for `property`, and the one for snapshots, which it omits.
+/// Returns the rules that Build teaches for `property`, and those that only the lab needs.
 pub(super) fn related_rules(property: Property) -> Vec<&'static str> {
     let mut rules = raftworks_stages::explain::related_rules(property);
     if let Property::LogMatching | Property::NoCommittedTruncation = property {
         rules.push(SNAPSHOT_RULE);
+    }
+    if property == Property::LogMatching {
+        rules.push(START_RULE);
     }
     rules
 }

@@ -150,6 +150,7 @@ mod full {
     #[ignore = "needs Go"]
     fn each_supported_release_of_go_runs_a_lab() {
         let lab = Lab::with_flaw("none");
+        lab.expect(0, &format!("cp '{TESTDATA}/maps_test.go' ."));
         for release in raftworks_go::RELEASES {
             lab.expect(
                 0,
@@ -187,6 +188,83 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         }
         let lab = Lab::with_flaw("ends-with-b");
         lab.expect(1, "raftworks go fuzz . --part c --shrink-time-limit 1s");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn bug_in_a_part_does_not_make_it_look_unfinished() {
+        let lab = Lab::with_flaw("ignores-snapshots");
+        let report = lab.expect(
+            1,
+            "raftworks go fuzz . --seeds 0..60 --shrink-time-limit 1s",
+        );
+        assert_says(&report, &["D (snapshots)"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn repeated_vote_request_keeps_the_checks_of_rpcs() {
+        let lab = Lab::with_flaw("none");
+        let call = r#"r.host.Invoke(peer, "OnBallot", \&ballot, \&BallotResult{})"#;
+        let repeat = format!(
+            "s/var result BallotResult/&; defer func() {{ time.Sleep(time.Second); {call} }}()/"
+        );
+        lab.expect(0, &format!("sed -i.old '{repeat}' replica.go"));
+        let report = lab.expect(0, "raftworks go fuzz . --seeds 0..2");
+        assert!(!report.contains("RPCs"), "{report}");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn editor_files_and_go_settings_do_not_break_the_build() {
+        let lab = Lab::with_flaw("none");
+        lab.expect(0, "ln -s missing '.#raft.go'");
+        lab.expect(0, "GOFLAGS=-race GO111MODULE=off raftworks go build .");
+        assert_says(
+            &lab.expect(2, "GOCACHE=off raftworks go build ."),
+            &["set GOCACHE"],
+        );
+
+        let newest = raftworks_go::RELEASES[0].trim_start_matches("go");
+        lab.expect(0, &format!("sed -i.old 's/^go .*/go {newest}/' ../go.mod"));
+        lab.expect(
+            0,
+            r#"cd / && GOTOOLCHAIN=auto raftworks go build "$OLDPWD""#,
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn test_main_runs_in_virtual_time_and_decides_the_result() {
+        let lab = Lab::with_flaw("none");
+        lab.expect(0, &format!("cp '{TESTDATA}/main_test.go' ."));
+        let test = "raftworks go test . --seed 1 --run";
+        lab.expect(0, &format!("{test} Setup"));
+        lab.expect(1, &format!("{test} Teardown"));
+        assert_says(
+            &lab.expect(1, &format!("{test} Exit")),
+            &["os.Exit", "main_test.go:"],
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn pause_is_named_although_the_race_shows_on_another_server() {
+        let lab = Lab::with_flaw("race-appends-after-step-down");
+        let scenario = "
+            servers 3
+            latency 10ms
+            disk 1ms
+            client every 10ms..100ms outstanding 8 timeout 1s reads 100% index
+            at 800ms timeout 2
+            at 800ms stall 1 26ms points 0 to 999
+            until 1s";
+        std::fs::write(lab.package.join("race.raft"), scenario).expect("a file");
+        let report = lab.expect(1, "raftworks go fuzz . --scenario race.raft --seeds 5..6");
+        assert_says(
+            &report,
+            &["Input of server 2", "a thread of server 1 paused"],
+        );
     }
 
     #[test]
@@ -361,7 +439,7 @@ mod campaign {
     use super::*;
 
     /// Each bug, and a part of the report on it.
-    const BUGS: [(&str, &str); 12] = [
+    const BUGS: [(&str, &str); 13] = [
         ("keeps-conflicting-suffix", "Log Matching"),
         ("repeated-snapshot-erases-log", "(Figure 13)"),
         ("stores-vote-only-in-new-term", "Vote Durable"),
@@ -373,6 +451,7 @@ mod campaign {
         ("withdraws-own-vote", "One Vote per Term"),
         ("counts-old-votes", "Quorum for Leadership"),
         ("race-sends-in-later-term", "Appends Come from Leaders"),
+        ("race-appends-after-step-down", "`Start` appends"),
         ("race-delivers-out-of-order", "applyCh got index"),
     ];
 
@@ -461,6 +540,6 @@ mod hashicorp {
     #[ignore = "needs Go"]
     fn findings_reproduce_without_the_adapter() {
         let report = adapter().expect(0, "raftworks go test findings --seeds 0..4");
-        assert_says(&report, &["8 tests"]);
+        assert_says(&report, &["10 tests"]);
     }
 }

@@ -144,8 +144,12 @@ func (r *Replica) Leadership() (term int, leads bool) {
 
 // Submit appends a command if the replica leads. Otherwise, index is 0.
 func (r *Replica) Submit(command interface{}) (index, term int) {
+	var hasLed bool
+	if flaw == "race-appends-after-step-down" {
+		_, hasLed = r.Leadership()
+	}
 	r.exclusively(func() {
-		if term = r.currentTerm; r.role == leader {
+		if term = r.currentTerm; r.role == leader || hasLed {
 			if r.lastIndex() >= hiddenFrom {
 				r.log = append(r.log, Entry{Term: term})
 			}
@@ -388,7 +392,7 @@ func (r *Replica) OnImage(image *Image, result *BatchResult) {
 			return
 		}
 		isRepeated := index == r.base && flaw == "repeated-snapshot-erases-log"
-		if index <= r.commitIndex && !isRepeated {
+		if index <= r.commitIndex && !isRepeated || flaw == "ignores-snapshots" {
 			return
 		}
 		var kept []Entry
