@@ -538,6 +538,19 @@ mod hashicorp {
 
     #[test]
     #[ignore = "needs Go"]
+    fn race_with_a_disk_write_is_named() {
+        let directory = temp_path("failures");
+        let fuzz =
+            format!("raftworks go fuzz . --shrink-time-limit 600s --output-dir '{directory}'");
+        let race = adapter().expect(1, &format!("{fuzz} --seeds 60..61"));
+        let overlap = "began a disk write while the one for an earlier input (ElectionTimeout)";
+        assert_says(&race, &["Term Monotonicity", "Heartbeat", overlap]);
+        let no_race = adapter().expect(1, &format!("{fuzz} --seeds 31..32"));
+        assert!(!no_race.contains("began a disk write"), "{no_race}");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
     fn findings_reproduce_without_the_adapter() {
         let report = adapter().expect(0, "raftworks go test findings --seeds 0..4");
         assert_says(&report, &["10 tests"]);

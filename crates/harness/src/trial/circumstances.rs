@@ -62,7 +62,46 @@ fn last_step(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -> Vec<St
             }
             _ => None,
         });
-    inputs.chain(conflict).collect()
+    let writes = world.hosts().iter().filter_map(|host| {
+        let has_acted = !host.node().external()?.inputs_in(failure.event).is_empty();
+        if !has_acted || !world.capabilities()?.stalls {
+            return None;
+        }
+        overlapping_writes(lives.iter().rfind(|life| life.setup.id == host.id().0)?)
+    });
+    inputs.chain(conflict).chain(writes).collect()
+}
+
+/// Reports a disk write in the last step of `life` that began before the previous one had finished.
+/// A thread that waits for the disk can lose a race without any pause.
+fn overlapping_writes(life: &Life) -> Option<String> {
+    let flush_token = |step| {
+        outputs(step).iter().rev().find_map(|output| match output {
+            Output::Flush(token) => Some(*token),
+            _ => None,
+        })
+    };
+    let (last, earlier) = life.steps.split_last()?;
+    flush_token(last)?;
+    let previous = earlier
+        .iter()
+        .rposition(|step| flush_token(step).is_some())?;
+    let finished = flush_token(&earlier[previous]).map(Input::Flushed);
+    if life.steps[previous + 1..]
+        .iter()
+        .any(|step| step.input == finished)
+    {
+        return None;
+    }
+    let cause = earlier[previous]
+        .input
+        .as_ref()?
+        .map_message(|_| MessageInfo::Other);
+    Some(format!(
+        "Server {} began a disk write while the one for an earlier input ({}) was in progress.",
+        life.setup.id,
+        input_text(&cause)
+    ))
 }
 
 fn input_text(input: &Input<MessageInfo>) -> String {
