@@ -28,6 +28,8 @@ type server struct {
 	heartbeat func(raft.RPC)
 	// answer, if set, plays the other servers. They grant every vote.
 	answer func(to raft.ServerID, request *raft.AppendEntriesRequest) (term uint64)
+	// beforeResponse, if set, is called when a real server has handled a request.
+	beforeResponse func(request *raft.AppendEntriesRequest)
 	// beforeTerm, if set, is called before a term is stored.
 	beforeTerm func(term uint64)
 	// beforeRead, if set, is called before an entry is read.
@@ -93,6 +95,9 @@ func (t transport) AppendEntriesPipeline(to raft.ServerID, address raft.ServerAd
 }
 
 func (t transport) AppendEntries(to raft.ServerID, address raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
+	if t.beforeResponse != nil {
+		defer t.beforeResponse(request)
+	}
 	if t.answer == nil {
 		return t.InmemTransport.AppendEntries(to, address, request, response)
 	}
@@ -349,6 +354,28 @@ func TestLeaderThatRemovesItselfCanBlockElections(t *testing.T) {
 		}
 		return other.CurrentTerm() > term+10
 	})
+}
+
+func TestLeaderThatIsRemovingItselfVerifiesItsLeadershipAlone(t *testing.T) {
+	// The response to the removal never arrives. The long timeout stands for a slow clock.
+	old := &server{beforeResponse: func(request *raft.AppendEntriesRequest) {
+		if count := len(request.Entries); count > 0 && request.Entries[count-1].Type == raft.LogConfiguration {
+			<-t.Context().Done()
+		}
+	}}
+	old.start(t, "1", time.Hour, "1", "2")
+	other := (&server{}).start(t, "2", timeout, "1", "2")
+	old.Connect(other.LocalAddr(), other.InmemTransport)
+	other.Connect(old.LocalAddr(), old.InmemTransport)
+	await(t, "a transfer to server 1", func() bool { return other.LeadershipTransfer().Error() == nil })
+	await(t, "a write on server 1", func() bool { return old.Apply(nil, 0).Error() == nil })
+
+	old.RemoveServer("1", 0, 0)
+	await(t, "a write on server 2", func() bool { return other.Apply(nil, 0).Error() == nil })
+
+	if err := old.VerifyLeader().Error(); err != nil {
+		t.Errorf("the verification ended with %v", err)
+	}
 }
 
 func TestRefusalInPipelineStopsReplication(t *testing.T) {

@@ -553,6 +553,6 @@ mod hashicorp {
     #[ignore = "needs Go"]
     fn findings_reproduce_without_the_adapter() {
         let report = adapter().expect(0, "raftworks go test findings --seeds 0..4");
-        assert_says(&report, &["10 tests"]);
+        assert_says(&report, &["11 tests"]);
     }
 }
