@@ -88,16 +88,20 @@ const BROWSER: &[TaskStep] = &[
     )
     .needs(&[NPM]),
     step("end-to-end", "end-to-end tests in Chromium", chromium).needs(browsers::CHROMIUM),
-    // At the background's low priority, Firefox may not start in time on a busy machine.
+    step("wasm", "wasm-bindgen-test in Chromium", wasm).needs(browsers::CHROMIUM),
     step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox).needs(browsers::FIREFOX),
 ];
 
-/// Second phase, background: mostly compiling, while the browser tests mostly wait.
-const WASM: &[TaskStep] =
-    &[step("wasm", "wasm-bindgen-test in Chromium", wasm).needs(browsers::CHROMIUM)];
+/// Second phase, background. At its low priority, a process can get almost no CPU time for minutes,
+/// so tests with timeouts belong in the foreground.
+const WASM: &[TaskStep] = &[step(
+    "wasm-build",
+    "the tests for wasm-bindgen-test compile",
+    build_wasm_tests,
+)];
 
 /// Added to the second phase's foreground by `--full`.
-const FULL_BROWSER: &[TaskStep] = &[
+const FULL_FOREGROUND: &[TaskStep] = &[
     step(
         "views",
         "accessibility of every view: axe, contrast and target sizes",
@@ -112,6 +116,12 @@ const FULL_BROWSER: &[TaskStep] = &[
     .needs(browsers::CHROMIUM),
     step("firefox", "end-to-end tests in Firefox", firefox).needs(browsers::FIREFOX),
     step("webkit", "end-to-end tests in WebKit", webkit).needs(browsers::WEBKIT),
+    step(
+        "go-releases",
+        "`raftworks go` with each supported release of Go",
+        adapters::go_full,
+    )
+    .needs(&[GO]),
 ];
 
 /// Added to the second phase's background by `--full`.
@@ -148,12 +158,6 @@ const FULL_BUILDS: &[TaskStep] = &[
         adapters::test_current,
     )
     .needs(&[GO]),
-    step(
-        "go-releases",
-        "`raftworks go` with each supported release of Go",
-        adapters::go_full,
-    )
-    .needs(&[GO]),
     step("benchmarks", "the benchmarks compile", bench::compile),
     step(
         "release",
@@ -181,7 +185,7 @@ pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
     let TestArguments { full, list, .. } = *arguments;
     let only = arguments.only.as_deref();
     let default = [NATIVE, BUILD, BROWSER, WASM].concat();
-    let extra = [FULL_BROWSER, FULL_BUILDS].concat();
+    let extra = [FULL_FOREGROUND, FULL_BUILDS].concat();
     if list {
         run_steps("test", &default, None, true)?;
         println!("\nWith --full:");
@@ -195,7 +199,7 @@ pub(crate) fn run(arguments: &TestArguments) -> TaskResult {
     }
     let if_full = |steps: &'static [TaskStep]| if full { steps } else { &[] };
     let mut native = NATIVE.to_vec();
-    let mut foreground = [BROWSER, if_full(FULL_BROWSER)].concat();
+    let mut foreground = [BROWSER, if_full(FULL_FOREGROUND)].concat();
     let mut background = [WASM, if_full(FULL_BUILDS)].concat();
 
     let all = [NATIVE, BUILD, &foreground, &background].concat();
@@ -428,9 +432,12 @@ fn wasm_firefox() -> TaskResult {
     wasm_tests("GECKODRIVER", browsers::firefox()?)
 }
 
-/// Runs the wasm-bindgen tests with `driver`, passed in the environment variable `variable`.
-fn wasm_tests(variable: &str, driver: PathBuf) -> TaskResult {
-    let bindgen = tools::for_wasm_tests()?;
+fn build_wasm_tests() -> TaskResult {
+    tools::wasm_target()?;
+    run_command(wasm_test_command().arg("--no-run"))
+}
+
+fn wasm_test_command() -> Command {
     let mut command = cargo(&[
         "test",
         "--package",
@@ -443,6 +450,13 @@ fn wasm_tests(variable: &str, driver: PathBuf) -> TaskResult {
     command.args(["--test", "digests", "--test", "page"]);
     // These tests run in seconds but take minutes to optimize.
     command.args(["--config", "profile.test.opt-level=0"]);
+    command
+}
+
+/// Runs the wasm-bindgen tests with `driver`, passed in the environment variable `variable`.
+fn wasm_tests(variable: &str, driver: PathBuf) -> TaskResult {
+    let bindgen = tools::for_wasm_tests()?;
+    let mut command = wasm_test_command();
     // The test runner uses the first driver variable that it finds.
     for other in ["CHROMEDRIVER", "GECKODRIVER"] {
         command.env_remove(other);
