@@ -35,6 +35,9 @@ const SOURCES: [(&str, &str); 15] = sources! {
     "raftworks/lab/trial.go": "lab/trial.go",
 };
 
+/// Overrides `GOFLAGS=-race`, because the race detector needs cgo.
+const NO_RACE: &str = "-race=false";
+
 /// A Go package of the user.
 #[derive(Debug)]
 pub struct Package {
@@ -55,7 +58,8 @@ impl Package {
     pub fn find(toolchain: Toolchain, directory: &Path) -> Result<Package, String> {
         let format = "{{if not .Standard}}{{.Name}}\t{{.ImportPath}}\t{{.Dir}}{{end}}";
         let mut list = toolchain.go(directory);
-        let list = standard_output(list.args(["list", "-e", "-deps", "-f", format]).output())?;
+        list.args(["list", NO_RACE, "-e", "-deps", "-f", format]);
+        let list = standard_output(list.output())?;
         let mut rows = list
             .lines()
             .map(|line| line.split('\t').collect::<Vec<_>>());
@@ -135,9 +139,7 @@ impl Package {
         let executable = folder.join(format!("program{}", std::env::consts::EXE_SUFFIX));
 
         let mut go = self.toolchain.go(&self.directory);
-        go.args(command).arg("-overlay").arg(overlay);
-        // GOFLAGS may ask for the race detector, which needs cgo.
-        go.arg("-race=false");
+        go.args(command).args([NO_RACE, "-overlay"]).arg(overlay);
         go.args(["-v", "-buildvcs=false", "-ldflags=-checklinkname=0", "-o"]);
         go.arg(&executable).arg(target);
         let child = go.stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
