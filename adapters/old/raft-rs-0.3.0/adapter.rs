@@ -104,8 +104,11 @@ impl<const TRUSTS_MUST_SYNC: bool> RaftRs<TRUSTS_MUST_SYNC> {
                 self.ticker.tick(&mut self.raw, io);
             }
             Input::ElectionTimeout if self.raw.raft.promotable() => drop(self.raw.campaign()),
-            Input::ElectionTimeout | Input::Flushed(_) | Input::PauseApply | Input::ResumeApply => {
-            }
+            Input::ElectionTimeout
+            | Input::Flushed(_)
+            | Input::PauseApply
+            | Input::ResumeApply
+            | Input::Stall(_) => {}
             Input::Message { message, .. } => drop(self.raw.step(message)),
             Input::Propose(command) => {
                 if self.raw.propose(Vec::new(), encode(command)).is_err() {

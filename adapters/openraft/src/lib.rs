@@ -212,6 +212,7 @@ fn handle(raft: Raft, host: Host, input: Input<Message>) {
         Input::Compact => spawn(async move { raft.trigger().snapshot().await }),
         Input::PauseApply => host.lock().paused_appliers = Some(Vec::new()),
         Input::ResumeApply => host.lock().paused_appliers = None,
+        Input::Stall(_) => unreachable!("not declared"),
     }
 }
 
