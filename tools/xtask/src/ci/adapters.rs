@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::install::prerequisites::{GO, require};
+use crate::install::prerequisites::{GO, PROTOC, require};
 use crate::install::tools;
 use crate::process::{cargo, output, run};
 
@@ -109,6 +109,7 @@ fn run_ignored_cli_tests(filter: &str) -> TaskResult {
 /// Runs all tests of all Rust adapters: each known bug is found and shrunk, and each fixed release
 /// passes 20,000 seeds.
 pub(crate) fn campaign() -> TaskResult {
+    require(&[PROTOC])?;
     for manifest in [manifests(OLD)?, manifests(CURRENT)?].concat() {
         let mut test = adapter_command("test", &manifest);
         // Some tests limit the search by time, so they must not compete for a CPU core.
@@ -126,6 +127,7 @@ pub(crate) fn etcd_campaign() -> TaskResult {
 
 /// Prints the events per second of each current adapter, on one CPU core.
 pub(crate) fn bench() -> TaskResult {
+    require(&[PROTOC])?;
     for manifest in manifests(CURRENT)? {
         run(adapter_command("run", &manifest).args(["--release", "--example", "events"]))?;
     }

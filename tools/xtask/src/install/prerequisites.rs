@@ -56,6 +56,12 @@ pub(crate) const WEBKIT_DRIVER: Prerequisite =
     linux_only(&["WebKitWebDriver"], "webkit2gtk-driver");
 pub(crate) const XVFB: Prerequisite = linux_only(&["Xvfb"], "xvfb");
 pub(crate) const GO: Prerequisite = optional(&["go"], "golang-go", "run `brew install go`");
+/// The Protocol Buffers compiler, which the build script of `sailing-proto` runs.
+pub(crate) const PROTOC: Prerequisite = optional(
+    &["protoc"],
+    "protobuf-compiler",
+    "run `brew install protobuf`",
+);
 pub(crate) const SHELLCHECK: Prerequisite = optional(
     &["shellcheck"],
     "shellcheck",

@@ -12,7 +12,7 @@ use crate::TaskResult;
 use crate::build::{npm_package, playground, site, size};
 use crate::ci::{adapters, release, static_checks};
 use crate::install::prerequisites::{
-    CURL, GIT, GO, Host, NPM, PYTHON, Prerequisite, SHELLCHECK, require,
+    CURL, GIT, GO, Host, NPM, PROTOC, PYTHON, Prerequisite, SHELLCHECK, require,
 };
 use crate::install::{browsers, tools};
 use crate::measure::bench;
@@ -157,7 +157,7 @@ const FULL_BUILDS: &[TaskStep] = &[
         "the adapters for all current releases, and the Go clients",
         adapters::test_current,
     )
-    .needs(&[GO]),
+    .needs(&[GO, PROTOC, PYTHON]),
     step("benchmarks", "the benchmarks compile", bench::compile),
     step(
         "release",
