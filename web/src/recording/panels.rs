@@ -175,6 +175,7 @@ pub(crate) fn properties(player: &Player, view: &PropertiesView) -> Html {
             <section class={is_violated.then_some("is-bad")} data-verdict="violated">
                 <h2>{ icon(Icon::Cross) }{ t!("recording-violated", count = view.violated.len()) }</h2>
                 { findings(&view.violated) }
+                { for view.pauses.iter().map(|pause| html! { <p>{ pause }</p> }) }
             </section>
             <section data-verdict="checked">
                 <h2>{ icon(Icon::Check) }{ t!("recording-checked", count = view.checked.len()) }</h2>

@@ -85,21 +85,16 @@ fn after<'a>(text: &'a str, label: &str) -> &'a str {
 }
 
 mod quick {
-    use raftworks_scenario::Run;
     use raftworks_scenario::recording::Recording;
-    use raftworks_view::explain::counterexample::{RecordedFailure, explain_recording};
+    use raftworks_view::recording::RecordedRun;
 
     use super::*;
 
-    /// Plays a recording, and returns what the playground says about its violation.
-    fn explain(recording: &str) -> String {
+    /// Plays a recording, and returns the pauses that the playground lists for it.
+    fn pauses_in(recording: &str) -> String {
         let recording = Recording::parse(recording).expect("a recording");
-        let (world, _) = recording.play().expect("it plays as recorded");
-        let scenario = recording.scenario();
-        let mut run = Run::new(scenario.clone(), recording.seed());
-        while run.next_event_by(scenario.until).is_some() {}
-        let failure = RecordedFailure::Violation(world.violations()[0].clone());
-        explain_recording(&run, &failure).details
+        let recorded = RecordedRun::play(&recording).expect("it plays as recorded");
+        recorded.properties().pauses.join(" ")
     }
 
     #[test]
@@ -117,8 +112,8 @@ mod quick {
         ];
         assert_says(&report, &phrases);
         let recording = std::fs::read_to_string(lab.package.join(after(&report, "Recording:")));
-        let explanation = explain(&recording.expect("a recording"));
-        assert_says(&explanation, &["paused for", "called from replica.go:"]);
+        let pauses = pauses_in(&recording.expect("a recording"));
+        assert_says(&pauses, &["paused for", "called from replica.go:"]);
 
         let mut files = lab.files();
         files.retain(|path, _| !path.to_string_lossy().contains("raftworks-failures"));

@@ -7,9 +7,13 @@ use raftworks_check::liveness::RecoveryMonitor;
 use raftworks_check::{PROPERTIES, Property, Requirement, Violation, liveness};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::Time;
+use raftworks_sim::external::StalledThread;
 
 use crate::explain::counterexample::RecordedFailure;
 use crate::{i18n, t};
+
+/// The number of pauses of threads that the panel names.
+const MAX_PAUSES: usize = 3;
 
 /// Something that a run is checked for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -100,6 +104,8 @@ pub struct PropertiesView {
     pub reported: Option<ReportedFinding>,
     /// The violated properties, in the order of their first violations.
     pub violated: Vec<Finding>,
+    /// A sentence for each pause of a thread near the failure, which can point to a race.
+    pub pauses: Vec<String>,
     /// The properties that hold, but have a warning.
     pub warnings: Vec<Finding>,
     /// The names of the properties without a violation, the paper's first.
@@ -172,16 +178,39 @@ impl super::RecordedRun {
             moment: failure.events(),
             headline: failure.headline().to_owned(),
         });
+        if let Some(failure) = &self.failure {
+            view.pauses = self.pauses_near(self.time_of(failure));
+        }
         view
     }
 
+    fn pauses_near(&self, failed_at: Time) -> Vec<String> {
+        let stalls = self.run.latest().stalls();
+        let earlier = stalls.filter(|stall| stall.time <= failed_at);
+        let mut sentences = Vec::new();
+        for stall in StalledThread::nearest(earlier, failed_at, MAX_PAUSES) {
+            sentences.push(t!(
+                "recording-pause",
+                time = i18n::time(stall.time.0),
+                server = stall.server,
+                duration = i18n::duration(stall.duration_us),
+                place = stall.place
+            ));
+        }
+        sentences
+    }
+
+    fn time_of(&self, failure: &RecordedFailure) -> Time {
+        let index = self.run.event_index();
+        let summary = index.and_then(|index| index.summaries().get(failure.event() as usize));
+        summary.map_or(Time(0), |summary| summary.time)
+    }
+
     fn finding(&self, failure: &RecordedFailure) -> Finding {
-        let (event, index) = (failure.event(), self.run.event_index());
-        let summary = index.and_then(|index| index.summaries().get(event as usize));
         Finding {
             name: failure.property(),
-            event,
-            time: i18n::time(summary.map_or(Time(0), |summary| summary.time).0),
+            event: failure.event(),
+            time: i18n::time(self.time_of(failure).0),
             detail: failure.observation(),
         }
     }

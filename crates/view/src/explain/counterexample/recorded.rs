@@ -7,16 +7,12 @@ use raftworks_check::liveness::LivenessFailure;
 use raftworks_check::{Violation, ViolationDetail, liveness};
 use raftworks_scenario::Run;
 use raftworks_scenario::recording::ReportedFailure;
-use raftworks_sim::external::StalledThread;
 use raftworks_sim::{Event, EventKind, Note, ServerId};
 
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};
 use super::text::{headline, to_sentence};
 use super::{Counterexample, CounterexampleStep, Highlights, servers_to_highlight};
-use crate::{describe, i18n, t};
-
-/// The number of pauses of threads that an explanation names.
-const MAX_PAUSES: usize = 3;
+use crate::{describe, t};
 
 /// The failure that a run of an external implementation shows.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -80,7 +76,6 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
             Vec::new(),
         ),
     };
-    let details = details + &nearest_pauses(run, failure);
     let last = failure.event();
     let mut earlier = run
         .latest()
@@ -111,29 +106,6 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
         steps,
         highlights: vec![(last, Highlights { servers, arrows })],
     }
-}
-
-/// Returns a sentence for each pause near the failure.
-fn nearest_pauses(run: &Run, failure: &RecordedFailure) -> String {
-    let world = run.latest();
-    let failed_at = match failure {
-        RecordedFailure::Violation(violation) => violation.time,
-        RecordedFailure::Liveness(..) => world.now(),
-    };
-    let stalls = world.stalls().filter(|stall| stall.time <= failed_at);
-    let mut text = String::new();
-    for stall in StalledThread::nearest(stalls, failed_at, MAX_PAUSES) {
-        let (time, duration) = (i18n::time(stall.time.0), i18n::duration(stall.duration_us));
-        text.push(' ');
-        text += &t!(
-            "recording-pause",
-            time,
-            server = stall.server,
-            duration,
-            place = stall.place
-        );
-    }
-    text
 }
 
 /// Builds the counterexample for a failure that a test reported, and that violates no property.
