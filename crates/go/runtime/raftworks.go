@@ -57,6 +57,8 @@ const (
 	rwMaxChecks = 500
 	// The size of the heap at which it does so earlier.
 	rwMaxHeap = 2 << 30
+	// The size of a goroutine's stack, in bytes, above which a recursion counts as endless.
+	rwMaxStack = 32 << 20
 )
 
 var (
@@ -197,6 +199,14 @@ func rwWatch() bool {
 		}
 	}
 	return true
+}
+
+// rwStackGrew interrupts a step in which a goroutine's stack has become too large.
+func rwStackGrew(gp *g) {
+	if rwScheduling && gp.stack.hi-gp.stack.lo > rwMaxStack {
+		rwIsStuck = true
+		gp.preempt, gp.stackguard0 = true, stackPreempt
+	}
 }
 
 // Drop frees the node's goroutines without running their deferred calls, as a crash would. It follows

@@ -53,7 +53,8 @@ func stack(pcs []uintptr) (lines []string) {
 	for _, frame := range frames(pcs) {
 		lines = append(lines, fmt.Sprintf("  in %s at %s", path.Base(frame.Function), position(frame)))
 	}
-	return lines
+	// A recursive function would fill the screen.
+	return slices.Compact(lines)
 }
 
 func callers() []uintptr {

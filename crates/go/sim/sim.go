@@ -68,8 +68,6 @@ const minHeap uint64 = 32 << 20
 func init() {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1)
-	// Endless recursion should fail long before the memory runs out.
-	debug.SetMaxStack(64 << 20)
 	// A module for an old release of Go gets a kind of timer that cannot use a virtual clock.
 	os.Setenv("GODEBUG", "asynctimerchan=0")
 	maps.RwKeyOrder = &assignmentOrder{latest: map[uintptr]uint64{}}

@@ -41,6 +41,8 @@ const EDITS: &[(&str, Edit)] = &[
     ("runtime/proc.go", Enter("func findRunnable(", "if rwScheduling { return rwCurrent.pick(), false, false }")),
     // Real time must not preempt a goroutine, except to report an endless loop.
     ("runtime/proc.go", Enter("func retake(", "if rwWatch() { return 0 }")),
+    // Endless recursion is reported in the same way.
+    ("runtime/stack.go", Replace("casgstatus(gp, _Gcopystack, _Grunning)", "casgstatus(gp, _Gcopystack, _Grunning); rwStackGrew(gp)")),
     // A second thread, or the workers of the garbage collector, would bypass that queue.
     ("runtime/debug.go", Enter("func GOMAXPROCS(", "if RwInNode() { return 1 }")),
     ("runtime/mgc.go", Enter("func GC(", "if RwInNode() { return }")),

@@ -377,6 +377,17 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
 
     #[test]
     #[ignore = "needs Go"]
+    fn endless_recursion_gets_a_message_with_a_short_stack() {
+        let lab = Lab::with_flaw("endless-recursion");
+        for (status, command) in [(2, "raftworks go fuzz ."), (1, "raftworks go test .")] {
+            let report = lab.expect(status, command);
+            assert_says(&report, &["or recursion", "misbehave at replica.go:"]);
+            assert!(report.matches("misbehave").count() <= 2, "{report}");
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
     fn deadlock_on_channels_gets_a_message_with_the_stack() {
         let lab = Lab::new(2024, "channels", "deadlock");
         let report = lab.expect(1, "raftworks go fuzz . --shrink-time-limit 1s");

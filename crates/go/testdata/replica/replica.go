@@ -173,6 +173,8 @@ func (r *Replica) misbehave(index int) {
 		for index > 0 {
 			index |= 1
 		}
+	case "endless-recursion":
+		r.misbehave(index)
 	case "deadlock":
 		r.exclusively(func() { r.Leadership() })
 	case "panic":
