@@ -91,6 +91,8 @@ type layout struct {
 	term, role, commit, vote *field
 	// leaderRole is the value of role on a leader.
 	leaderRole int64
+	// candidateRole is its value on a candidate, if that is known.
+	candidateRole *int64
 	// commitOffset is 1 if the solution counts from 0 internally.
 	commitOffset int64
 	log          *logLayout
@@ -176,6 +178,9 @@ func (l *logLayout) interpret(raw rawLog, originValue int64, persisted uint64) (
 	return uint64(base), raw.entries[min(base+1-first, length):]
 }
 
+// knowsCandidates returns whether a field tells candidates from followers, which GetState does not.
+func (l *layout) knowsCandidates() bool { return l.role != nil && l.candidateRole != nil }
+
 // read updates the state of a server.
 func (l *layout) read(s *server) {
 	state := &s.state
@@ -187,6 +192,9 @@ func (l *layout) read(s *server) {
 			isLeader = l.role.number(s) == l.leaderRole
 		}
 		state.setRole(term, isLeader && term == state.Term)
+	}
+	if state.Role == "" && l.knowsCandidates() && l.role.number(s) == *l.candidateRole {
+		state.Role = "candidate"
 	}
 	if state.VotedFor = 0; l.vote != nil && state.Term > 0 {
 		if vote, voters := l.vote.number(s), s.node.Setup.Voters; 0 <= vote && vote < int64(len(voters)) {
@@ -237,11 +245,15 @@ var roleNames = map[string]string{"vote": "vote", "log": "log", "commit": "commi
 // describe says which fields are read, and what is not checked without the others.
 func (l *layout) describe(lab *lab) string {
 	const withoutLog = "Log Matching, commit rules and the RPCs are not checked"
+	const withoutCandidates = "Candidates are shown as followers, because GetState does not tell them apart.\n"
 	if lab.PublicAPI {
-		return "Reading no private fields, so votes, " + withoutLog + ".\n"
+		return "Reading no private fields, so votes, " + withoutLog + ".\n" + withoutCandidates
 	}
 	var found []string
 	var missing string
+	if !l.knowsCandidates() {
+		missing = withoutCandidates
+	}
 	note := func(role string, f *field, loss string) {
 		if f != nil {
 			found = append(found, role+"="+f.name)

@@ -156,7 +156,7 @@ func (t *trial) infer() (l layout) {
 	})
 	if leader := slices.IndexFunc(t.samples, func(s sample) bool { return s.isLeader }); leader >= 0 {
 		l.role = t.firstScalar(t.candidates("", "state", "role", "status", "leader", ""), func(i int) bool {
-			l.leaderRole = t.samples[leader].scalars[i]
+			l.leaderRole, l.candidateRole = t.samples[leader].scalars[i], t.valueBeforeWinning(i)
 			return t.always(func(s *sample) bool { return s.isLeader == (s.scalars[i] == l.leaderRole) })
 		})
 	}
@@ -233,6 +233,23 @@ func (e *evidence) firstScalar(candidates []int, agrees func(int) bool) *field {
 		return e.scalars[candidates[i]]
 	}
 	return nil
+}
+
+// valueBeforeWinning returns the value that a scalar had on each server just before it became leader. It
+// returns nil if those differ, or if a new server has the same value.
+func (t *trial) valueBeforeWinning(i int) (value *int64) {
+	latest := map[uint64]sample{}
+	for _, s := range t.samples {
+		if before, ok := latest[s.id]; ok && s.isLeader && !before.isLeader && before.term == s.term {
+			own := before.scalars[i]
+			if own == t.samples[0].scalars[i] || value != nil && *value != own {
+				return nil
+			}
+			value = &own
+		}
+		latest[s.id] = s
+	}
+	return value
 }
 
 // isVote returns whether a scalar only ever names a server that has campaigned in the current term, and

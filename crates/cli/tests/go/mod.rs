@@ -336,6 +336,25 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
 
     #[test]
     #[ignore = "needs Go"]
+    fn candidates_are_told_from_followers() {
+        let lab = Lab::with_flaw("none");
+        // The write commits only if the leader's follower was not mistaken for a candidate.
+        let scenario = "
+            servers 3
+            until 4s
+            at 0s isolate 2
+            at 2s crash candidates
+            at 2100ms write x=1
+            expect at-least 2 elections by 2 from 0s to 2s
+            expect commit 1 by 4s";
+        std::fs::write(lab.package.join("alone.raft"), scenario).expect("a file");
+        lab.expect(0, "raftworks run alone.raft -- $(raftworks go build .)");
+        let report = lab.expect(0, "raftworks go fuzz . --seeds 0..2 --public-api");
+        assert_says(&report, &["Candidates are shown as followers"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
     fn fields_can_be_named() {
         let lab = Lab::with_flaw("none");
         lab.expect(0, "sed -i.old s/votedFor/choice/g replica.go");
