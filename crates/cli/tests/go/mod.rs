@@ -484,8 +484,10 @@ mod campaign {
     #[test]
     #[ignore = "needs Go"]
     fn each_planted_bug_is_found_within_a_minute() {
+        // A bug may first show as a cluster that does not recover, and that report names no rule.
+        let search = "raftworks go fuzz . --threads 1 --set-aside liveness";
         for (flaw, phrase) in BUGS {
-            let report = Lab::with_flaw(flaw).expect(1, "raftworks go fuzz . --threads 1");
+            let report = Lab::with_flaw(flaw).expect(1, search);
             assert_says(&report, &[phrase]);
         }
     }
