@@ -29,6 +29,8 @@ pub(crate) struct ProgramResult {
     report: Report,
     pub(super) failure: Option<Failure>,
     pub(super) inconclusive: Option<InconclusiveReason>,
+    /// See [`Trial::circumstances`].
+    circumstances: Vec<String>,
     nondeterminism: Option<String>,
     recording: Option<Recording>,
     recording_path: Option<PathBuf>,
@@ -72,7 +74,8 @@ impl<'a> ProgramMonitor<'a> {
         if let Some(error) = error.filter(|error| error.kind != NodeErrorKind::Panic) {
             return Err(format!("at {}: {error}", time(world.now().0)));
         }
-        let confirm = |_| self.harness.nondeterminism(&Trial::new(&outcome));
+        let trial = Trial::new(&outcome);
+        let confirm = |_| self.harness.nondeterminism(&trial);
         let nondeterminism = failure.as_ref().and_then(confirm);
         let recording = Recording::from_world(&outcome.world);
         outcome.world = world.clone();
@@ -82,6 +85,7 @@ impl<'a> ProgramMonitor<'a> {
             report,
             failure,
             inconclusive: outcome.inconclusive,
+            circumstances: trial.circumstances().to_vec(),
             nondeterminism,
             recording,
             recording_path: None,
@@ -112,9 +116,19 @@ impl ProgramResult {
         !self.report.ignored_counts().is_empty()
     }
 
-    /// Formats the checked properties, any nondeterminism and the path of the recording.
+    /// Formats the circumstances of a failure, the checked properties, any nondeterminism and the
+    /// path of the recording.
     pub(super) fn text(&self) -> String {
-        let mut out = self.report.properties_text();
+        let mut out = String::new();
+        if let Some(failure) = &self.failure
+            && !self.circumstances.is_empty()
+        {
+            let _ = writeln!(out, "\nAbout the failure at {}:", time(failure.time.0));
+            for sentence in &self.circumstances {
+                let _ = writeln!(out, "  {sentence}");
+            }
+        }
+        out += &self.report.properties_text();
         if let Some(difference) = &self.nondeterminism {
             let _ = writeln!(out, "\n{difference}");
         }

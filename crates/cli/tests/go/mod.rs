@@ -120,7 +120,8 @@ mod quick {
         assert_eq!(files, before);
 
         let reproduce = after(&report, "Reproduce:");
-        lab.expect(1, reproduce);
+        let repeated = lab.expect(1, reproduce);
+        assert_says(&repeated, &["Input of server", "called from replica.go:"]);
         lab.expect(0, "sed -i.old s/race-sends-in-later-term/none/ flaw.go");
         lab.expect(0, reproduce);
     }

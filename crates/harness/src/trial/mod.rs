@@ -103,6 +103,12 @@ impl Trial {
         &self.scenario
     }
 
+    /// Returns sentences about the failure, such as the input that caused it and the pauses of
+    /// threads before it. There are none if the run has not failed.
+    pub fn circumstances(&self) -> &[String] {
+        &self.circumstances
+    }
+
     /// Copies the relevant parts of a run that has ended.
     pub fn new(outcome: &Outcome) -> Trial {
         let world = &outcome.world;
