@@ -1,5 +1,5 @@
 //! A helper for build scripts. It checks a crate's message catalogs, which are in the Fluent
-//! format, and embeds them in the crate.
+//! format, and compiles them into the crate. The playground therefore downloads no Fluent parser.
 //!
 //! [`compile`] reads `locales/en/*.ftl` and writes `$OUT_DIR/messages.rs`, which the crate
 //! includes in a module that has `raftworks_view::i18n::{Catalog, Signature}` in scope. That file
@@ -12,15 +12,17 @@
 //! formatted with the same arguments, a comment declares those that some of them do not use:
 //! `# Optional: $count`.
 
+mod template;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use fluent_syntax::ast::{
-    Entry, Expression, Identifier, InlineExpression, Message, Pattern, PatternElement, Resource,
-};
-use fluent_syntax::{parser, serializer};
+use fluent_syntax::ast::{Entry, Message};
+use fluent_syntax::parser;
+
+use crate::template::{SEPARATOR, Template};
 
 /// Checks the catalogs of the crate that is being built, and generates `messages.rs`.
 ///
@@ -32,9 +34,19 @@ pub fn compile() -> Result<(), String> {
     let out_dir = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
     let catalogs = read_catalogs(Path::new("locales/en"))?;
     for (file, messages) in catalogs.iter().enumerate() {
-        write(&out_dir.join(format!("{file}.ftl")), &messages.minify())?;
+        write(&out_dir.join(format!("{file}.txt")), &messages.templates())?;
     }
     write(&out_dir.join("messages.rs"), &generate(&catalogs)?)
+}
+
+/// Compiles the source of one catalog into the argument of `Catalog::new`. The messages are sorted
+/// by key.
+///
+/// # Errors
+///
+/// Returns a description of the first syntax error, unsupported expression or duplicate message.
+pub fn compile_source(source: &str) -> Result<String, String> {
+    Ok(Messages::new(parse(source)?)?.templates())
 }
 
 fn read_catalogs(folder: &Path) -> Result<Vec<Messages>, String> {
@@ -52,13 +64,6 @@ fn read_catalogs(folder: &Path) -> Result<Vec<Messages>, String> {
 /// The messages of one file, by key (`message` or `message.attribute`).
 struct Messages(BTreeMap<String, Template>);
 
-/// The value of a message or attribute.
-struct Template {
-    pattern: Pattern<String>,
-    used: BTreeSet<String>,
-    optional: BTreeSet<String>,
-}
-
 impl Messages {
     fn new(messages: Vec<Message<String>>) -> Result<Messages, String> {
         let mut templates = BTreeMap::new();
@@ -70,13 +75,9 @@ impl Messages {
             let attributes = attributes
                 .map(|attribute| (format!("{id}.{}", attribute.id.name), attribute.value));
             for (key, pattern) in value.into_iter().chain(attributes) {
-                let mut used = BTreeSet::new();
-                collect_pattern(&pattern, &mut used).map_err(|error| format!("{key}: {error}"))?;
-                let template = Template {
-                    pattern,
-                    used,
-                    optional: optional.clone(),
-                };
+                let mut template =
+                    Template::new(&pattern).map_err(|error| format!("{key}: {error}"))?;
+                template.variables.extend(optional.iter().cloned());
                 if templates.insert(key.clone(), template).is_some() {
                     return Err(format!("{key} is defined twice"));
                 }
@@ -85,22 +86,15 @@ impl Messages {
         Ok(Messages(templates))
     }
 
-    /// Returns Fluent source with one message per key, in the order of the keys. Messages are
-    /// looked up by index, so their ids are left out of the download.
-    fn minify(&self) -> String {
-        let messages = self.0.values().map(|template| {
-            Entry::Message(Message {
-                id: Identifier {
-                    name: "m".to_owned(),
-                },
-                value: Some(template.pattern.clone()),
-                attributes: Vec::new(),
-                comment: None,
-            })
-        });
-        serializer::serialize(&Resource {
-            body: messages.collect(),
-        })
+    /// Returns all templates, in the order of their keys. Messages are looked up by index, so the
+    /// keys are left out of the download.
+    fn templates(&self) -> String {
+        let mut text = String::new();
+        for template in self.0.values() {
+            text.push_str(&template.text);
+            text.push(SEPARATOR);
+        }
+        text
     }
 }
 
@@ -133,51 +127,20 @@ fn optional_variables(message: &Message<String>) -> BTreeSet<String> {
         .collect()
 }
 
-fn collect_pattern(pattern: &Pattern<String>, used: &mut BTreeSet<String>) -> Result<(), String> {
-    for element in &pattern.elements {
-        if let PatternElement::Placeable { expression } = element {
-            match expression {
-                Expression::Inline(inline) => collect_inline(inline, used)?,
-                Expression::Select { selector, variants } => {
-                    collect_inline(selector, used)?;
-                    for variant in variants {
-                        collect_pattern(&variant.value, used)?;
-                    }
-                }
-            }
-        }
-    }
-    Ok(())
-}
-
-fn collect_inline(
-    expression: &InlineExpression<String>,
-    used: &mut BTreeSet<String>,
-) -> Result<(), String> {
-    match expression {
-        InlineExpression::VariableReference { id } => {
-            used.insert(id.name.clone());
-            Ok(())
-        }
-        InlineExpression::StringLiteral { .. } | InlineExpression::NumberLiteral { .. } => Ok(()),
-        _ => Err("only variables, literals and selectors are supported".to_owned()),
-    }
-}
-
 /// Returns the source of `messages.rs`.
 fn generate(catalogs: &[Messages]) -> Result<String, String> {
     let mut signatures = BTreeMap::new();
     let mut statics = String::new();
     let mut arms = String::new();
     for (file, messages) in catalogs.iter().enumerate() {
-        let source = format!("include_str!(\"{file}.ftl\")");
+        let source = format!("include_str!(\"{file}.txt\")");
         let _ = writeln!(
             statics,
             "static FILE_{file}: Catalog = Catalog::new({source});"
         );
         let _ = writeln!(arms, "        {file} => &FILE_{file},");
         for (index, (key, template)) in messages.0.iter().enumerate() {
-            let names: Vec<&String> = template.used.union(&template.optional).collect();
+            let names: Vec<&String> = template.variables.iter().collect();
             let fields =
                 format!("key: {key:?}, variables: &{names:?}, file: {file}, index: {index}");
             if signatures
@@ -233,6 +196,12 @@ mod tests {
             ("a = a\na = b\n", "a is defined twice"),
             ("a = a\nb = { $x\n", "line "),
             ("a = { b }\n", "only variables"),
+            ("a = { \"\\u0001\" }\n", "reserved"),
+            ("a = { $x ->\n *[b] b\n [c] c\n }\n", "must come last"),
+            (
+                "a = { $count ->\n [few] b\n *[other] c\n }\n",
+                "found [few]",
+            ),
             ("-a = a\n", "terms are not supported"),
         ] {
             let error = messages(source).err().unwrap();
@@ -260,8 +229,8 @@ mod tests {
     }
 
     #[test]
-    fn minifying_sorts_by_key_and_drops_ids_and_comments() {
-        let sorted = messages("# Comment\nb = 2\na = 0\n    .title = 1\n").unwrap();
-        assert_eq!(sorted.minify(), "m = 0\nm = 1\nm = 2\n");
+    fn compiling_sorts_by_key_and_drops_ids_and_comments() {
+        let sorted = messages("# Comment\nb = z\na = x\n    .title = y\n").unwrap();
+        assert_eq!(sorted.templates(), "x\0y\0z\0");
     }
 }

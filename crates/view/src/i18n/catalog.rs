@@ -1,93 +1,108 @@
 //! Stores a crate's messages and formats them. A message's key is resolved to an index at compile
 //! time, so lookups at run time need no search.
+//!
+//! The build script compiles each message into a template. The module `template` of
+//! `raftworks-i18n-build` describes the format.
 
 use std::cmp::Ordering;
 use std::fmt::Display;
+use std::str::Chars;
 use std::sync::OnceLock;
 
-use fluent_bundle::concurrent::FluentBundle;
-use fluent_bundle::{FluentArgs, FluentResource};
-use fluent_syntax::ast::{Entry, Pattern};
+const SEPARATOR: char = '\0';
+const VARIABLE: char = '\x01';
+const SELECT: char = '\x02';
+const END: char = '\x03';
 
-/// The messages of one file, which are parsed on first use.
+/// The messages of one file.
 pub struct Catalog {
-    source: &'static str,
-    parsed: OnceLock<ParsedMessages>,
+    compiled: &'static str,
+    /// Split on first use, because a table of slices would add to the download.
+    templates: OnceLock<Vec<&'static str>>,
 }
 
 impl Catalog {
-    /// Creates a catalog from Fluent source. The position of a message is its index.
-    pub const fn new(source: &'static str) -> Catalog {
+    /// Creates a catalog from the build script's output. The position of a message is its index.
+    pub const fn new(compiled: &'static str) -> Catalog {
         Catalog {
-            source,
-            parsed: OnceLock::new(),
+            compiled,
+            templates: OnceLock::new(),
         }
     }
 
     /// Returns a message that has no variables. Use [`t!`](crate::t) instead of calling this.
     pub fn text(&self, index: usize) -> &str {
-        let messages = self.messages();
-        let cached = messages.texts.get(index);
-        cached.map_or("", |text| text.get_or_init(|| messages.format(index, None)))
+        let templates = self
+            .templates
+            .get_or_init(|| self.compiled.split(SEPARATOR).collect());
+        templates.get(index).copied().unwrap_or_default()
     }
 
     /// Formats a message. Use [`t!`](crate::t) instead of calling this.
     pub fn format(&self, index: usize, names: &[&str], values: &[&dyn Display]) -> String {
-        let mut args = FluentArgs::with_capacity(names.len());
-        for (&name, value) in names.iter().zip(values) {
-            // Fluent's numbers are floats, which would round seeds and other 64-bit values.
-            let text = value.to_string();
-            match text.parse::<u32>() {
-                Ok(count) if name == "count" => args.set(name, count),
-                _ => args.set(name, text),
-            }
-        }
-        self.messages().format(index, Some(&args))
-    }
-
-    fn messages(&self) -> &ParsedMessages {
-        self.parsed.get_or_init(|| ParsedMessages::new(self.source))
-    }
-}
-
-/// The parsed form of a catalog.
-struct ParsedMessages {
-    /// Supplies the plural rules. It needs no resource, because messages refer to no others.
-    bundle: FluentBundle<FluentResource>,
-    patterns: Vec<Pattern<&'static str>>,
-    /// Cache of the messages that have no variables.
-    texts: Vec<OnceLock<String>>,
-}
-
-impl ParsedMessages {
-    fn new(source: &'static str) -> ParsedMessages {
-        // The build script has already rejected syntax errors.
-        let resource =
-            fluent_syntax::parser::parse_runtime(source).unwrap_or_else(|(resource, _)| resource);
-        let mut patterns = Vec::new();
-        for entry in resource.body {
-            if let Entry::Message(message) = entry {
-                patterns.extend(message.value);
-            }
-        }
-        let locale = "en".parse().unwrap_or_default();
-        let mut bundle = FluentBundle::new_concurrent(vec![locale]);
-        // Bidi isolation marks would end up in terminals, SVG files and search terms.
-        bundle.set_use_isolating(false);
-        ParsedMessages {
-            bundle,
-            texts: vec![OnceLock::new(); patterns.len()],
-            patterns,
-        }
-    }
-
-    fn format(&self, index: usize, args: Option<&FluentArgs<'_>>) -> String {
-        let Some(pattern) = self.patterns.get(index) else {
-            return String::new();
+        let mut expander = Expander {
+            rest: self.text(index).chars(),
+            names,
+            values,
         };
-        // The only possible error is a missing argument, which does not compile.
-        let text = self.bundle.format_pattern(pattern, args, &mut Vec::new());
-        text.into_owned()
+        expander.template()
+    }
+}
+
+/// A cursor in a template, with the arguments to substitute.
+struct Expander<'a> {
+    rest: Chars<'a>,
+    names: &'a [&'a str],
+    values: &'a [&'a dyn Display],
+}
+
+impl<'a> Expander<'a> {
+    /// Expands the text up to the end of the message or of the current variant.
+    fn template(&mut self) -> String {
+        let mut text = String::new();
+        loop {
+            match self.rest.next() {
+                Some(VARIABLE) => text.push_str(&self.variable()),
+                Some(SELECT) => text.push_str(&self.select()),
+                Some(END) | None => return text,
+                Some(letter) => text.push(letter),
+            }
+        }
+    }
+
+    /// Reads the name of a variable, and returns its value.
+    fn variable(&mut self) -> String {
+        let name = self.word();
+        match self.names.iter().position(|other| *other == name) {
+            Some(position) => self.values[position].to_string(),
+            // `t!` rejects a missing argument at compile time.
+            None => String::new(),
+        }
+    }
+
+    /// Reads a selector with all its variants, and returns the first variant that matches.
+    fn select(&mut self) -> String {
+        let value = self.variable();
+        let mut selected = None;
+        loop {
+            let key = self.word();
+            let text = self.template();
+
+            // The default variant has no key, and comes last.
+            if key.is_empty() {
+                return selected.unwrap_or(text);
+            }
+            if key == value && selected.is_none() {
+                selected = Some(text);
+            }
+        }
+    }
+
+    /// Reads a name or a key.
+    fn word(&mut self) -> &'a str {
+        let (word, rest) = self.rest.as_str().split_once(END).unwrap_or_default();
+        self.rest = rest.chars();
+        word
     }
 }
 
@@ -177,9 +192,13 @@ mod tests {
 
     const SOURCE: &str = "a = one\nb = seed { $seed }\nc = { $count ->\n [one] a rule\n *[other] { $count } rules\n}";
 
+    fn catalog() -> Catalog {
+        Catalog::new(raftworks_i18n_build::compile_source(SOURCE).unwrap().leak())
+    }
+
     #[test]
     fn arguments_are_rendered_verbatim() {
-        let catalog = Catalog::new(SOURCE);
+        let catalog = catalog();
         let format = |seed: &dyn Display| catalog.format(1, &["seed"], &[seed]);
         assert_eq!(format(&u64::MAX), "seed 18446744073709551615");
         assert_eq!(format(&"007 { $x }"), "seed 007 { $x }");
@@ -187,7 +206,7 @@ mod tests {
 
     #[test]
     fn count_selects_the_plural_form() {
-        let catalog = Catalog::new(SOURCE);
+        let catalog = catalog();
         let format = |count: u64| catalog.format(2, &["count"], &[&count]);
         assert_eq!(format(1), "a rule");
         assert_eq!(format(12_000), "12000 rules");
