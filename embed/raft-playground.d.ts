@@ -67,7 +67,11 @@ export class RaftPlaygroundElement extends HTMLElement {
     listener: (this: HTMLElement, event: HTMLElementEventMap[K]) => void,
     options?: boolean | AddEventListenerOptions,
   ): void;
-  addEventListener(type: string, listener: EventListenerOrEventListenerObject, options?: boolean | AddEventListenerOptions): void;
+  addEventListener(
+    type: string,
+    listener: EventListenerOrEventListenerObject,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
   removeEventListener<K extends keyof RaftPlaygroundEventMap>(
     type: K,
     listener: (this: RaftPlaygroundElement, event: RaftPlaygroundEventMap[K]) => void,
@@ -78,7 +82,11 @@ export class RaftPlaygroundElement extends HTMLElement {
     listener: (this: HTMLElement, event: HTMLElementEventMap[K]) => void,
     options?: boolean | EventListenerOptions,
   ): void;
-  removeEventListener(type: string, listener: EventListenerOrEventListenerObject, options?: boolean | EventListenerOptions): void;
+  removeEventListener(
+    type: string,
+    listener: EventListenerOrEventListenerObject,
+    options?: boolean | EventListenerOptions,
+  ): void;
 }
 
 export interface RaftPlaygroundEventMap {
@@ -127,7 +135,21 @@ export interface RaftViolation {
 export type RaftPlaygroundProps = Partial<
   Pick<
     RaftPlaygroundElement,
-    "scenario" | "src" | "text" | "link" | "recording" | "player" | "start" | "end" | "views" | "controls" | "theme" | "loading" | "autoplay" | "loop" | "together"
+    | "scenario"
+    | "src"
+    | "text"
+    | "link"
+    | "recording"
+    | "player"
+    | "start"
+    | "end"
+    | "views"
+    | "controls"
+    | "theme"
+    | "loading"
+    | "autoplay"
+    | "loop"
+    | "together"
   > &
     Record<"seed" | "speed" | "width" | "height", string | number>
 > & {
@@ -145,7 +167,11 @@ declare module "react" {
   namespace JSX {
     interface IntrinsicElements {
       // @ts-ignore
-      "raft-playground": import("react").DetailedHTMLProps<import("react").HTMLAttributes<RaftPlaygroundElement>, RaftPlaygroundElement> & RaftPlaygroundProps;
+      "raft-playground": import("react").DetailedHTMLProps<
+        import("react").HTMLAttributes<RaftPlaygroundElement>,
+        RaftPlaygroundElement
+      > &
+        RaftPlaygroundProps;
     }
   }
 }

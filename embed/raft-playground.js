@@ -12,7 +12,19 @@ const SCRIPT_URL = import.meta.url;
 const SOURCE_ATTRIBUTES = ["scenario", "src", "text", "link", "recording"];
 const STRING_ATTRIBUTES = [
   ...SOURCE_ATTRIBUTES,
-  ...["player", "seed", "start", "end", "speed", "views", "controls", "theme", "loading", "width", "height"],
+  ...[
+    "player",
+    "seed",
+    "start",
+    "end",
+    "speed",
+    "views",
+    "controls",
+    "theme",
+    "loading",
+    "width",
+    "height",
+  ],
 ];
 const BOOLEAN_ATTRIBUTES = ["autoplay", "loop", "together"];
 const ATTRIBUTES = [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "title"];
@@ -25,7 +37,17 @@ const KEYWORDS = {
 /** Global HTML attributes, and names such as `data-x` that frameworks add. */
 const GLOBAL_ATTRIBUTE =
   /^(on.*|.*[^a-z].*|accesskey|autofocus|class|dir|draggable|exportparts|hidden|id|inert|is|item[a-z]+|lang|nonce|part|popover|role|slot|spellcheck|style|tabindex|translate)$/;
-const PLAYER_EVENTS = ["ready", "play", "pause", "ended", "timeupdate", "leaderchange", "commit", "caption", "violation"];
+const PLAYER_EVENTS = [
+  "ready",
+  "play",
+  "pause",
+  "ended",
+  "timeupdate",
+  "leaderchange",
+  "commit",
+  "caption",
+  "violation",
+];
 /** A module's file name and optional version. It has no slash or colon, so it cannot leave a folder. */
 const MODULE_NAME = /^[\w.-]+\.wasm(\?[\w-]+)?$/;
 
@@ -76,7 +98,13 @@ function createPlayIcon() {
     for (const [name, value] of Object.entries(attributes)) shape.setAttribute(name, value);
     return shape;
   };
-  const servers = [[120, 22], [213, 90], [178, 199], [62, 199], [27, 90]];
+  const servers = [
+    [120, 22],
+    [213, 90],
+    [178, 199],
+    [62, 199],
+    [27, 90],
+  ];
   const icon = draw("svg", { viewBox: "0 0 240 240", "aria-hidden": "true" });
   icon.append(
     ...servers.map(([cx, cy]) => draw("circle", { class: "cluster", cx, cy, r: 20 })),
@@ -124,14 +152,21 @@ async function fetchPlayer(folder) {
       `Could not load the player from ${url}. Check the connection. A player on another origin needs CORS headers, and the page's Content Security Policy must allow it.`,
     );
   });
-  if (response.status >= 500) throw new DownloadError(`Could not load the player from ${url} (HTTP ${response.status}).`);
+  if (response.status >= 500)
+    throw new DownloadError(`Could not load the player from ${url} (HTTP ${response.status}).`);
   const html = response.ok ? await response.text() : "";
   // Servers for single-page apps answer every path with the app itself.
-  if (!html.includes('data-mode="embed"')) throw new Error(`The player was not found at ${url}. ${SETUP_HELP}`);
+  if (!html.includes('data-mode="embed"'))
+    throw new Error(`The player was not found at ${url}. ${SETUP_HELP}`);
   // The origin is taken from the response, because the request may have been redirected.
   const finalUrl = new URL(response.url);
   const isLocal = finalUrl.origin === location.origin;
-  return { url: finalUrl, html, isLocal, isTrusted: isLocal || url.href === defaultPlayerUrl()?.href };
+  return {
+    url: finalUrl,
+    html,
+    isLocal,
+    isTrusted: isLocal || url.href === defaultPlayerUrl()?.href,
+  };
 }
 
 /** Downloads the file that the attribute `name` points to, which is `src` or `recording`. */
@@ -139,7 +174,9 @@ async function fetchFile(name, src, player) {
   const isScenario = name === "src";
   // Otherwise, anyone who can write the element could send the site's private pages elsewhere.
   if (!player.isTrusted) {
-    throw new Error(`${name} cannot be used with a player attribute on another origin.${isScenario ? " Use text instead." : ""}`);
+    throw new Error(
+      `${name} cannot be used with a player attribute on another origin.${isScenario ? " Use text instead." : ""}`,
+    );
   }
   const url = httpUrl(src);
   if (!url) throw new Error(`${name}="${src}" is not an http or https URL.`);
@@ -180,7 +217,9 @@ function createFrame(player, query, fragment) {
   // CDNs serve HTML as text/plain, so the document is passed in srcdoc instead of by URL.
   const page = new DOMParser().parseFromString(player.html, "text/html");
   for (const policy of page.querySelectorAll('meta[http-equiv="Content-Security-Policy"]')) {
-    policy.content = policy.content.replace("base-uri 'none'", "base-uri 'self'").replaceAll("'self'", player.url.origin);
+    policy.content = policy.content
+      .replace("base-uri 'none'", "base-uri 'self'")
+      .replaceAll("'self'", player.url.origin);
   }
   page.head.prepend(Object.assign(page.createElement("base"), { href: player.url }));
   Object.assign(page.documentElement.dataset, { query, fragment, modules: "element" });
@@ -194,7 +233,9 @@ const darkPreference = () => matchMedia("(prefers-color-scheme: dark)");
 /** Returns "light" or "dark", judging by the first opaque background behind the element. */
 function pageTheme(element) {
   // A canvas converts any CSS color syntax to RGB.
-  const context = createElement("canvas", { width: 1, height: 1 }).getContext("2d", { willReadFrequently: true });
+  const context = createElement("canvas", { width: 1, height: 1 }).getContext("2d", {
+    willReadFrequently: true,
+  });
   for (let node = element; node; node = node.parentElement ?? node.getRootNode().host) {
     context.clearRect(0, 0, 1, 1);
     context.fillStyle = getComputedStyle(node).backgroundColor;
@@ -203,7 +244,9 @@ function pageTheme(element) {
     if (alpha > 127) return 0.3 * red + 0.6 * green + 0.1 * blue < 110 ? "dark" : "light";
   }
   const scheme = getComputedStyle(document.documentElement).colorScheme;
-  return scheme.includes("dark") && (!scheme.includes("light") || darkPreference().matches) ? "dark" : "light";
+  return scheme.includes("dark") && (!scheme.includes("light") || darkPreference().matches)
+    ? "dark"
+    : "light";
 }
 
 /** Calls an observer's `disconnect` when the signal aborts. Returns the observer. */
@@ -269,7 +312,8 @@ class Session {
     this.#controller.abort(reason);
     this.frame?.remove();
     this.state = {};
-    for (const pending of [this.wanted, this.ready, ...this.#calls.values()]) pending.reject(reason);
+    for (const pending of [this.wanted, this.ready, ...this.#calls.values()])
+      pending.reject(reason);
     scheduler.remove(this);
   }
 }
@@ -282,10 +326,12 @@ const scheduler = {
 
   update(preferred) {
     const visible = [...this.sessions].filter((session) => session.isVisible);
-    this.active = [preferred, this.active].find((session) => visible.includes(session)) ?? visible[0];
+    this.active =
+      [preferred, this.active].find((session) => visible.includes(session)) ?? visible[0];
     for (const session of visible) {
       const suspend = session !== this.active;
-      if (suspend !== session.isSuspended) session.call(suspend ? "pause" : "resume").catch(() => {});
+      if (suspend !== session.isSuspended)
+        session.call(suspend ? "pause" : "resume").catch(() => {});
       session.isSuspended = suspend;
     }
   },
@@ -317,7 +363,12 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
 
   #box = createElement("div", { className: "box" });
   #spacer = createElement("div", { className: "spacer" });
-  #button = createElement("button", { type: "button", hidden: true }, createPlayIcon(), createElement("b"));
+  #button = createElement(
+    "button",
+    { type: "button", hidden: true },
+    createPlayIcon(),
+    createElement("b"),
+  );
   #alert = createElement("p", { hidden: true });
   /** Applies the width and height attributes. The page's own CSS overrides it. */
   #sizeSheet = new CSSStyleSheet();
@@ -344,7 +395,12 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
 
   connectedCallback() {
     // Properties that were set before the element was defined hide its accessors.
-    for (const name of [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "currentTime", "playbackRate"]) {
+    for (const name of [
+      ...STRING_ATTRIBUTES,
+      ...BOOLEAN_ATTRIBUTES,
+      "currentTime",
+      "playbackRate",
+    ]) {
       if (!Object.hasOwn(this, name)) continue;
       const value = this[name];
       delete this[name];
@@ -382,7 +438,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   }
 
   async seek(seconds) {
-    if (!Number.isFinite(seconds)) throw new TypeError(`seek() expects a number of seconds, not ${seconds}.`);
+    if (!Number.isFinite(seconds))
+      throw new TypeError(`seek() expects a number of seconds, not ${seconds}.`);
     return this.#call("seek", seconds);
   }
 
@@ -407,7 +464,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   }
 
   set currentTime(seconds) {
-    if (!Number.isFinite(seconds)) throw new TypeError(`currentTime must be a number of seconds, not ${seconds}.`);
+    if (!Number.isFinite(seconds))
+      throw new TypeError(`currentTime must be a number of seconds, not ${seconds}.`);
     this.#setState("time", "seek", seconds);
   }
 
@@ -416,7 +474,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   }
 
   set playbackRate(rate) {
-    if (!Number.isFinite(rate) || rate <= 0) throw new TypeError(`playbackRate must be a positive number, not ${rate}.`);
+    if (!Number.isFinite(rate) || rate <= 0)
+      throw new TypeError(`playbackRate must be a positive number, not ${rate}.`);
     this.#setState("speed", "speed", rate);
   }
 
@@ -461,15 +520,27 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
 
   #readInlineText() {
     // The text is remembered because client-side routers, such as MkDocs Material's, replace scripts.
-    this.#inlineText = this.querySelector('script[type="text/raft"]')?.textContent ?? this.#inlineText;
+    this.#inlineText =
+      this.querySelector('script[type="text/raft"]')?.textContent ?? this.#inlineText;
   }
 
   /** Returns the settings that cannot change without restarting the run. */
   #settings() {
     const { player, scenario, src, link, recording, seed, start, end, speed, views } = this;
-    const text = SOURCE_ATTRIBUTES.some((name) => this[name]) ? this.text : this.#inlineText.replace(/^\n/, "");
+    const text = SOURCE_ATTRIBUTES.some((name) => this[name])
+      ? this.text
+      : this.#inlineText.replace(/^\n/, "");
     const controls = this.#keyword("controls");
-    const query = { scenario, seed, start, end, speed, views, controls, loop: this.loop ? "1" : "" };
+    const query = {
+      scenario,
+      seed,
+      start,
+      end,
+      speed,
+      views,
+      controls,
+      loop: this.loop ? "1" : "",
+    };
     return { player, src, text, link, recording, query };
   }
 
@@ -481,7 +552,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   #update() {
     if (!this.isConnected) return;
     for (const name of this.getAttributeNames()) {
-      if (!ATTRIBUTES.includes(name) && !GLOBAL_ATTRIBUTE.test(name)) this.#warn(`Ignoring the unknown attribute "${name}".`);
+      if (!ATTRIBUTES.includes(name) && !GLOBAL_ATTRIBUTE.test(name))
+        this.#warn(`Ignoring the unknown attribute "${name}".`);
     }
     this.#updateSize();
     this.#box.classList.toggle("has-poster", this.querySelector(":scope > :not(script)") !== null);
@@ -503,20 +575,25 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     for (const side of ["width", "height"]) {
       // The result is parsed again as a style sheet, and var() accepts almost any text. Without
       // quotes, semicolons and braces, a value cannot escape its declaration.
-      if (/^[\w\s.,%()*/+-]+$/.test(this[side])) style[side] = /^[\d.]+$/.test(this[side]) ? `${this[side]}px` : this[side];
+      if (/^[\w\s.,%()*/+-]+$/.test(this[side]))
+        style[side] = /^[\d.]+$/.test(this[side]) ? `${this[side]}px` : this[side];
     }
     this.#sizeSheet.replaceSync(`:host { ${style.cssText} }`);
   }
 
   #updateLoading() {
     const loading = this.#keyword("loading") || "lazy";
-    if (loading === "eager" || (loading === "lazy" && this.#session.isNear)) this.#session.wanted.resolve();
+    if (loading === "eager" || (loading === "lazy" && this.#session.isNear))
+      this.#session.wanted.resolve();
     this.#button.hidden = loading !== "click" || this.#session.isLoading;
   }
 
   #updateTitle({ text, query }) {
-    const name = query.scenario.replaceAll("-", " ").replace(/^./, (letter) => letter.toUpperCase());
-    const title = this.title || /^[ \t]*title[ \t]+"(.*?)"/m.exec(text)?.[1] || name || "Raft playground";
+    const name = query.scenario
+      .replaceAll("-", " ")
+      .replace(/^./, (letter) => letter.toUpperCase());
+    const title =
+      this.title || /^[ \t]*title[ \t]+"(.*?)"/m.exec(text)?.[1] || name || "Raft playground";
     this.#button.lastChild.textContent = title;
     this.#button.setAttribute("aria-label", `Play: ${title}`);
     this.#session.title = title;
@@ -536,7 +613,9 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   }
 
   #startSession(settings) {
-    this.#session?.close(new DOMException("The player was restarted with new settings.", "AbortError"));
+    this.#session?.close(
+      new DOMException("The player was restarted with new settings.", "AbortError"),
+    );
     const session = (this.#session = new Session());
     this.#box.classList.remove("connected", "revealed", "failed");
     this.#alert.hidden = true;
@@ -554,7 +633,9 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     });
     for (const observer of [near, visible]) until(session.signal, observer).observe(this);
 
-    this.#load(session, settings).catch((error) => this.#fail(session, error.message, error instanceof DownloadError));
+    this.#load(session, settings).catch((error) =>
+      this.#fail(session, error.message, error instanceof DownloadError),
+    );
   }
 
   async #load(session, settings) {
@@ -571,11 +652,15 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     const text = src ? await fetchFile("src", src, player) : settings.text;
     if (recording) session.recording = await fetchFile("recording", recording, player);
     if (session.signal.aborted) return;
-    if (!query.scenario && !link && !recording && !text.trim()) throw new Error("The scenario is empty.");
+    if (!query.scenario && !link && !recording && !text.trim())
+      throw new Error("The scenario is empty.");
 
     const search = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
     // A recording opens at its violation, even after a click.
-    search.set("autoplay", this.autoplay || (this.#keyword("loading") === "click" && !recording) ? "1" : "0");
+    search.set(
+      "autoplay",
+      this.autoplay || (this.#keyword("loading") === "click" && !recording) ? "1" : "0",
+    );
     if (recording) search.set("recording", "file");
     const fragment = text ? new URLSearchParams({ text }).toString() : link.replace(/^[^#]*#?/, "");
     session.frame = createFrame(player, search.toString(), fragment);
@@ -598,7 +683,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     };
     const onMessage = ({ source, data, ports }) => {
       if (source !== frame.contentWindow || data?.raftworks !== PROTOCOL) return;
-      if (data.module) return fetchModule(data.module, player).then((bytes) => ports[0]?.postMessage(bytes));
+      if (data.module)
+        return fetchModule(data.module, player).then((bytes) => ports[0]?.postMessage(bytes));
       clearTimeout(timeout);
       this.#receive(session, data);
     };
@@ -610,7 +696,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     addEventListener("message", onMessage, { signal });
     darkPreference().addEventListener("change", onThemeChange, { signal });
     const themeSwitches = until(signal, new MutationObserver(onThemeChange));
-    for (const node of [document.documentElement, document.body]) themeSwitches.observe(node, { attributes: true });
+    for (const node of [document.documentElement, document.body])
+      themeSwitches.observe(node, { attributes: true });
   }
 
   #receive(session, data) {
@@ -619,7 +706,9 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     // The poster would hide the progress of a replay, or the news of a lost connection.
     if (data.hasStatus) this.#box.classList.add("revealed");
     if (data.state) session.state = { ...data.state };
-    if (data.height > 0) this.#spacer.style.minHeight = this.#spacer.style.maxHeight = `${Math.min(data.height, MAX_HEIGHT_PX)}px`;
+    if (data.height > 0)
+      this.#spacer.style.minHeight =
+        this.#spacer.style.maxHeight = `${Math.min(data.height, MAX_HEIGHT_PX)}px`;
     if ("answer" in data) session.settle(data);
     if (!PLAYER_EVENTS.includes(data.event)) return;
     if (data.event === "ready") {

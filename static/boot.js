@@ -11,7 +11,8 @@ const isPage = document.getElementById("app")?.dataset.mode === "page";
 // Search text that is typed before the module has loaded is handed over once it has.
 let typed = "";
 const keepTyped = (event) => {
-  if (!event.isTrusted || event.key.length !== 1 || event.ctrlKey || event.metaKey || event.altKey) return;
+  if (!event.isTrusted || event.key.length !== 1 || event.ctrlKey || event.metaKey || event.altKey)
+    return;
   if (typed || event.key === "/") typed += event.key;
 };
 // Dispatches a key press, and returns whether the playground handled it.
@@ -32,7 +33,8 @@ async function download(name, onRetry = () => {}) {
   const url = new URL(name, import.meta.url);
   for (let delayMs = 500; ; delayMs = Math.min(delayMs * 2, 4000)) {
     const response = await fetch(url).catch(() => null);
-    if (response?.status >= 400 && response.status < 500) throw new Error(`${url}: HTTP ${response.status}`);
+    if (response?.status >= 400 && response.status < 500)
+      throw new Error(`${url}: HTTP ${response.status}`);
     const bytes = response?.ok && (await response.arrayBuffer().catch(() => null));
     if (bytes) return bytes;
     onRetry();
@@ -48,14 +50,19 @@ async function boot() {
     return;
   }
   try {
-    const [bytes, program] = await Promise.all([download("raftworks-web_bg.wasm"), import("./raftworks-web.js")]);
+    const [bytes, program] = await Promise.all([
+      download("raftworks-web_bg.wasm"),
+      import("./raftworks-web.js"),
+    ]);
     await program.default({ module_or_path: bytes });
   } catch (error) {
     // Browsers do not retry a failed import, so the page reloads once the script is reachable
     // again. In an embed, the element does that.
     if (isPage) {
       let wasUnreachable = false;
-      await download("raftworks-web.js", () => (wasUnreachable = true)).catch(() => (wasUnreachable = false));
+      await download("raftworks-web.js", () => (wasUnreachable = true)).catch(
+        () => (wasUnreachable = false),
+      );
       if (wasUnreachable) return location.reload();
       addEventListener("online", () => location.reload(), { once: true });
     }
@@ -98,8 +105,17 @@ function offerUpdate() {
   const bar = create("div", { className: "status-bar update", role: "alert" });
   bar.appendChild(create("p")).append(
     create("span", { textContent: "A new version is available." }),
-    create("button", { id: "load-update", type: "button", textContent: "Reload", onclick: loadUpdate }),
-    create("button", { type: "button", textContent: "Later", onclick: () => bar.replaceChildren() }),
+    create("button", {
+      id: "load-update",
+      type: "button",
+      textContent: "Reload",
+      onclick: loadUpdate,
+    }),
+    create("button", {
+      type: "button",
+      textContent: "Later",
+      onclick: () => bar.replaceChildren(),
+    }),
   );
   document.body.append(bar);
 }
@@ -127,7 +143,8 @@ async function keep() {
   if (!serviceWorker) return;
   try {
     const registration = await serviceWorker.register("offline.js");
-    const goOn = () => usesBuild || (registration.installing ?? registration.waiting)?.postMessage("loaded");
+    const goOn = () =>
+      usesBuild || (registration.installing ?? registration.waiting)?.postMessage("loaded");
     registration.addEventListener("updatefound", goOn);
     goOn();
     // On a first visit there is no cached version to update.

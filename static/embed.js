@@ -18,7 +18,8 @@
   const recording = {};
   window.raftworksRecording = new Promise((resolve) => (recording.resolve = resolve));
 
-  const post = (message, ports) => parent.postMessage({ raftworks: PROTOCOL, ...message }, "*", ports);
+  const post = (message, ports) =>
+    parent.postMessage({ raftworks: PROTOCOL, ...message }, "*", ports);
   const emit = (event, detail) => post({ event, detail });
 
   const folder = new URL(".", document.currentScript.src).href;
@@ -48,22 +49,24 @@
     return new Response(bytes, { headers: { "Content-Type": "application/wasm" } });
   };
 
-  const CALLS = new Map(Object.entries({
-    // Like the play button, this continues past a pending invitation.
-    play: () => void (raftworks.state().playing || raftworks.toggle()),
-    resume: () => raftworks.play(),
-    pause: () => raftworks.pause(),
-    step: (events) => raftworks.step(events),
-    seek: (seconds) => raftworks.seekTime(Math.max(0, Math.round(seconds * 1e6))),
-    speed: (rate) => raftworks.speed(rate),
-    state: () => raftworks.state(),
-    digest: () => raftworks.digest(),
-    link: () => raftworks.link(),
-    act: (action) => {
-      const error = raftworks.act(action);
-      if (error) throw new Error(error.message);
-    },
-  }));
+  const CALLS = new Map(
+    Object.entries({
+      // Like the play button, this continues past a pending invitation.
+      play: () => void (raftworks.state().playing || raftworks.toggle()),
+      resume: () => raftworks.play(),
+      pause: () => raftworks.pause(),
+      step: (events) => raftworks.step(events),
+      seek: (seconds) => raftworks.seekTime(Math.max(0, Math.round(seconds * 1e6))),
+      speed: (rate) => raftworks.speed(rate),
+      state: () => raftworks.state(),
+      digest: () => raftworks.digest(),
+      link: () => raftworks.link(),
+      act: (action) => {
+        const error = raftworks.act(action);
+        if (error) throw new Error(error.message);
+      },
+    }),
+  );
 
   /** Returns the values that the element's properties and events are derived from. */
   function snapshot() {
@@ -94,7 +97,8 @@
     if (before.leader !== now.leader) emit("leaderchange", { leader: now.leader });
     if (before.commitIndex < now.commitIndex) emit("commit", { index: now.commitIndex });
     if (before.caption !== now.caption) emit("caption", { text: now.caption });
-    for (const violation of now.violations.slice(before.violations.length)) emit("violation", violation);
+    for (const violation of now.violations.slice(before.violations.length))
+      emit("violation", violation);
     if (!before.paused && now.paused) emit("pause");
     if (!before.ended && now.ended) emit("ended");
   }
@@ -108,9 +112,13 @@
     const pixels = (value) => parseFloat(value) || 0;
     const text = narration.querySelector(".narration-text") ?? narration;
     const textTop = text.getBoundingClientRect().top - text.scrollTop;
-    const textHeight = Math.max(0, ...[...text.children].map((child) => child.getBoundingClientRect().bottom - textTop));
+    const textHeight = Math.max(
+      0,
+      ...[...text.children].map((child) => child.getBoundingClientRect().bottom - textTop),
+    );
     const controlsHeight = narration.querySelector(".step-controls")?.offsetHeight ?? 0;
-    const narrationHeight = pixels(getComputedStyle(narration).paddingTop) + textHeight + controlsHeight;
+    const narrationHeight =
+      pixels(getComputedStyle(narration).paddingTop) + textHeight + controlsHeight;
 
     // embed.css gives each view its preferred height as flex-basis.
     const views = [...player.querySelectorAll(":scope > .stage, .views > *")];
@@ -120,7 +128,9 @@
 
     const isStacked = pixels(style.rowGap) > 0;
     const content = isStacked
-      ? Math.max(narrationHeight, pixels(getComputedStyle(narration).minHeight)) + viewsHeight + 2 * gap
+      ? Math.max(narrationHeight, pixels(getComputedStyle(narration).minHeight)) +
+        viewsHeight +
+        2 * gap
       : Math.max(narrationHeight, viewsHeight);
     return Math.ceil(content + pixels(style.paddingTop) + pixels(style.getPropertyValue("--foot")));
   }
@@ -155,10 +165,15 @@
     addEventListener("resize", reportHeight);
     // The cluster view changes with every frame, but only these parts affect the height.
     const content = new MutationObserver((changes) => {
-      const matters = ({ target }) => !(target.parentElement ?? target).closest(".stage, .time, .transport");
+      const matters = ({ target }) =>
+        !(target.parentElement ?? target).closest(".stage, .time, .transport");
       if (changes.some(matters)) reportHeight();
     });
-    content.observe(document.getElementById("app"), { childList: true, characterData: true, subtree: true });
+    content.observe(document.getElementById("app"), {
+      childList: true,
+      characterData: true,
+      subtree: true,
+    });
   }
 
   function fail(message, isDownload = false) {
@@ -176,9 +191,16 @@
 
   /** Replaces the cached copies of this frame's files. Lazy modules never change under one name. */
   function refreshCache() {
-    const urls = new Set([location.href, ...performance.getEntriesByType("resource").map(({ name }) => name)]);
-    const files = [...urls].filter((url) => url.startsWith(folder) && !lazyModules.has(url.slice(folder.length)));
-    return Promise.all(files.map(async (url) => (await fetchDirectly(url, { cache: "reload" })).arrayBuffer()));
+    const urls = new Set([
+      location.href,
+      ...performance.getEntriesByType("resource").map(({ name }) => name),
+    ]);
+    const files = [...urls].filter(
+      (url) => url.startsWith(folder) && !lazyModules.has(url.slice(folder.length)),
+    );
+    return Promise.all(
+      files.map(async (url) => (await fetchDirectly(url, { cache: "reload" })).arrayBuffer()),
+    );
   }
 
   let isCheckingBuild = false;
@@ -205,7 +227,8 @@
     if (failure) return;
     if (window.raftworks) return start();
     const reportStatus = () => {
-      if (document.querySelector("#boot.retrying, [data-part=replaying]")) post({ hasStatus: true });
+      if (document.querySelector("#boot.retrying, [data-part=replaying]"))
+        post({ hasStatus: true });
     };
     const loading = new MutationObserver(reportStatus);
     loading.observe(document.body, { childList: true, subtree: true });
@@ -235,9 +258,19 @@
 
   addEventListener("raftworks:ready", countLanes, { once: true });
   addEventListener("raftworks:retry", restartIfOutdated);
-  addEventListener("raftworks:refused", () => fail(document.querySelector("[role=alert]").textContent));
-  addEventListener("unhandledrejection", ({ reason }) => window.raftworks || fail(`The player could not be loaded: ${reason?.message}`, true));
-  addEventListener("error", ({ target }) => target.src && fail(`The player could not load ${target.src}.`, true), true);
+  addEventListener("raftworks:refused", () =>
+    fail(document.querySelector("[role=alert]").textContent),
+  );
+  addEventListener(
+    "unhandledrejection",
+    ({ reason }) =>
+      window.raftworks || fail(`The player could not be loaded: ${reason?.message}`, true),
+  );
+  addEventListener(
+    "error",
+    ({ target }) => target.src && fail(`The player could not load ${target.src}.`, true),
+    true,
+  );
   addEventListener("message", ({ source, data }) => {
     if (source !== parent || parent === window || data?.raftworks !== PROTOCOL) return;
     if (data.appearance) setAppearance(data.appearance);

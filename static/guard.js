@@ -27,8 +27,21 @@
 
   // Keeps input events and animation frames from calling into the crashed instance.
   const disableApp = () => {
-    const types = ["click", "keydown", "keyup", "pointerdown", "pointermove", "pointerup",
-      "pointercancel", "input", "change", "submit", "focusin", "visibilitychange", "hashchange"];
+    const types = [
+      "click",
+      "keydown",
+      "keyup",
+      "pointerdown",
+      "pointermove",
+      "pointerup",
+      "pointercancel",
+      "input",
+      "change",
+      "submit",
+      "focusin",
+      "visibilitychange",
+      "hashchange",
+    ];
     for (const type of types) {
       const stop = (event) => {
         const isInDialog = event.target instanceof Element && event.target.closest(".guard");
@@ -53,15 +66,44 @@
     const start = new URL(window.location.href);
     start.hash = "";
     const title = "Raftworks crashed";
-    const dialog = element("div", { className: "guard" },
+    const dialog = element(
+      "div",
+      { className: "guard" },
       element("h1", { textContent: title }),
-      element("p", { textContent: "This is a bug in Raftworks, not a problem with your cluster. Your work has not been lost." }),
+      element("p", {
+        textContent:
+          "This is a bug in Raftworks, not a problem with your cluster. Your work has not been lost.",
+      }),
       element("pre", { textContent: message }),
-      element("p", { textContent: "This link restores the last good state. Please include it in your bug report:" }),
-      element("input", { type: "text", readOnly: true, value: link, ariaLabel: "Link to the last good state" }),
-      element("div", { className: "actions" },
-        element("button", { className: "button", id: "go-on", type: "button", textContent: "Resume from the last good state", onclick: () => reloadAt(link) }),
-        element("button", { className: "button", id: "start-over", type: "button", textContent: "Start over", onclick: () => reloadAt(start.href) })));
+      element("p", {
+        textContent:
+          "This link restores the last good state. Please include it in your bug report:",
+      }),
+      element("input", {
+        type: "text",
+        readOnly: true,
+        value: link,
+        ariaLabel: "Link to the last good state",
+      }),
+      element(
+        "div",
+        { className: "actions" },
+        element("button", {
+          className: "button",
+          id: "go-on",
+          type: "button",
+          textContent: "Resume from the last good state",
+          onclick: () => reloadAt(link),
+        }),
+        element("button", {
+          className: "button",
+          id: "start-over",
+          type: "button",
+          textContent: "Start over",
+          onclick: () => reloadAt(start.href),
+        }),
+      ),
+    );
     if (unsaved) {
       const [download, textContent, ...lines] = unsaved.split("\n");
       const href = URL.createObjectURL(new Blob([lines.join("\n")]));
@@ -81,7 +123,9 @@
       lastGoodLink = link;
       window.dispatchEvent(new Event("raftworks:change"));
     },
-    offer: (text) => { unsaved = text; },
+    offer: (text) => {
+      unsaved = text;
+    },
     panicked: (message) => showCrashDialog(message),
     isDown: () => hasCrashed,
   };

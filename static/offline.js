@@ -29,7 +29,11 @@ const requestFor = (name) =>
 async function store(files) {
   const cache = await caches.open(CACHE);
   const cached = (await cache.keys()).map(({ url }) => cacheKey(url));
-  await cache.addAll(Object.keys(files).filter((name) => !cached.includes(name)).map(requestFor));
+  await cache.addAll(
+    Object.keys(files)
+      .filter((name) => !cached.includes(name))
+      .map(requestFor),
+  );
 }
 
 self.addEventListener("install", (event) => event.waitUntil(install()));

@@ -15,7 +15,11 @@ FOLDER = tempfile.TemporaryDirectory()
 
 class Store(SyncObj):
     def __init__(self, n):
-        conf = SyncObjConf(autoTick=False, journalFile=f"{FOLDER.name}/{n}.journal", fullDumpFile=f"{FOLDER.name}/{n}.dump")
+        conf = SyncObjConf(
+            autoTick=False,
+            journalFile=f"{FOLDER.name}/{n}.journal",
+            fullDumpFile=f"{FOLDER.name}/{n}.dump",
+        )
         super().__init__(ADDRESSES[n], ADDRESSES, conf)
         self.items = {}
 

@@ -17,7 +17,18 @@ import zlib
 PROTOCOL = 1
 
 # The fields of each input, in the order in which its handler receives them.
-ARGUMENTS = ("from", "message", "command", "read", "token", "target", "change", "duration_us", "first_point", "last_point")
+ARGUMENTS = (
+    "from",
+    "message",
+    "command",
+    "read",
+    "token",
+    "target",
+    "change",
+    "duration_us",
+    "first_point",
+    "last_point",
+)
 
 encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False).encode
 
@@ -44,15 +55,32 @@ class Node:
         info = {"info": self.describe(message)} if self.capabilities.get("reports_messages") else {}
         self._output("send", to=to, message=message, **info)
 
-    def wake_at(self, time_us): self._output("wake_at", time_us=time_us)
-    def apply(self, index, command): self._output("apply", index=index, command=command)
-    def reject(self, request): self._output("reject", request=request)
-    def write(self, record): self._output("write", record=record)
-    def sync(self): self._output("sync")
-    def flush(self, token): self._output("flush", token=token)
-    def read_at(self, read, index): self._output("read_at", read=read, index=index)
-    def restore(self, index): self._output("restore", index=index)
-    def stalled(self, duration_us, place): self._output("stalled", duration_us=duration_us, place=place)
+    def wake_at(self, time_us):
+        self._output("wake_at", time_us=time_us)
+
+    def apply(self, index, command):
+        self._output("apply", index=index, command=command)
+
+    def reject(self, request):
+        self._output("reject", request=request)
+
+    def write(self, record):
+        self._output("write", record=record)
+
+    def sync(self):
+        self._output("sync")
+
+    def flush(self, token):
+        self._output("flush", token=token)
+
+    def read_at(self, read, index):
+        self._output("read_at", read=read, index=index)
+
+    def restore(self, index):
+        self._output("restore", index=index)
+
+    def stalled(self, duration_us, place):
+        self._output("stalled", duration_us=duration_us, place=place)
 
     def _output(self, kind, **fields):
         # Encode at once, so that later changes to a message or record do not affect it.
@@ -74,7 +102,11 @@ class Node:
         return encode(reply)[:-1] + ',"outputs":[' + ",".join(self._outputs) + "]}"
 
     def _report_log(self, reply):
-        base, log, old = reply["status"].get("snapshot_index", 0), self.entries(), self._reported_log
+        base, log, old = (
+            reply["status"].get("snapshot_index", 0),
+            self.entries(),
+            self._reported_log,
+        )
         reply["status"]["last_index"] = base + len(log)
         if base == self._reported_base and log == old:
             return

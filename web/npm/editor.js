@@ -3,13 +3,25 @@
 // CodeMirror runs in a shadow root. There it installs its styles as constructed style sheets, which
 // the Content Security Policy allows; in the document it would add an inline <style> element.
 import { acceptCompletion, closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
-import { defaultKeymap, history, historyKeymap, indentLess, indentMore, isolateHistory } from "@codemirror/commands";
+import {
+  defaultKeymap,
+  history,
+  historyKeymap,
+  indentLess,
+  indentMore,
+  isolateHistory,
+} from "@codemirror/commands";
 import { javascriptLanguage } from "@codemirror/lang-javascript";
 import { bracketMatching, indentOnInput } from "@codemirror/language";
 import { search, searchKeymap } from "@codemirror/search";
 import { EditorState, StateEffect } from "@codemirror/state";
 import {
-  EditorView, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers, tooltips,
+  EditorView,
+  highlightActiveLineGutter,
+  highlightSpecialChars,
+  keymap,
+  lineNumbers,
+  tooltips,
 } from "@codemirror/view";
 
 import { completion } from "./editor/completion.js";
@@ -56,7 +68,11 @@ class Editor {
     this.#onEdit = onEdit;
     const host = container.appendChild(document.createElement("div"));
     const root = host.attachShadow({ mode: "open" });
-    this.#view = new EditorView({ root, parent: root, dispatchTransactions: (all) => this.#apply(all) });
+    this.#view = new EditorView({
+      root,
+      parent: root,
+      dispatchTransactions: (all) => this.#apply(all),
+    });
     const { signal } = this.#listeners;
     root.addEventListener("keydown", (event) => this.#handleKey(event, onRun), { signal });
     root.addEventListener("drop", (event) => this.#handleDrop(event), { signal, capture: true });
@@ -68,7 +84,8 @@ class Editor {
   // Shows `props`, which `Shown` in editor.rs describes.
   update(props) {
     const previous = this.#shown;
-    const isOtherFile = props.readOnly !== previous.readOnly || (props.readOnly && props.text !== previous.text);
+    const isOtherFile =
+      props.readOnly !== previous.readOnly || (props.readOnly && props.text !== previous.text);
     if (isOtherFile) this.#open(props);
     this.#shown = props;
     this.#setText(props.text);
@@ -79,7 +96,8 @@ class Editor {
     }
     // Playback must not scroll the text away from someone who is typing.
     const followsMark = props.mark && (props.mark.isFailure || !this.#view.hasFocus);
-    if (followsMark && (isOtherFile || changed("mark"))) this.#pendingReveal = () => this.#showMark();
+    if (followsMark && (isOtherFile || changed("mark")))
+      this.#pendingReveal = () => this.#showMark();
     if (props.error && changed("error")) this.#pendingReveal = () => this.#showError();
     if (props.jump && previous.text !== undefined && changed("jump")) {
       const [name] = props.jump;
@@ -116,11 +134,14 @@ class Editor {
       this.#view.setState(EditorState.create({ doc: text, extensions: all }));
     }
     const scroll = (this.#scroll = readOnly ? undefined : parked?.scroll);
-    this.#pendingReveal = () => this.#view.dispatch({ effects: scroll ?? EditorView.scrollIntoView(0) });
+    this.#pendingReveal = () =>
+      this.#view.dispatch({ effects: scroll ?? EditorView.scrollIntoView(0) });
   }
 
   #trackScrolling() {
-    return EditorView.domEventObservers({ scroll: (_, view) => (this.#scroll = view.scrollSnapshot()) });
+    return EditorView.domEventObservers({
+      scroll: (_, view) => (this.#scroll = view.scrollSnapshot()),
+    });
   }
 
   // Applies a change from outside, such as a reset or another browser tab's edit, as one undo step.
@@ -137,7 +158,10 @@ class Editor {
     // A new stage appends its stubs, which would be out of sight.
     const oldEnd = state.doc.length;
     if (!changes.touchesRange(0, oldEnd - 1)) {
-      this.#pendingReveal = () => this.#view.dispatch({ effects: this.#scrollToTop(Math.min(oldEnd, this.#view.state.doc.length), 0) });
+      this.#pendingReveal = () =>
+        this.#view.dispatch({
+          effects: this.#scrollToTop(Math.min(oldEnd, this.#view.state.doc.length), 0),
+        });
     }
   }
 
@@ -155,13 +179,16 @@ class Editor {
     if (!lines) return;
     const { top, bottom } = view.scrollDOM.getBoundingClientRect();
     const [first, last] = [lines.first, lines.last].map((line) => view.lineBlockAt(line.from));
-    const isVisible = view.documentTop + first.top >= top && view.documentTop + last.bottom <= bottom;
-    if (!isVisible) view.dispatch({ effects: this.#scrollToTop(first.from, last.bottom - first.top) });
+    const isVisible =
+      view.documentTop + first.top >= top && view.documentTop + last.bottom <= bottom;
+    if (!isVisible)
+      view.dispatch({ effects: this.#scrollToTop(first.from, last.bottom - first.top) });
   }
 
   #showError() {
     const anchor = errorPosition(this.#view.state);
-    if (anchor !== undefined) this.#moveCursor(anchor, EditorView.scrollIntoView(anchor, { y: "center" }));
+    if (anchor !== undefined)
+      this.#moveCursor(anchor, EditorView.scrollIntoView(anchor, { y: "center" }));
   }
 
   #showFunction(name) {
@@ -265,9 +292,13 @@ function letTabPass(view) {
 function typeOverSelection({ inputType, data, cancelable }, view) {
   const { state } = view;
   const { from, to } = state.selection.main;
-  if (inputType !== "insertText" || !data || !cancelable || from === to || state.readOnly) return false;
-  const insert = () => state.update(state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
-  const isHandled = state.facet(EditorView.inputHandler).some((handle) => handle(view, from, to, data, insert));
+  if (inputType !== "insertText" || !data || !cancelable || from === to || state.readOnly)
+    return false;
+  const insert = () =>
+    state.update(state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+  const isHandled = state
+    .facet(EditorView.inputHandler)
+    .some((handle) => handle(view, from, to, data, insert));
   if (!isHandled) view.dispatch(insert());
   return true;
 }

@@ -13,12 +13,27 @@ const REPLY_TOO_LONG = 3;
 const CRASHED = 4;
 
 // Starts an engine from the compiled `quickjs.wasm`, and evaluates `runtime` in it.
-export async function start(wasm, runtime, memoryLimit, maxStackSize, maxInterrupts, maxReplyChars) {
+export async function start(
+  wasm,
+  runtime,
+  memoryLimit,
+  maxStackSize,
+  maxInterrupts,
+  maxReplyChars,
+) {
   let interrupts = 0;
   const interruptHandler = () => ++interrupts > maxInterrupts;
-  const vm = await QuickJS.create({ wasm, memoryLimit, maxStackSize, interruptHandler, timezoneOffset: 0 });
+  const vm = await QuickJS.create({
+    wasm,
+    memoryLimit,
+    maxStackSize,
+    interruptHandler,
+    timezoneOffset: 0,
+  });
   const exported = vm.evalCode(runtime, "runtime.js");
-  const functions = Object.fromEntries(exported.keys().map((name) => [name, exported.getProp(name)]));
+  const functions = Object.fromEntries(
+    exported.keys().map((name) => [name, exported.getProp(name)]),
+  );
   const lengthKey = vm.newString("length");
 
   function call(name, text) {

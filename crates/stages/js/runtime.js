@@ -15,14 +15,18 @@
   // Reads a variable that holds `undefined` as "no vote". One that is not declared stays missing.
   const READ_VOTE = "get votedFor() { try { return votedFor ?? null; } catch {} }";
   // A type annotation, argument or assertion, or a declaration that only TypeScript has.
-  const TYPESCRIPT = new RegExp([
-    /\b(let|const|var)\s+[\w$]+\s*:/,
-    /^\s*(interface|enum|type)\s+[\w$]+\s*[{=<]/,
-    /(\([^(){}]*[\w$]\??|\)):\s*(number|string|boolean|void|any|[A-Z]\w*)\b.*(=>|\{)/,
-    /\bnew [A-Z]\w*<\w[^()]*>\(/,
-    /[\w$)\]}] as (number|string|boolean|any|unknown|const|[A-Z]\w*)\b/,
-    /[\w$)\]]![.[;)]/,
-  ].map((pattern) => pattern.source).join("|"));
+  const TYPESCRIPT = new RegExp(
+    [
+      /\b(let|const|var)\s+[\w$]+\s*:/,
+      /^\s*(interface|enum|type)\s+[\w$]+\s*[{=<]/,
+      /(\([^(){}]*[\w$]\??|\)):\s*(number|string|boolean|void|any|[A-Z]\w*)\b.*(=>|\{)/,
+      /\bnew [A-Z]\w*<\w[^()]*>\(/,
+      /[\w$)\]}] as (number|string|boolean|any|unknown|const|[A-Z]\w*)\b/,
+      /[\w$)\]]![.[;)]/,
+    ]
+      .map((pattern) => pattern.source)
+      .join("|"),
+  );
   // `export` before a declaration, or a whole list of exports.
   const EXPORT = /^[ \t]*export\b(?:[ \t]+default\b)?(?:\s*\{[\w$\s,]*\})?(?=[\s;]|$)/gm;
   const { parse, stringify } = JSON;
@@ -96,7 +100,8 @@
     const type = [Array, Map, Set].find((candidate) => value instanceof candidate) ?? Object;
     const copy = value instanceof Date ? new Date(value) : new type();
     copies.set(value, copy);
-    if (type === Map) value.forEach((item, key) => copy.set(clone(key, copies), clone(item, copies)));
+    if (type === Map)
+      value.forEach((item, key) => copy.set(clone(key, copies), clone(item, copies)));
     if (type === Set) value.forEach((item) => copy.add(clone(item, copies)));
     for (const [key, item] of Object.entries(value)) copy[key] = clone(item, copies);
     return copy;
@@ -144,7 +149,9 @@
     const prototype = Object.getPrototypeOf(iterator);
     for (const name of ["next", "return"]) {
       const method = prototype[name];
-      prototype[name] = function () { return callWith(method, this, []); };
+      prototype[name] = function () {
+        return callWith(method, this, []);
+      };
     }
   }
   // `instanceof` follows a chain of native bound functions in the same way.
@@ -181,7 +188,12 @@
     Object.defineProperty(prototype, name, {
       get: () => inherited,
       set(value) {
-        Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
+        Object.defineProperty(this, name, {
+          value,
+          writable: true,
+          enumerable: true,
+          configurable: true,
+        });
       },
     });
     return inherited;
@@ -193,9 +205,17 @@
     allowOverride(Object.prototype, "toString"),
     globalThis,
     // No global name leads to the prototypes of these.
-    function* () {}, async () => {}, async function* () {},
-    [].values(), new Map().values(), new Set().values(), ""[Symbol.iterator](), "".matchAll(/a/g),
-    [].values().drop(0), Iterator.from({ next() {} }), Iterator.concat?.(),
+    function* () {},
+    async () => {},
+    async function* () {},
+    [].values(),
+    new Map().values(),
+    new Set().values(),
+    ""[Symbol.iterator](),
+    "".matchAll(/a/g),
+    [].values().drop(0),
+    Iterator.from({ next() {} }),
+    Iterator.concat?.(),
   ]);
 
   // ---- Loading
@@ -209,7 +229,11 @@
       if (error === null) return undefined;
       if (!(error instanceof SyntaxError)) throw error;
       const [, line, column] = (/<input>:(\d+):(\d+)/.exec(error.stack) ?? []).map(Number);
-      return { line, column: column - (line === 1 ? prefix.length : 0), message: clip(error.message) };
+      return {
+        line,
+        column: column - (line === 1 ? prefix.length : 0),
+        message: clip(error.message),
+      };
     }
   }
 
@@ -254,7 +278,8 @@
     sourceLines = source.split("\n");
     const syntax = findSyntaxError(source.trimEnd());
     // A pattern could take long on a minified file, which has no types anyway.
-    const isTyped = syntax && TYPESCRIPT.test(sourceLines[syntax.line - 1]?.slice(0, MAX_TEXT_CHARS));
+    const isTyped =
+      syntax && TYPESCRIPT.test(sourceLines[syntax.line - 1]?.slice(0, MAX_TEXT_CHARS));
     if (isTyped) return stringify({ type: "typescript", line: syntax.line });
     if (syntax) return stringify({ type: "syntax", ...syntax });
     // The replacement breaks the syntax unless the keyword is in a comment or string.
@@ -287,7 +312,8 @@
     const known = node.log;
     if (known?.length !== log.length) return false;
     for (let i = log.length - 1; i >= 0; i--) {
-      const entry = log[i], old = known[i];
+      const entry = log[i],
+        old = known[i];
       if (entry?.term !== old.term || entry.command !== old.command) return false;
     }
     return true;
@@ -304,18 +330,28 @@
   }
 
   function stateMember() {
-    const state = node.read(), old = node.state;
+    const state = node.read(),
+      old = node.state;
     const { role, currentTerm, votedFor, commitIndex, matchIndex, nextIndex } = state;
-    const isKnown = old && role === old.role && currentTerm === old.currentTerm
-      && votedFor === old.votedFor && commitIndex === old.commitIndex;
+    const isKnown =
+      old &&
+      role === old.role &&
+      currentTerm === old.currentTerm &&
+      votedFor === old.votedFor &&
+      commitIndex === old.commitIndex;
     if (!isKnown) {
       node.state = { role, currentTerm, votedFor, commitIndex };
-      node.json = member("currentTerm", currentTerm) + member("votedFor", votedFor)
-        + member("commitIndex", commitIndex) + `"role":${stringify(role) ?? null}`;
+      node.json =
+        member("currentTerm", currentTerm) +
+        member("votedFor", votedFor) +
+        member("commitIndex", commitIndex) +
+        `"role":${stringify(role) ?? null}`;
     }
     const toObject = (value) => (value instanceof Map ? Object.fromEntries(value) : value);
-    const progress = role !== "leader" ? ""
-      : member("matchIndex", toObject(matchIndex)) + member("nextIndex", toObject(nextIndex));
+    const progress =
+      role !== "leader"
+        ? ""
+        : member("matchIndex", toObject(matchIndex)) + member("nextIndex", toObject(nextIndex));
     return `"state":{${logMember(state.log)}${progress}${node.json}},`;
   }
 
@@ -353,7 +389,8 @@
     if (!(error instanceof Error)) return { type: "exception", message: clip(format(error)) };
     const message = clip(String(error.message));
     const line = checkedLine(lineOf(error), message);
-    if (message === "Maximum call stack size exceeded") return { type: "limit", limit: "stack", line };
+    if (message === "Maximum call stack size exceeded")
+      return { type: "limit", limit: "stack", line };
     return { type: "exception", name: clip(String(error.name)), message, line };
   }
 

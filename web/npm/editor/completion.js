@@ -1,5 +1,10 @@
 // Completes the names of our API, the names in the file, and the most common parts of JavaScript.
-import { autocompletion, closeCompletion, selectedCompletion, snippet } from "@codemirror/autocomplete";
+import {
+  autocompletion,
+  closeCompletion,
+  selectedCompletion,
+  snippet,
+} from "@codemirror/autocomplete";
 import { localCompletionSource } from "@codemirror/lang-javascript";
 import { syntaxTree } from "@codemirror/language";
 import { Prec } from "@codemirror/state";
@@ -14,7 +19,9 @@ const GLOBALS = words(
   "break case const continue default delete else false for function if let new null of return switch " +
     "throw true typeof undefined while Array Date Infinity JSON Map Math Number Object Set",
 );
-const ARRAY_MEMBERS = words("at concat every filter find findIndex forEach includes length map pop push slice some sort splice");
+const ARRAY_MEMBERS = words(
+  "at concat every filter find findIndex forEach includes length map pop push slice some sort splice",
+);
 const MEMBERS = new Map([
   ["console", ["log"]],
   ["Date", []],
@@ -66,8 +73,13 @@ function members(state, before, from) {
   const own = items.filter((item) => item.owners.includes(owner)).map(documented);
   if (MEMBERS.has(owner)) return [...own, ...MEMBERS.get(owner).map(plain)];
   if (own.length) return [...own, ...propertiesInFile(state, from, owner).map(plain)];
-  const fields = items.filter((item) => item.kind === "field" && !item.owners.some((name) => MEMBERS.has(name)));
-  return [...fields.map(documented), ...[...propertiesInFile(state, from), ...OTHER_MEMBERS].map(plain)];
+  const fields = items.filter(
+    (item) => item.kind === "field" && !item.owners.some((name) => MEMBERS.has(name)),
+  );
+  return [
+    ...fields.map(documented),
+    ...[...propertiesInFile(state, from), ...OTHER_MEMBERS].map(plain),
+  ];
 }
 
 // Returns the properties that the file reads from `owner`, or else all of them, except the one that
@@ -88,10 +100,13 @@ function names(context, node, before) {
   const { state } = context;
   const items = state.facet(apiItems);
   const ofKind = (...kinds) => items.filter((item) => kinds.includes(item.kind));
-  const missingHandlers = () => ofKind("handler").filter((handler) => !findDefinition(state, handler.name));
+  const missingHandlers = () =>
+    ofKind("handler").filter((handler) => !findDefinition(state, handler.name));
   if (/(^|\n)function\s+$/.test(before)) {
     const hasParameters = /^[\w$]*\s*\(/.test(state.sliceDoc(context.pos, context.pos + 100));
-    return missingHandlers().map((handler) => (hasParameters ? documented(handler) : stub(handler, "")));
+    return missingHandlers().map((handler) =>
+      hasParameters ? documented(handler) : stub(handler, ""),
+    );
   }
   // The user is choosing a new name.
   if (node.name === "VariableDefinition") return [];
@@ -99,14 +114,17 @@ function names(context, node, before) {
 
   const describe = ({ label }) => {
     const item = items.find((known) => known.name === label && known.kind !== "method");
-    const applies = item && (isMember(item) || item.kind === "parameter" || !isLocal(state, node, label));
+    const applies =
+      item && (isMember(item) || item.kind === "parameter" || !isLocal(state, node, label));
     return applies ? documented(item) : { label, boost: 1 };
   };
   return [
     ...(localCompletionSource(context)?.options ?? []).map(describe),
     ...ofKind("function", "constant").map(documented),
     ...(node.name === "PropertyDefinition" ? ofKind("field").map(documented) : []),
-    ...(/(^|\n)$/.test(before) ? missingHandlers().map((handler) => stub(handler, "function ")) : []),
+    ...(/(^|\n)$/.test(before)
+      ? missingHandlers().map((handler) => stub(handler, "function "))
+      : []),
     ...GLOBALS.map(plain),
   ];
 }
@@ -121,7 +139,8 @@ function closeIfTyped(view) {
   const { state } = view;
   const selected = selectedCompletion(state);
   const word = state.wordAt(state.selection.main.head);
-  if (selected && word && !selected.apply && selected.label === textOf(state, word)) closeCompletion(view);
+  if (selected && word && !selected.apply && selected.label === textOf(state, word))
+    closeCompletion(view);
   return false;
 }
 

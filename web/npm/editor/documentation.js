@@ -1,7 +1,14 @@
 // Shows the documentation of our API: on hover, on F1, and on a tap.
 import { syntaxTree } from "@codemirror/language";
 import { Facet, Prec, StateEffect, StateField } from "@codemirror/state";
-import { EditorView, closeHoverTooltips, hasHoverTooltips, hoverTooltip, keymap, showTooltip } from "@codemirror/view";
+import {
+  EditorView,
+  closeHoverTooltips,
+  hasHoverTooltips,
+  hoverTooltip,
+  keymap,
+  showTooltip,
+} from "@codemirror/view";
 
 import { isLocal, textOf } from "./syntax.js";
 
@@ -27,7 +34,8 @@ export function renderItem({ signature, documentation }) {
 // Returns the item that documents the name at `position`, and the name's range.
 function itemAt(state, position, side) {
   const range = state.wordAt(position);
-  if (!range || (range.from === position && side < 0) || (range.to === position && side > 0)) return null;
+  if (!range || (range.from === position && side < 0) || (range.to === position && side > 0))
+    return null;
   const node = syntaxTree(state).resolveInner(range.from, 1);
   const name = textOf(state, range);
   const find = (wanted) => state.facet(apiItems).find((item) => item.name === wanted);
@@ -35,7 +43,8 @@ function itemAt(state, position, side) {
     const owner = textOf(state, node.parent.firstChild);
     // `console.log` is not the replicated log, but `saved.log` is.
     const item = find(owner === "console" ? owner : name);
-    const isMatch = item && (owner === "console" || item.kind === "variable" || isOwnedBy(item, owner));
+    const isMatch =
+      item && (owner === "console" || item.kind === "variable" || isOwnedBy(item, owner));
     return isMatch ? { item, range } : null;
   }
   const item = find(name);
@@ -46,7 +55,8 @@ function itemAt(state, position, side) {
 function describes(state, { name, kind }, node) {
   if (kind === "method") return false;
   // The starting files mention our functions and values in their comments.
-  if (node.name.endsWith("Comment")) return ["handler", "function", "constant"].includes(kind) || /[A-Z]/.test(name);
+  if (node.name.endsWith("Comment"))
+    return ["handler", "function", "constant"].includes(kind) || /[A-Z]/.test(name);
   if (node.name.startsWith("Property")) return kind !== "function" && kind !== "constant";
   if (!node.name.startsWith("Variable")) return false;
   return kind === "field" || kind === "parameter" || !isLocal(state, node, name);
@@ -76,7 +86,11 @@ function show(view, tooltip, text) {
 export function showMessage(view, text) {
   const top = view.scrollDOM.getBoundingClientRect().top - view.documentTop;
   const pos = view.lineBlockAtHeight(top + view.defaultLineHeight).from;
-  const tooltip = { pos, clip: false, create: () => ({ dom: element("div", "documentation", text) }) };
+  const tooltip = {
+    pos,
+    clip: false,
+    create: () => ({ dom: element("div", "documentation", text) }),
+  };
   show(view, tooltip, text);
 }
 
@@ -105,10 +119,16 @@ function hover(view, position, side) {
 export const documentation = [
   pinned,
   hoverTooltip(hover, { hideOnChange: true }),
-  Prec.high(keymap.of([{ key: "F1", run: explain }, { key: "Escape", run: hide }])),
+  Prec.high(
+    keymap.of([
+      { key: "F1", run: explain },
+      { key: "Escape", run: hide },
+    ]),
+  ),
   EditorView.focusChangeEffect.of((_, isFocused) => (isFocused ? null : pin.of(null))),
   EditorView.domEventObservers({
     // A touchscreen cannot hover. The cursor arrives at the tapped name after this event.
-    click: (_, view) => matchMedia("(hover: none)").matches && setTimeout(() => showAtCursor(view), 50),
+    click: (_, view) =>
+      matchMedia("(hover: none)").matches && setTimeout(() => showAtCursor(view), 50),
   }),
 ];

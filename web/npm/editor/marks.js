@@ -4,7 +4,13 @@
 // since, and can still step through the run, so every mark is mapped through those edits.
 import { syntaxTree, syntaxTreeAvailable } from "@codemirror/language";
 import { ChangeSet, RangeSet, StateEffect, StateField } from "@codemirror/state";
-import { Decoration, EditorView, GutterMarker, gutterLineClass, lineNumberMarkers } from "@codemirror/view";
+import {
+  Decoration,
+  EditorView,
+  GutterMarker,
+  gutterLineClass,
+  lineNumberMarkers,
+} from "@codemirror/view";
 
 import { difference } from "./syntax.js";
 
@@ -17,7 +23,8 @@ export const setMarks = StateEffect.define();
 const result = StateField.define({
   create: () => ({}),
   update(value, { changes, docChanged, effects, newDoc, startState }) {
-    if (docChanged && value.tested) value = { ...value, edits: value.edits.composeDesc(changes.desc) };
+    if (docChanged && value.tested)
+      value = { ...value, edits: value.edits.composeDesc(changes.desc) };
     for (const effect of effects.filter((candidate) => candidate.is(setMarks))) {
       const { mark, error } = effect.value;
       const tested = effect.value.tested == null ? newDoc : startState.toText(effect.value.tested);
@@ -62,7 +69,9 @@ function markedRows(state) {
   for (let number = lines.first.number; number <= lines.last.number; number++) {
     const { from, text } = state.doc.line(number);
     const isHead = rows.length === 0 || (openParentheses > 0 && rows.length < MAX_HEAD_LINES);
-    openParentheses = isHead ? openParentheses + text.split("(").length - text.split(")").length : 0;
+    openParentheses = isHead
+      ? openParentheses + text.split("(").length - text.split(")").length
+      : 0;
     rows.push({ from, isHead, classes: `marked ${tone}${isHead ? " is-head" : ""}` });
   }
   return rows;
@@ -91,7 +100,10 @@ class StepMarker extends GutterMarker {
   }
 
   toDOM() {
-    return Object.assign(document.createElement("span"), { textContent: this.text, className: this.classes });
+    return Object.assign(document.createElement("span"), {
+      textContent: this.text,
+      className: this.classes,
+    });
   }
 }
 
@@ -100,7 +112,10 @@ function stepMarkers(state) {
   const [first, second] = markedRows(state).filter((row) => row.isHead);
   if (!first || step == null) return RangeSet.empty;
   if (!second) return RangeSet.of(new StepMarker(step, "step").range(first.from));
-  return RangeSet.of([new StepMarker(step, "step is-between").range(first.from), new StepMarker("", "").range(second.from)]);
+  return RangeSet.of([
+    new StepMarker(step, "step is-between").range(first.from),
+    new StepMarker("", "").range(second.from),
+  ]);
 }
 
 // Returns the position of the first error that the editor's own parser sees. Later ones are often
@@ -146,12 +161,18 @@ function findTodos(state) {
 
 const todos = StateField.define({
   create: findTodos,
-  update: (value, { startState, state }) => (syntaxTree(startState) === syntaxTree(state) ? value : findTodos(state)),
-  provide: (field) => [EditorView.decorations.from(field, (marks) => marks.text), gutterLineClass.from(field, (marks) => marks.gutter)],
+  update: (value, { startState, state }) =>
+    syntaxTree(startState) === syntaxTree(state) ? value : findTodos(state),
+  provide: (field) => [
+    EditorView.decorations.from(field, (marks) => marks.text),
+    gutterLineClass.from(field, (marks) => marks.gutter),
+  ],
 });
 
 const forRows = (facet, make) =>
-  facet.compute([result], (state) => RangeSet.of(markedRows(state).map((row) => make(row.classes).range(row.from))));
+  facet.compute([result], (state) =>
+    RangeSet.of(markedRows(state).map((row) => make(row.classes).range(row.from))),
+  );
 
 export const marks = [
   result,

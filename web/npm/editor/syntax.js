@@ -9,8 +9,12 @@ export const textOf = (state, { from, to }) => state.sliceDoc(from, to);
 // Returns the node that names the top-level function or variable `name`, if there is one.
 export function findDefinition(state, name) {
   const tree = ensureSyntaxTree(state, state.doc.length, PARSE_TIMEOUT_MS) ?? syntaxTree(state);
-  const declarations = ["FunctionDeclaration", "VariableDeclaration"].flatMap((type) => tree.topNode.getChildren(type));
-  const definitions = declarations.flatMap((declaration) => declaration.getChildren("VariableDefinition"));
+  const declarations = ["FunctionDeclaration", "VariableDeclaration"].flatMap((type) =>
+    tree.topNode.getChildren(type),
+  );
+  const definitions = declarations.flatMap((declaration) =>
+    declaration.getChildren("VariableDefinition"),
+  );
   return definitions.find((definition) => textOf(state, definition) === name);
 }
 
@@ -37,5 +41,8 @@ export function difference(from, to) {
   let [start, end] = [0, 0];
   while (start < shorter && a[start] === b[start]) start++;
   while (start + end < shorter && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
-  return ChangeSet.of({ from: start, to: a.length - end, insert: to.slice(start, b.length - end) }, a.length);
+  return ChangeSet.of(
+    { from: start, to: a.length - end, insert: to.slice(start, b.length - end) },
+    a.length,
+  );
 }

@@ -36,7 +36,12 @@ const text = {
   ".cm-specialChar": { color: "var(--on-ink)", background: "var(--muted)" },
   "&.cm-focused .cm-matchingBracket": { background: "var(--line)" },
   "&.cm-focused .cm-nonmatchingBracket": { background: "none" },
-  ".cm-gutters": { background: "var(--page)", color: "var(--muted)", border: "0", fontSize: "11px" },
+  ".cm-gutters": {
+    background: "var(--page)",
+    color: "var(--muted)",
+    border: "0",
+    fontSize: "11px",
+  },
   ".cm-gutter": { overflow: "visible" },
   ".cm-lineNumbers .cm-gutterElement": {
     position: "relative",
@@ -52,7 +57,10 @@ const marks = {
   ".is-call": { "--mark": "var(--ink)", "--mark-tint": "var(--soft)" },
   ".is-stale": { "--mark": "var(--muted)", "--mark-tint": "var(--stage)" },
   ".cm-gutterElement.todo": { background: "var(--stage)" },
-  ".marked.is-head, .cm-gutterElement.marked.is-head": { background: "var(--mark-tint)", color: "var(--ink)" },
+  ".marked.is-head, .cm-gutterElement.marked.is-head": {
+    background: "var(--mark-tint)",
+    color: "var(--ink)",
+  },
   ".cm-gutterElement.marked::before": {
     content: '""',
     position: "absolute",
@@ -72,7 +80,11 @@ const marks = {
     textAlign: "center",
   },
   ".step.is-between": { top: "calc(var(--row) - 10px)" },
-  ".syntax-error": { textDecoration: "underline wavy var(--bad) 1.5px", textDecorationSkipInk: "none", textUnderlineOffset: "3px" },
+  ".syntax-error": {
+    textDecoration: "underline wavy var(--bad) 1.5px",
+    textDecorationSkipInk: "none",
+    textUnderlineOffset: "3px",
+  },
 };
 
 const popups = {
@@ -102,8 +114,15 @@ const popups = {
     font: "var(--code)/24px var(--mono)",
     scrollbarWidth: "thin",
   },
-  ".cm-tooltip.cm-tooltip-autocomplete > ul > li": { padding: "0 8px", borderRadius: "6px", lineHeight: "inherit" },
-  ".cm-tooltip-autocomplete ul li[aria-selected]": { background: "var(--ink)", color: "var(--on-ink)" },
+  ".cm-tooltip.cm-tooltip-autocomplete > ul > li": {
+    padding: "0 8px",
+    borderRadius: "6px",
+    lineHeight: "inherit",
+  },
+  ".cm-tooltip-autocomplete ul li[aria-selected]": {
+    background: "var(--ink)",
+    color: "var(--on-ink)",
+  },
   ".cm-completionMatchedText": { textDecoration: "none", fontWeight: "700" },
 };
 
@@ -112,8 +131,19 @@ const searchPanel = {
   ".cm-panels-top": { borderBottom: "1px solid var(--line)" },
   ".cm-panel.cm-search, .cm-dialog": { padding: "6px 36px 4px 10px", font: "13px var(--font)" },
   ".cm-panel.cm-search label, .cm-dialog label": { fontSize: "inherit" },
-  ".cm-panel.cm-search label": { display: "inline-flex", alignItems: "center", minHeight: "24px", verticalAlign: "middle" },
-  ".cm-panel.cm-search [name=close], .cm-dialog-close": { top: "6px", width: "28px", height: "28px", color: "inherit", fontSize: "18px" },
+  ".cm-panel.cm-search label": {
+    display: "inline-flex",
+    alignItems: "center",
+    minHeight: "24px",
+    verticalAlign: "middle",
+  },
+  ".cm-panel.cm-search [name=close], .cm-dialog-close": {
+    top: "6px",
+    width: "28px",
+    height: "28px",
+    color: "inherit",
+    fontSize: "18px",
+  },
   ".cm-panel.cm-search [name=select]": { display: "none" },
   ".cm-panel input": { accentColor: "var(--ink)" },
   ".cm-panel :focus-visible": focusRing,

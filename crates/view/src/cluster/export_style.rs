@@ -9,7 +9,7 @@ fn split_sheet() -> (&'static str, &'static str) {
     sheet.split_once(CHARTS_MARKER).unwrap_or((sheet, ""))
 }
 
-/// Strips comments, indentation and blank lines from CSS.
+/// Strips the comments from CSS, and puts each rule on one line.
 fn minify(mut rest: &str) -> String {
     let mut style = String::new();
     while let Some((before, after)) = rest.split_once("/*") {
@@ -17,8 +17,8 @@ fn minify(mut rest: &str) -> String {
         rest = after.split_once("*/").map_or("", |(_, after)| after);
     }
     style.push_str(rest);
-    let lines = style.lines().map(str::trim).filter(|line| !line.is_empty());
-    lines.collect::<Vec<_>>().join("\n")
+    let words: Vec<&str> = style.split_whitespace().collect();
+    words.join(" ").replace("} ", "}\n")
 }
 
 /// Returns the CSS for the cluster view.

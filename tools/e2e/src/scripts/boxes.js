@@ -14,6 +14,8 @@ record("the transport", ".transport", bounds);
 record("the bar", ".bar", bounds);
 for (const { dataset } of document.querySelectorAll(".stage [data-key^=server]")) {
   // Measure the server's name, because its bounding box changes with its timer ring and labels.
-  record(dataset.key, `.stage [data-key="${dataset.key}"] .name`, (box) => round(box.left + box.width / 2, box.bottom));
+  record(dataset.key, `.stage [data-key="${dataset.key}"] .name`, (box) =>
+    round(box.left + box.width / 2, box.bottom),
+  );
 }
 return boxes;

@@ -9,14 +9,17 @@ const ratio = (a, b) => {
 // Parses a computed color into RGB values from 0 to 1. Returns null if it is transparent or `none`.
 const parse = (text) => {
   const numbers = text.match(/[\d.e-]+/g)?.map(Number) ?? [];
-  return numbers[3] === 0 || numbers.length < 3 ? null : numbers.slice(0, 3).map((value) => value / (text.startsWith("color(") ? 1 : 255));
+  return numbers[3] === 0 || numbers.length < 3
+    ? null
+    : numbers.slice(0, 3).map((value) => value / (text.startsWith("color(") ? 1 : 255));
 };
 const cluster = document.querySelector(".cluster");
 const stage = parse(getComputedStyle(document.querySelector(".stage")).backgroundColor);
 const failures = [];
 const checkContrast = (label, foreground, background, minimum) => {
   const contrast = ratio(foreground, background);
-  if (!(contrast >= minimum)) failures.push(`${label}: ${contrast.toFixed(2)} to 1, less than ${minimum}`);
+  if (!(contrast >= minimum))
+    failures.push(`${label}: ${contrast.toFixed(2)} to 1, less than ${minimum}`);
 };
 const colorOf = (element, name) => parse(getComputedStyle(element)[name]);
 const addSample = (classes, inner, parent = cluster) => {
@@ -26,49 +29,121 @@ const addSample = (classes, inner, parent = cluster) => {
   parent.append(sample);
   return sample;
 };
-const states = ["server", "server paused", "server down", "server learner", "server outside", "message", "message reply", "message doomed"];
+const states = [
+  "server",
+  "server paused",
+  "server down",
+  "server learner",
+  "server outside",
+  "message",
+  "message reply",
+  "message doomed",
+];
 for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
   for (const state of states) {
     const texts = state.startsWith("message") ? ["sign"] : ["name", "term"];
-    const sample = addSample(`${state} ${term}`, `<circle class="body" r="9"/>${texts.map((name) => `<text class="${name}">5</text>`).join("")}`);
+    const sample = addSample(
+      `${state} ${term}`,
+      `<circle class="body" r="9"/>${texts.map((name) => `<text class="${name}">5</text>`).join("")}`,
+    );
     const body = sample.firstChild;
     const background = colorOf(body, "fill") ?? stage;
-    for (const text of sample.querySelectorAll("text")) checkContrast(`${text.getAttribute("class")} of ${state} ${term}`, colorOf(text, "fill"), background, 4.5);
+    for (const text of sample.querySelectorAll("text"))
+      checkContrast(
+        `${text.getAttribute("class")} of ${state} ${term}`,
+        colorOf(text, "fill"),
+        background,
+        4.5,
+      );
     // Either the fill or the outline must contrast with the background.
-    if (ratio(background, stage) < 3) checkContrast(`${state} ${term} on the stage`, colorOf(body, "stroke") ?? background, stage, 3);
+    if (ratio(background, stage) < 3)
+      checkContrast(
+        `${state} ${term} on the stage`,
+        colorOf(body, "stroke") ?? background,
+        stage,
+        3,
+      );
     sample.remove();
   }
   for (const open of ["", " open"]) {
-    const sample = addSample(term, `<rect class="cell${open}"/><text class="cell-n${open}">5</text>`);
-    checkContrast(`a cell${open} of ${term}`, colorOf(sample.lastChild, "fill"), colorOf(sample.firstChild, "fill"), 4.5);
+    const sample = addSample(
+      term,
+      `<rect class="cell${open}"/><text class="cell-n${open}">5</text>`,
+    );
+    checkContrast(
+      `a cell${open} of ${term}`,
+      colorOf(sample.lastChild, "fill"),
+      colorOf(sample.firstChild, "fill"),
+      4.5,
+    );
     sample.remove();
   }
-  const band = addSample(term, `<rect class="band"/><text class="band-n">term 5</text>`, document.querySelector(".bar svg"));
-  checkContrast(`the name of band ${term}`, colorOf(band.lastChild, "fill"), colorOf(band.firstChild, "fill"), 4.5);
+  const band = addSample(
+    term,
+    `<rect class="band"/><text class="band-n">term 5</text>`,
+    document.querySelector(".bar svg"),
+  );
+  checkContrast(
+    `the name of band ${term}`,
+    colorOf(band.lastChild, "fill"),
+    colorOf(band.firstChild, "fill"),
+    4.5,
+  );
   band.remove();
 }
 // Links and faded messages stay in the background, but must remain visible. Thin lines need more
 // contrast on a dark background than on a light one.
 const isDark = luminance(stage) < 0.5;
-const blend = (color, opacity) => color.map((value, index) => value * opacity + stage[index] * (1 - opacity));
-for (const [state, light, dark] of [["", 1.5, 2], ["used", 2, 3], ["cut", 2, 3], ["slow", 3, 3], ["lossy", 3, 3], ["flapping", 3, 3]]) {
+const blend = (color, opacity) =>
+  color.map((value, index) => value * opacity + stage[index] * (1 - opacity));
+for (const [state, light, dark] of [
+  ["", 1.5, 2],
+  ["used", 2, 3],
+  ["cut", 2, 3],
+  ["slow", 3, 3],
+  ["lossy", 3, 3],
+  ["flapping", 3, 3],
+]) {
   const link = addSample(`link ${state}`, '<line class="line"/>');
   const opacity = Number(getComputedStyle(link.firstChild).strokeOpacity);
-  checkContrast(`link ${state}`, blend(colorOf(link.firstChild, "stroke"), opacity), stage, isDark ? dark : light);
+  checkContrast(
+    `link ${state}`,
+    blend(colorOf(link.firstChild, "stroke"), opacity),
+    stage,
+    isDark ? dark : light,
+  );
   link.remove();
 }
 for (const topic of ["about-logs", "about-writes"]) {
   for (const term of ["t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8", "of-client"]) {
     const sample = addSample(topic, `<g class="message ${term}"><circle class="body"/></g>`);
     const opacity = Number(getComputedStyle(sample.firstChild).opacity);
-    checkContrast(`faded message ${term}`, blend(colorOf(sample.querySelector(".body"), "fill"), opacity), stage, isDark ? 3 : 2);
+    checkContrast(
+      `faded message ${term}`,
+      blend(colorOf(sample.querySelector(".body"), "fill"), opacity),
+      stage,
+      isDark ? 3 : 2,
+    );
     sample.remove();
   }
 }
 const partition = addSample("partition", '<path class="boundary-band"/><path class="boundary"/>');
-checkContrast("the boundary of a partition", colorOf(partition.lastChild, "stroke"), colorOf(partition.firstChild, "stroke"), 3);
+checkContrast(
+  "the boundary of a partition",
+  colorOf(partition.lastChild, "stroke"),
+  colorOf(partition.firstChild, "stroke"),
+  3,
+);
 partition.remove();
-const snapshot = addSample("log", '<rect class="cell snapshot"/><text class="cell-n snapshot">5</text>');
-checkContrast("the label of a snapshot", colorOf(snapshot.lastChild, "fill"), colorOf(snapshot.firstChild, "fill"), 4.5);
+const snapshot = addSample(
+  "log",
+  '<rect class="cell snapshot"/><text class="cell-n snapshot">5</text>',
+);
+checkContrast(
+  "the label of a snapshot",
+  colorOf(snapshot.lastChild, "fill"),
+  colorOf(snapshot.firstChild, "fill"),
+  4.5,
+);
 snapshot.remove();
 return failures;

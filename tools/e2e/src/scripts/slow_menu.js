@@ -4,7 +4,8 @@ const [now, later] = [window.Date.now, window.setTimeout.bind(window)];
 let skew = 0;
 const isSlow = () => !document.querySelector("[data-part=verbs][data-placed]");
 window.Date.now = () => now() + (isSlow() ? (skew += 20) : skew);
-window.setTimeout = (callback, delay) => later(callback, isSlow() ? Math.max(delay ?? 0, 200) : delay);
+window.setTimeout = (callback, delay) =>
+  later(callback, isSlow() ? Math.max(delay ?? 0, 200) : delay);
 window.menu = { wasLate: false, positions: new Set() };
 const record = () => {
   const element = document.querySelector("[data-part=verbs]");

@@ -18,7 +18,10 @@ function describe(element) {
 /** Returns whether an element is meant to be seen, and not only by screen readers. */
 function isShown(element) {
   const isForScreenReaders = (box) => getComputedStyle(box).clipPath === "inset(50%)";
-  return element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && !ancestors(element).some(isForScreenReaders);
+  return (
+    element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) &&
+    !ancestors(element).some(isForScreenReaders)
+  );
 }
 
 /** Returns the elements whose overflow can hide `element`, from the inside out. */
@@ -41,20 +44,29 @@ function reveal(measure, containers) {
   for (const container of containers) {
     const { overflowX, overflowY } = getComputedStyle(container);
     const [box, frame] = [measure(), container.getBoundingClientRect()];
-    if (canScroll(overflowX)) container.scrollLeft += (box.left + box.right - frame.left - frame.right) / 2;
-    if (canScroll(overflowY)) container.scrollTop += (box.top + box.bottom - frame.top - frame.bottom) / 2;
+    if (canScroll(overflowX))
+      container.scrollLeft += (box.left + box.right - frame.left - frame.right) / 2;
+    if (canScroll(overflowY))
+      container.scrollTop += (box.top + box.bottom - frame.top - frame.bottom) / 2;
   }
 }
 
 function sticksOut(box, frame) {
-  return box.left < frame.left - TOLERANCE || box.right > frame.right + TOLERANCE || box.top < frame.top - TOLERANCE || box.bottom > frame.bottom + TOLERANCE;
+  return (
+    box.left < frame.left - TOLERANCE ||
+    box.right > frame.right + TOLERANCE ||
+    box.top < frame.top - TOLERANCE ||
+    box.bottom > frame.bottom + TOLERANCE
+  );
 }
 
 /** Returns the element that hides `element` at a point, if any. A control must also get the click. */
 function coverAt(element, x, y, isControl) {
-  const isOpaque = (box) => !["rgba(0, 0, 0, 0)", "transparent"].includes(getComputedStyle(box).backgroundColor);
+  const isOpaque = (box) =>
+    !["rgba(0, 0, 0, 0)", "transparent"].includes(getComputedStyle(box).backgroundColor);
   for (const above of document.elementsFromPoint(x, y)) {
-    if (above.contains(element) || element.contains(above) || above.closest(POPUPS)) return undefined;
+    if (above.contains(element) || element.contains(above) || above.closest(POPUPS))
+      return undefined;
     if (isControl || isOpaque(above)) return above;
   }
   return undefined;
@@ -65,19 +77,38 @@ function findProblem(element, measure, isControl) {
   reveal(measure, containers);
   const box = measure();
   // A control can be taller than its scroll container. The lines of its text are checked separately.
-  if (isControl && containers.some((container) => canScroll(getComputedStyle(container).overflowY) && box.height > container.clientHeight)) return undefined;
-  const clipping = containers.find((container) => sticksOut(box, container.getBoundingClientRect()));
+  if (
+    isControl &&
+    containers.some(
+      (container) =>
+        canScroll(getComputedStyle(container).overflowY) && box.height > container.clientHeight,
+    )
+  )
+    return undefined;
+  const clipping = containers.find((container) =>
+    sticksOut(box, container.getBoundingClientRect()),
+  );
   if (clipping) return `is clipped by ${describe(clipping)}`;
-  if (sticksOut(box, { left: 0, top: 0, right: innerWidth, bottom: innerHeight })) return "is off screen";
+  if (sticksOut(box, { left: 0, top: 0, right: innerWidth, bottom: innerHeight }))
+    return "is off screen";
   for (const fraction of [0.15, 0.5, 0.85]) {
-    const cover = coverAt(element, box.left + fraction * box.width, box.top + box.height / 2, isControl);
+    const cover = coverAt(
+      element,
+      box.left + fraction * box.width,
+      box.top + box.height / 2,
+      isControl,
+    );
     if (cover) return `is covered by ${describe(cover)}`;
   }
   return undefined;
 }
 
 const root = document.querySelector("dialog:modal") ?? document.body;
-const scrolled = [...root.querySelectorAll("*"), root].map((element) => [element, element.scrollLeft, element.scrollTop]);
+const scrolled = [...root.querySelectorAll("*"), root].map((element) => [
+  element,
+  element.scrollLeft,
+  element.scrollTop,
+]);
 const problems = new Set();
 
 /** Checks each line of an element or a range of text. */
@@ -95,7 +126,8 @@ for (const control of root.querySelectorAll(CONTROLS)) {
 const texts = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
 for (let text = texts.nextNode(); text; text = texts.nextNode()) {
   const element = text.parentElement;
-  if (!text.data.trim() || !isShown(element) || element.closest("textarea, option, .message")) continue;
+  if (!text.data.trim() || !isShown(element) || element.closest("textarea, option, .message"))
+    continue;
   // An ellipsis shortens a label on purpose, and shows that it has.
   if (ancestors(element).some((box) => getComputedStyle(box).textOverflow === "ellipsis")) continue;
   const range = document.createRange();
