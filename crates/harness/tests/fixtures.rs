@@ -22,8 +22,10 @@ pub(crate) fn harness(implementation: impl Implementation + 'static) -> Harness 
         .unwrap_or("main")
         .replace("::", "-");
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
-    // A shrunk scenario must not depend on the speed of the machine.
-    let harness = Harness::with_implementation(implementation).shrink_time_limit(Duration::MAX);
+    // Lift both default time limits, so that no result depends on the speed of the machine.
+    let harness = Harness::with_implementation(implementation)
+        .seeds(Harness::DEFAULT_SEEDS)
+        .shrink_time_limit(Duration::MAX);
     harness.threads(1).output_dir(directory)
 }
 

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use raftworks_harness::{
-    Capabilities, FailureKind, Input, Io, Property, RaftNode, Report, Setup, Verdict,
+    Capabilities, FailureKind, Harness, Input, Io, Property, RaftNode, Report, Setup, Verdict,
 };
 use raftworks_scenario::recording::Recording;
 use raftworks_sim::Action;
@@ -243,7 +243,7 @@ fn a_test_in_which_every_run_ends_at_a_known_failure_is_inconclusive() {
 
 #[test]
 fn a_search_ends_at_its_time_limit_and_rejects_an_empty_range() {
-    let harness = harness_for::<Textbook<false>>();
+    let harness = Harness::new::<Textbook<false>>().threads(1);
     assert_eq!(harness.clone().time_limit(Duration::ZERO).fuzz().seeds(), 1);
     assert_eq!(
         harness.seeds(5..5).fuzz().error(),
@@ -434,6 +434,15 @@ fn shrinking_keeps_the_location_of_a_panic() {
     let other = |ignored| harness.clone().ignore(ignored).fuzz();
     assert_contains(&other("too soon").failure().unwrap().detail, "too late");
     assert_contains(&other("too late").failure().unwrap().detail, "too soon");
+}
+
+/// The first seed fails, so the default time limit cannot change the result.
+#[test]
+fn a_search_needs_neither_seeds_nor_a_time_limit() {
+    let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("default-search");
+    let harness = Harness::new::<Fragile<PANICS>>().output_dir(directory);
+    let report = harness.shrink_runs(0).fuzz();
+    assert_eq!(report.failure().unwrap().seed, 0, "{report}");
 }
 
 #[test]
