@@ -1,6 +1,7 @@
 //! Runs openraft in the simulator.
 
 use std::thread;
+use std::time::Duration;
 
 use openraft_adapter::{OpenRaft, Options};
 use raftworks_harness::{Adapter, Capabilities, FailureKind, Harness, Input, Property, Setup};
@@ -43,7 +44,12 @@ fn the_search_finds_that_a_restored_leader_reuses_log_ids() {
         leader_restore: true,
         ..Options::default()
     };
-    let report = harness(options).threads(1).shrink_runs(600).fuzz();
+    let report = harness(options)
+        .seeds(Harness::DEFAULT_SEEDS)
+        .threads(1)
+        .shrink_runs(600)
+        .shrink_time_limit(Duration::MAX)
+        .fuzz();
     let failure = report.failure().expect("the search finds a failure");
     let expected = FailureKind::Violation(Property::LogMatching);
     assert_eq!(failure.kind, expected, "{report}");

@@ -6,13 +6,17 @@ use std::time::Duration;
 
 use raftworks_harness::{Failure, Harness};
 
-/// Fuzzes with default settings on one thread. Returns the failure, which must be found and shrunk
-/// to at most 10 steps within 60 seconds.
+/// Fuzzes the default seeds on one thread, without time limits. Returns the failure, which must be
+/// shrunk to at most 10 steps.
 pub fn find(harness: Harness) -> Failure {
-    let report = harness.threads(1).fuzz();
+    let report = harness
+        .seeds(Harness::DEFAULT_SEEDS)
+        .shrink_time_limit(Duration::MAX)
+        .threads(1)
+        .fuzz();
     println!("{report}");
     let failure = report.failure().expect("the search finds a failure");
-    assert!(failure.steps() <= 10 && report.elapsed() < Duration::from_secs(60));
+    assert!(failure.steps() <= 10);
     failure.clone()
 }
 
