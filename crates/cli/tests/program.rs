@@ -24,6 +24,9 @@ const SPLIT_VOTE: &[u8] = b"servers 3\nuntil 400ms\nat 5ms write x=1\nat 10ms ti
 
 const SNAPSHOT: &[u8] = b"servers 3\nuntil 200ms\nat 10ms timeout 1\nat 150ms snapshot 1\n";
 
+/// The largest time limit, for tests that need shrinking to run to its end on any machine.
+const SHRINK_FULLY: &str = "--shrink-time-limit 3600s";
+
 #[track_caller]
 fn python_json(code: i32, arguments: &str) -> Value {
     let output = with_python(&format!("{arguments} --json"));
@@ -85,7 +88,7 @@ fn conformance_finds_a_missing_sync() {
 #[test]
 fn a_bug_is_found_shrunk_and_recorded() {
     install(&example(&[DOUBLE_VOTE]));
-    let result = python_json(1, "fuzz");
+    let result = python_json(1, &format!("fuzz {SHRINK_FULLY}"));
     assert_eq!(result["failing"], 1, "the search ends at the first failure");
     assert_eq!(result["missing"], serde_json::json!([]));
     let failure = &result["implementation"]["failures"][0];
@@ -111,7 +114,9 @@ fn a_bug_is_found_shrunk_and_recorded() {
 fn shrink_minimizes_a_scenario_for_the_program() {
     install(&example(&[DOUBLE_VOTE]));
     file("split.raft", SPLIT_VOTE);
-    let output = with_python("shrink split.raft --output-dir out");
+    let output = with_python(&format!(
+        "shrink split.raft --output-dir out {SHRINK_FULLY}"
+    ));
     assert_contains(
         &exits_with(0, &output),
         &["shrunk from 4 to ", "Recording: out"],
@@ -256,9 +261,9 @@ fn a_resumed_search_records_the_failures_in_its_file() {
     install(&example(&[NO_SNAPSHOTS]));
     file("snapshot.raft", SNAPSHOT);
     let fuzz = "fuzz snapshot.raft --seeds 0..2 --json-lines a.jsonl --resume";
-    let first = python_json(1, &format!("{fuzz} --shrink first"));
+    let first = python_json(1, &format!("{fuzz} --shrink first {SHRINK_FULLY}"));
     assert_eq!(first["failing"], 2, "a range is searched to its end");
-    let resumed = python_json(1, &format!("{fuzz} --output-dir second"));
+    let resumed = python_json(1, &format!("{fuzz} --output-dir second {SHRINK_FULLY}"));
     let [first, resumed] =
         [first, resumed].map(|result| result["implementation"]["failures"][0]["recording"].clone());
     assert_ne!(first, resumed);
