@@ -6,12 +6,25 @@
 use std::process::Output;
 
 use crate::common::python::{assert_contains, command, exits_with, install};
+use crate::common::stdout;
 
 fn fuzz(arguments: &str, options: &[&str]) -> Output {
     install(include_str!("../../../adapters/pysyncobj/adapter.py"));
     let python = std::env::var("PYSYNCOBJ_PYTHON").expect("PYSYNCOBJ_PYTHON is set");
     let mut command = command(&format!("fuzz {arguments}"), &[&python, "raft.py"]);
     command.args(options).output().expect("the command runs")
+}
+
+/// Runs one seed at a time until one fails. Without `--seeds`, the search would have a time limit.
+fn first_failure() -> Output {
+    for seed in 0..1_000 {
+        let arguments = format!("--seeds {seed}..{} --shrink-time-limit 1s", seed + 1);
+        let output = fuzz(&arguments, &[]);
+        if !output.status.success() && !stdout(&output).contains("INCONCLUSIVE:") {
+            return output;
+        }
+    }
+    panic!("no seed fails");
 }
 
 #[test]
@@ -24,7 +37,7 @@ fn the_adapter_conforms_and_passes_without_snapshots() {
 #[test]
 #[ignore = "needs PySyncObj"]
 fn the_first_failure_is_the_known_bug() {
-    let text = exits_with(1, &fuzz("--shrink-time-limit 1s", &[]));
+    let text = exits_with(1, &first_failure());
     assert_contains(
         &text,
         &["State Machine Safety", "InstallSnapshot {", "Expected "],

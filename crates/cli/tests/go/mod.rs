@@ -481,15 +481,31 @@ mod campaign {
         ("race-delivers-out-of-order", "applyCh got index"),
     ];
 
-    /// Without `--seeds`, a search ends after a minute.
-    #[test]
-    #[ignore = "needs Go"]
-    fn each_planted_bug_is_found_within_a_minute() {
+    /// Returns the report on the first batch of seeds in which one fails. A search with `--seeds`
+    /// does not stop at a failure, and a search without it has a time limit.
+    fn find_bug(flaw: &str) -> String {
+        const BATCH_SEEDS: usize = 20;
+
         // A bug may first show as a cluster that does not recover, and that report names no rule.
         let search = "raftworks go fuzz . --threads 1 --set-aside liveness";
+        let lab = Lab::with_flaw(flaw);
+        for first in (0..5_000).step_by(BATCH_SEEDS) {
+            let end = first + BATCH_SEEDS;
+            let output = lab.shell(&format!("{search} --seeds {first}..{end}"));
+            let report = stderr(&output) + &stdout(&output);
+            if !output.status.success() && !report.contains("INCONCLUSIVE:") {
+                assert_eq!(output.status.code(), Some(1), "{flaw}:\n{report}");
+                return report;
+            }
+        }
+        panic!("no seed finds {flaw}");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn each_planted_bug_is_found_within_5000_seeds() {
         for (flaw, phrase) in BUGS {
-            let report = Lab::with_flaw(flaw).expect(1, search);
-            assert_says(&report, &[phrase]);
+            assert_says(&find_bug(flaw), &[phrase]);
         }
     }
 
