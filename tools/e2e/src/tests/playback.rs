@@ -52,7 +52,8 @@ pub(super) const TESTS: &[BrowserTest] = &[
 ];
 
 /// Script that plays from the start until playback pauses for user input, and returns how long each
-/// caption was shown.
+/// caption was shown. Like the player, it uses the frames' timestamps, which do not include the time
+/// that drawing takes.
 const CAPTION_DURATIONS: &str = "
 const stood = []; let [said, since] = ['', 0];
 raftworks.open(`servers 3
@@ -60,12 +61,12 @@ at 10ms say \"The first caption is here.\"
 at 11ms say \"And the second.\"
 at 12ms ask \"Done?\" right \"Yes\" wrong \"No\" because \"It is.\"`);
 raftworks.speed(1); raftworks.play();
-return new Promise(done => { const look = () => {
-  const { caption, playing } = raftworks.state(), now = performance.now();
+return new Promise(done => { const look = now => {
+  const { caption, playing } = raftworks.state();
   if (caption !== said) { if (said) stood.push([said, now - since]); [said, since] = [caption, now]; }
   if (!playing) return done(stood);
   requestAnimationFrame(look);
-}; look(); })";
+}; requestAnimationFrame(look); })";
 
 fn caption_pacing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let durations = browser.run(CAPTION_DURATIONS)?;
