@@ -59,12 +59,15 @@ impl ProgramSearch {
         {
             self.failed.extend(trial);
         }
-        match self.open_since {
-            Some(start) if kind.is_some() || start.elapsed() >= Harness::DEFAULT_TIME_LIMIT => {
-                Next::Stop
-            }
-            _ => Next::Continue,
+        let Some(start) = self.open_since else {
+            return Next::Continue;
+        };
+        let is_late = self.report.seeds() >= Harness::MIN_DEFAULT_SEEDS
+            && start.elapsed() >= Harness::DEFAULT_TIME_LIMIT;
+        if kind.is_some() || is_late {
+            return Next::Stop;
         }
+        Next::Continue
     }
 
     /// Returns the error that ended the search, if any.

@@ -59,6 +59,9 @@ impl Harness {
     pub const DEFAULT_SEEDS: Range<u64> = 0..20_000;
     /// The time limit of such a search.
     pub const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
+    /// The number of seeds that such a search runs even after its time limit, so that a slow machine
+    /// does not miss an early failure.
+    pub const MIN_DEFAULT_SEEDS: u64 = 200;
 
     /// Creates a harness for the adapter `N`.
     pub fn new<N: RaftNode>() -> Harness {
@@ -83,7 +86,7 @@ impl Harness {
     }
 
     /// Sets the seeds to search. Without this or a [time limit](Harness::time_limit), a search ends
-    /// after 20,000 seeds or 60 seconds, whichever comes first.
+    /// after 20,000 seeds or 60 seconds, whichever comes first, but not before 200 seeds.
     pub fn seeds(mut self, seeds: Range<u64>) -> Harness {
         self.seeds = Some(seeds);
         self
@@ -236,9 +239,13 @@ impl Harness {
     }
 
     fn search(&self, report: &mut Report, stops_at_failure: bool) -> Result<(), String> {
-        let (seeds, time_limit) = match (self.seeds.clone(), self.time_limit) {
-            (None, None) => (Harness::DEFAULT_SEEDS, Some(Harness::DEFAULT_TIME_LIMIT)),
-            (seeds, time_limit) => (seeds.unwrap_or(0..u64::MAX), time_limit),
+        let (seeds, time_limit, min_seeds) = match (self.seeds.clone(), self.time_limit) {
+            (None, None) => (
+                Harness::DEFAULT_SEEDS,
+                Some(Harness::DEFAULT_TIME_LIMIT),
+                Harness::MIN_DEFAULT_SEEDS,
+            ),
+            (seeds, time_limit) => (seeds.unwrap_or(0..u64::MAX), time_limit, 0),
         };
         if seeds.is_empty() {
             return Err(format!("the seed range {seeds:?} is empty"));
@@ -259,7 +266,8 @@ impl Harness {
         let searched = self.pool.run(seeds, run, |_, (result, trial)| {
             report.add(&result);
             failed = trial;
-            let is_late = time_limit.is_some_and(|limit| start.elapsed() >= limit);
+            let is_late = report.seeds() >= min_seeds
+                && time_limit.is_some_and(|limit| start.elapsed() >= limit);
             if failed.is_some() || is_late || self.is_stopped() {
                 return ControlFlow::Break(());
             }
