@@ -2,8 +2,6 @@
 //! only when it has something to draw. User interactions are covered by the end-to-end tests in
 //! `tools/e2e/`.
 
-#![cfg(target_arch = "wasm32")]
-
 use std::cell::Cell;
 use std::rc::Rc;
 
@@ -13,10 +11,8 @@ use raftworks_web::app::js_api;
 use raftworks_web::player::Player;
 use raftworks_web::{app, mount, platform};
 use wasm_bindgen_futures::JsFuture;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::Element;
-
-wasm_bindgen_test_configure!(run_in_browser);
 
 /// Mounts the playground with a paused scenario, and waits for the first render.
 async fn mount_playground(player: &Player) -> (Element, yew::AppHandle<app::App>) {

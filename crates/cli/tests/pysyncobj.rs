@@ -1,4 +1,4 @@
-//! Tests the adapter for PySyncObj. `cargo xtask test --only adapters` installs the library, and
+//! Tests the adapter for PySyncObj. `cargo xtask campaign --only clients` installs the library, and
 //! names an interpreter that has it in `PYSYNCOBJ_PYTHON`.
 
 #![cfg(unix)]

@@ -610,7 +610,7 @@ fn a_misspelled_field_in_a_reply_is_an_error() {
 }
 
 #[test]
-#[ignore = "needs Go; `cargo xtask test --full` runs it"]
+#[ignore = "needs Go; `cargo xtask campaign` runs it"]
 fn go_starts_and_passes_like_javascript() {
     new_project("go");
     file("raft.js", Stage::Election.starting_file().as_bytes());
@@ -623,7 +623,7 @@ fn go_starts_and_passes_like_javascript() {
 }
 
 #[test]
-#[ignore = "needs Go; `cargo xtask test --full` runs it"]
+#[ignore = "needs Go; `cargo xtask campaign` runs it"]
 fn go_failures_have_their_line_names_and_output() {
     new_project("go");
     let anchor = "peer int) RequestVoteReply {";

@@ -164,7 +164,7 @@ mod tests {
     const ADVICE: &str = "To support a new release of Go, put it first in RELEASES and drop the oldest. \
         If an edit no longer applies, its comment says what it must achieve. Compare `Drop` in \
         runtime/raftworks.go with `gdestroy` in Go's proc.go, and run \
-        `cargo xtask test --only go-releases`, which tests each release.";
+        `cargo xtask campaign --only go-releases`, which tests each release.";
 
     #[test]
     #[ignore = "downloads Go"]

@@ -2,7 +2,7 @@
 //! events) with a golden file. Debug, release and WebAssembly builds must all produce the same
 //! digests.
 //!
-//! The digest test of the labs crate covers WebAssembly and can regenerate the golden file. To
+//! The digest test of the web crate covers WebAssembly and can regenerate the golden file. To
 //! check a release build, run `cargo test --release -p raftworks-scenario --test digests`.
 
 mod files;
@@ -14,7 +14,7 @@ use raftworks_fuzz::swarm;
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::{Event, EventKind};
 
-const GOLDEN: &str = include_str!("../../labs/tests/digests.txt");
+const GOLDEN: &str = include_str!("../../../web/tests/digests.txt");
 
 /// Returns the key of a scenario file in URLs and digests. Chapters lose their directory and
 /// number.

@@ -1,7 +1,5 @@
 //! Plays the built-in challenges with the commands that the playground offers.
 
-#![cfg(not(target_arch = "wasm32"))]
-
 use std::sync::Arc;
 
 use raftworks_scenario::{Run, Scenario, parse_action};

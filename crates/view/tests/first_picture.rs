@@ -4,9 +4,7 @@
 //! which the app resumes from the same point; the README's animation; and the article's figures, for
 //! readers without scripts.
 //!
-//! Regenerate them with `UPDATE_EXPECT=1 cargo test -p raftworks-view --test first_picture`.
-
-#![cfg(not(target_arch = "wasm32"))]
+//! Regenerate them with `UPDATE_EXPECT=1 cargo test -p raftworks-view first_picture`.
 
 use std::fmt::Write as _;
 use std::path::Path;

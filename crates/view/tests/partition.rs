@@ -1,7 +1,5 @@
 //! Tests the clients on the two sides of a partition, and what the caption says about their writes.
 
-#![cfg(not(target_arch = "wasm32"))]
-
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
 use raftworks_scenario::{Run, parse_action};
 use raftworks_sim::{Action, ClientId, Command, Host, Index, Time};

@@ -1,7 +1,5 @@
 //! Tests recordings from the file to the view models: playback, verdicts, sentences and bad input.
 
-#![cfg(not(target_arch = "wasm32"))]
-
 use std::path::Path;
 use std::sync::Arc;
 

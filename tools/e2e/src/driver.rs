@@ -6,8 +6,6 @@ use std::net::{TcpListener, TcpStream};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::webkit_signals;
-
 /// Timeout for a driver to start listening.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -92,9 +90,6 @@ impl WebDriver {
         // code in its interpreter while the optimizing compiler is busy, and tests time out.
         for tier in ["JSC_useWasmIPInt", "JSC_useWasmLLInt", "JSC_useOMGJIT"] {
             command.env(tier, "false");
-        }
-        if cfg!(target_arch = "x86_64") {
-            webkit_signals::suppress(&mut command)?;
         }
         command.stdout(Stdio::null());
         self.spawn(&mut command)?;

@@ -1,7 +1,8 @@
 //! End-to-end tests, screenshots and benchmarks of the playground in a real browser, driven through
 //! WebDriver.
 //!
-//! `cargo xtask test`, `shots` and `bench` run this binary. It expects a release build in `dist/`.
+//! `cargo xtask test`, `shots` and `bench` run this binary. The journeys work on any build of the
+//! playground; everything else needs the optimized site.
 
 mod benchmarks;
 mod browser;
@@ -18,7 +19,6 @@ mod server;
 mod session;
 mod tests;
 mod ui_states;
-mod webkit_signals;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -32,6 +32,9 @@ struct Arguments {
     /// Directory that contains the built playground
     #[arg(long, default_value = "dist", global = true)]
     dist: PathBuf,
+    /// Browser for the tests; the other commands need Chromium
+    #[arg(long, value_enum, default_value_t = BrowserKind::Chromium, global = true)]
+    browser: BrowserKind,
     #[command(subcommand)]
     command: Command,
 }
@@ -40,15 +43,12 @@ struct Arguments {
 enum Command {
     /// Run the end-to-end tests, failing on any console error
     Test {
-        /// Browser to run the tests in
-        #[arg(long, value_enum, default_value_t = BrowserKind::Chromium)]
-        browser: BrowserKind,
         /// Run only the tests whose name contains FILTER
         #[arg(long, default_value = "")]
         filter: String,
-        /// Run the accessibility tests of every view instead
-        #[arg(long)]
-        views: bool,
+        /// Run only this suite
+        #[arg(long, value_enum)]
+        suite: Option<tests::Suite>,
     },
     /// Take screenshots at three widths in both themes
     Shots {
@@ -65,6 +65,8 @@ enum Command {
         #[arg(long, conflicts_with_all = ["into", "filter", "width"])]
         readme: bool,
     },
+    /// Check that the README's screenshots match the playground
+    CheckReadme,
     /// Run the browser benchmarks
     Figures {
         /// WebAssembly module of the simulator, optimized for speed
@@ -78,11 +80,10 @@ enum Command {
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     let outcome = match &arguments.command {
-        Command::Test {
-            browser,
-            filter,
-            views,
-        } => tests::run(&arguments.dist, *browser, filter, *views),
+        Command::Test { filter, suite } => {
+            tests::run(&arguments.dist, arguments.browser, filter, *suite)
+        }
+        Command::CheckReadme => screenshots::check_readme(&arguments.dist),
         Command::Shots { readme: true, .. } => screenshots::take_for_readme(&arguments.dist),
         Command::Shots {
             into,

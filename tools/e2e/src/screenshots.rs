@@ -1,8 +1,8 @@
 //! Takes screenshots of every view of the playground for manual review, and the screenshots
 //! shown in the README.
 //!
-//! Each README screenshot is stored with its visible text and control names. A test compares those
-//! with the current playground, so a screenshot cannot go stale unnoticed.
+//! Each README screenshot is stored with its visible text and control names. Before a release, the
+//! campaign compares those with the current playground. Both steps need the font Inter.
 
 use std::path::{Path, PathBuf};
 
@@ -57,11 +57,14 @@ pub(crate) fn take_for_readme(dist: &Path) -> TestResult {
 }
 
 /// Fails if a screenshot of the README no longer matches the playground.
-pub(crate) fn compare(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+pub(crate) fn check_readme(dist: &Path) -> TestResult {
+    let server = TestServer::start(dist)?;
+    let driver = WebDriver::start(BrowserKind::Chromium)?;
+    let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
     for (name, _) in README {
         let stored = std::fs::read_to_string(readme_file(name, "txt"));
         let stored = stored.map_err(|error| format!("{name}: {error}"))?;
-        let current = show(browser, server, name)?;
+        let current = show(&browser, &server, name)?;
         if stored != current {
             let only_in = |one: &str, other: &str| {
                 let lines = one

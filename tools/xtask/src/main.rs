@@ -29,12 +29,18 @@ enum Command {
     Build,
     /// Build the playground, the book, the API docs and the npm package into dist/
     Site(build::site::SiteArguments),
+    /// Build only the npm package, into dist/
+    Package {
+        /// URL of the hosted playground to which the player links
+        #[arg(long, value_name = "URL", value_parser = build::site::parse_base_url)]
+        base_url: Option<String>,
+    },
     /// Check formatting, lints and repository hygiene
-    Check,
+    Check(suite::steps::Selection),
     /// Run the test suite
     Test(suite::test::TestArguments),
     /// Run the long-running pre-release checks
-    Campaign(suite::campaign::CampaignArguments),
+    Campaign(suite::steps::Selection),
     /// Print download sizes and check their limits
     Size,
     /// Run the benchmarks of the simulator and the playground
@@ -49,6 +55,9 @@ enum Command {
     Publish,
     /// Print the licenses of the third-party software in the CLI
     Notices,
+    /// Write the short addresses; Trunk runs this after each build
+    #[command(hide = true)]
+    StaticPages,
 }
 
 /// Result of a task. The error message says what to do next.
@@ -59,7 +68,8 @@ fn main() -> ExitCode {
         Command::Serve(arguments) => build::serve::run(&arguments),
         Command::Build => build::playground::build(),
         Command::Site(arguments) => build::site::run(&arguments),
-        Command::Check => ci::static_checks::all(),
+        Command::Package { base_url } => build::npm_package::build(base_url.as_deref()),
+        Command::Check(selection) => suite::test::check(&selection),
         Command::Test(arguments) => suite::test::run(&arguments),
         Command::Campaign(arguments) => suite::campaign::run(&arguments),
         Command::Size => build::playground::build().and_then(|()| build::size::print()),
@@ -68,7 +78,10 @@ fn main() -> ExitCode {
         Command::Mutants(arguments) => measure::mutants::run(&arguments),
         Command::Shots(arguments) => build::screenshots::run(&arguments),
         Command::Publish => ci::publish::run(),
-        Command::Notices => ci::publish::print_notices(),
+        Command::Notices => {
+            build::notices::collect("raftworks", "all").map(|text| print!("{text}"))
+        }
+        Command::StaticPages => build::static_pages::write(),
     });
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

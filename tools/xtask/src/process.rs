@@ -17,7 +17,7 @@ pub(crate) fn format_command(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     let words = words.map(|word| {
         let word = word.to_string_lossy();
-        if word.contains(' ') {
+        if word.contains([' ', '*']) {
             format!("'{word}'")
         } else {
             word.into_owned()
@@ -59,6 +59,15 @@ pub(crate) fn cargo(arguments: &[&str]) -> Command {
     let mut command = Command::new("cargo");
     command.args(arguments);
     command
+}
+
+/// Builds `target/debug/raftworks` and `target/debug/e2e` from the crates of the native tests.
+///
+/// Building either program alone would select other features, and compile the simulator again.
+pub(crate) fn build_test_programs() -> TaskResult {
+    let mut build = cargo(&["build", "--workspace", "--quiet", "--profile", "test"]);
+    // Selecting any test enables the features of all development dependencies.
+    run(build.args(["--test", "digests", "--bin", "raftworks", "--bin", "e2e"]))
 }
 
 /// Lists all files below a folder, sorted.

@@ -1,7 +1,7 @@
 //! Tests `raftworks go` on a Raft with planted bugs.
 //!
-//! These tests need Go, so they are ignored by default. `cargo xtask test` runs `quick`, `--full` runs
-//! `full`, and `cargo xtask campaign` runs `campaign`.
+//! These tests need Go, so they are ignored by default. `cargo xtask test --full` runs `quick`, and
+//! `cargo xtask campaign` runs the others.
 
 mod lab;
 
@@ -523,16 +523,27 @@ mod campaign {
         assert_says(&hashicorp::adapter().expect(1, &code), &symptoms);
     }
 
+    fn passes_5000_seeds(style: &str) {
+        let lab = Lab::new(2025, style, "none");
+        println!("{}", lab.expect(0, "raftworks go fuzz . --seeds 0..5000"));
+    }
+
     #[test]
     #[ignore = "needs Go"]
-    fn each_style_passes_5000_seeds() {
-        for style in STYLES {
-            let lab = Lab::new(2025, style, "none");
-            println!(
-                "{style}: {}",
-                lab.expect(0, "raftworks go fuzz . --seeds 0..5000")
-            );
-        }
+    fn mutex_style_passes_5000_seeds() {
+        passes_5000_seeds("mutex");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn channel_style_passes_5000_seeds() {
+        passes_5000_seeds("channels");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn polling_style_passes_5000_seeds() {
+        passes_5000_seeds("polling");
     }
 }
 

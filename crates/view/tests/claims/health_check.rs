@@ -7,7 +7,7 @@ use raftworks_sim::{
     Action, Configuration, DiskState, EventKind, Host, Index, Link, Members, ServerId,
 };
 
-use crate::Tally;
+use super::Tally;
 
 pub(crate) fn check(world: &ScenarioWorld, actions: &[Action], tally: &mut Tally) {
     let Some(note) = health_check(world, actions) else {

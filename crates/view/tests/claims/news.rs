@@ -12,9 +12,9 @@ use raftworks_sim::{
     StepDownReason,
 };
 
-use crate::Tally;
-use crate::fork::timeout_us;
-use crate::runs::Rng;
+use super::Tally;
+use super::fork::timeout_us;
+use super::runs::Rng;
 
 /// Number of reports to check at each moment, starting with the latest. Each takes a replay.
 const CHECKED_REPORTS: usize = 3;

@@ -5,8 +5,8 @@ use raftworks_diagnose::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, SimNode, Time};
 
-use crate::Tally;
-use crate::fork::{Probe, probe, timeout_us};
+use super::Tally;
+use super::fork::{Probe, probe, timeout_us};
 
 /// The commits and leaders of a run.
 #[derive(Default)]

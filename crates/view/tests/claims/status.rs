@@ -8,9 +8,9 @@ use raftworks_sim::{
 };
 use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, RequestState, Route};
 
-use crate::Tally;
-use crate::fork::{after, eventually, leaders, probe};
-use crate::reports::Commits;
+use super::Tally;
+use super::fork::{after, eventually, leaders, probe};
+use super::reports::Commits;
 
 pub(crate) fn check(
     world: &ScenarioWorld,

@@ -11,8 +11,8 @@ use raftworks_view::explain::counterexample::{
     BrokenAssumption, Counterexample, CounterexampleStep, find_counterexample,
 };
 
-use crate::Tally;
-use crate::why::names_real_entries;
+use super::Tally;
+use super::why::names_real_entries;
 
 /// Checks the explanation of the run's violation, if there is one.
 pub(crate) fn check(run: &Run, tally: &mut Tally) {

@@ -12,8 +12,8 @@ use raftworks_sim::{
 };
 use raftworks_view::explain::why::answer;
 
-use crate::Tally;
-use crate::runs::Rng;
+use super::Tally;
+use super::runs::Rng;
 
 /// Number of latest events from which the event to explain is chosen.
 const RECENT_EVENTS: u64 = 300;

@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use super::{BrowserTest, chromium_only, test};
+use super::{BrowserTest, Suite, chromium_only, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::driver::BrowserKind;
 use crate::server::TestServer;
@@ -16,7 +16,7 @@ pub(super) const fn all_views_test(
 ) -> BrowserTest {
     chromium_only(BrowserTest {
         device,
-        visits_every_view: true,
+        suite: Suite::Views,
         ..test(name, "index.html", run)
     })
 }

@@ -6,13 +6,20 @@ use raftworks_stages::Stage;
 use serde_json::{Value, json};
 
 use super::loading::block;
-use super::{BrowserTest, chromium_only, test};
+use super::{BrowserTest, chromium_only, journey, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::driver::BrowserKind;
 use crate::learner_code::{OPEN_BUILD, TRUNCATION, truncating};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test("build_leads_from_a_failure_to_the_next_stage", RUN, fix),
+    journey(BrowserTest {
+        skip_in: &[(
+            BrowserKind::Webkit,
+            "in WebKit 2.50, a signal can corrupt the stack of long WebAssembly computations",
+        )],
+        ..test("build_leads_from_a_failure_to_the_next_stage", RUN, fix)
+    }),
     test("build_steps_move_the_editor_and_the_cluster", RUN, steps),
     test("build_reports_code_that_cannot_run", RUN, broken_code),
     test("build_tests_can_be_stopped", RUN, stop),

@@ -9,7 +9,7 @@ use crate::server::TestServer;
 
 /// A page that serves the package from its own origin, without CORS and with a strict policy.
 pub(super) const HOST: &str = "raft-playground/host.html";
-/// The test that needs the app which `cargo xtask test` builds from `embed/tests/react`.
+/// The test that needs the app which the campaign builds from `embed/tests/react`.
 pub(super) const REACT: &str = "element_works_in_a_server_rendered_react_app";
 
 pub(super) const TESTS: &[BrowserTest] = &[

@@ -2,16 +2,16 @@
 //! keyboard focus alone, play inline scenarios and report unknown ones.
 
 use super::element::HOST;
-use super::{BrowserTest, test};
+use super::{BrowserTest, journey, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test(
+    journey(test(
         "an_embed_plays_only_while_it_is_visible",
         "host.html",
         pauses_off_screen,
-    ),
+    )),
     test("an_embed_plays_an_inline_scenario", HOST, custom_scenario),
     test(
         "a_question_does_not_steal_focus_from_the_host_page",

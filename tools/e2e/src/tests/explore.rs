@@ -3,18 +3,18 @@
 
 use serde_json::{Value, json};
 
-use super::{BrowserTest, chromium_only, test};
+use super::{BrowserTest, chromium_only, journey, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 const EXPLORE: &str = "index.html#tab=explore";
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test(
+    journey(test(
         "explore_jobs_take_few_clicks",
         EXPLORE,
         |browser, server| do_all(browser, server, Input::Mouse),
-    ),
+    )),
     chromium_only(test(
         "explore_jobs_can_be_done_by_keyboard",
         EXPLORE,

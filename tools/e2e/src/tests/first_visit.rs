@@ -1,14 +1,16 @@
 //! Tests what a newcomer meets first: the first screen, the article, and the short addresses that
 //! people link to.
 
-use serde_json::json;
+use std::collections::BTreeSet;
 
-use super::{BrowserTest, chromium_only, test};
+use serde_json::{Value, json};
+
+use super::{BrowserTest, chromium_only, journey, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test("one_click_shows_a_failover", "index.html", failover),
+    journey(test("one_click_shows_a_failover", "index.html", failover)),
     BrowserTest {
         device: DeviceProfile::PHONE,
         ..test("one_tap_shows_a_failover", "index.html", failover)
@@ -28,6 +30,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html",
         short_addresses,
     ),
+    journey(test(
+        "the_links_of_the_first_screen_and_the_article_work",
+        "index.html",
+        links,
+    )),
 ];
 
 fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
@@ -149,6 +156,45 @@ fn short_addresses(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         check_eq(&format!("the Open Graph tags of {path}"), tags, json!(3))?;
         browser.navigate(&server.url(path))?;
         wait_for_text(browser, selector, text)?;
+    }
+    Ok(())
+}
+
+fn links(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    const LOCAL_LINKS: &str = "return [...document.links]
+        .filter(link => link.origin === location.origin && !link.getAttribute('href').startsWith('#'))
+        .map(link => link.href)";
+    // The book and the article are static. Any other link must end in a running playground.
+    const HAS_OPENED: &str = "return /book|ten-minutes/.test(location.pathname)
+        ? !!document.querySelector('h1')
+        : !!window.raftworks && !!document.querySelector('.cluster [data-key^=server]')
+          && !document.querySelector('.refused')";
+
+    let on_first_screen = browser.run(LOCAL_LINKS)?;
+    browser.navigate(&server.url("raft-in-ten-minutes/"))?;
+    let in_article = browser.run(LOCAL_LINKS)?;
+    let urls: BTreeSet<&str> = [&on_first_screen, &in_article]
+        .into_iter()
+        .filter_map(Value::as_array)
+        .flatten()
+        .filter_map(Value::as_str)
+        .collect();
+    for section in ["/book/", "/raft-in-ten-minutes/", "/learn/", "/challenge/"] {
+        check(
+            &format!("a link leads to {section}"),
+            urls.iter().any(|url| url.contains(section)),
+        )?;
+    }
+
+    for url in urls {
+        // A browser's own error page has a heading too.
+        let status = browser.run_with(
+            "return fetch(arguments[0]).then(reply => reply.status)",
+            &json!([url]),
+        )?;
+        check_eq(&format!("the status of {url}"), status, json!(200))?;
+        browser.navigate(url)?;
+        browser.wait(url, HAS_OPENED)?;
     }
     Ok(())
 }

@@ -4,16 +4,16 @@
 use serde_json::json;
 
 use super::panels::wait_for_action;
-use super::{BrowserTest, chromium_only, test};
+use super::{BrowserTest, chromium_only, journey, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test(
+    journey(test(
         "labs_open_on_examples_from_the_gallery",
         "index.html",
         gallery,
-    ),
+    )),
     chromium_only(test(
         "the_quorum_lab_previews_and_applies_crashes",
         "index.html",

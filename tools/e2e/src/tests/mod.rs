@@ -43,6 +43,23 @@ use crate::server::TestServer;
 /// Number of tests that run in parallel. CI machines have two CPU cores.
 const PARALLEL_TESTS: usize = 2;
 
+/// A selection of the tests.
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum Suite {
+    /// One journey through each tab and an embed, which works on the development build too
+    Journeys,
+    /// The journeys, and all other tests of behavior
+    Behavior,
+    /// The layout and accessibility of every view
+    Views,
+}
+
+impl Suite {
+    fn contains(self, test: &BrowserTest) -> bool {
+        self == test.suite || (self == Suite::Behavior && test.suite == Suite::Journeys)
+    }
+}
+
 /// A browser test: its name, device, start URL and body.
 #[derive(Clone, Copy)]
 pub(crate) struct BrowserTest {
@@ -50,9 +67,8 @@ pub(crate) struct BrowserTest {
     device: DeviceProfile,
     path: &'static str,
     run: fn(&Browser<'_>, &TestServer) -> TestResult,
-    /// Whether the test visits every view. Such tests take minutes, so they run only with `--views`
-    /// or when selected by name.
-    visits_every_view: bool,
+    /// The smallest suite that contains the test.
+    suite: Suite,
     /// Browsers in which the test is skipped, each with the reason.
     skip_in: &'static [(BrowserKind, &'static str)],
 }
@@ -68,8 +84,16 @@ pub(crate) const fn test(
         device: DeviceProfile::DESKTOP,
         path,
         run,
-        visits_every_view: false,
+        suite: Suite::Behavior,
         skip_in: &[],
+    }
+}
+
+/// Adds a test to the journeys, which `cargo xtask test` runs.
+pub(crate) const fn journey(test: BrowserTest) -> BrowserTest {
+    BrowserTest {
+        suite: Suite::Journeys,
+        ..test
     }
 }
 
@@ -115,11 +139,6 @@ const TOPICS: &[&[BrowserTest]] = &[
     offline::TESTS,
     labs::TESTS,
     loading::TESTS,
-    &[chromium_only(test(
-        "the_readme_screenshots_are_current",
-        "index.html",
-        crate::screenshots::compare,
-    ))],
     book::TESTS,
 ];
 
@@ -133,10 +152,12 @@ fn skip_reason(test: &BrowserTest, kind: BrowserKind) -> Option<&'static str> {
         return Some("needs the sites that `cargo xtask campaign --only recipes` builds");
     }
     if test.name == element::REACT && std::env::var_os("REACT_APP").is_none() {
-        return Some("`cargo xtask test` builds the app and runs this test separately");
+        return Some("needs the app that `cargo xtask campaign --only package` builds");
     }
-    if test.visits_every_view && std::env::var_os("AXE").is_none() {
-        return Some("AXE is not set to the path of axe.min.js; `cargo xtask test` installs it");
+    if test.suite == Suite::Views && std::env::var_os("AXE").is_none() {
+        return Some(
+            "AXE is not set to the path of axe.min.js; `cargo xtask test --full` installs it",
+        );
     }
     match kind {
         BrowserKind::Webkit if test.device.touch => Some("the driver does not support touch input"),
@@ -147,12 +168,16 @@ fn skip_reason(test: &BrowserTest, kind: BrowserKind) -> Option<&'static str> {
     }
 }
 
-/// Runs the tests whose name contains `filter`. `views` selects the tests that visit every view.
-pub(crate) fn run(dist: &Path, kind: BrowserKind, filter: &str, views: bool) -> TestResult {
+/// Runs the tests of `suite`, or of all suites, whose name contains `filter`.
+pub(crate) fn run(
+    dist: &Path,
+    kind: BrowserKind,
+    filter: &str,
+    suite: Option<Suite>,
+) -> TestResult {
     let all = TOPICS.iter().copied().flatten();
     let is_selected = |test: &&BrowserTest| {
-        let by_name = !filter.is_empty() && !views;
-        test.name.contains(filter) && (by_name || test.visits_every_view == views)
+        test.name.contains(filter) && suite.is_none_or(|suite| suite.contains(test))
     };
     let selected = all.filter(is_selected);
     let (skipped, mut selected): (Vec<&BrowserTest>, Vec<&BrowserTest>) =
@@ -194,7 +219,8 @@ pub(crate) fn run(dist: &Path, kind: BrowserKind, filter: &str, views: bool) -> 
         return Ok(());
     }
     Err(format!(
-        "end-to-end tests failed; to rerun one: cargo run -p e2e -- test --browser {} --filter NAME",
+        "end-to-end tests failed; to rerun one: target/debug/e2e test --dist {} --browser {} --filter NAME",
+        dist.display(),
         kind.to_string().to_lowercase()
     ).into())
 }

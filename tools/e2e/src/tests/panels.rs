@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::reachability::run_command;
-use super::{BrowserTest, chromium_only, test};
+use super::{BrowserTest, chromium_only, journey, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::server::TestServer;
 
@@ -82,7 +82,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
         health_note,
     ),
     test("acting_never_resumes_playback", RUN, acting_while_paused),
-    chromium_only(test(
+    journey(test(
         "a_run_fails_only_while_a_rule_is_disabled",
         "index.html",
         disable_rule,

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{BrowserTest, chromium_only, test};
+use super::{BrowserTest, chromium_only, journey, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::server::TestServer;
 
@@ -25,11 +25,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html",
         first_screen,
     ),
-    test(
+    journey(test(
         "steps_of_the_course_work_by_keyboard",
         "index.html",
         keyboard,
-    ),
+    )),
     test(
         "steps_resume_a_chapter_after_an_experiment",
         "index.html",

@@ -4,12 +4,15 @@
 //! - [`bundles`]: the npm packages of the Build tab.
 //! - [`site`]: the playground together with the book and the API documentation.
 //! - [`npm_package`]: the package for embedding the player.
+//! - [`notices`]: the licenses of third-party crates.
+//! - [`static_pages`]: short addresses, such as `learn/leader-election/`.
 //! - [`size`]: download sizes and their limits.
 //! - [`screenshots`]: screenshots of the playground.
 //! - [`serve`]: the development server.
 
 pub(crate) mod bundles;
 pub(crate) mod code_splitting;
+pub(crate) mod notices;
 pub(crate) mod npm_package;
 pub(crate) mod playground;
 pub(crate) mod screenshots;
@@ -17,4 +20,4 @@ pub(crate) mod serve;
 pub(crate) mod service_worker;
 pub(crate) mod site;
 pub(crate) mod size;
-mod static_pages;
+pub(crate) mod static_pages;

@@ -8,9 +8,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::build::bundles;
 use crate::build::playground::{self, DIST};
-use crate::install::{browsers, tools};
+use crate::build::{bundles, notices};
+use crate::install::browsers::Browser;
+use crate::install::prerequisites::{NPM, require};
+use crate::install::tools;
 use crate::process::{copy_folder, files_in, output, run};
 
 /// The folder in which the package is assembled.
@@ -41,15 +43,20 @@ const PLAYGROUND_ONLY: [&str; 5] = [
 /// The attribute with which `embed.html` links to the playground next to it.
 const PLAYGROUND_LINK: &str = "data-playground=\"index.html\"";
 
-/// Packs the player in `dist/` and returns the tarball's path, or `None` if npm is missing.
+/// Runs `cargo xtask package`, which builds the playground and packs its player.
+pub(crate) fn build(base_url: Option<&str>) -> TaskResult {
+    require(&[NPM])?;
+    playground::build()?;
+    println!("The npm package is {}.", pack(base_url)?.display());
+    Ok(())
+}
+
+/// Packs the player in `dist/` and returns the tarball's path.
 ///
 /// The packed player links to the playground at `base_url`, which
 /// [`parse_base_url`](crate::build::site::parse_base_url) has validated. Without one, it has no link.
-pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<Option<PathBuf>> {
-    if output(Command::new("npm").arg("--version")).is_none() {
-        println!("npm is not installed; skipping the npm package.");
-        return Ok(None);
-    }
+pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<PathBuf> {
+    require(&[NPM])?;
     let staging = Path::new(STAGING);
     create_empty(staging)?;
     let assets = files_in(DIST)?.into_iter().filter(|path| is_asset(path));
@@ -64,12 +71,14 @@ pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<Option<PathBuf>> {
     let html = fs::read_to_string(&built).map_err(with_path(&built))?;
     fs::write(&packed, link_to_playground(&html, base_url)?).map_err(with_path(&packed))?;
     run(Command::new("npm").args(["pack", "--silent", "--pack-destination", DIST, STAGING]))?;
-    tarball().map(Some)
+    tarball()
 }
 
 /// Tests the tarball in `dist/` as a dependency of two projects: strict TypeScript without
 /// React's types, and a React app that is rendered in Node and then hydrated in Chromium.
 pub(crate) fn test() -> TaskResult {
+    playground::ensure_built()?;
+    pack(None)?;
     let typescript =
         tools::npm_package("typescript", TYPESCRIPT, "needed to type-check the package");
     let (typescript, esbuild) = typescript
@@ -91,8 +100,8 @@ pub(crate) fn test() -> TaskResult {
     let html = html.ok_or(format!("failed: node {PROJECTS}/react/server.js"))?;
     let index = react.join("index.html");
     fs::write(&index, html).map_err(with_path(&index))?;
-    let mut test = playground::browser_tests(&["--filter", "react_app"])?;
-    test.env("CHROMEDRIVER", browsers::chromium()?);
+    let mut test = playground::end_to_end(Browser::Chromium)?;
+    test.args(["test", "--filter", "react_app"]);
     run(test.env("REACT_APP", &react))
 }
 
@@ -112,7 +121,7 @@ fn tarball() -> TaskResult<PathBuf> {
     let path = Path::new(DIST).join(TARBALL);
     if !path.is_file() {
         return Err(format!(
-            "{DIST}/{TARBALL} is missing; run `cargo xtask site`"
+            "{DIST}/{TARBALL} is missing; run `cargo xtask package`"
         ));
     }
     std::path::absolute(&path).map_err(with_path(&path))
@@ -125,7 +134,7 @@ fn is_asset(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     path.parent() == Some(Path::new(DIST))
         && !bundles::belongs_to_build_tab(&name)
-        && is_in(&ASSETS, path.extension())
+        && (is_in(&ASSETS, path.extension()) || name == notices::FILE)
         && !PLAYGROUND_ONLY
             .iter()
             .any(|prefix| name.starts_with(prefix))
@@ -162,6 +171,11 @@ mod tests {
         let manifest = include_str!("../../../../embed/package.json");
         let manifest: serde_json::Value = serde_json::from_str(manifest).unwrap();
         assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));
+    }
+
+    #[test]
+    fn the_package_has_the_third_party_notices() {
+        assert!(is_asset(&Path::new(DIST).join(notices::FILE)));
     }
 
     #[test]

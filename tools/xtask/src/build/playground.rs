@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::build::{bundles, code_splitting, service_worker, static_pages};
-use crate::install::{browsers, tools};
-use crate::process::{cargo, files_in, run};
+use crate::build::{bundles, code_splitting, notices, service_worker};
+use crate::install::browsers::{self, Browser};
+use crate::install::tools;
+use crate::process::{build_test_programs, files_in, run};
 
 /// Output folder.
 pub(crate) const DIST: &str = "dist";
@@ -35,8 +36,8 @@ pub(crate) fn build() -> TaskResult {
     }
     minify(&tools)?;
     write_module_hash()?;
-    static_pages::write(Path::new(DIST))?;
     service_worker::write(Path::new(DIST))?;
+    write_licenses()?;
     println!("The playground is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
 }
@@ -91,6 +92,19 @@ fn write_module_hash() -> TaskResult {
     std::fs::write(EMBED_SCRIPT, script.replace(BUILD_PLACEHOLDER, &build)).map_err(fail)
 }
 
+/// Adds our licenses and those of the linked crates. The bundles bring their own.
+fn write_licenses() -> TaskResult {
+    let dist = Path::new(DIST);
+    for name in ["LICENSE-APACHE", "LICENSE-MIT"] {
+        std::fs::copy(name, dist.join(name)).map_err(|error| format!("{name}: {error}"))?;
+    }
+    std::fs::write(
+        dist.join(notices::FILE),
+        notices::collect(NAME, tools::WASM)?,
+    )
+    .map_err(|error| format!("{}: {error}", notices::FILE))
+}
+
 /// Returns the flag that keeps the build machine's folders out of panic messages.
 fn remap_paths() -> String {
     let home = std::env::var("CARGO_HOME").ok();
@@ -108,22 +122,14 @@ pub(crate) fn ensure_built() -> TaskResult {
     build()
 }
 
-/// Returns a command that runs the browser tests with these options.
-///
-/// The program is built together with the native tests, which also provide the CLI that it calls.
-/// `cargo run` would select other features, and compile the simulator a second time.
-pub(crate) fn browser_tests(options: &[&str]) -> TaskResult<Command> {
-    let mut build = cargo(&["build", "--workspace", "--quiet", "--profile", "test"]);
-    run(build.args(["--tests", "--bin", "e2e"]))?;
+/// Builds the `e2e` program, installs a browser, and returns a command that drives that browser.
+pub(crate) fn end_to_end(browser: Browser) -> TaskResult<Command> {
+    build_test_programs()?;
     let mut command = Command::new("target/debug/e2e");
-    command.arg("test").args(options);
-    Ok(command)
-}
-
-/// Returns a command that runs the `e2e` package with Chromium installed.
-pub(crate) fn end_to_end(arguments: &[&str]) -> TaskResult<Command> {
-    let driver = browsers::chromium()?;
-    let mut command = cargo(&["run", "--quiet", "--package", "e2e", "--"]);
-    command.args(arguments).env("CHROMEDRIVER", driver);
+    command.args(["--browser", browser.name()]);
+    command.envs([browser.driver()?]);
+    if let Browser::Chromium = browser {
+        command.envs(browsers::headless_shell().map(|shell| ("CHROMIUM", shell)));
+    }
     Ok(command)
 }

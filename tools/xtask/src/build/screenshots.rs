@@ -1,10 +1,14 @@
 //! `cargo xtask shots`: takes screenshots of the playground.
 
+use std::process::Command;
+
 use clap::Args;
 
 use super::playground::{build, end_to_end, ensure_built};
 use crate::TaskResult;
-use crate::process::run as run_command;
+use crate::install::browsers::Browser;
+use crate::install::prerequisites::{linux_only, require};
+use crate::process::{output, run as run_command};
 
 /// Options of `cargo xtask shots`.
 #[derive(Args)]
@@ -16,16 +20,27 @@ pub(crate) struct ShotsArguments {
 
 /// Takes screenshots of all views, or those of the README.
 pub(crate) fn run(arguments: &ShotsArguments) -> TaskResult {
-    let readme = arguments.readme;
-    if readme {
+    if arguments.readme {
+        require_inter()?;
         build()?;
-    } else {
-        ensure_built()?;
+        return run_command(end_to_end(Browser::Chromium)?.args(["shots", "--readme"]));
     }
-    let options: &[&str] = if readme {
-        &["shots", "--readme"]
-    } else {
-        &["shots"]
-    };
-    run_command(&mut end_to_end(options)?)
+    ensure_built()?;
+    run_command(end_to_end(Browser::Chromium)?.arg("shots"))
+}
+
+/// Fails if a screenshot of the README no longer matches the playground.
+pub(crate) fn check_readme() -> TaskResult {
+    require_inter()?;
+    ensure_built()?;
+    run_command(end_to_end(Browser::Chromium)?.arg("check-readme"))
+}
+
+/// Requires the font of the README's screenshots. With another font, labels wrap differently.
+fn require_inter() -> TaskResult {
+    const PATHS: &[&str] = &["/usr/share/fonts/opentype/inter/Inter-Regular.otf"];
+    if output(Command::new("fc-list").args(["--quiet", "Inter"])).is_some() {
+        return Ok(());
+    }
+    require(&[linux_only(PATHS, "fonts-inter")])
 }

@@ -9,13 +9,17 @@ use std::time::{Duration, SystemTime};
 use clap::Args;
 
 use crate::TaskResult;
-use crate::build::playground::DIST;
 use crate::build::{bundles, site};
 use crate::install::tools;
-use crate::process::{copy_folder, format_command};
+use crate::process::{copy_folder, format_command, run as run_command};
 
-/// The book is kept here, because Trunk empties `dist/` on every rebuild.
+/// The folder of the development build. `dist/` is reserved for the optimized one.
+pub(crate) const SITE: &str = "target/serve";
+/// The book is kept here, because Trunk empties [`SITE`] on every rebuild.
 const BOOK: &str = "target/serve-book";
+/// Stands in for the book while the CLI, its preprocessor, is compiling.
+const BOOK_PLACEHOLDER: &str = "<!doctype html><html lang=en><meta http-equiv=refresh content=5>\
+    <title>Raftworks</title><p>The book is being built. The terminal shows the progress.";
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Options of `cargo xtask serve`.
@@ -36,17 +40,16 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     tools::wasm_target()?;
     let mut bundled_at = None;
     bundle_if_changed(&mut bundled_at);
-    let tools = tools::for_playground(false)?;
+    let mut command = trunk("serve")?;
     let port = free_port(port)?;
-    let mut command = Command::new("trunk");
-    command.args(["serve", "--port", &port.to_string()]);
+    command.args(["--port", &port.to_string()]);
     command.args(release.then_some("--release"));
     println!("$ {}", format_command(&command));
     let started = SystemTime::now();
-    let trunk = command.env("PATH", tools.path).spawn();
+    let trunk = command.spawn();
     let mut trunk = trunk.map_err(|error| format!("cannot run trunk: {error}"))?;
 
-    let index = Path::new(DIST).join("index.html");
+    let index = Path::new(SITE).join("index.html");
     let is_built = || {
         index
             .metadata()
@@ -61,12 +64,15 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     let url = format!("http://127.0.0.1:{port}/");
     println!("\nThe playground is at {url} (reload it after a change; Ctrl+C stops the server).");
     println!("Building the book in the meantime.\n");
+    let served_book = Path::new(SITE).join("book");
+    let _ = std::fs::create_dir(&served_book);
+    let _ = std::fs::write(served_book.join("index.html"), BOOK_PLACEHOLDER);
     let has_book = site::book(Path::new(BOOK), Some(&url), None);
     match &has_book {
         Ok(()) => println!("\nThe playground is at {url} and the book is at {url}book/"),
         Err(error) => println!("\n{error}\nThe playground is at {url}, without the book."),
     }
-    let served_book = Path::new(DIST).join("book");
+    let _ = std::fs::remove_dir_all(&served_book);
     loop {
         bundle_if_changed(&mut bundled_at);
         if has_book.is_ok() && !served_book.exists() && copy_folder(BOOK, &served_book).is_err() {
@@ -77,6 +83,27 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
             return Ok(());
         }
     }
+}
+
+/// Builds the files that [`run`] serves, for the tests.
+pub(crate) fn build() -> TaskResult {
+    bundles::build()?;
+    run_command(&mut trunk("build")?)?;
+    site::book(
+        &Path::new(SITE).join("book"),
+        None,
+        Some(site::test_preprocessor()?),
+    )
+}
+
+/// Installs the build tools, and returns a Trunk command for the development build.
+fn trunk(subcommand: &str) -> TaskResult<Command> {
+    // Trunk does not create the parents of its output folder.
+    std::fs::create_dir_all(SITE).map_err(|error| format!("{SITE}: {error}"))?;
+    let mut command = Command::new("trunk");
+    command.args([subcommand, "--dist", SITE]);
+    command.env("PATH", tools::for_playground(false)?.path);
+    Ok(command)
 }
 
 /// Bundles the npm packages if their sources have changed since `bundled_at`. A failure affects only

@@ -10,7 +10,7 @@ use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::{npm_package, playground, static_pages};
 use crate::install::tools;
-use crate::process::{cargo, copy_folder, files_in, run as run_command};
+use crate::process::{build_test_programs, cargo, copy_folder, files_in, run as run_command};
 
 /// Crates whose API documentation is published.
 const CRATES: [&str; 8] = [
@@ -44,8 +44,20 @@ pub(crate) fn run(arguments: &SiteArguments) -> TaskResult {
     build(arguments.keep_page, arguments.base_url.as_deref(), None)
 }
 
+/// Builds the site around the playground in `dist/`.
+pub(crate) fn build_for_tests() -> TaskResult {
+    build(true, None, Some(test_preprocessor()?))
+}
+
+/// Returns the book's preprocessor from the build of the native tests, because compiling another
+/// CLI takes minutes.
+pub(super) fn test_preprocessor() -> TaskResult<&'static str> {
+    build_test_programs()?;
+    Ok("../target/debug/raftworks mdbook")
+}
+
 /// Validates `--base-url`, and adds the trailing slash.
-fn parse_base_url(url: &str) -> TaskResult<String> {
+pub(crate) fn parse_base_url(url: &str) -> TaskResult<String> {
     let rest = url.strip_prefix("https://").or(url.strip_prefix("http://"));
     // These characters need no escaping in HTML, JavaScript or a shell.
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._~:/%@".contains(c);
@@ -61,11 +73,7 @@ fn parse_base_url(url: &str) -> TaskResult<String> {
 
 /// Builds the site. With `keep_page`, reuses the playground in `dist/`. `preprocessor`
 /// overrides the command in `book.toml`, which runs in `docs/`.
-pub(crate) fn build(
-    keep_page: bool,
-    base_url: Option<&str>,
-    preprocessor: Option<&str>,
-) -> TaskResult {
+fn build(keep_page: bool, base_url: Option<&str>, preprocessor: Option<&str>) -> TaskResult {
     if keep_page {
         playground::ensure_built()?;
     } else {
@@ -81,8 +89,7 @@ pub(crate) fn build(
     let api = Path::new(DIST).join("api");
     let _ = std::fs::remove_dir_all(&api);
     copy_folder(Path::new(API).join("doc"), &api)?;
-    npm_package::pack(base_url)?
-        .ok_or("the book links to the npm tarball; install Node.js and npm")?;
+    npm_package::pack(base_url)?;
     println!("The site is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
 }

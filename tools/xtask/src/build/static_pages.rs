@@ -21,8 +21,11 @@ const SECTIONS: [(&str, &str, &str); 3] = [
     ("rule", "rules", "tab=break-it&rule=NAME"),
 ];
 
-/// Writes the pages into `dist`.
-pub(crate) fn write(dist: &Path) -> TaskResult {
+/// Writes the pages into the build that Trunk is assembling. A hook in `Trunk.toml` calls this, so
+/// every kind of build has them.
+pub(crate) fn write() -> TaskResult {
+    let dist = std::env::var_os("TRUNK_STAGING_DIR").ok_or("only Trunk can run this task")?;
+    let dist = Path::new(&dist);
     for (section, scenarios, fragment) in SECTIONS {
         for file in files_in(Path::new("scenarios").join(scenarios))? {
             let fail = |error: std::io::Error| format!("{}: {error}", file.display());

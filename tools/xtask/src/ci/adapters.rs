@@ -17,14 +17,14 @@ const TARGET: &str = "target/adapters";
 
 /// Checks the formatting of all Rust adapters.
 pub(crate) fn check_formatting() -> TaskResult {
-    for manifest in [manifests(CURRENT)?, manifests(OLD)?].concat() {
+    for manifest in all_manifests()? {
         run(cargo(&["fmt", "--check", "--manifest-path"]).arg(manifest))?;
     }
     Ok(())
 }
 
-/// Runs the quick tests of the adapters for all current releases, and of the Go clients.
-pub(crate) fn test_current() -> TaskResult {
+/// Tests the Go clients, and the adapters for etcd/raft and PySyncObj.
+pub(crate) fn test_clients() -> TaskResult {
     build_etcd()?;
     run(Command::new("go")
         .args(["test", "."])
@@ -35,9 +35,6 @@ pub(crate) fn test_current() -> TaskResult {
     run_ignored_cli_tests("stages::go_")?;
     run(&mut go_in_etcd(&["vet", "."]))?;
     run(&mut go_in_etcd(&["test", "."]))?;
-    for manifest in manifests(CURRENT)? {
-        run(&mut adapter_command("test", &manifest))?;
-    }
     test_pysyncobj()
 }
 
@@ -56,12 +53,8 @@ pub(crate) fn go_full() -> TaskResult {
     run_ignored_cli_tests("go::hashicorp::")
 }
 
-/// Searches for each planted bug, and for false alarms.
-pub(crate) fn go_campaign() -> TaskResult {
-    run_go_tests_optimized("go::campaign::")
-}
-
-fn run_go_tests_optimized(filter: &str) -> TaskResult {
+/// Runs the ignored Go tests whose name contains `filter`, with an optimized CLI.
+pub(crate) fn run_go_tests_optimized(filter: &str) -> TaskResult {
     require_recent_go()?;
     let mut test = cargo(&[
         "test",
@@ -71,7 +64,7 @@ fn run_go_tests_optimized(filter: &str) -> TaskResult {
         "--test",
         "all",
     ]);
-    // They measure time, so they must not compete for a CPU core.
+    // The benchmark measures time, so it must not compete for a CPU core.
     run(test.args(["--", "--ignored", "--nocapture", "--test-threads=1", filter]))
 }
 
@@ -106,16 +99,15 @@ fn run_ignored_cli_tests(filter: &str) -> TaskResult {
     run(test.args(["--", "--ignored", filter]))
 }
 
-/// Runs all tests of all Rust adapters: each known bug is found and shrunk, and each fixed release
-/// passes 20,000 seeds.
-pub(crate) fn campaign() -> TaskResult {
-    require(&[PROTOC])?;
-    for manifest in [manifests(OLD)?, manifests(CURRENT)?].concat() {
-        let mut test = adapter_command("test", &manifest);
-        // Some tests limit the search by time, so they must not compete for a CPU core.
-        run(test.args(["--release", "--", "--include-ignored", "--test-threads=1"]))?;
-    }
-    Ok(())
+/// Returns the manifests of all Rust adapters.
+pub(crate) fn all_manifests() -> TaskResult<Vec<PathBuf>> {
+    Ok([manifests(CURRENT)?, manifests(OLD)?].concat())
+}
+
+/// Runs all tests of a Rust adapter: each known bug is found and shrunk, and a fixed release passes
+/// 20,000 seeds.
+pub(crate) fn test(manifest: &Path) -> TaskResult {
+    run(adapter_command("test", manifest).args(["--release", "--", "--include-ignored"]))
 }
 
 /// Fuzzes etcd/raft, except for the one known failure that has no workaround.

@@ -15,8 +15,9 @@ use serde_json::json;
 use crate::TaskResult;
 use crate::build::playground::DIST;
 use crate::build::{npm_package, playground};
+use crate::install::browsers::Browser;
 use crate::install::tools;
-use crate::process::{cargo, run as run_command};
+use crate::process::{build_test_programs, run as run_command};
 
 const PAGE: &str = "docs/embed-docs.md";
 /// The placeholder for the player's URL. In the test, the player is at the root of the server.
@@ -54,12 +55,11 @@ pub(crate) fn check() -> TaskResult {
     let folder = absolute(&Path::new(DIST).join("recipes"))?;
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
-    let package =
-        npm_package::pack(None)?.ok_or("the recipes need npm; install Node and try again")?;
+    let package = npm_package::pack(None)?;
     let copy = folder.join(package.file_name().unwrap_or_default());
     std::fs::copy(&package, copy).map_err(|error| error.to_string())?;
 
-    run_command(&mut cargo(&["build", "--quiet", "--package", "raftworks"]))?;
+    build_test_programs()?;
     let mut programs = vec![
         absolute(Path::new("target/debug"))?,
         tools::python(&PYTHON, "needed to build the recipes")?,
@@ -74,7 +74,8 @@ pub(crate) fn check() -> TaskResult {
         shell(command, &folder.join(directory), &path)?;
     }
     docusaurus(&folder.join("docusaurus"))?;
-    let mut test = playground::end_to_end(&["test", "--filter", "every_recipe_shows_a_cluster"])?;
+    let mut test = playground::end_to_end(Browser::Chromium)?;
+    test.args(["test", "--filter", "every_recipe_shows_a_cluster"]);
     let result = run_command(test.env("RECIPES", "1"));
     if result.is_ok() {
         // The results are not part of the site.

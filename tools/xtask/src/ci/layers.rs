@@ -20,7 +20,7 @@ use crate::process::{cargo, files_in, output};
 const EXEMPT_CRATE: &str = "raftworks-core";
 
 /// Checks every crate of the workspace. The error lists the cycles.
-pub(super) fn check() -> TaskResult {
+pub(crate) fn check() -> TaskResult {
     let mut cycles = Vec::new();
     for root in crate_roots()? {
         let graph = ImportGraph::read(&root)?;

@@ -6,12 +6,12 @@
 //! - [`embedding_guide`]: the book's embedding instructions.
 //! - [`fuzz_deployment`]: the files that spread fuzzing over many machines.
 //! - [`release`] and [`reproducible`]: workflows, crate packages and reproducible builds.
-//! - [`publish`]: uploads the crates, and collects the licenses for the binaries.
+//! - [`publish`]: uploads the crates.
 
 pub(crate) mod adapters;
 pub(crate) mod embedding_guide;
 pub(crate) mod fuzz_deployment;
-mod layers;
+pub(crate) mod layers;
 pub(crate) mod publish;
 pub(crate) mod release;
 pub(crate) mod reproducible;

@@ -1,14 +1,10 @@
-//! `cargo xtask publish` and `cargo xtask notices`: the parts of a release that are too involved for
-//! a workflow file.
+//! `cargo xtask publish`: uploads the crates, within the rate limit of the registry.
 
-use std::path::Path;
 use std::time::Duration;
-
-use serde_json::Value;
 
 use super::release::published_crates;
 use crate::TaskResult;
-use crate::process::{cargo, files_in, format_command, output};
+use crate::process::{cargo, format_command, output};
 
 /// After a burst of five, the registry accepts one new crate from an account in this time.
 const NEW_CRATE_INTERVAL: Duration = Duration::from_secs(600);
@@ -34,7 +30,7 @@ impl Registry for DefaultRegistry {
     }
 
     fn publish(&mut self, names: &[&str]) -> TaskResult {
-        // `cargo xtask test --full` has already built every crate from its package.
+        // `cargo xtask campaign --only crates` has already built every crate from its package.
         let mut command = cargo(&["publish", "--locked", "--no-verify"]);
         command.args(names.iter().flat_map(|name| ["--package", name]));
         println!("$ {}", format_command(&command));
@@ -72,58 +68,6 @@ fn publish_missing(registry: &mut impl Registry, crates: &[String]) -> TaskResul
         }
     }
     Err("the registry keeps refusing new crates; run this command again later".to_owned())
-}
-
-/// Prints the licenses of everything that is linked into the CLI, including bundled C libraries.
-pub(crate) fn print_notices() -> TaskResult {
-    let mut tree = cargo(&[
-        "tree",
-        "--locked",
-        "--package",
-        "raftworks",
-        "--target",
-        "all",
-    ]);
-    tree.args(["--edges", "normal,no-proc-macro", "--prefix", "none"]);
-    let linked = output(&mut tree).ok_or("cargo tree failed")?;
-    let mut metadata = cargo(&["metadata", "--locked", "--format-version", "1"]);
-    let metadata = output(&mut metadata).ok_or("cargo metadata failed")?;
-    let metadata: Value = serde_json::from_str(&metadata).map_err(|error| error.to_string())?;
-
-    println!("The raftworks program includes the following third-party software.");
-    for package in metadata["packages"].as_array().into_iter().flatten() {
-        let field = |name: &str| package[name].as_str().unwrap_or_default();
-        let id = [field("name"), &format!("v{}", field("version"))].join(" ");
-        let is_linked = linked
-            .lines()
-            .any(|line| line.split(" (").next() == Some(&id));
-        if !is_linked || package["source"].is_null() {
-            continue;
-        }
-        println!("\n==== {id} ({})", field("license"));
-        let folder = Path::new(field("manifest_path")).with_file_name("");
-        for file in files_in(&folder)?.iter().filter(|file| is_license(file)) {
-            let text =
-                std::fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?;
-            let name = file.strip_prefix(&folder).unwrap_or(file).display();
-            println!(
-                "\n---- {name}\n\n{}",
-                String::from_utf8_lossy(&text).trim_end()
-            );
-        }
-    }
-    Ok(())
-}
-
-fn is_license(file: &Path) -> bool {
-    let name = file
-        .file_name()
-        .unwrap_or_default()
-        .to_string_lossy()
-        .to_uppercase();
-    ["LICENSE", "COPYING", "COPYRIGHT", "NOTICE"]
-        .iter()
-        .any(|prefix| name.starts_with(prefix))
 }
 
 #[cfg(test)]

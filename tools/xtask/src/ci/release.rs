@@ -8,13 +8,11 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use serde_json::Value;
 
 use crate::TaskResult;
-use crate::install::prerequisites::{SHELLCHECK, require};
 use crate::install::tools;
 use crate::process::{cargo, format_command, output, run};
 
 /// Lints the workflows with actionlint, which passes their shell commands to `shellcheck`.
 pub(crate) fn lint_workflows() -> TaskResult {
-    require(&[SHELLCHECK])?;
     run(Command::new("actionlint").env("PATH", tools::actionlint()?))
 }
 
@@ -29,6 +27,45 @@ pub(crate) fn package_crates() -> TaskResult {
     let outcome = run(package.env("CARGO_PROFILE_DEV_DEBUG", "0"));
     let _ = std::fs::remove_dir_all(&target);
     outcome
+}
+
+/// Tests the packaged core on its own. In the workspace, feature unification with the simulator
+/// would enable `ablation`.
+pub(crate) fn test_packaged_core() -> TaskResult {
+    run(&mut cargo(&[
+        "package",
+        "--quiet",
+        "--package",
+        "raftworks-core",
+        "--allow-dirty",
+    ]))?;
+    let manifest = format!(
+        "target/package/raftworks-core-{}/Cargo.toml",
+        env!("CARGO_PKG_VERSION")
+    );
+    run(&mut cargo(&[
+        "test",
+        "--quiet",
+        "--manifest-path",
+        &manifest,
+        "--target-dir",
+        "target",
+        "--features",
+        "serde",
+    ]))
+}
+
+/// Runs only the digest tests, since no other result could differ in a release build.
+pub(crate) fn test_optimized_digests() -> TaskResult {
+    run(&mut cargo(&[
+        "test",
+        "--quiet",
+        "--release",
+        "--package",
+        "raftworks-scenario",
+        "--test",
+        "digests",
+    ]))
 }
 
 /// Checks the packages without compiling them: Cargo must have no complaints about the metadata,

@@ -1,26 +1,64 @@
-//! Static checks: formatting, lints, documentation, versions and repository hygiene.
+//! Static checks: formatting, lints, documentation and manifests.
 
 use std::path::Path;
+use std::process::Command;
 
 use serde_json::Value;
 
 use crate::TaskResult;
-use crate::ci::{adapters, layers, release, tidy};
+use crate::ci::{adapters, release};
 use crate::install::tools;
 use crate::process::{cargo, output, run};
 
-/// Runs all checks except [`docs`], the quickest first.
-pub(crate) fn all() -> TaskResult {
-    tools::rustup("component", "rustfmt", "needed to check formatting")?;
-    tools::rustup("component", "clippy", "needed to run the lints")?;
-    tools::wasm_target()?;
-    tidy::check()?;
-    layers::check()?;
+/// Checks the Rust version and the contents of the published packages.
+pub(crate) fn manifests() -> TaskResult {
     rust_version()?;
-    release::check_packages()?;
+    release::check_packages()
+}
+
+/// Checks the formatting of all Cargo workspaces.
+pub(crate) fn rustfmt() -> TaskResult {
+    tools::rustup("component", "rustfmt", "needed to check formatting")?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
     benchmark_formatting()?;
-    adapters::check_formatting()?;
+    adapters::check_formatting()
+}
+
+/// Checks the formatting of style sheets, scripts and JSON files.
+pub(crate) fn prettier() -> TaskResult {
+    let mut prettier = Command::new(tools::prettier()?);
+    run(prettier.args(["--check", "**/*.{css,js,mjs,ts,tsx,json}"]))
+        .map_err(|error| format!("{error}\nTo format the files, replace --check with --write."))
+}
+
+/// Lints JavaScript and TypeScript.
+pub(crate) fn oxlint() -> TaskResult {
+    let mut oxlint = Command::new(tools::oxlint()?);
+    run(oxlint.args(["--deny-warnings", "--ignore-path", ".prettierignore"]))
+}
+
+/// Lints Python, and checks its formatting.
+pub(crate) fn ruff() -> TaskResult {
+    let ruff = tools::ruff()?;
+    run(Command::new(&ruff).args(["check", "--no-cache"]))?;
+    run(Command::new(&ruff).args(["format", "--no-cache", "--check"]))
+}
+
+/// Checks the formatting of Go.
+pub(crate) fn gofmt() -> TaskResult {
+    // `gofmt` lists the files that it would change, and succeeds all the same.
+    let files = output(Command::new("gofmt").args(["-l", "adapters", "crates"]));
+    let files = files.ok_or("failed: gofmt -l adapters crates")?;
+    if !files.is_empty() {
+        return Err(format!("run `gofmt -w` on these files:\n{files}"));
+    }
+    Ok(())
+}
+
+/// Lints all crates for the host, and the playground for WebAssembly too.
+pub(crate) fn clippy() -> TaskResult {
+    tools::rustup("component", "clippy", "needed to run the lints")?;
+    tools::wasm_target()?;
     run(&mut cargo(&[
         "clippy",
         "--workspace",

@@ -4,6 +4,8 @@
 use std::path::Path;
 use std::process::Command;
 
+use pulldown_cmark::{Event, Options, Parser};
+
 use crate::TaskResult;
 use crate::process::output;
 
@@ -95,11 +97,25 @@ fn check_copies(text: &str, report: &mut impl FnMut(usize, String)) {
     }
 }
 
+/// Returns the numbers of the lines that end inside a paragraph of Markdown.
+fn wrapped_lines(markdown: &str) -> Vec<usize> {
+    Parser::new_ext(markdown, Options::ENABLE_TABLES)
+        .into_offset_iter()
+        .filter(|(event, _)| *event == Event::SoftBreak)
+        .map(|(_, range)| markdown[..range.start].lines().count())
+        .collect()
+}
+
 fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
     let mut report =
         |line: usize, message: String| problems.push(format!("{file}:{line}: {message}"));
     if file.starts_with("docs/") {
         check_copies(text, &mut report);
+    }
+    if Path::new(file).extension() == Some("md".as_ref()) {
+        for line in wrapped_lines(text) {
+            report(line, "write each paragraph on one line".to_owned());
+        }
     }
     let is_rust = Path::new(file)
         .extension()
@@ -158,6 +174,12 @@ mod tests {
     use super::*;
 
     #[test]
+    fn detects_wrapped_paragraphs_and_list_items() {
+        assert_eq!(wrapped_lines("a\nb\n\n- c\n  d\n"), [1, 4]);
+        assert!(wrapped_lines("- a\n- b\n\n|a|\n|-|\n|b|\n\n```\na\nb\n```\n").is_empty());
+    }
+
+    #[test]
     fn detects_stale_copies_and_includes() {
         let lines_with_problems = |text: &str| {
             let mut lines = Vec::new();
@@ -187,6 +209,6 @@ mod tests {
             !is_unregistered("crates/sim/tests/faults.rs")
                 && !is_unregistered("crates/scenario/tests/digests.rs")
         );
-        assert!(!is_unregistered("crates/view/tests/new.rs"));
+        assert!(!is_unregistered("core/examples/store/tests/new.rs"));
     }
 }

@@ -8,18 +8,43 @@ use crate::install::tools::install_crate;
 
 const GECKODRIVER: &str = "0.37.1";
 
-/// Prerequisites of the tests in Chromium.
-pub(crate) const CHROMIUM: &[Prerequisite] =
-    &[prerequisites::CHROMIUM, prerequisites::CHROMEDRIVER];
-/// Prerequisites of the tests in Firefox. [`firefox`] installs the driver.
-pub(crate) const FIREFOX: &[Prerequisite] = &[prerequisites::FIREFOX];
-/// Prerequisites of the tests in WebKit.
-pub(crate) const WEBKIT: &[Prerequisite] = &[prerequisites::WEBKIT_DRIVER, prerequisites::XVFB];
+/// A browser in which tests run.
+#[derive(Clone, Copy)]
+pub(crate) enum Browser {
+    Chromium,
+    Firefox,
+    Webkit,
+}
 
-/// Installs Chromium if needed, and returns the path of its driver.
-pub(crate) fn chromium() -> TaskResult<PathBuf> {
-    require(CHROMIUM)?;
-    find_driver("chromedriver")
+impl Browser {
+    /// Returns the value of `e2e --browser`.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Browser::Chromium => "chromium",
+            Browser::Firefox => "firefox",
+            Browser::Webkit => "webkit",
+        }
+    }
+
+    /// Returns the programs that must come from the system.
+    pub(crate) fn prerequisites(self) -> &'static [Prerequisite] {
+        match self {
+            Browser::Chromium => &[prerequisites::CHROMIUM, prerequisites::CHROMEDRIVER],
+            Browser::Firefox => &[prerequisites::FIREFOX],
+            Browser::Webkit => &[prerequisites::WEBKIT_DRIVER, prerequisites::XVFB],
+        }
+    }
+
+    /// Installs the browser if needed. Returns the environment variable that names its driver, and
+    /// the driver's path.
+    pub(crate) fn driver(self) -> TaskResult<(&'static str, PathBuf)> {
+        require(self.prerequisites())?;
+        Ok(match self {
+            Browser::Chromium => ("CHROMEDRIVER", find_driver("chromedriver")?),
+            Browser::Firefox => ("GECKODRIVER", geckodriver()?),
+            Browser::Webkit => ("WEBKITDRIVER", find_driver("WebKitWebDriver")?),
+        })
+    }
 }
 
 /// Returns the path of Chromium's headless shell, which runs the tests in half the time. Returns
@@ -36,9 +61,8 @@ pub(crate) fn headless_shell() -> Option<PathBuf> {
     Host::current().find(PATHS)
 }
 
-/// Installs Firefox if needed, and returns the path of its driver, which Debian does not package.
-pub(crate) fn firefox() -> TaskResult<PathBuf> {
-    require(FIREFOX)?;
+/// Installs Firefox's driver, which Debian does not package, and returns its path.
+fn geckodriver() -> TaskResult<PathBuf> {
     if let Ok(driver) = find_driver("geckodriver") {
         return Ok(driver);
     }
@@ -51,13 +75,6 @@ pub(crate) fn firefox() -> TaskResult<PathBuf> {
         &["--locked"],
     )?;
     Ok(folder.join("geckodriver"))
-}
-
-/// Installs the WebKit driver, its browser and a virtual display if needed, and returns the
-/// driver's path.
-pub(crate) fn webkit() -> TaskResult<PathBuf> {
-    require(WEBKIT)?;
-    find_driver("WebKitWebDriver")
 }
 
 fn find_driver(program: &str) -> TaskResult<PathBuf> {

@@ -10,6 +10,7 @@ use super::mutants;
 use crate::TaskResult;
 use crate::build::{playground, size};
 use crate::ci::adapters;
+use crate::install::browsers::Browser;
 use crate::install::tools::WASM;
 use crate::process::{cargo, run as run_command};
 
@@ -74,17 +75,17 @@ fn run_benchmarks() -> TaskResult {
     println!("RUSTFLAGS={WASM_SPEED_FLAGS}");
     run_command(stepping.env("RUSTFLAGS", WASM_SPEED_FLAGS))?;
     let stepping = format!("target/bench/{WASM}/release/stepping.wasm");
-    run_command(&mut playground::end_to_end(&[
+    run_command(playground::end_to_end(Browser::Chromium)?.args([
         "figures",
         "--stepping",
         &stepping,
-    ])?)?;
+    ]))?;
     build_tab()
 }
 
 /// Measures how long the Build tab takes to fail each typical bug, and to pass each solution.
 fn build_tab() -> TaskResult {
-    run_command(&mut playground::end_to_end(&["build-tab"])?)
+    run_command(playground::end_to_end(Browser::Chromium)?.arg("build-tab"))
 }
 
 /// Compares the core with other Raft libraries, and the simulator with other simulators.

@@ -1,169 +1,307 @@
-//! `cargo xtask campaign`: runs the checks that are too slow for the regular test suite, such as
-//! fuzzing a million seeds. They take hours, and provide the evidence for claims in the
-//! documentation.
+//! `cargo xtask campaign`: everything that is too slow for the test suite, such as packaging, the
+//! adapters and fuzzing a million seeds. It provides the evidence for claims in the documentation.
+//!
+//! No step depends on another, so each can run on a machine of its own. Steps that would take more
+//! than an hour on two CPU cores are split into shards.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use clap::Args;
-
-use super::test::{TaskStep, run_steps, step};
+use super::browser_tests;
+use super::steps::{self, Selection, Step};
 use crate::TaskResult;
-use crate::ci::{adapters, embedding_guide, fuzz_deployment, reproducible};
-use crate::measure::{coverage, model_check, mutants};
+use crate::build::{npm_package, screenshots, serve, site};
+use crate::ci::{adapters, embedding_guide, fuzz_deployment, release, reproducible};
+use crate::install::browsers::Browser::{Chromium, Firefox, Webkit};
+use crate::install::prerequisites::{GO, PROTOC, PYTHON};
+use crate::measure::{bench, coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};
 
-const STEPS: &[TaskStep] = &[
-    step(
-        "reproducible",
-        "two clean builds of the playground are identical",
-        reproducible::check,
-    ),
-    step(
-        "many-machines",
-        "the scripts in deploy/ resume a killed task and match a single run",
-        fuzz_deployment::check,
-    ),
-    step(
-        "seeds",
-        "fuzzing of a million seeds with all fault types (an hour or more on one CPU core)",
-        seeds,
-    ),
-    step(
-        "adapters",
-        "the known bugs of other libraries are found, and fixed releases pass 20,000 seeds",
-        adapters::campaign,
-    ),
-    step(
-        "etcd-raft",
-        "fuzzing of etcd/raft through the process protocol finds no new failure",
-        adapters::etcd_campaign,
-    ),
-    step(
-        "go",
-        "`raftworks go` finds each planted and known bug, and passes correct code with 5,000 seeds",
-        adapters::go_campaign,
-    ),
-    step(
-        "stage-languages",
-        "the solutions in Python and Go pass every stage with the digests of JavaScript",
-        adapters::stage_solutions,
-    ),
-    step(
-        "claims",
-        "every statement about 100,000 random runs is true",
-        claims,
-    ),
-    step(
-        "convictions",
-        "fuzzing of a million seeds with signed messages; no honest server is accused",
-        false_accusations,
-    ),
-    step(
-        "second-opinion",
-        "differential testing of the checkers on 20,000 seeds with a rule disabled",
-        differential,
-    ),
-    step(
-        "rules",
-        "no disabled rule causes a panic (500 seeds per rule)",
-        rules,
-    ),
-    step(
-        "stages",
-        "safe designs pass every stage with 600 seeds, and stage 8 catches earlier bugs",
-        stages,
-    ),
-    step(
-        "kills",
-        "the replicated store stays linearizable through ten minutes of process kills",
-        kills,
-    ),
-    step(
-        "logs",
-        "the reports on fresh incidents of etcd, Nomad and raft-rs are right (needs etcd and nomad)",
-        real_logs,
-    ),
-    step(
-        "reports",
-        "the incident reports on 5,000 fuzzer runs match the simulator's state",
-        reports,
-    ),
-    step(
-        "what-if",
-        "10,000 fault tolerance predictions match the simulation",
-        what_if,
-    ),
-    step(
-        "labs",
-        "the labs' statements about 200 random clusters match independent oracles",
-        lab_claims,
-    ),
-    step(
-        "recipes",
-        "the embedding recipes work with the real documentation tools",
-        embedding_guide::check,
-    ),
-    step(
-        "states",
-        "model checking of a three-server cluster with larger bounds",
-        model_check,
-    ),
-    step(
-        "coverage",
-        "line coverage of the core under the fuzzer alone",
-        coverage::measure,
-    ),
-    step(
-        "subtle",
-        "hand-written mutants, and how soon the fuzzer finds each",
-        handwritten_mutants,
-    ),
-    step(
-        "unseen",
-        "the fuzzer finds 90% of the mutants written without knowledge of it",
-        unseen_mutants,
-    ),
-    step(
-        "mutants",
-        "mutation testing of the core with cargo-mutants",
-        mutants,
-    ),
+/// The shards of the step `go`, each with the filter for its tests.
+const GO_SHARDS: [(&str, &str); 5] = [
+    ("planted", "go::campaign::each_planted_bug"),
+    ("hashicorp", "go::campaign::search_finds"),
+    ("mutex", "go::campaign::mutex_style"),
+    ("channels", "go::campaign::channel_style"),
+    ("polling", "go::campaign::polling_style"),
 ];
 
-/// Options of `cargo xtask campaign`.
-#[derive(Args)]
-pub(crate) struct CampaignArguments {
-    /// Run only the steps whose name contains STEP
-    #[arg(long, value_name = "STEP")]
-    only: Option<String>,
-    /// List the steps
-    #[arg(long)]
-    list: bool,
+/// The shards of the step `stages`, each with the filter for its tests.
+const STAGE_SHARDS: [(&str, &str); 4] = [
+    ("designs", "fairness::every_design"),
+    ("solutions", "fairness::every_solution"),
+    ("bugs", "strength::every_bug"),
+    ("last", "strength::the_last_stage"),
+];
+
+/// Runs `cargo xtask campaign`.
+pub(crate) fn run(selection: &Selection) -> TaskResult {
+    let mut all = packaging_steps();
+    all.extend(browser_steps());
+    all.extend(implementation_steps()?);
+    all.extend(oracle_steps());
+    all.extend(core_steps());
+    steps::run("campaign", all, selection)
 }
 
-/// Runs the steps whose name contains `only`.
-pub(crate) fn run(arguments: &CampaignArguments) -> TaskResult {
-    let (only, list) = (arguments.only.as_deref(), arguments.list);
-    run_steps("campaign", STEPS, only, list)
+fn packaging_steps() -> Vec<Step> {
+    vec![
+        Step::new(
+            "core",
+            "tests of the packaged core, without the ablation feature",
+            release::test_packaged_core,
+        ),
+        Step::new(
+            "crates",
+            "every published crate builds from its package",
+            release::package_crates,
+        ),
+        Step::new(
+            "release",
+            "an optimized build has the same digests",
+            release::test_optimized_digests,
+        ),
+        Step::new("benchmarks", "the benchmarks compile", bench::compile),
+        Step::new(
+            "reproducible",
+            "two clean builds of the playground are identical",
+            reproducible::check,
+        ),
+        Step::new(
+            "many-machines",
+            "the scripts in deploy/ resume a killed task and match a single run",
+            fuzz_deployment::check,
+        ),
+    ]
 }
 
-fn seeds() -> TaskResult {
-    fuzz_million_seeds("seeds", &[])
+fn browser_steps() -> Vec<Step> {
+    vec![
+        Step::new(
+            "package",
+            "the npm tarball in TypeScript, Node and a React app",
+            npm_package::test,
+        )
+        .needs(Chromium.prerequisites()),
+        Step::new(
+            "pictures",
+            "the README's screenshots match the playground",
+            screenshots::check_readme,
+        )
+        .needs(Chromium.prerequisites()),
+        Step::new(
+            "recipes",
+            "the embedding recipes work with the real documentation tools",
+            embedding_guide::check,
+        )
+        .needs(Chromium.prerequisites()),
+        Step::new("firefox", "end-to-end tests in Firefox", firefox).needs(Firefox.prerequisites()),
+        Step::new("webkit", "the journeys in WebKit, except Build", webkit)
+            .needs(Webkit.prerequisites()),
+    ]
 }
 
-fn false_accusations() -> TaskResult {
-    fuzz_million_seeds("convictions", &["--protection", "signatures"])
+/// Returns the steps that test other implementations of Raft.
+fn implementation_steps() -> TaskResult<Vec<Step>> {
+    let mut steps = vec![
+        Step::new(
+            "clients",
+            "the Go clients, and the adapters for etcd/raft and PySyncObj",
+            adapters::test_clients,
+        )
+        .needs(&[GO, PYTHON]),
+        Step::new(
+            "etcd-raft",
+            "fuzzing of etcd/raft through the process protocol finds no new failure",
+            adapters::etcd_campaign,
+        )
+        .needs(&[GO]),
+        Step::new(
+            "go-releases",
+            "`raftworks go` with each supported release of Go",
+            adapters::go_full,
+        )
+        .needs(&[GO]),
+        Step::new(
+            "stage-languages",
+            "the solutions in Python and Go pass every stage with the digests of JavaScript",
+            adapters::stage_solutions,
+        )
+        .needs(&[GO, PYTHON]),
+    ];
+    for manifest in adapters::all_manifests()? {
+        let folder = manifest.parent().unwrap_or(&manifest).display().to_string();
+        let description = "known bugs are found, and a fixed release passes 20,000 seeds";
+        steps.push(
+            Step::new(folder, description, move || adapters::test(&manifest)).needs(&[PROTOC]),
+        );
+    }
+    for (shard, filter) in GO_SHARDS {
+        let description = "`raftworks go` finds bugs, and passes correct code with 5,000 seeds";
+        let run = move || adapters::run_go_tests_optimized(filter);
+        steps.push(Step::new(format!("go/{shard}"), description, run).needs(&[GO]));
+    }
+    for (shard, filter) in STAGE_SHARDS {
+        let description = "safe designs pass every stage, and each bug fails in its stage";
+        steps.push(Step::new(
+            format!("stages/{shard}"),
+            description,
+            move || stages(filter),
+        ));
+    }
+    Ok(steps)
 }
 
-/// Fuzzes a million seeds and writes the results to a file whose name starts with `results`. The
-/// range depends on the date, so each day covers new seeds and a rerun on the same day resumes.
-fn fuzz_million_seeds(results: &str, options: &[&str]) -> TaskResult {
+/// Returns the steps that compare our statements with an independent source.
+fn oracle_steps() -> Vec<Step> {
+    let mut steps = vec![
+        Step::new(
+            "second-opinion",
+            "differential testing of the checkers on 20,000 seeds with a rule disabled",
+            differential,
+        ),
+        Step::new(
+            "logs",
+            "the reports on fresh incidents of etcd, Nomad and raft-rs are right (needs etcd and nomad)",
+            real_logs,
+        ),
+        Step::new(
+            "reports",
+            "the incident reports on 5,000 fuzzer runs match the simulator's state",
+            reports,
+        ),
+        Step::new(
+            "what-if",
+            "10,000 fault tolerance predictions match the simulation",
+            what_if,
+        ),
+        Step::new(
+            "labs",
+            "the labs' statements about 200 random clusters match independent oracles",
+            lab_claims,
+        ),
+    ];
+    steps.extend(shards(
+        "claims",
+        "every statement about 100,000 random runs is true",
+        5,
+        claims,
+    ));
+    steps
+}
+
+/// Returns the steps that search for bugs in the core, or measure that search.
+fn core_steps() -> Vec<Step> {
+    let mut steps = vec![
+        Step::new(
+            "rules",
+            "no disabled rule causes a panic (500 seeds per rule)",
+            rules,
+        ),
+        Step::new(
+            "kills",
+            "the replicated store stays linearizable through ten minutes of process kills",
+            kills,
+        ),
+        Step::new(
+            "states",
+            "model checking of a three-server cluster with larger bounds",
+            model_check,
+        ),
+        Step::new(
+            "coverage",
+            "line coverage of the core under the fuzzer alone",
+            coverage::measure,
+        ),
+        Step::new(
+            "subtle",
+            "hand-written mutants, and how soon the fuzzer finds each",
+            handwritten_mutants,
+        ),
+        Step::new(
+            "unseen",
+            "the fuzzer finds 90% of the mutants written without knowledge of it",
+            unseen_mutants,
+        ),
+    ];
+    steps.extend(shards(
+        "seeds",
+        "fuzzing of a million seeds with all fault types",
+        5,
+        seeds,
+    ));
+    steps.extend(shards(
+        "convictions",
+        "a million seeds with signed messages; no honest server is accused",
+        10,
+        false_accusations,
+    ));
+    steps.extend(shards(
+        "mutants",
+        "mutation testing of the core with cargo-mutants",
+        32,
+        mutants,
+    ));
+    steps
+}
+
+/// One of `count` equal parts of a step.
+#[derive(Clone, Copy)]
+struct Shard {
+    index: u64,
+    count: u64,
+}
+
+impl Shard {
+    /// Returns this shard's part of `total` seeds that begin at `first`, as `A..B`.
+    fn seeds(self, first: u64, total: u64) -> String {
+        let start = first + total * self.index / self.count;
+        let end = first + total * (self.index + 1) / self.count;
+        format!("{start}..{end}")
+    }
+}
+
+/// Splits a step into `count` steps, named `NAME/0` and so on.
+fn shards(
+    name: &'static str,
+    description: &'static str,
+    count: u64,
+    run: fn(Shard) -> TaskResult,
+) -> impl Iterator<Item = Step> {
+    (0..count).map(move |index| {
+        Step::new(format!("{name}/{index}"), description, move || {
+            run(Shard { index, count })
+        })
+    })
+}
+
+fn firefox() -> TaskResult {
+    site::build_for_tests()?;
+    browser_tests::on_site(Firefox, "behavior")
+}
+
+fn webkit() -> TaskResult {
+    serve::build()?;
+    browser_tests::journeys(Webkit)
+}
+
+fn seeds(shard: Shard) -> TaskResult {
+    fuzz_million_seeds(shard, "seeds", &[])
+}
+
+fn false_accusations(shard: Shard) -> TaskResult {
+    fuzz_million_seeds(shard, "convictions", &["--protection", "signatures"])
+}
+
+/// Fuzzes a shard of a million seeds and writes the results to a file whose name starts with
+/// `results`. The range depends on the date, so each day covers new seeds and a rerun on the same day
+/// resumes.
+fn fuzz_million_seeds(shard: Shard, results: &str, options: &[&str]) -> TaskResult {
     let today = SystemTime::now().duration_since(UNIX_EPOCH);
     let day = today.map_or(0, |since| since.as_secs() / (24 * 60 * 60));
     // With `CARGO_TARGET_DIR`, Cargo does not create this folder.
     std::fs::create_dir_all("target").map_err(|error| format!("target: {error}"))?;
-    let results = format!("target/{results}-{day}.jsonl");
-    let seeds = format!("{}..{}", day * 1_000_000, (day + 1) * 1_000_000);
+    let results = format!("target/{results}-{day}-{}.jsonl", shard.index);
+    let seeds = shard.seeds(day * 1_000_000, 1_000_000);
     let mut fuzz = cargo(&["run", "--profile=dist", "--package", "raftworks", "--"]);
     fuzz.args(["fuzz", "--seeds", &seeds, "--resume"]);
     run_command(fuzz.args(["--json-lines", &results]).args(options))
@@ -182,9 +320,14 @@ fn run_extended_test(
     run_command(command.args([filter, "--", "--nocapture"]).env(name, value))
 }
 
-fn claims() -> TaskResult {
-    let seeds = ("CLAIM_SEEDS", "0..100000");
-    run_extended_test("raftworks-view", "claims", "every_statement", seeds)
+fn claims(shard: Shard) -> TaskResult {
+    let seeds = shard.seeds(0, 100_000);
+    run_extended_test(
+        "raftworks-view",
+        "all",
+        "claims::every_statement",
+        ("CLAIM_SEEDS", &seeds),
+    )
 }
 
 fn differential() -> TaskResult {
@@ -201,10 +344,10 @@ fn rules() -> TaskResult {
     )
 }
 
-fn stages() -> TaskResult {
+fn stages(filter: &str) -> TaskResult {
     let mut command = cargo(&["test", "--release", "--package", "raftworks-stages"]);
     command.args(["--features", "quickjs", "--test", "all"]);
-    run_command(command.args(["--", "--ignored", "--nocapture"]))
+    run_command(command.args(["--", "--ignored", "--nocapture", filter]))
 }
 
 fn kills() -> TaskResult {
@@ -247,6 +390,17 @@ fn unseen_mutants() -> TaskResult {
     mutants::handwritten(&["--unseen".to_owned()])
 }
 
-fn mutants() -> TaskResult {
-    mutants::generated(&[])
+fn mutants(shard: Shard) -> TaskResult {
+    mutants::generated(&[format!("--shard={}/{}", shard.index, shard.count)])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shards_cover_every_seed_once() {
+        let ranges = [0, 1, 2].map(|index| Shard { index, count: 3 }.seeds(100, 10));
+        assert_eq!(ranges, ["100..103", "103..106", "106..110"]);
+    }
 }

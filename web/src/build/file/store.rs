@@ -315,6 +315,7 @@ fn discards_most(old: &str, new: &str) -> bool {
 }
 
 #[cfg(test)]
+#[cfg(not(target_arch = "wasm32"))]
 mod tests {
     use std::cell::{Cell, RefCell};
     use std::collections::BTreeMap;

@@ -154,6 +154,7 @@ fn decompress(text: &str) -> Result<String, ShareError> {
 }
 
 #[cfg(test)]
+#[cfg(not(target_arch = "wasm32"))]
 mod tests {
     use proptest::prelude::*;
 

@@ -3,7 +3,7 @@
 //! digest test reads the same file and also runs in release builds.
 //!
 //! After an intended change in behavior, regenerate the file with
-//! `UPDATE_EXPECT=1 cargo test -p raftworks-labs --test digests`.
+//! `UPDATE_EXPECT=1 cargo test -p raftworks-web digests`.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -12,9 +12,6 @@ use raftworks_fuzz::swarm;
 use raftworks_labs::crdt::view as crdt;
 use raftworks_scenario::{Run, Scenario};
 use raftworks_view::scenarios;
-
-#[cfg(target_arch = "wasm32")]
-wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 
 /// Number of fuzzer seeds to run.
 const SWARM_SEEDS: u64 = 30;
@@ -51,11 +48,10 @@ fn digests() -> String {
 #[cfg_attr(not(target_arch = "wasm32"), test)]
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 fn digests_match_the_golden_file() {
-    let actual = digests();
-    if cfg!(target_arch = "wasm32") {
-        // A browser cannot read files.
-        assert_eq!(actual, include_str!("digests.txt"));
-    } else {
-        expect_test::expect_file!["digests.txt"].assert_eq(&actual);
-    }
+    #[cfg(not(target_arch = "wasm32"))]
+    expect_test::expect_file!["digests.txt"].assert_eq(&digests());
+
+    // A browser cannot read files.
+    #[cfg(target_arch = "wasm32")]
+    assert_eq!(digests(), include_str!("digests.txt"));
 }

@@ -1,0 +1,12 @@
+//! Integration tests of the view models, built as one binary to save compiling and linking.
+
+mod catalogs;
+mod challenges;
+mod claims;
+mod documents;
+mod first_picture;
+mod links;
+mod news;
+mod partition;
+mod recordings;
+mod situations;

@@ -1,0 +1,97 @@
+//! Collects the licenses of the third-party crates in a program that we distribute.
+
+use std::fmt::Write as _;
+use std::path::Path;
+
+use serde_json::Value;
+
+use crate::TaskResult;
+use crate::process::{cargo, files_in, output};
+
+/// The name of the notices in the site and in the npm package.
+pub(crate) const FILE: &str = "THIRD-PARTY-NOTICES.txt";
+
+/// Returns the licenses of everything that is linked into `program`, including bundled C libraries.
+/// `target` is a target triple, or `all`.
+pub(crate) fn collect(program: &str, target: &str) -> TaskResult<String> {
+    let mut tree = cargo(&["tree", "--locked", "--all-features", "--package", program]);
+    tree.args(["--target", target]);
+    tree.args(["--edges", "normal,no-proc-macro", "--prefix", "none"]);
+    let linked = output(&mut tree).ok_or("cargo tree failed")?;
+
+    let mut metadata = cargo(&[
+        "metadata",
+        "--locked",
+        "--all-features",
+        "--format-version=1",
+    ]);
+    let metadata = output(&mut metadata).ok_or("cargo metadata failed")?;
+    let metadata: Value = serde_json::from_str(&metadata).map_err(|error| error.to_string())?;
+
+    let mut notices = "Raftworks includes the following third-party software.\n".to_owned();
+    for package in metadata["packages"].as_array().into_iter().flatten() {
+        let field = |name: &str| package[name].as_str().unwrap_or_default();
+        let id = format!("{} v{}", field("name"), field("version"));
+        let is_linked = linked
+            .lines()
+            .any(|line| line.split(" (").next() == Some(&id));
+        if !is_linked || package["source"].is_null() {
+            continue;
+        }
+
+        // Some crates ship no license file, so name their authors and source too.
+        let _ = writeln!(
+            notices,
+            "\n==== {id} ({})\n{}",
+            field("license"),
+            field("repository")
+        );
+        for author in package["authors"].as_array().into_iter().flatten() {
+            let _ = writeln!(notices, "{}", author.as_str().unwrap_or_default());
+        }
+        notices += &license_texts(&Path::new(field("manifest_path")).with_file_name(""))?;
+    }
+    Ok(notices)
+}
+
+fn license_texts(folder: &Path) -> TaskResult<String> {
+    let mut texts = String::new();
+    for file in files_in(folder)?.iter().filter(|file| is_license(file)) {
+        let text = std::fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?;
+        let name = file.strip_prefix(folder).unwrap_or(file).display();
+        let _ = writeln!(
+            texts,
+            "\n---- {name}\n\n{}",
+            String::from_utf8_lossy(&text).trim_end()
+        );
+    }
+    Ok(texts)
+}
+
+fn is_license(file: &Path) -> bool {
+    let name = file
+        .file_name()
+        .unwrap_or_default()
+        .to_string_lossy()
+        .to_uppercase();
+    ["LICENSE", "COPYING", "COPYRIGHT", "NOTICE"]
+        .iter()
+        .any(|prefix| name.starts_with(prefix))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_playgrounds_notices_cover_its_linked_crates_and_no_others() {
+        let notices = collect("raftworks-web", crate::install::tools::WASM).unwrap();
+        for name in ["yew", "serde", "wasm_split_helpers"] {
+            assert!(notices.contains(&format!("==== {name} v")), "{name}");
+        }
+        for name in ["clap", "proptest", "raftworks-core"] {
+            assert!(!notices.contains(&format!("==== {name} v")), "{name}");
+        }
+        assert!(notices.contains("Permission is hereby granted"));
+    }
+}

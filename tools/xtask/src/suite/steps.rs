@@ -1,0 +1,275 @@
+//! Runs a list of named steps, and prints a summary with the result and duration of each.
+//!
+//! A failure skips only the steps that need the failed step's output.
+
+use std::time::Instant;
+
+use clap::Args;
+
+use crate::TaskResult;
+use crate::install::prerequisites::{Host, Prerequisite};
+
+/// One step of the test suite or the campaign.
+pub(super) struct Step {
+    /// The name for `--only`. The shards of a long step are named `STEP/SHARD`.
+    name: String,
+    description: &'static str,
+    run: Box<dyn Fn() -> TaskResult>,
+    prerequisites: &'static [Prerequisite],
+    /// The earlier step whose output this one uses.
+    dependency: Option<&'static str>,
+}
+
+impl Step {
+    pub(super) fn new(
+        name: impl Into<String>,
+        description: &'static str,
+        run: impl Fn() -> TaskResult + 'static,
+    ) -> Step {
+        Step {
+            name: name.into(),
+            description,
+            run: Box::new(run),
+            prerequisites: &[],
+            dependency: None,
+        }
+    }
+
+    /// Declares the programs that must come from the system.
+    pub(super) fn needs(mut self, prerequisites: &'static [Prerequisite]) -> Step {
+        self.prerequisites = prerequisites;
+        self
+    }
+
+    /// Declares that this step uses the output of an earlier one.
+    pub(super) fn after(mut self, dependency: &'static str) -> Step {
+        self.dependency = Some(dependency);
+        self
+    }
+
+    fn is_named(&self, name: &str) -> bool {
+        self.name == name || self.name.split('/').next() == Some(name)
+    }
+}
+
+/// The options that choose among the steps.
+#[derive(Args)]
+pub(crate) struct Selection {
+    /// Run only these steps, without the steps that build their input
+    #[arg(long, value_name = "STEP,…", value_delimiter = ',')]
+    pub(super) only: Vec<String>,
+    /// List the steps
+    #[arg(long)]
+    list: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Status {
+    Passed,
+    Failed,
+    Skipped,
+}
+
+struct Outcome<'a> {
+    name: &'a str,
+    status: Status,
+    seconds: u64,
+}
+
+/// Runs or lists the selected steps. `task` is the subcommand with which a step can be run again.
+pub(super) fn run(task: &str, steps: Vec<Step>, selection: &Selection) -> TaskResult {
+    let steps = select(steps, &selection.only)?;
+    if selection.list {
+        for step in &steps {
+            println!("{:<24} {}", step.name, step.description);
+        }
+        return Ok(());
+    }
+
+    // Report missing programs now, and not after minutes of compiling.
+    let host = Host::current();
+    let needed: Vec<Prerequisite> = steps
+        .iter()
+        .flat_map(|step| step.prerequisites)
+        .copied()
+        .collect();
+    let missing = host.install(&needed);
+    let is_strict = std::env::var_os("CI").is_some() || !selection.only.is_empty();
+    if !can_continue_without(&missing, is_strict) {
+        return Err(host.instructions(&missing));
+    }
+    if !missing.is_empty() {
+        println!(
+            "Some steps will be skipped:\n{}",
+            host.instructions(&missing)
+        );
+    }
+
+    let verdict = summarize(task, &run_all(&steps, &missing));
+    if !missing.is_empty() {
+        println!("{}", host.instructions(&missing));
+    }
+    verdict
+}
+
+/// Returns the steps with these names, or all steps if there is no name.
+fn select(mut steps: Vec<Step>, names: &[String]) -> TaskResult<Vec<Step>> {
+    for name in names {
+        if !steps.iter().any(|step| step.is_named(name)) {
+            return Err(format!("there is no step `{name}`; --list shows the steps"));
+        }
+    }
+    if !names.is_empty() {
+        steps.retain(|step| names.iter().any(|name| step.is_named(name)));
+    }
+    Ok(steps)
+}
+
+/// Returns whether the steps that need the `missing` programs may be skipped.
+fn can_continue_without(missing: &[Prerequisite], is_strict: bool) -> bool {
+    missing
+        .iter()
+        .all(|prerequisite| prerequisite.is_optional && !is_strict)
+}
+
+fn run_all<'a>(steps: &'a [Step], missing: &[Prerequisite]) -> Vec<Outcome<'a>> {
+    let mut outcomes: Vec<Outcome<'_>> = Vec::new();
+    for step in steps {
+        let lacks_program = step
+            .prerequisites
+            .iter()
+            .any(|program| missing.contains(program));
+        let lacks_input = outcomes.iter().any(|earlier| {
+            step.dependency == Some(earlier.name) && earlier.status != Status::Passed
+        });
+
+        let start = Instant::now();
+        let status = if lacks_program || lacks_input {
+            Status::Skipped
+        } else {
+            run_one(step)
+        };
+        outcomes.push(Outcome {
+            name: &step.name,
+            status,
+            seconds: start.elapsed().as_secs(),
+        });
+    }
+    outcomes
+}
+
+fn run_one(step: &Step) -> Status {
+    println!("\n=== {}: {}", step.name, step.description);
+    match (step.run)() {
+        Ok(()) => Status::Passed,
+        Err(error) => {
+            println!("{error}\n=== {} FAILED", step.name);
+            Status::Failed
+        }
+    }
+}
+
+/// Prints a line for each step and the totals. Fails if a step has failed.
+fn summarize(task: &str, outcomes: &[Outcome<'_>]) -> TaskResult {
+    let mut passed = 0;
+    let mut failed = Vec::new();
+    println!();
+    for &Outcome {
+        name,
+        status,
+        seconds,
+    } in outcomes
+    {
+        match status {
+            Status::Passed => {
+                passed += 1;
+                println!("{name:<24} passed {seconds:>5} s");
+            }
+            Status::Failed => {
+                failed.push(name);
+                println!("{name:<24} FAILED {seconds:>5} s");
+            }
+            Status::Skipped => println!("{name:<24} skipped"),
+        }
+    }
+
+    let skipped = outcomes.len() - passed - failed.len();
+    println!(
+        "\nxtask: {passed} passed, {} failed, {skipped} skipped",
+        failed.len()
+    );
+    if failed.is_empty() {
+        return Ok(());
+    }
+    Err(format!(
+        "To run the failed steps again: cargo xtask {task} --only {}",
+        failed.join(",")
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Status::{Failed, Passed, Skipped};
+    use super::*;
+    use crate::install::prerequisites::{FIREFOX, NPM};
+
+    fn passing(name: &str) -> Step {
+        Step::new(name, "", || Ok(()))
+    }
+
+    fn statuses(outcomes: &[Outcome<'_>]) -> Vec<Status> {
+        outcomes.iter().map(|outcome| outcome.status).collect()
+    }
+
+    #[test]
+    fn a_failure_skips_only_the_steps_that_depend_on_it() {
+        let steps = [
+            Step::new("build", "", || Err("broken".to_owned())),
+            passing("site").after("build"),
+            passing("links").after("site"),
+            passing("native"),
+            passing("go").after("native"),
+        ];
+        let outcomes = run_all(&steps, &[]);
+        assert_eq!(
+            statuses(&outcomes),
+            [Failed, Skipped, Skipped, Passed, Passed]
+        );
+        let error = summarize("test", &outcomes).unwrap_err();
+        assert!(error.ends_with("cargo xtask test --only build"), "{error}");
+    }
+
+    #[test]
+    fn a_missing_browser_skips_only_its_steps() {
+        let steps = [
+            passing("firefox").needs(&[FIREFOX]),
+            passing("site").needs(&[NPM]),
+        ];
+        assert_eq!(statuses(&run_all(&steps, &[FIREFOX])), [Skipped, Passed]);
+    }
+
+    #[test]
+    fn only_optional_programs_may_be_missing_and_none_in_ci() {
+        assert!(can_continue_without(&[FIREFOX], false));
+        assert!(!can_continue_without(&[FIREFOX, NPM], false));
+        assert!(!can_continue_without(&[FIREFOX], true));
+        assert!(can_continue_without(&[], true));
+    }
+
+    #[test]
+    fn a_name_selects_one_step_or_all_of_its_shards() {
+        for (name, expected) in [
+            ("wasm", Some("wasm")),
+            ("seeds", Some("seeds/1 seeds/10")),
+            ("seeds/1", Some("seeds/1")),
+            ("seed", None),
+        ] {
+            let steps = ["wasm", "wasm-firefox", "seeds/1", "seeds/10"].map(passing);
+            let selected = select(steps.into(), &[name.to_owned()]).ok().map(|steps| {
+                let names: Vec<String> = steps.into_iter().map(|step| step.name).collect();
+                names.join(" ")
+            });
+            assert_eq!(selected.as_deref(), expected);
+        }
+    }
+}
