@@ -28,6 +28,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           ref: ${{ github.event.workflow_run.head_sha || github.sha }}
+      - uses: ./.github/actions/rust
       - uses: actions/cache@v5
         with:
           path: ~/.cache/raftworks

@@ -17,8 +17,11 @@ defaults:
 jobs:
   test:
     uses: ./.github/workflows/test.yml
+
+  packaging:
+    uses: ./.github/workflows/campaign.yml
     with:
-      full: true
+      only: core,crates,release,package,pictures
 
   archives:
     needs: test
@@ -26,6 +29,7 @@ jobs:
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
+      - uses: ./.github/actions/rust
       - uses: actions/download-artifact@v7
         with:
           pattern: binary-*
@@ -48,7 +52,7 @@ jobs:
           path: raftworks-*.tar.gz
           if-no-files-found: error
 
-  npm-tarball:
+  site:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions:
@@ -56,6 +60,7 @@ jobs:
       pages: read
     steps:
       - uses: actions/checkout@v6
+      - uses: ./.github/actions/rust
       - uses: actions/setup-node@v6
         with:
           node-version: 22
@@ -71,18 +76,29 @@ jobs:
         with:
           name: release-npm
           path: dist/raft-playground-*.tgz
+      - name: Create the site's archive
+        run: |
+          name="raftworks-v$(jq -r .version embed/package.json)-site"
+          mv dist "$name"
+          tar -czf "$name.tar.gz" "$name"
+      - uses: actions/upload-artifact@v6
+        with:
+          name: release-site
+          path: raftworks-*-site.tar.gz
+          if-no-files-found: error
 
   # Nothing is published until everything has been built and tested. Each of these jobs skips
   # what is already published, so that a failed one can be run again.
   publish-crates:
     if: github.event_name == 'push'
-    needs: [archives, npm-tarball]
+    needs: [packaging, archives, site]
     runs-on: ubuntu-latest
     # The first release waits ten minutes for each crate after the fifth.
     timeout-minutes: 180
     environment: release
     steps:
       - uses: actions/checkout@v6
+      - uses: ./.github/actions/rust
       - run: cargo xtask publish
         env:
           CARGO_REGISTRY_TOKEN: ${{ secrets.CARGO_REGISTRY_TOKEN }}

@@ -1,0 +1,65 @@
+# Runs each step of `cargo xtask campaign` as a job of its own.
+name: Campaign
+
+on:
+  schedule:
+    - cron: "17 2 * * 6"
+  workflow_dispatch:
+    inputs:
+      only:
+        description: Steps to run, separated by commas (all if empty)
+        type: string
+  workflow_call:
+    inputs:
+      only:
+        type: string
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  list:
+    runs-on: ubuntu-latest
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/rust
+      - id: list
+        env:
+          ONLY: ${{ inputs.only }}
+        run: |
+          steps=$(cargo xtask campaign --list ${ONLY:+--only "$ONLY"} | jq -Rnc '[inputs | split(" ")[0]]')
+          echo "steps=$steps" >> "$GITHUB_OUTPUT"
+
+  step:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        step: ${{ fromJSON(needs.list.outputs.steps) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      image: rust:bookworm
+      # The step many-machines creates namespaces.
+      options: --init --shm-size 2g --privileged
+    env:
+      CARGO_INCREMENTAL: "0"
+      STEP: ${{ matrix.step }}
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/test-tools
+      - if: matrix.step == 'logs'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-root-path: /opt/mamba
+          environment-name: clusters
+          create-args: etcd nomad
+      - if: matrix.step == 'logs'
+        run: echo /opt/mamba/envs/clusters/bin >> "$GITHUB_PATH"
+      - run: cargo xtask campaign --only "$STEP"
