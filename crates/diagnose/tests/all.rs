@@ -1,6 +1,5 @@
 //! All integration tests, built as one binary so that shared code is compiled once.
 
-mod causes;
 mod common;
 mod formats;
 mod incidents;

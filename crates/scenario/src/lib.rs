@@ -35,6 +35,7 @@
 //! assert_eq!((error.line, error.column), (1, 7));
 //! ```
 
+pub mod analysis;
 mod completion;
 mod error;
 mod expectation_checker;

@@ -1,5 +1,6 @@
 //! Integration tests, built as one binary so that they link once.
 
+mod causes;
 mod chapters;
 mod document;
 mod editor_support;

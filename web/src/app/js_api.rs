@@ -3,7 +3,7 @@
 //! The API is documented in `docs/javascript-api.md`.
 
 use js_sys::{Array, Error, Object, Reflect};
-use raftworks_diagnose::analysis::report::{ServerReport, ViolationReport};
+use raftworks_scenario::analysis::report::{ServerReport, ViolationReport};
 use raftworks_scenario::{ParseError, parse_action};
 use raftworks_sim::{AbortReason, Action, EventKind, FailedPrecondition, SkipReason, Time};
 use raftworks_view::markup::emphasis;

@@ -20,11 +20,11 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_check::liveness::RecoveryMonitor;
-use raftworks_diagnose::analysis::action_impact::{ImpactRecorder, ImpactReport};
 use raftworks_diagnose::simulation::RunReader;
 use raftworks_fuzz::{InconclusiveReason, Verdict};
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
+use raftworks_scenario::analysis::action_impact::{ImpactRecorder, ImpactReport};
 use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario, ScenarioWorld};
 use raftworks_sim::Time;
 

@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 
 use raftworks_check::liveness::NAME;
-use raftworks_diagnose::analysis::action_impact::ImpactReport;
-use raftworks_diagnose::analysis::report::{
-    LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
-};
 use raftworks_fuzz::Verdict;
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::action_impact::ImpactReport;
+use raftworks_scenario::analysis::report::{
+    LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
+};
 use raftworks_sim::{Protection, Rule};
 use raftworks_view::explain::action_report::replicas_text;
 use raftworks_view::i18n::time;

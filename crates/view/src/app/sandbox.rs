@@ -95,8 +95,8 @@ fn without_names(action: &Action, world: &ScenarioWorld) -> Action {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_diagnose::analysis::report::ServerReport;
     use raftworks_scenario::MarkKind;
+    use raftworks_scenario::analysis::report::ServerReport;
     use raftworks_sim::{Index, Rule};
 
     use super::*;

@@ -3,8 +3,8 @@
 
 use std::cell::RefCell;
 
-use raftworks_diagnose::analysis::action_impact::{ImpactReport, ReportStart};
-use raftworks_diagnose::analysis::replicas::ReplicaComparison;
+use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart};
+use raftworks_scenario::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::{Run, RunAction};
 use raftworks_sim::{Action, Event, EventKind};
 

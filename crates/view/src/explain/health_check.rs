@@ -1,8 +1,8 @@
-//! Words the [health check](raftworks_diagnose::analysis::health_check) as a short note, which menus
+//! Words the [health check](raftworks_scenario::analysis::health_check) as a short note, which menus
 //! show beside an action.
 
-use raftworks_diagnose::analysis::health_check::{HealthNote, QuorumKind, health_check};
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::health_check::{HealthNote, QuorumKind, health_check};
 use raftworks_sim::Action;
 
 use crate::t;

@@ -1,8 +1,8 @@
 //! View model for "Why?" on a selected event. The answer is the event, followed by its recorded
 //! [`causes`].
 
-use raftworks_diagnose::analysis::causes::{CausalLink, causes};
 use raftworks_scenario::Run;
+use raftworks_scenario::analysis::causes::{CausalLink, causes};
 use raftworks_sim::EventKind;
 
 use crate::{describe, t};

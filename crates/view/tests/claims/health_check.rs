@@ -1,8 +1,8 @@
 //! The oracles for the health check before an action. They perform the action on a copy of the
 //! cluster, and count the servers, links and entries that result.
 
-use raftworks_diagnose::analysis::health_check::{HealthNote, QuorumKind, health_check};
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::health_check::{HealthNote, QuorumKind, health_check};
 use raftworks_sim::{
     Action, Configuration, DiskState, EventKind, Host, Index, Link, Members, ServerId,
 };

@@ -29,7 +29,7 @@ use std::fmt::Write as _;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_diagnose::analysis::faults::{ActiveFault, ServerFault};
+use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault};
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::{Action, Host, Selector, Time};
 use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, cluster_status};

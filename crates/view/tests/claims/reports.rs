@@ -1,8 +1,8 @@
 //! The oracles for downtime and for the comparison of the replicas.
 
 use raftworks_check::history::OperationStatus;
-use raftworks_diagnose::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::replicas::ReplicaComparison;
 use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, SimNode, Time};
 
 use super::Tally;

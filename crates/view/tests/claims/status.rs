@@ -1,7 +1,7 @@
 //! The oracles for the claims of a cluster's status, and for its button that undoes a fault.
 
-use raftworks_diagnose::analysis::faults::{ActiveFault, LinkFault, ServerFault};
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault};
 use raftworks_sim::{
     Address, ClientId, Configuration, DiskState, Host, Invocation, Link, Mode, Payload, Position,
     ReadMode, Role, Rule, ServerId, ServerOverride,

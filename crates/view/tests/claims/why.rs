@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use raftworks_diagnose::analysis::causes::{CausalLink, Cause, causes};
+use raftworks_scenario::analysis::causes::{CausalLink, Cause, causes};
 use raftworks_scenario::{EventFlags, EventTag, Run, Scenario, ScenarioWorld};
 use raftworks_sim::{
     Action, Address, EventKind, Host, Index, MessageId, MessageKind, Note, ServerId, Term,

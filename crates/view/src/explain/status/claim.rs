@@ -1,6 +1,6 @@
 //! The statements that a cluster's status consists of, and their text.
 
-use raftworks_diagnose::analysis::faults::{LinkFault, ServerFault};
+use raftworks_scenario::analysis::faults::{LinkFault, ServerFault};
 use raftworks_sim::{Index, Invocation, Position, Rule, ServerId, Term, Time};
 
 use super::faults::{Route, link_fault_text, server_fault_text};

@@ -1,8 +1,8 @@
 //! States a cluster's faults as precisely as a sentence allows, and labels the buttons that undo
 //! them.
 
-use raftworks_diagnose::analysis::faults::{ActiveFault, LinkFault, ServerFault};
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault};
 use raftworks_sim::ServerId;
 use raftworks_sim::world::availability::QuorumAnalysis;
 

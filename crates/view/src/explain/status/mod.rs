@@ -19,8 +19,8 @@ mod summary;
 pub use claim::{Claim, RequestState};
 pub use external::observed_status;
 pub use faults::Route;
-use raftworks_diagnose::analysis::faults::{ActiveFault, active_faults, undo};
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::faults::{ActiveFault, active_faults, undo};
 use raftworks_sim::Action;
 pub use request::describe_request;
 

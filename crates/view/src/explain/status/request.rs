@@ -1,7 +1,7 @@
 //! Describes the user's pending request.
 
-use raftworks_diagnose::analysis::pending_request::{RequestLocation, locate_request};
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::pending_request::{RequestLocation, locate_request};
 use raftworks_sim::{Client, ClientId, Command, CommandKind, Host, Invocation, Position, ReadMode};
 
 use super::{Claim, RequestState};

@@ -2,8 +2,8 @@
 //! how the working voters compare with a quorum.
 
 use raftworks_check::downtime::Downtime;
-use raftworks_diagnose::analysis::faults::{ActiveFault, LinkFault, ServerFault};
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault};
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Role, ServerId, Time};
 

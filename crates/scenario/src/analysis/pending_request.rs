@@ -1,7 +1,7 @@
 //! Locates a client's pending request.
 
+use crate::ScenarioWorld;
 use raftworks_core::{Entry, Index, ServerId};
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Address, Client, Host, MessageKind};
 
 /// The location of a client's pending request.

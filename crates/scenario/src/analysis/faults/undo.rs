@@ -1,7 +1,7 @@
 //! Finds the actions that undo a fault, unless undoing it could violate safety.
 
+use crate::ScenarioWorld;
 use raftworks_core::ServerId;
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{
     Action, ClockFault, DelayDistribution, DiskFault, DiskState, Fault, Host, LinkChange, Rule,

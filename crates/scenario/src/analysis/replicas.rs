@@ -1,7 +1,7 @@
 //! Compares the logs and state machines of a cluster's members at one moment.
 
+use crate::ScenarioWorld;
 use raftworks_core::{Index, ServerId};
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::Host;
 use raftworks_sim::world::availability::QuorumAnalysis;
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raftworks_diagnose::analysis::causes::{CausalLink, Cause, causes};
+use raftworks_scenario::analysis::causes::{CausalLink, Cause, causes};
 use raftworks_scenario::{Run, Scenario, parse_action};
 use raftworks_sim::{
     Action, ElectionReason, Event, EventKind, LossReason, MessageKind, Note, ServerId,

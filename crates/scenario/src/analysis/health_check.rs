@@ -6,9 +6,9 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use raftworks_diagnose::analysis::health_check::{HealthNote, QuorumKind, health_check};
-//! use raftworks_scenario::parse_action;
-//! use raftworks_scenario::{Run, Scenario};
+//! use crate::analysis::health_check::{HealthNote, QuorumKind, health_check};
+//! use crate::parse_action;
+//! use crate::{Run, Scenario};
 //! use raftworks_sim::Time;
 //!
 //! let scenario = Scenario::parse("servers 3\nat 1s crash 3\n").unwrap();
@@ -21,8 +21,8 @@
 
 use std::collections::BinaryHeap;
 
+use crate::ScenarioWorld;
 use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Action, DiskFault, Fault, Host, MemberChange};
@@ -390,7 +390,7 @@ fn next_configuration(
 mod tests {
     use std::sync::Arc;
 
-    use raftworks_scenario::{Run, Scenario, parse_action};
+    use crate::{Run, Scenario, parse_action};
     use raftworks_sim::Time;
 
     use super::*;

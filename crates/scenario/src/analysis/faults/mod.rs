@@ -5,8 +5,8 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use raftworks_diagnose::analysis::faults::{ActiveFault, ServerFault, active_faults};
-//! use raftworks_scenario::{Run, Scenario};
+//! use crate::analysis::faults::{ActiveFault, ServerFault, active_faults};
+//! use crate::{Run, Scenario};
 //! use raftworks_sim::{ServerId, Time};
 //!
 //! let scenario = Scenario::parse("servers 3\nat 1s crash 1 2").unwrap();
@@ -19,8 +19,8 @@
 
 mod undo;
 
+use crate::ScenarioWorld;
 use raftworks_core::{Mode, ServerId};
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{DiskState, Host, Link, LinkSettings, Rule, ServerOverride};

@@ -1,9 +1,9 @@
 //! Defines the part of a run's JSON report that lists the clients' operations and says whether they
 //! were linearizable. The field names appear in the JSON output, so they must not change.
 
+use crate::ScenarioWorld;
 use raftworks_check::history::{Moment, OperationStatus};
 use raftworks_check::{KeyAnalysis, OperationRecord};
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{CommandKind, CommandResult, Invocation, ReadMode};
 use serde::Serialize;
 

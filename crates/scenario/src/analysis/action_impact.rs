@@ -1,8 +1,8 @@
 //! Measures how much an action, such as crashing a server, disrupts the cluster: how long writes
 //! were unavailable, how long the members took to catch up, and how long clients waited.
 
+use crate::{Run, ScenarioWorld};
 use raftworks_check::downtime::Downtime;
-use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{Action, Event, EventKind, Time};
 
 use super::replicas::ReplicaComparison;
@@ -148,7 +148,7 @@ impl ImpactRecorder {
 mod tests {
     use std::sync::Arc;
 
-    use raftworks_scenario::Scenario;
+    use crate::Scenario;
 
     use super::*;
 

@@ -7,10 +7,8 @@
 //!
 //! Nothing here is inferred from an experiment. Where the record ends, so does the answer.
 
+use crate::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange, Run, ScenarioWorld};
 use raftworks_core::{Note, Role, ServerId, TimerReason, VoteRefusal};
-use raftworks_scenario::{
-    EventFlags, EventIndex, EventSummary, EventTag, RoleChange, Run, ScenarioWorld,
-};
 use raftworks_sim::{DeliveryOutcome, EventKind, Host, LossReason, MessageId, MessageKind};
 
 /// Maximum number of causes in an answer.
