@@ -1,29 +1,31 @@
 //! Tests which details of a scenario enter its digest.
 
-use std::sync::Arc;
+use raftworks_sim::Digest;
 
-use raftworks_core::Rule as CoreRule;
-use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{Digest, Rule, ServerId, Setting, Time};
+use crate::support::run_to;
 
-#[test]
-fn disabled_rules_hash_as_numbers() {
-    let mut scenario = Scenario::default();
-    for rule in [Rule::ApplyOnce, Rule::Raft(CoreRule::OneVote)] {
-        scenario.cluster.set(Setting::Rule(rule, false));
-    }
-    let world = ScenarioWorld::new(Arc::new(scenario), 42);
-    assert_eq!(world.digest(), Digest::new().with_words(&[42, 6, 55]));
+/// Returns the digest after 2 ms, before any server has sent a message.
+fn digest(text: &str) -> Digest {
+    run_to(text, 2_000).world().digest()
 }
 
 #[test]
-fn digest_ignores_how_an_action_names_its_server() {
-    let digest = |name: &str| {
-        let text = format!("servers 3\nat 0s name 2 as {name}\nat 1ms campaign {name}\n");
-        let mut world = ScenarioWorld::new(Arc::new(Scenario::parse(&text).unwrap()), 1);
-        while world.next_event_by(Time(100_000)).is_some() {}
-        assert_eq!(world.leader(), Some(ServerId(2)));
-        world.digest()
-    };
-    assert_eq!(digest("alpha"), digest("beta"));
+fn digest_covers_disabled_rules_but_not_their_order() {
+    assert_ne!(digest("rule one-vote off"), digest(""));
+    assert_ne!(digest("rule one-vote off"), digest("rule apply-once off"));
+    assert_eq!(
+        digest("rule one-vote off\nrule apply-once off"),
+        digest("rule apply-once off\nrule one-vote off")
+    );
+}
+
+#[test]
+fn digest_covers_the_arguments_of_an_action_but_not_their_units() {
+    assert_ne!(digest("at 1ms slow 2 1s"), digest("at 1ms slow 2 2s"));
+    assert_eq!(digest("at 1ms slow 2 1s"), digest("at 1ms slow 2 1000ms"));
+}
+
+#[test]
+fn digest_ignores_the_wording_of_captions() {
+    assert_eq!(digest("at 1ms say \"A\""), digest("at 1ms say \"B\""));
 }

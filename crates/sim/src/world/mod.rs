@@ -35,7 +35,6 @@ use crate::digest::Digest;
 use crate::driver::Driver;
 use crate::event::{AbortReason, Event};
 use crate::external::{Capabilities, External, NodeError, Tape};
-use crate::hash::add_rules;
 use crate::host::{Disk, ExternalCluster, Host, host_index, start_node};
 use crate::kv::ClientId;
 use crate::message::{Address, InFlightMessage, MessageId};
@@ -119,7 +118,10 @@ impl World {
         let cx = Context::new(settings, seed);
         let mut digest = Digest::new();
         digest.add(seed);
-        add_rules(&mut digest, &cx.settings.options.rules.disabled());
+        for rule in cx.settings.options.rules.disabled() {
+            digest.add_text(rule.name());
+        }
+
         let ids = (1..=cx.settings.servers).map(ServerId);
         let mut world = World {
             network: Network::new(&cx),

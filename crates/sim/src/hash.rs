@@ -4,15 +4,10 @@
 //! The digest covers every part of an event that could differ between two runs, so matching digests
 //! confirm that the runs were identical.
 
-mod action;
-
-pub(crate) use action::add_rules;
-
 use raftworks_core::{Body, Configuration, Payload, ServerId, Time};
 
 use crate::digest::Digest;
 use crate::event::{Event, EventKind};
-use crate::hash::action::add_action;
 use crate::host::Host;
 use crate::kv::{Command, CommandResult, Invocation, ResponseBody};
 use crate::message::{Address, MessageId, Packet};
@@ -72,7 +67,8 @@ pub(crate) fn add_event(digest: &mut Digest, event: &Event, hosts: &[Host]) {
             ..
         } => {
             digest.add_all(&[time, 6, u64::from(skipped.is_some())]);
-            add_action(digest, action);
+            // The text covers every argument, and actions are rare enough to afford printing.
+            digest.add_text(&action.to_string());
             for group in groups {
                 digest.add(group.len() as u64);
                 for server in group {
@@ -108,7 +104,7 @@ fn server_of(address: Address) -> Option<ServerId> {
     }
 }
 
-pub(super) fn add_message(digest: &mut Digest, id: MessageId) {
+fn add_message(digest: &mut Digest, id: MessageId) {
     let endpoint = |address: Address| match address {
         Address::Server(server) => server.0,
         Address::Client(client) => u64::from(client.0) | 1 << 32,
