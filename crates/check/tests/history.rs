@@ -13,7 +13,7 @@ use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::{CommandResult, Invocation, Time};
 
 /// A scenario with every kind of client and several faults.
-const BUSY: &str = "servers 5\nloss 5%\nduplicate 10%\noption snapshots 40\n\
+const BUSY: &str = "servers 5\nloss 5%\nduplicate 10%\nreorder on\noption snapshots 40\n\
     option lease drift 1%\noption pre-vote on\n\
     client pause 0ms..20ms timeout 80ms keys 4 zipf reads 30% log cas 40% duplicate 40% abandon 10%\n\
     client every 5ms..15ms outstanding 6 timeout 80ms keys 4 reads 40% index cas 30% duplicate 30% abandon 5%\n\

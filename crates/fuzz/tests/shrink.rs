@@ -74,6 +74,15 @@ fn reproduces(scenario: &Scenario, target: ShrinkTarget) -> bool {
 }
 
 #[test]
+fn generated_and_shrunk_scenarios_keep_reordering() {
+    let generated = swarm::scenario(1, &SwarmProfile::default());
+    assert!(generated.to_string().contains("\nreorder on\n"));
+
+    let shrinker = shrink_fully(&format!("{LOGS}reorder on\n"));
+    assert!(shrinker.best().to_string().contains("\nreorder on\n"));
+}
+
+#[test]
 fn result_parses_reproduces_and_is_smaller() {
     for (text, max_steps) in [(WIPED, 5), (LOGS, 0)] {
         let (before, target) = failing_scenario(text);

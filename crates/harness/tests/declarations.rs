@@ -58,6 +58,14 @@ impl<const ORDERED: bool> RaftNode for Counter<ORDERED> {
 }
 
 #[test]
+fn latency_reorders_messages_whatever_the_scenario_says() {
+    for text in ["until 1s", "until 1s\nreorder off"] {
+        let report = harness_for::<Counter<false>>().run(&scenario(text));
+        assert_contains(&report, "out of order");
+    }
+}
+
+#[test]
 fn no_fault_duplicates_or_reorders_messages_on_an_ordered_connection() {
     harness_for::<Counter<true>>()
         .seeds(0..300)

@@ -202,7 +202,7 @@ pub(super) const GOAL_CONDITIONS: [&str; 8] = [
 ];
 
 /// Keywords that start a line.
-pub(super) const STATEMENTS: [&str; 31] = [
+pub(super) const STATEMENTS: [&str; 32] = [
     "title",
     "about",
     "layout",
@@ -221,6 +221,7 @@ pub(super) const STATEMENTS: [&str; 31] = [
     "latency",
     "loss",
     "duplicate",
+    "reorder",
     "disk",
     "application",
     "client",
@@ -237,7 +238,7 @@ pub(super) const STATEMENTS: [&str; 31] = [
 ];
 
 /// Statements that may appear at most once.
-pub(super) const UNIQUE_STATEMENTS: [&str; 20] = [
+pub(super) const UNIQUE_STATEMENTS: [&str; 21] = [
     "title",
     "about",
     "layout",
@@ -255,6 +256,7 @@ pub(super) const UNIQUE_STATEMENTS: [&str; 20] = [
     "latency",
     "loss",
     "duplicate",
+    "reorder",
     "disk",
     "application",
     "members",

@@ -15,6 +15,7 @@ title \"Saved \\\"runs\\\"\"
 servers 3
 seed 9
 until 3s
+reorder on
 client pause 20ms..60ms timeout 250ms
 when leader say \"Somebody leads.\"
 at 1s crash leader
@@ -62,6 +63,7 @@ fn exported_scenario_reproduces_the_run() {
     );
     for line in [
         "seed 12\n",
+        "reorder on\n",
         "at 900123us write \"a key\"=7\n",
         "at 1500001us timeout 2\n",
         "\nexpect leader by 1s\n",

@@ -226,7 +226,7 @@ const DISTURBANCES: &[&str] = &[
 
 const OPTIONS: &[&str] = &[
     "client pause 20ms",
-    "loss 5%",
+    "loss 5%\nreorder on",
     "duplicate 10%",
     "option snapshots 5",
     "option protection encryption",

@@ -7,6 +7,7 @@ mod clients;
 mod faults;
 mod forced;
 mod hash;
+mod message_order;
 mod network;
 mod rare_faults;
 mod reported;

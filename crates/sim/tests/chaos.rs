@@ -201,6 +201,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
                     duplicate_ppm,
                     ..LinkSettings::default()
                 },
+                reorder: true,
                 disk: DelayDistribution::between(0, disk_us),
                 clients: vec![
                     ClientSettings {

@@ -259,7 +259,7 @@ fn timeout_abandons_the_request_when_retry_is_off() {
 
 #[test]
 fn duplicated_and_abandoned_requests_apply_at_most_once() {
-    let text = "servers 5\nloss 5%\nduplicate 10%\noption snapshots 40\n\
+    let text = "servers 5\nloss 5%\nduplicate 10%\nreorder on\noption snapshots 40\n\
         client pause 0ms..20ms timeout 80ms reads 30% log cas 40% duplicate 40% abandon 10%\n\
         client every 5ms..15ms outstanding 6 timeout 80ms cas 30% duplicate 30% abandon 5%\n\
         client pause 5ms timeout 60ms reads 50% cas 50% retry off\n\

@@ -34,6 +34,7 @@ pub(super) fn reset_setting(best: &Scenario, _: &FailurePoint, cursor: usize) ->
                 servers,
                 clients,
                 logs,
+                reorder: cluster.reorder,
                 ..ClusterSettings::default()
             };
         },

@@ -39,6 +39,7 @@ pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSet
             duplicate_ppm: rng.choose([0, 0, 0, 0, 100_000, 400_000]),
             ..LinkSettings::default()
         },
+        reorder: true,
         disk: delay(rng, 0, max_write_us),
         ..ClusterSettings::default()
     };

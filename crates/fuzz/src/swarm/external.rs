@@ -113,6 +113,7 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
             duplicate_ppm: rng.choose([0, 0, 0, 0, 100_000, 300_000]),
             ..LinkSettings::default()
         },
+        reorder: true,
         disk: cluster_settings::delay(rng, 0, max_write_us),
         clients: clients
             .map(|_| cluster_settings::client(rng, leases))

@@ -25,7 +25,7 @@ use std::fmt::{self, Display, Formatter};
 use action::{action, endpoints, link_change, server};
 use client::client;
 use expect::expectation;
-use option::{heartbeat, members, option, rule, server_override};
+use option::{heartbeat, members, on_or_off, option, rule, server_override};
 use raftworks_core::{ServerId, Term};
 pub(super) use raftworks_sim::notation::Quoted;
 use raftworks_sim::notation::{DisplayMicros, Percent};
@@ -280,6 +280,7 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
         "latency" => cluster.link.latency = delay_distribution(line)?,
         "loss" => cluster.link.loss_ppm = percentage(line)?,
         "duplicate" => cluster.link.duplicate_ppm = percentage(line)?,
+        "reorder" => cluster.reorder = on_or_off(line)?,
         "disk" => cluster.disk = delay_distribution(line)?,
         "application" => {
             let names = raftworks_sim::settings::APPLICATIONS.map(|name| (name, name));
@@ -406,6 +407,9 @@ fn write_cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Resul
     writeln!(f, "latency {}", cluster.link.latency)?;
     writeln!(f, "loss {}", Percent(cluster.link.loss_ppm))?;
     writeln!(f, "duplicate {}", Percent(cluster.link.duplicate_ppm))?;
+    if cluster.reorder {
+        writeln!(f, "reorder on")?;
+    }
     writeln!(f, "disk {}", cluster.disk)?;
     if let Some(members) = &cluster.members {
         writeln!(f, "members {members}")?;

@@ -177,7 +177,7 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     })
 }
 
-fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
+pub(super) fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
     line.require_one_of(SyntaxElement::OnOrOff, &[("on", true), ("off", false)])
 }
 

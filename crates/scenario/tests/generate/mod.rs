@@ -485,6 +485,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
                         duplicate_ppm: link.duplicate_ppm.unwrap_or(0),
                         ..LinkSettings::default()
                     },
+                    reorder: over.max_us % 2 == 0,
                     disk,
                     application: raftworks_sim::settings::APPLICATIONS
                         .get(heartbeat_us as usize % 12)

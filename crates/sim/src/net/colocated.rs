@@ -78,6 +78,7 @@ impl Network {
         let Transit {
             latency_us,
             outcome,
+            ..
         } = link.sample_transit(cx.rng, key, at, bytes);
         let arrives = outcome == DeliveryOutcome::Arrives
             && !link.clogged

@@ -99,7 +99,8 @@ impl Network {
             packet.size_bytes()
         };
         let Transit {
-            latency_us,
+            mut latency_us,
+            straggler_us,
             outcome: mut delivery,
         } = link.sample_transit(cx.rng, key, cx.now, bytes);
         // A connection sends a lost or damaged message again.
@@ -111,7 +112,14 @@ impl Network {
         if self.is_client_partitioned(cx, id.from, id.to) {
             delivery = DeliveryOutcome::Cut;
         }
+
         let link = &mut self.links[link_index];
+        if !cx.settings.reorder && delivery == DeliveryOutcome::Arrives {
+            // Later messages do not wait for the extra latency of a straggler.
+            let due = cx.now.after_us(latency_us - straggler_us);
+            latency_us += link.keep_in_order(id, due);
+        }
+
         let ends_after_us = match delivery {
             DeliveryOutcome::Arrives | DeliveryOutcome::Corrupt => latency_us,
             _ => latency_us / 2,

@@ -2,11 +2,16 @@
 //!
 //! Each pair of endpoints has one [`Link`] per direction. The link numbers outgoing messages and
 //! decides the latency and outcome of each one when it is sent.
+//!
+//! By default, a link keeps its messages in order. If one is sent at 0 ms with a latency of 12 ms,
+//! and the next at 1 ms with 8 ms, both arrive at 12 ms. The order is settled at sending, so a
+//! message that a fault later holds or delays is overtaken, and blocks no others.
 
 use raftworks_core::{Term, Time};
 
 use crate::action::DutyCycle;
-use crate::message::{DeliveryOutcome, MESSAGE_KINDS, MessageKind};
+use crate::message::{DeliveryOutcome, MESSAGE_KINDS, MessageId, MessageKind};
+use crate::net::queue::ordering_key;
 use crate::rng::lognormal::LogNormalCache;
 use crate::rng::{KeyedRng, Purpose};
 use crate::settings::LinkSettings;
@@ -42,6 +47,8 @@ pub struct Link {
     latency_cache: LogNormalCache,
     /// The time at which the last queued message finishes transmitting.
     free_at: Time,
+    /// The planned arrival time and the [`ordering_key`] of the message that the next must follow.
+    last_arrival: Option<(Time, u64)>,
     pub(crate) in_flight: u32,
     /// The highest term of any message sent so far.
     pub(super) term: Term,
@@ -52,6 +59,8 @@ pub struct Link {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Transit {
     pub(crate) latency_us: u64,
+    /// The part of the latency by which a straggler falls behind, or 0 for any other message.
+    pub(crate) straggler_us: u64,
     pub(crate) outcome: DeliveryOutcome,
 }
 
@@ -65,6 +74,7 @@ impl Link {
             fast_path: settings.allows_fast_path(),
             latency_cache: LogNormalCache::default(),
             free_at: Time(0),
+            last_arrival: None,
             in_flight: 0,
             term: Term(0),
             numbers: [0; MESSAGE_KINDS.len()],
@@ -99,6 +109,21 @@ impl Link {
         self.fast_path = !self.clogged && self.flaps.is_none() && self.settings.allows_fast_path();
     }
 
+    /// Replaces the link's settings.
+    pub(crate) fn configure(&mut self, settings: LinkSettings) {
+        // A new speed applies at once. Otherwise, a repaired link would stay blocked until the last
+        // slow message had arrived.
+        if settings.latency != self.settings.latency
+            || settings.jitter_us != self.settings.jitter_us
+            || settings.bandwidth != self.settings.bandwidth
+        {
+            self.last_arrival = None;
+        }
+
+        self.settings = settings;
+        self.refresh_fast_path();
+    }
+
     /// Clears any cut or flapping. Returns whether the link changed.
     pub(crate) fn restore(&mut self) -> bool {
         let was_cut = std::mem::take(&mut self.cut);
@@ -127,6 +152,7 @@ impl Link {
         };
         Transit {
             latency_us,
+            straggler_us: 0,
             outcome,
         }
     }
@@ -153,9 +179,10 @@ impl Link {
             let shift_us = step * rng.between(Purpose::Jitter, key, 0, max_steps);
             latency_us = (latency_us + shift_us).saturating_sub(settings.jitter_us);
         }
+        let mut straggler_us = 0;
         if rng.chance(Purpose::Straggler, key, settings.straggler_ppm) {
             let cache = &mut LogNormalCache::default();
-            latency_us +=
+            straggler_us =
                 rng.sample_delay_us(Purpose::StragglerLatency, key, settings.straggler, cache);
         }
         let transmission_us = bytes
@@ -174,9 +201,26 @@ impl Link {
             (false, false, false) => DeliveryOutcome::Arrives,
         };
         Transit {
-            latency_us,
+            latency_us: latency_us + straggler_us,
+            straggler_us,
             outcome,
         }
+    }
+
+    /// Queues message `id` behind the earlier ones. Returns how long after `due` it arrives, in
+    /// microseconds.
+    #[inline]
+    pub(crate) fn keep_in_order(&mut self, id: MessageId, due: Time) -> u64 {
+        let key = ordering_key(id);
+        let arrival = match self.last_arrival {
+            None => due,
+            // Simultaneous messages are delivered by key, so a lower key needs a later instant.
+            Some((time, last_key)) if key < last_key => due.max(time.after_us(1)),
+            Some((time, _)) => due.max(time),
+        };
+
+        self.last_arrival = Some((arrival, key));
+        arrival.0 - due.0
     }
 
     /// Allocates the sequence number for the next message of this kind.

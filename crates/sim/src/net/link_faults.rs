@@ -35,8 +35,10 @@ impl Network {
     pub(crate) fn change_links(&mut self, groups: &[Vec<ServerId>], change: LinkChange) -> bool {
         self.for_each_link(groups, |link| {
             let before = link.settings;
-            link.settings.change(change);
-            link.settings != before
+            let mut after = before;
+            after.change(change);
+            link.configure(after);
+            after != before
         })
     }
 

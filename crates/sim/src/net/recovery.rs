@@ -25,11 +25,10 @@ impl Network {
         let link = self.link_mut(from, to);
         link.restore();
         link.clogged = false;
-        link.settings = LinkSettings {
+        link.configure(LinkSettings {
             latency: DelayDistribution::between(max_latency_us.div_ceil(2), max_latency_us),
             ..LinkSettings::default()
-        };
-        link.refresh_fast_path();
+        });
     }
 
     /// Partitions server `id` from the healed quorum, in the directions that `isolation` names.
@@ -47,13 +46,12 @@ impl Network {
             to_quorum.cut = isolation != Isolation::SendOnly;
             // Bound the latency, or a long-delayed message could disrupt the quorum after it has
             // recovered.
-            to_quorum.settings = LinkSettings {
+            to_quorum.configure(LinkSettings {
                 latency: DelayDistribution::between(max_latency_us.div_ceil(2), max_latency_us),
                 loss_ppm: to_quorum.settings.loss_ppm,
                 duplicate_ppm: to_quorum.settings.duplicate_ppm,
                 ..LinkSettings::default()
-            };
-            to_quorum.refresh_fast_path();
+            });
             let from_quorum = self.link_mut(Address::Server(member), Address::Server(id));
             from_quorum.cut = isolation != Isolation::ReceiveOnly;
             if from_quorum.cut {

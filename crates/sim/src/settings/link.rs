@@ -5,7 +5,7 @@ use crate::rng::{DelayDistribution, DistributionShape};
 /// The network characteristics of a directed link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LinkSettings {
-    /// The one-way latency. Variable latency reorders messages.
+    /// The one-way latency.
     pub latency: DelayDistribution,
     /// The probability that a message is lost, in parts per million.
     pub loss_ppm: u32,

@@ -428,6 +428,9 @@ pub struct ClusterSettings {
     pub heartbeat_us: u64,
     /// The initial settings of every link.
     pub link: LinkSettings,
+    /// Whether random latency lets a message overtake earlier ones on its link. It always does if
+    /// the servers run an external implementation.
+    pub reorder: bool,
     /// The latency of disk writes.
     pub disk: DelayDistribution,
     /// The clients that generate a workload automatically.
@@ -450,6 +453,7 @@ impl Default for ClusterSettings {
             election_timeout: DelayDistribution::between(150_000, 300_000),
             heartbeat_us: 50_000,
             link: LinkSettings::default(),
+            reorder: false,
             disk: DelayDistribution::between(500, 2_000),
             clients: Vec::new(),
             logs: Vec::new(),

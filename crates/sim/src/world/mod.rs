@@ -109,13 +109,17 @@ impl World {
     ///
     /// Panics if the settings give a server an invalid configuration, or name unknown servers.
     pub fn new(
-        settings: ClusterSettings,
+        mut settings: ClusterSettings,
         links: &[InitialLink],
         implementation: Option<External>,
         seed: u64,
         observer: &mut dyn Observer,
     ) -> World {
+        // Another implementation is under test, so no scenario may spare it reordering. One that
+        // relies on the order of messages declares `ordered_connections`.
+        settings.reorder |= implementation.is_some();
         let cx = Context::new(settings, seed);
+
         let mut digest = Digest::new();
         digest.add(seed);
         for rule in cx.settings.options.rules.disabled() {

@@ -150,6 +150,14 @@ mod tests {
     }
 
     #[test]
+    fn copy_and_its_link_keep_reordering() {
+        let copy = without_script(&crate::run_of("reorder on\n", 500_000));
+        let link = encode(&ShareLink::from_run(&copy.run, copy.source, 500_000));
+        let shared = decode(&link).unwrap().run().unwrap();
+        assert!(shared.world().settings().reorder);
+    }
+
+    #[test]
     fn copy_leaves_adding_a_server_to_the_operator() {
         let run = crate::run_of("servers 3\nat 1s add server\n", 3_000_000);
         let copy = without_script(&run).run;

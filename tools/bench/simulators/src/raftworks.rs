@@ -19,6 +19,7 @@ fn cluster() -> ClusterSettings {
     let mut cluster = ClusterSettings {
         servers: NODES as u64,
         heartbeat_us: microseconds(HEARTBEAT_INTERVAL),
+        reorder: true,
         clients: Vec::new(),
         ..ClusterSettings::default()
     };
