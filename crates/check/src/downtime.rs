@@ -2,13 +2,23 @@
 //!
 //! An **outage** is a period in which no leader makes progress with writes. A leader makes
 //! progress when it commits or applies a new entry of its own term or, if it has no entry to commit
-//! and room for one, when a quorum acknowledges a heartbeat. Commits do not count while its disk is stuck.
+//! and room for one, when a quorum acknowledges a heartbeat.
+//!
+//! - A commit answers no client until the leader has stored and applied the entry. So it does not
+//!   count while the leader's disk is stuck or lacks earlier commits, and does not end an outage
+//!   while earlier commits are unapplied.
+//! - Waiting for the retry of a write that has already been applied starts no outage.
+//! - Another implementation does not report acknowledged heartbeats. If its leader has nothing to
+//!   commit, being connected to a working quorum is enough.
+//!
+//! The limits of an outage are as follows:
 //!
 //! - An outage starts when the serving leader crashes, is paused or deposed, loses its quorum or
 //!   stops accepting writes. A flapping link counts once it has been down for a heartbeat interval.
 //!   If the leader instead makes no progress for a maximum election timeout, for whatever reason,
 //!   the outage is backdated to its last progress. It is also backdated if the leader is deposed
-//!   after two heartbeat intervals without progress.
+//!   after two heartbeat intervals without progress. If an action closely followed the last
+//!   progress, the outage starts at that action.
 //! - A leader can keep committing the entries that were in flight. If that takes longer than a
 //!   heartbeat interval, the start of the outage follows those commits.
 //! - An outage ends when a leader makes progress and accepts writes.
@@ -30,11 +40,14 @@
 //! assert!(outage.end.is_some());
 //! ```
 
-use raftworks_core::{CommitReason, Index, Note, Round, ServerId, Term, Time};
+use raftworks_core::{CommitReason, Index, Note, Payload, Round, ServerId, Term, Time};
 use raftworks_sim::chunked_vec::ChunkedVec;
 use raftworks_sim::host::host_index;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
-use raftworks_sim::{Action, DiskState, EventKind, Host, World};
+use raftworks_sim::{Action, Command, DiskState, EventKind, Host, World};
+
+/// Number of heartbeat intervals within which a healthy leader makes progress.
+const STALL_HEARTBEATS: u64 = 2;
 
 /// A period in which no leader completed writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -45,7 +58,14 @@ pub struct Outage {
     pub end: Option<Time>,
 }
 
-/// The outages of a run so far, and the time at which its members last caught up.
+impl Outage {
+    /// Returns the length in microseconds. An outage in progress counts as lasting until `now`.
+    pub fn length_us(&self, now: Time) -> u64 {
+        self.end.unwrap_or(now).0.saturating_sub(self.start.0)
+    }
+}
+
+/// The outages of a run so far.
 #[derive(Clone, Debug)]
 pub struct Downtime {
     outages: ChunkedVec<Outage>,
@@ -53,6 +73,8 @@ pub struct Downtime {
     serving: Option<(ServerId, Time)>,
     /// The time at which the serving leader last went from having no entry to commit to having one.
     busy_since: Time,
+    /// The time of the first action that closely followed the serving leader's progress.
+    disturbed_at: Time,
     /// During an outage, the last entry that was submitted before it started.
     last_submitted: (Term, Index),
     /// The last progress of each server as leader, by host index.
@@ -61,9 +83,6 @@ pub struct Downtime {
     epoch: u64,
     last_commit: Time,
     leaderless_since: Option<Time>,
-    /// The commit index that the running members must apply next, and the time when it was chosen.
-    catch_up_target: Option<(Index, Time)>,
-    caught_up_at: Option<Time>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -85,13 +104,12 @@ impl Downtime {
             outages,
             serving: None,
             busy_since: start,
+            disturbed_at: start,
             last_submitted: (Term(0), Index::ZERO),
             progress: vec![LeaderProgress::default(); world.hosts().len()],
             epoch: 0,
             last_commit: start,
             leaderless_since: Some(start),
-            catch_up_target: None,
-            caught_up_at: None,
         }
     }
 
@@ -130,15 +148,6 @@ impl Downtime {
     /// Returns the last time at which a leader advanced its commit index, or the start of the run.
     pub fn last_commit(&self) -> Time {
         self.last_commit
-    }
-
-    /// Returns the time at which every running member had applied the entries that were committed
-    /// by the latest fault, administrative action or outage.
-    ///
-    /// Returns `None` if that has not happened yet, or if a member has since fallen more than an
-    /// election timeout behind.
-    pub fn caught_up_at(&self) -> Option<Time> {
-        self.caught_up_at
     }
 
     /// Returns the time since which no server has considered itself leader, or `None` if one does.
@@ -184,30 +193,6 @@ impl Downtime {
         } else {
             self.leaderless_since.get_or_insert(now);
         }
-
-        // Catching up is measured from the latest intervention or outage.
-        let leader = self.authoritative_leader(world);
-        if intervened || leader.is_none() {
-            self.catch_up_target = None;
-            self.caught_up_at = None;
-        }
-        if let Some(leader) = leader {
-            self.observe_catch_up(world, leader);
-        }
-    }
-
-    /// Returns the serving leader, if it speaks for the whole cluster.
-    fn authoritative_leader<'a>(&self, world: &'a World) -> Option<&'a Host> {
-        let (id, _) = self.serving?;
-        // If the cluster has split in two, the members of one half do not speak for the other.
-        let has_rival = world
-            .hosts()
-            .iter()
-            .any(|host| host.id() != id && host.is_leader());
-        if has_rival && QuorumAnalysis::new(world).authority().id() != id {
-            return None;
-        }
-        Some(&world.hosts()[host_index(id)])
     }
 
     /// Starts an outage if the serving `leader` has stopped. `has_changed` says whether the event
@@ -221,10 +206,21 @@ impl Downtime {
     ) {
         let now = world.now();
         let config = leader.node().config();
+
+        // A stall began at some time after the last progress. If an action came before the next
+        // progress was overdue, nothing shows that writes had stopped before that action.
+        let is_action = matches!(world.event().kind, EventKind::Acted { .. });
+        let has_stalled =
+            now > last_progress.after_us(STALL_HEARTBEATS * config.heartbeat_interval_us);
+        if is_action && !has_stalled && self.disturbed_at < last_progress {
+            self.disturbed_at = now;
+        }
+        let stalled_at = last_progress.max(self.disturbed_at);
+
         // A leader that has only just received work gets a full timeout to commit it.
         let waiting_since = last_progress.max(self.busy_since);
         if now > waiting_since.after_us(config.election_timeout_max_us) {
-            return self.start_outage(last_progress, applied(leader));
+            return self.start_outage(stalled_at, applied(leader));
         }
         // A flapping link goes down between events. A brief interruption only delays a message.
         let is_long_ago = |time: Time| now > time.after_us(config.heartbeat_interval_us);
@@ -243,10 +239,8 @@ impl Downtime {
             };
             let term = self.progress[host_index(leader.id())].term;
             // A leader that is deposed because its messages do not get through has stalled earlier.
-            let is_action = matches!(world.event().kind, EventKind::Acted { .. });
-            let has_stalled = now > last_progress.after_us(2 * config.heartbeat_interval_us);
             let start = if has_stalled && !is_action {
-                last_progress
+                stalled_at
             } else {
                 now
             };
@@ -259,7 +253,14 @@ impl Downtime {
         let now = world.now();
         let node = leader.node();
         let last = node.log().last();
-        let has_work = last.term == node.term() && last.index > node.last_applied();
+        // Another implementation need not apply entries that hold no command.
+        let is_external = node.as_core().is_none();
+        let completed = if is_external {
+            node.commit_index()
+        } else {
+            node.last_applied()
+        };
+        let has_work = last.term == node.term() && last.index > completed;
         let new = LeaderProgress {
             is_idle: !has_work && !has_full_log(leader),
             term: node.term(),
@@ -278,11 +279,31 @@ impl Downtime {
         let has_committed = (new.term, new.committed) > (old.term, old.committed)
             && node.log().term_at(new.committed) == Some(new.term)
             && leader.disk().state() != DiskState::Stuck;
-        let has_progressed = has_committed
+        // A retry can be committed while the original write still waits for the leader itself.
+        let finished = if self.serving.is_some() {
+            node.stable_index()
+        } else {
+            new.applied
+        };
+        let has_backlog = !is_external && new.term == old.term && finished < old.committed;
+        let has_idle_quorum = if is_external {
+            new.is_idle && reaches_quorum(world, leader)
+        } else {
+            new.is_idle && new.term == old.term && new.round > old.round
+        };
+        let has_progressed = (has_committed && !has_backlog)
             || (has_applied && applied(leader).0 == new.term)
-            || (new.is_idle && new.term == old.term && new.round > old.round);
+            || has_idle_quorum;
 
         if let Some((serving, _)) = self.serving {
+            // No client depends on these entries, so it does not matter how long they take.
+            if serving == leader.id()
+                && has_work
+                && has_only_retries(leader)
+                && reaches_quorum(world, leader)
+            {
+                self.serving = Some((serving, now));
+            }
             // After a forced reconfiguration, two leaders can complete writes at the same time.
             if has_progressed && (serving == leader.id() || is_able(world, leader)) {
                 self.serving = Some((leader.id(), now));
@@ -297,7 +318,9 @@ impl Downtime {
         let completed_new_write = has_applied && applied(leader) > self.last_submitted;
         let heartbeat_us = node.config().heartbeat_interval_us;
         let is_old = |since: Time| now > since.after_us(heartbeat_us);
-        let is_late_commit = has_committed && self.unavailable_since().is_some_and(is_old);
+        let is_late_commit = has_committed
+            && self.unavailable_since().is_some_and(is_old)
+            && !is_able(world, leader);
         if completed_new_write || is_late_commit {
             self.restart_outage(leader, now);
         }
@@ -337,40 +360,6 @@ impl Downtime {
             outage.end = Some(now);
         }
     }
-
-    /// Measures catching up in rounds. A round ends when every running member has applied the
-    /// entries that were committed at its start.
-    fn observe_catch_up(&mut self, world: &World, leader: &Host) {
-        let now = world.now();
-        let node = leader.node();
-        let (target, since) = *self
-            .catch_up_target
-            .get_or_insert((node.commit_index(), now));
-        // A forced reconfiguration can lock the leader out, and the member then applies its own
-        // log.
-        let has_seceded = |host: &Host| {
-            host.node()
-                .configuration()
-                .locked_out()
-                .any(|id| id == leader.id())
-        };
-        let lags = |host: &Host| {
-            (host.node().last_applied() < target || has_seceded(host))
-                && host.is_running()
-                && node.configuration().contains(host.id())
-        };
-        let is_late = now > since.after_us(node.config().election_timeout_max_us);
-        if is_late {
-            self.caught_up_at = None;
-        }
-        if !world.hosts().iter().any(lags) {
-            self.catch_up_target = None;
-            // After a long round, the entries that were committed meanwhile need another one.
-            if !is_late || target == node.commit_index() {
-                self.caught_up_at.get_or_insert(now);
-            }
-        }
-    }
 }
 
 /// Summarizes the state of `host` that quorums depend on: its term, its configuration, and whether
@@ -395,6 +384,31 @@ fn is_leader_commit(note: &Note) -> bool {
 fn applied(host: &Host) -> (Term, Index) {
     let index = host.node().last_applied();
     (host.node().log().term_at(index).unwrap_or_default(), index)
+}
+
+/// Returns whether every unapplied entry of `leader` repeats a command that it has applied, and its
+/// log has room for a new one.
+fn has_only_retries(leader: &Host) -> bool {
+    let node = leader.node();
+    let unapplied = node
+        .log()
+        .range(node.last_applied().next(), node.log().last().index);
+    !has_full_log(leader)
+        && unapplied.rev().all(|entry| match &entry.payload {
+            Payload::Command(command) => has_result(leader, command),
+            Payload::Noop | Payload::Configuration(_) => false,
+        })
+}
+
+/// Returns whether the state machine of `host` holds the result of `command`.
+fn has_result(host: &Host, command: &Command) -> bool {
+    let mut results = host.store().cached_results(command.client());
+    results.any(|(sequence, _)| sequence == command.sequence())
+}
+
+/// Returns whether `leader` [is able](is_able) to complete writes, over links that are up now.
+fn reaches_quorum(world: &World, leader: &Host) -> bool {
+    is_able(world, leader) && quorum_flapped_down_at(world, leader).is_none()
 }
 
 /// Returns whether nothing visibly prevents `leader` from completing writes.

@@ -90,3 +90,23 @@ fn stall_without_a_visible_cause_is_backdated() {
     let found = outages("client pause 0ms; at 1s disk 2 3 latency 1min");
     assert!(matches!(found[..], [(950..1_050, None)]), "{found:?}");
 }
+
+#[test]
+fn retries_neither_interrupt_nor_prolong_the_outage_of_one_slow_write() {
+    for disks in ["1", "2 3", "all"] {
+        let found = outages(&format!(
+            "at 1s disk {disks} latency 800ms; then write x=1 to 1"
+        ));
+        assert!(
+            matches!(found[..], [(1_000..1_050, Some(750..850))]),
+            "{disks}: {found:?}"
+        );
+    }
+}
+
+#[test]
+fn commits_that_pile_up_behind_the_leaders_disk_are_no_progress() {
+    let found =
+        outages("client every 20ms outstanding 1000 timeout 10s; at 1s disk 1 latency 1min");
+    assert!(matches!(found[..], [(1_000..1_100, None)]), "{found:?}");
+}

@@ -43,9 +43,11 @@ fn bench_and_reports_agree_on_the_downtime_of_an_isolated_leader() {
         b"servers 3\nuntil 5s\nat 1s isolate leader\n",
     );
     let bench = json(&["bench", &path, "--seeds", "1..2", "--json"]);
-    let report = stdout(&raftworks(&["run", &path, "--seed", "1", "--reports"]));
-    let ms = bench["p50"].as_f64().unwrap().round();
-    assert!(report.contains(&format!("{ms} ms")), "{ms} ms in {report}");
+    let report = json(&["run", &path, "--seed", "1", "--explain", "--json"]);
+    let outage_us = report["explanation"]["outages"][1]["duration_us"]
+        .as_f64()
+        .unwrap();
+    assert!((bench["p50"].as_f64().unwrap() - outage_us / 1e3).abs() < 1.0);
 
     let text = b"servers 3\nuntil 5s\nwhen leader after 1s isolate leader\n";
     let bench = json(&[

@@ -1,15 +1,23 @@
-//! Tests that `raftworks run --explain --reports` tells the truth about incidents in which it
-//! once did not.
+//! Tests the report of `raftworks run --explain`.
 
-use crate::common::{raftworks, raftworks_with_stdin, stdout};
+use serde_json::Value;
+
+use crate::common::{raftworks_with_stdin, stdout};
 
 /// Explains the scenario whose lines are separated by `;`.
 fn explain(scenario: &str) -> String {
-    let arguments = ["run", "-", "--explain", "--reports"];
+    let arguments = ["run", "-", "--explain"];
     stdout(&raftworks_with_stdin(
         &arguments,
         &scenario.replace("; ", "\n"),
     ))
+}
+
+/// Returns the JSON form of [`explain`].
+fn explain_json(scenario: &str) -> Value {
+    let arguments = ["run", "-", "--explain", "--json"];
+    let output = raftworks_with_stdin(&arguments, &scenario.replace("; ", "\n"));
+    serde_json::from_str(&stdout(&output)).unwrap()
 }
 
 #[track_caller]
@@ -27,7 +35,7 @@ fn lost_replies_are_an_outage() {
     let phrases = [
         "Every message from S2 and S3 to S1 is lost.",
         "Nothing has been committed for at least 5.0 s.",
-        "writes unavailable for 5000 ms; still unavailable at the end",
+        "1.000 s to the end (5.000 s so far)",
         "One of three voters is available to S1. A commit needs two.",
     ];
     assert_says(&output, &phrases);
@@ -39,37 +47,29 @@ fn wiped_disks_are_named_before_the_steps_of_a_violation() {
         "servers 3; until 3s; at 10ms timeout 1; at 500ms write x=1; at 1s wipe 2 3; \
          at 1100ms crash 1; at 1200ms restart 2 3",
     );
-    let wiped = "Steps of the violation\n  Broken assumption: The disks of S2 and S3 were wiped.";
+    let wiped = "Violations\n  Broken assumption: The disks of S2 and S3 were wiped.";
     assert_says(&output, &[wiped]);
-    assert_says(&output, &["no longer holds after this step."]);
+    assert_says(&output, &[" s  Violation after event "]);
 }
 
 #[test]
-fn violation_is_blamed_on_the_action_that_caused_it() {
-    let output = explain(
-        "servers 3; until 4s; at 10ms timeout 1; at 500ms isolate 3; at 600ms write x=1 to 1; \
-         at 1s crash 1 2; at 2s force members 3 on 3",
-    );
-    let report = |title: &str| {
-        let mut reports = output.split("\n\n");
-        reports.find(|report| report.starts_with(title)).unwrap()
-    };
-    assert!(
-        report("1000 ms: crash").ends_with("no violations"),
-        "{output}"
-    );
-    assert!(
-        !report("2000 ms: force").ends_with("no violations"),
-        "{output}"
-    );
+fn each_violation_is_stated_once() {
+    let scenario = include_str!("../../../scenarios/forgotten-vote.raft");
+    let output = stdout(&raftworks_with_stdin(&["run", "-", "--explain"], scenario));
+    for phrase in ["One Vote per Term", "Election Safety", " voted for "] {
+        assert_eq!(output.matches(phrase).count(), 1, "{phrase} in {output}");
+    }
+    assert_says(&output, &[" s  Expected violation after event "]);
 }
 
 #[test]
 fn outage_without_a_fault_states_only_what_was_observed() {
     let output = explain("servers 3; until 10s; latency 400ms..450ms");
     let phrases = [
-        "The cluster had no leader from 0.000 s to the end: ",
-        " votes arrived after their election had ended.",
+        "Writes were unavailable for the whole run of 10.000 s.",
+        "0.000 s to the end (10.000 s so far): No fault is active.",
+        "S1, S2 and S3 started ",
+        " elections, the last at 9.",
         "All three voters are running. An election needs two.",
     ];
     assert_says(&output, &phrases);
@@ -128,55 +128,129 @@ fn values_that_are_out_of_date_do_not_agree() {
         "servers 3; until 3s; option pre-vote on; at 10ms timeout 1; at 1s write x=1; \
          at 1025ms isolate 3",
     );
-    let line = "at 3000 ms: S3 has not applied all committed entries yet";
+    let line = "Logs and values: no conflicts; S3 has not applied all committed entries yet";
     assert_says(&output, &[line]);
 }
 
 #[test]
-fn faults_are_listed_as_facts() {
-    let output = explain(
-        "servers 5; until 2s; option pre-vote on; at 10ms timeout 1; at 500ms crash 3; \
-         at 1s disk 4 full; at 1200ms write x=1; at 1500ms slow 5 1ms",
-    );
-    let faults = "Faults\n  0.010 s  timeout 1\n  0.500 s  crash 3\n  1.000 s  disk 4 full\n  \
-                  1.500 s  slow 5 1ms\n\n";
-    assert_says(&output, &[faults]);
+fn outage_is_reported_although_a_server_still_leads() {
+    for (fault, repair, sentence) in [
+        ("partition 1 | 2 | 3", "heal", "S1, S2 and S3 are isolated."),
+        ("cut 2 3 -> 1", "heal", "S2 and S3 cannot reach S1."),
+        (
+            "crash 2 3",
+            "restart down",
+            "S2 and S3 are down. S1 leads without a quorum.",
+        ),
+        ("disk 1 stuck", "disk 1 ok", "S1 has a stuck disk."),
+        ("disk 1 full", "disk 1 ok", "S1 has a full disk."),
+        ("pause 1 2", "resume all", "S1 and S2 are paused."),
+    ] {
+        for load in ["", "client pause 50ms; "] {
+            let output = explain(&format!(
+                "servers 3; until 6s; {load}at 1ms timeout 1; at 1s {fault}; at 5s {repair}"
+            ));
+            assert_says(
+                &output,
+                &[
+                    "\nWrites were unavailable for 4.",
+                    "\n  1.000 s to 5.",
+                    sentence,
+                ],
+            );
+        }
+    }
 }
 
 #[test]
-fn election_loop_is_one_finding() {
+fn downtime_does_not_exceed_the_latency_of_the_only_write() {
+    for disks in ["leader", "followers", "all"] {
+        let report = &explain_json(&format!(
+            "servers 5; seed 3; until 3s; at 662ms disk {disks} latency 800ms; \
+             then write x=4 to leader"
+        ))["explanation"];
+        let [_startup, outage] = &report["outages"].as_array().unwrap()[..] else {
+            panic!("{report}");
+        };
+        let latency_us = report["requests"]["slowest_us"].as_u64().unwrap();
+        let downtime_us = outage["duration_us"].as_u64().unwrap();
+        assert!((750_000..=latency_us).contains(&downtime_us), "{report}");
+    }
+}
+
+#[test]
+fn faults_that_change_during_an_outage_have_their_times() {
     let output = explain(
-        "servers 3; until 8s; client pause 50ms; server 3 election-timeout 60ms..80ms; \
-         at 1ms timeout 1; at 1s cut 1 2 -> 3",
+        "servers 3; until 5s; at 1ms timeout 1; at 1s disk 1 full; at 2s crash 3; at 3s restart 3; \
+         at 4s disk 1 ok",
     );
+    let lines = [
+        "    1.000 s  S1 has a full disk.",
+        "    2.000 s  S3 is down. S1 has a full disk.",
+        "    3.000 s  S1 has a full disk.",
+        "    4.000 s  No fault is active.",
+    ];
+    assert_says(&output, &lines);
+}
+
+#[test]
+fn tolerated_faults_are_no_downtime() {
+    let output =
+        explain("servers 3; until 2s; at 1ms timeout 1; at 1s crash 3; then write x=1 to 1");
     let phrases = [
-        "  1. S3 missed heartbeats, raised its term and deposed the leader ",
-        "Enable PreVote on all members.",
+        " ms, with no outage after that.",
+        "0.001 s  S1 started 1 election.\n",
+        "S1 became leader of term 1.\n",
+        "Logs and values: agree; S3 is not running and was not compared.",
+        "Requests: 1 answered, the slowest in ",
     ];
     assert_says(&output, &phrases);
-    assert!(!output.contains("\n  2. "), "{output}");
 }
 
 #[test]
-fn scenarios_of_findings_have_those_findings() {
-    for (scenario, headline) in [
-        ("election-loop", ": S3 missed heartbeats, raised its term"),
-        ("forgotten-vote", "The run violated "),
-        ("majority-down", " did not hear from a majority"),
-        ("slow-disk", ": the disk of S2 took 2.0 s"),
+fn each_tenure_says_how_it_ended() {
+    for (steps, phrase) in [
+        ("at 1s crash 1; then restart 1", "At 1.000 s, S1 crashed."),
         (
-            "slow-network",
-            " votes arrived after their election had ended",
+            "at 1s remove 1",
+            "S1 stepped down: it was no longer a voter.",
         ),
-        ("stalled-leader", ": S1 stalled for 800 ms"),
+        (
+            "at 1s campaign 2",
+            "S1 was deposed by a higher term from S2.",
+        ),
+        (
+            "option check-quorum on; at 1s isolate 1",
+            "S1 stepped down: it did not hear from a quorum.",
+        ),
     ] {
-        let path = format!(
-            "{}/../../scenarios/{scenario}.raft",
-            env!("CARGO_MANIFEST_DIR")
-        );
-        let output = stdout(&raftworks(&["run", &path, "--explain"]));
-        assert_says(output.lines().nth(3).expect("a headline"), &[headline]);
-        // The scenario caused the faults, so there is no host to examine.
-        assert!(!output.contains("Find out why"), "{output}");
+        let output = explain(&format!(
+            "servers 3; until 2s; option pre-vote on; at 1ms timeout 1; {steps}"
+        ));
+        assert_says(&output, &[phrase, " and 1 election, the last at "]);
     }
+}
+
+#[test]
+fn election_loop_is_abridged() {
+    let output =
+        explain("servers 3; until 8s; client pause 50ms; at 1ms timeout 1; at 1s cut 1 2 -> 3");
+    assert_says(
+        &output,
+        &[" outages, and for ", " more lines; --json has them all)"],
+    );
+}
+
+#[test]
+fn table_names_paused_servers_learners_and_non_members() {
+    let output =
+        explain("servers 5; members 1 2 3 learners 4; until 2s; at 1ms timeout 1; at 1s pause 1");
+    assert_says(
+        &output,
+        &[
+            "\n1       paused ",
+            "\n4       learner ",
+            "\n5       non-member ",
+        ],
+    );
 }

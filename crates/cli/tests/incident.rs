@@ -17,7 +17,7 @@ fn two_leaders_are_explained_by_both_votes_and_the_crash() {
         "--seed=3",
         "--explain",
     ]));
-    let (_, steps) = output.split_once("Steps of the violation").expect(&output);
+    let (_, steps) = output.split_once("Violations\n").expect(&output);
     let steps = steps.split("\n\n").next().expect("steps").to_lowercase();
     let (before, after) = steps.split_once("crash").expect(&output);
     assert!(

@@ -183,7 +183,7 @@ fn a_passing_run_can_be_explained_and_recorded() {
         "snapshot.raft",
         &[SNAPSHOT, b"expect leader 1 by 100ms\n"].concat(),
     );
-    let run = "run snapshot.raft --seed 5 --explain --reports --events events.jsonl";
+    let run = "run snapshot.raft --seed 5 --explain --events events.jsonl";
     assert_eq!(
         python_json(0, run)["implementation"]["recording"],
         Value::Null
@@ -197,6 +197,31 @@ fn a_passing_run_can_be_explained_and_recorded() {
     let recording = Recording::parse(&read(&result["implementation"]["recording"]));
     let (world, _) = recording.expect("a recording").play().expect("it plays");
     assert_eq!(result["digest"], world.digest().to_string());
+}
+
+#[test]
+fn downtime_of_a_program_is_measured_with_and_without_clients() {
+    install(&example(&[]));
+    for load in ["", "client pause 50ms\n"] {
+        let text = format!(
+            "servers 3\nuntil 3s\n{load}at 1ms timeout 1\nat 1s cut 2 3 -> 1\nat 2s heal\n"
+        );
+        file("deaf.raft", text.as_bytes());
+        let report = &python_json(0, "run deaf.raft --explain")["explanation"];
+        let [_startup, outage] = &report["outages"].as_array().unwrap()[..] else {
+            panic!("{report}");
+        };
+        assert_eq!(outage["start_us"], 1_000_000);
+        assert!(matches!(
+            outage["end_us"].as_u64(),
+            Some(2_000_000..2_200_000)
+        ));
+        assert_eq!(
+            outage["conditions"][0]["faults"][0],
+            "S2 and S3 cannot reach S1."
+        );
+        assert_eq!(report["leaders"][0]["server"], 1);
+    }
 }
 
 #[test]

@@ -290,28 +290,23 @@ fn closed_pipe_does_not_panic() {
 }
 
 #[test]
-fn explain_prints_the_incident_report() {
+fn explain_prints_an_outage_in_progress() {
     let text = "servers 5\nuntil 3s\n\nat 10ms timeout 1\nat 1s crash 1 3 4\nthen write x = 9\n";
     let path = file("told.raft", text.as_bytes());
     let output = stdout(&raftworks(&["run", "--explain", &path]));
-    let headline = "The cluster had no leader from 1.000 s to the end: S2 and S5 did not hear from \
-                    a majority (S1, S3 and S4 were down).";
     for part in [
-        headline,
+        " at startup. They were still unavailable at the end.\n",
+        "1.000 s to the end (2.000 s so far): S1, S3 and S4 are down. Two of five voters are \
+         running. An election needs three.\n",
+        "Requests: none answered; 1 pending.\n",
         "Your write x = 9 has been waiting since 1.000 s.\n",
     ] {
         assert!(output.contains(part), "{part:?} in {output}");
     }
     let outcome = json(&["run", "--explain", "--json", &path]);
-    assert_eq!(outcome["explanation"]["report"]["headline"], headline);
-}
-
-#[test]
-fn explanation_of_a_violation_names_no_unrelated_scenario() {
-    let outcome = json(&["run", "--explain", "--json", &scenario("forgotten-vote")]);
-    let finding = &outcome["explanation"]["report"]["findings"][0];
-    assert_eq!(finding["kind"], "violation");
-    assert!(finding["scenario"].is_null(), "{finding}");
+    let outage = &outcome["explanation"]["outages"][1];
+    assert_eq!(outage["duration_us"], 2_000_000);
+    assert!(outage["end_us"].is_null());
 }
 
 /// A failed write must not exit with 0, or a script could mistake an empty file for the result.
@@ -390,25 +385,13 @@ fn healed_quorum_that_does_not_recover_fails() {
 }
 
 #[test]
-fn reports_downtime_for_each_action() {
-    let result = json(&["run", &scenario("leader-crash"), "--reports", "--json"]);
-    let reports = result["reports"].as_array().unwrap();
-    assert_eq!(reports.len(), 2);
-    assert!(reports[0]["without_writes_us"].as_u64() > Some(50_000));
-    assert_eq!(reports[1]["without_writes_us"], 0);
-    assert!(reports[1]["caught_up_us"].is_u64());
-}
-
-#[test]
-fn member_that_keeps_lagging_is_not_called_caught_up() {
+fn member_that_keeps_lagging_is_named() {
     let text = "servers 3\nuntil 10s\noption pre-vote on\noption batch 4\noption window 2\n\
                 client every 10ms outstanding 8\nat 10ms timeout 1\nat 500ms crash 3\n\
                 at 4s set 1 -> 3 latency 40ms\nthen restart 3\n";
     let path = file("lagging.raft", text.as_bytes());
-    let output = stdout(&raftworks(&["run", &path, "--reports"]));
-    let report = output.split("restart 3\n").last().unwrap();
-    assert!(report.contains("S3 lacks committed"), "{output}");
-    assert!(!report.contains("caught up after"), "{output}");
+    let output = stdout(&raftworks(&["run", &path, "--explain"]));
+    assert!(output.contains("S3 lacks committed"), "{output}");
 }
 
 #[test]

@@ -231,15 +231,15 @@ const CASES: &[Case] = &[
     (
         "servers 5; option apply 30ms; at 1s disk leader stuck",
         1001,
-        "S2 has a stuck disk. S2 is the leader.",
-        "",
+        "S2 has a stuck disk. Writes are not completing.",
+        "S2 is the leader.",
         Some("Repair the disk of S2"),
     ),
     (
         "servers 5; at 1s disk leader full",
         1001,
-        "S2 has a full disk. S2 is the leader.",
-        "",
+        "S2 has a full disk. Writes are not completing.",
+        "S2 is the leader.",
         Some("Repair the disk of S2"),
     ),
     (
@@ -250,6 +250,13 @@ const CASES: &[Case] = &[
         Some("Repair the disks of five servers"),
     ),
     // Several faults are all listed, and none is in the headline.
+    (
+        "servers 5; at 1s disk leader stuck; then crash 5",
+        1001,
+        "Writes are not completing.",
+        "S5 is down. S2 has a stuck disk. S2 is the leader.",
+        Some("Restart S5"),
+    ),
     (
         "servers 5; at 1s crash 1; then pause 3; then disk 4 full; then cut 5 -> 2",
         1001,

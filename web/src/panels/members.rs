@@ -1,12 +1,15 @@
 //! Form for adding a server, and for changing the membership and quorum sizes by joint consensus.
 
-use raftworks_sim::{Action, MemberChange, ServerId};
+use std::rc::Rc;
+
+use raftworks_sim::{Action, MemberChange, MemberSettings, ServerId};
+use raftworks_view::explain::health_check::health_note;
 use raftworks_view::panels::members::{MEMBER_ROLES, MemberRole, members, parse_members};
 use raftworks_view::{describe, panels, t};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::components::{button, button_if, use_view_model};
+use crate::components::{button, button_if, menu, use_view_model};
 use crate::player::{Player, UpdateRate};
 
 /// Properties of [`MembersForm`].
@@ -23,12 +26,36 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     });
     let draft = use_state(|| None::<Vec<(ServerId, MemberRole)>>);
     let result = use_state(|| None::<Result<(), String>>);
-    let (election, commit, stay) = (use_node_ref(), use_node_ref(), use_node_ref());
+    let typed_election = use_state(|| None::<String>);
+    let typed_commit = use_state(|| None::<String>);
+    let stay = use_node_ref();
     // A draft is void once a server has been added, or the run is rewound to before its addition.
     let edited = draft
         .as_ref()
         .filter(|roles| roles.len() == view.roles.len());
     let roles = edited.unwrap_or(&view.roles);
+    let size_text = |typed: Option<&String>, size: usize| match typed {
+        Some(text) => text.clone(),
+        None if view.majority => String::new(),
+        None => size.to_string(),
+    };
+    let election = size_text(typed_election.as_ref(), view.quorums.election);
+    let commit = size_text(typed_commit.as_ref(), view.quorums.commit);
+    let proposal = parse_members(roles, (election.trim(), commit.trim()));
+    let note = use_health_note(&props.player, proposal.clone().ok());
+
+    let discard = {
+        let (draft, election, commit) = (
+            draft.setter(),
+            typed_election.setter(),
+            typed_commit.setter(),
+        );
+        Callback::from(move |()| {
+            draft.set(None);
+            election.set(None);
+            commit.set(None);
+        })
+    };
     let propose = {
         let (player, result) = (props.player.clone(), result.setter());
         Callback::from(move |change: Result<MemberChange, String>| {
@@ -40,13 +67,15 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
         })
     };
     let replace = {
-        let (roles, propose, draft) = (roles.clone(), propose.clone(), draft.setter());
-        let (election, commit, stay) = (election.clone(), commit.clone(), stay.clone());
+        let (propose, discard, stay) = (propose.clone(), discard.clone(), stay.clone());
         Callback::from(move |()| {
-            let members = parse_members(&roles, (&input_value(&election), &input_value(&commit)));
             let stay = stay.cast::<HtmlInputElement>().is_some_and(|b| b.checked());
-            propose.emit(members.map(|members| MemberChange::Replace { members, stay }));
-            draft.set(None);
+            propose.emit(
+                proposal
+                    .clone()
+                    .map(|members| MemberChange::Replace { members, stay }),
+            );
+            discard.emit(());
         })
     };
     let leave = propose.reform(|()| Ok(MemberChange::Leave));
@@ -56,10 +85,6 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
             player.act(Action::AddServer);
             result.set(None);
         })
-    };
-    let sizes = |size: usize| {
-        let size = size.to_string();
-        if view.majority { String::new() } else { size }
     };
     html! {
         <div class="members" data-part="members">
@@ -94,11 +119,11 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                     { t!("members-voters-elect") }
                     <input
                         type="text"
-                        ref={election}
+                        oninput={store_input(typed_election.setter())}
                         name="election"
                         size="3"
                         placeholder={t!("members-majority")}
-                        value={sizes(view.quorums.election)}
+                        value={election}
                         autocomplete="off"
                     />
                 </label>
@@ -106,16 +131,17 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                     { t!("members-voters-commit") }
                     <input
                         type="text"
-                        ref={commit}
+                        oninput={store_input(typed_commit.setter())}
                         name="commit"
                         size="3"
                         placeholder={t!("members-majority")}
-                        value={sizes(view.quorums.commit)}
+                        value={commit}
                         autocomplete="off"
                     />
                 </label>
                 <label><input type="checkbox" ref={stay} name="stay" />{ t!("members-stay-joint") }</label>
             </div>
+            <p class="members-note" aria-live="polite">{ menu::health_note(note.as_deref()) }</p>
             <div class="actions">
                 {
                     button_if(
@@ -128,14 +154,7 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                 }
                 { button_if(!view.outgoing.is_empty(), t!("members-leave-joint"), "leave-joint", "", leave) }
                 if edited.is_some() {
-                    {
-                        button(
-                            t!("members-undo-choice"),
-                            "undo-members",
-                            "",
-                            { let draft = draft.setter(); Callback::from(move |()| draft.set(None)) },
-                        )
-                    }
+                    { button(t!("members-undo-choice"), "undo-members", "", discard) }
                 }
             </div>
             <div role="status" data-part="members-said">
@@ -150,9 +169,23 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     }
 }
 
-fn input_value(field: &NodeRef) -> String {
-    let field = field.cast::<HtmlInputElement>();
-    field.map_or(String::new(), |field| field.value().trim().to_owned())
+/// Returns the health check's note about changing the membership to `members`.
+#[hook]
+fn use_health_note(player: &Player, members: Option<MemberSettings>) -> Rc<Option<String>> {
+    use_view_model(player, UpdateRate::Throttled, members, |members, run, _| {
+        let change = MemberChange::Replace {
+            members: members.clone()?,
+            stay: false,
+        };
+        health_note(run.world(), &[Action::Change { change, by: None }])
+    })
+}
+
+fn store_input(text: UseStateSetter<Option<String>>) -> Callback<InputEvent> {
+    Callback::from(move |event: InputEvent| {
+        let field = event.target_dyn_into::<HtmlInputElement>();
+        text.set(field.map(|field| field.value()));
+    })
 }
 
 fn row(id: ServerId, role: MemberRole, set: &Callback<MemberRole>) -> Html {

@@ -3,6 +3,7 @@
 //! Below the caption are one line that reports on the last action, and then the panel. Each has a fixed place, so
 //! that nothing moves while the run plays.
 
+use raftworks_sim::Time;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{EVENT_PANELS, Panel, TABBED_PANELS, UiChange};
 use raftworks_view::explain::action_report::{ActionReporter, action_report, report_line};
@@ -132,7 +133,7 @@ fn ReportLine(ui: &UiContext) -> Html {
             // Stepping to an event or clicking it selects it. Pausing stops between two events.
             let is_on_event = !playhead.playing && playhead.time_us == run.world().now().0;
             let event = why::selected_event(run).filter(|_| is_on_event);
-            (event, report_line(reporter, run))
+            (event, report_line(reporter, run, Time(playhead.time_us)))
         },
     );
     let (event, report) = &*view;
@@ -160,7 +161,7 @@ fn SelectionSummary(ui: &UiContext) -> Html {
         (ui.state.selection, reporter),
         |(selection, reporter), run, playhead| {
             let card = selection_summary(run.world(), playhead.time_us, *selection);
-            (card, action_report(reporter, run))
+            (card, action_report(reporter, run, Time(playhead.time_us)))
         },
     );
     let (card, report) = &*view;

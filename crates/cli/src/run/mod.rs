@@ -20,13 +20,12 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_check::liveness::RecoveryMonitor;
-use raftworks_diagnose::simulation::RunReader;
 use raftworks_fuzz::{InconclusiveReason, Verdict};
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
-use raftworks_scenario::analysis::action_impact::{ImpactRecorder, ImpactReport};
 use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario, ScenarioWorld};
 use raftworks_sim::Time;
+use raftworks_view::explain::run_history::RunHistory;
 
 use crate::input::{STANDARD_INPUT, io_error};
 use crate::output::{self, print, print_json, status, success_if};
@@ -40,7 +39,6 @@ use crate::time_argument::parse_duration;
 
 #[derive(Args)]
 #[command(mut_arg("link", |link| link.conflicts_with("command")))]
-#[allow(clippy::struct_excessive_bools, reason = "each is a command-line flag")]
 pub(crate) struct RunArguments {
     #[command(flatten)]
     played: RunSourceArguments,
@@ -50,12 +48,9 @@ pub(crate) struct RunArguments {
     /// Write every event to a JSON Lines file
     #[arg(long, value_name = "FILE")]
     events: Option<PathBuf>,
-    /// Report the leaders, the periods without one, and their causes
+    /// Report downtime, the faults active then, leaders and elections
     #[arg(long)]
     explain: bool,
-    /// Report downtime and recovery time after each fault or action
-    #[arg(long)]
-    reports: bool,
     /// Print the result as JSON
     #[arg(long)]
     json: bool,
@@ -78,8 +73,6 @@ pub(crate) struct RunResult {
     pub(crate) skipped: Vec<SkippedStep>,
     /// The report for `--explain`.
     pub(crate) explanation: Option<Explanation>,
-    /// The reports for `--reports`.
-    pub(crate) reports: Option<Vec<(String, ImpactReport)>>,
     /// The comparison with CRDTs, if the scenario has an `application` and ran to its end.
     pub(crate) crdt: Option<comparison::CrdtComparison>,
     /// The liveness check that `settle` starts.
@@ -185,11 +178,10 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let crdt = app.map(|app| comparison::compare(app, run.fork()));
     let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
     checker.observe(run.world());
-    let mut reader = arguments.explain.then(RunReader::default);
-    if let Some(reader) = &mut reader {
-        reader.observe(run.world());
+    let mut history = arguments.explain.then(RunHistory::default);
+    if let Some(history) = &mut history {
+        history.observe(run.world());
     }
-    let mut reports = arguments.reports.then(ImpactRecorder::default);
     let mut captions = caption_count(run.world());
     let mut skipped = Vec::new();
     let mut recovery = RecoveryMonitor::default();
@@ -203,11 +195,8 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
             program.observe(run.world());
         }
         checker.observe(run.world());
-        if let Some(reader) = &mut reader {
-            reader.observe(run.world());
-        }
-        if let Some(reports) = &mut reports {
-            reports.observe(&run);
+        if let Some(history) = &mut history {
+            history.observe(run.world());
         }
         recovery.observe(run.world());
         let event = run.world().last_event();
@@ -225,15 +214,13 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let expectations = checker.finish(run.world());
     let program = program.map(|monitor| monitor.finish(run.world(), &expectations));
     let program = program.transpose()?;
-    let explanation = reader.map(|reader| Explanation::new(reader, &run, until));
-    let reports = reports.map(|reports| reports.finish(&run, until));
+    let explanation = history.map(|history| Explanation::new(&history, &run, until));
     Ok(RunResult {
         run,
         until,
         expectations,
         skipped,
         explanation,
-        reports,
         crdt,
         recovery,
         program,

@@ -5,13 +5,12 @@ use std::fmt::Write as _;
 use raftworks_check::liveness::NAME;
 use raftworks_fuzz::Verdict;
 use raftworks_scenario::ScenarioWorld;
-use raftworks_scenario::analysis::action_impact::ImpactReport;
 use raftworks_scenario::analysis::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
 };
-use raftworks_sim::{Protection, Rule};
-use raftworks_view::explain::action_report::replicas_text;
+use raftworks_sim::{Host, Protection, Role, Rule};
 use raftworks_view::i18n::time;
+use raftworks_view::panels::members::{MemberRole, effective_configuration, member_role};
 use serde::Serialize;
 
 use crate::output::counted;
@@ -50,8 +49,6 @@ struct RunReport<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     explanation: Option<&'a Explanation>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    reports: Option<Vec<ActionReport<'a>>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     implementation: Option<serde_json::Value>,
 }
 
@@ -82,86 +79,6 @@ impl AttackReport {
         let is_protected = world.settings().options.protection != Protection::Off;
         (is_protected || report.commands_read + report.commands_hidden + rate_limited > 0)
             .then_some(report)
-    }
-}
-
-/// The impact of one fault or action.
-#[derive(Serialize)]
-struct ActionReport<'a> {
-    time_us: u64,
-    action: &'a str,
-    without_writes_us: u64,
-    without_writes_before_us: u64,
-    still_unavailable: bool,
-    caught_up_us: Option<u64>,
-    servers_agree: bool,
-    replicas: String,
-    violations: usize,
-    answered: usize,
-    slowest_answer_us: u64,
-    waiting: usize,
-}
-
-impl<'a> From<&'a (String, ImpactReport)> for ActionReport<'a> {
-    fn from((action, report): &'a (String, ImpactReport)) -> ActionReport<'a> {
-        ActionReport {
-            time_us: report.at.0,
-            action,
-            without_writes_us: report.downtime_us,
-            without_writes_before_us: report.earlier_downtime_us,
-            still_unavailable: report.is_unavailable,
-            caught_up_us: report.caught_up_us,
-            servers_agree: report.replicas.all_agree(),
-            replicas: replicas_text(&report.replicas),
-            violations: report.violations,
-            answered: report.answered,
-            slowest_answer_us: report.max_latency_us,
-            waiting: report.pending,
-        }
-    }
-}
-
-fn add_reports(out: &mut String, result: &RunResult) {
-    let ms = |us: u64| us.div_ceil(1_000);
-    for (action, report) in result.reports.iter().flatten() {
-        let _ = writeln!(out, "{} ms: {action}", ms(report.at.0));
-        let downtime = match report.downtime_us {
-            us if report.earlier_downtime_us > 0 => format!(
-                "writes unavailable for {} ms, in addition to {} ms before",
-                ms(us),
-                ms(report.earlier_downtime_us)
-            ),
-            0 if !report.is_unavailable => "no downtime".to_owned(),
-            us => format!("writes unavailable for {} ms", ms(us)),
-        };
-        let recovery = match report.caught_up_us {
-            _ if report.is_unavailable => "still unavailable at the end".to_owned(),
-            Some(us) => format!(
-                "running members within an election timeout of the leader after {} ms",
-                ms(us)
-            ),
-            None => "not all running members had caught up".to_owned(),
-        };
-        let _ = writeln!(out, "  {downtime}; {recovery}");
-        let (until, replicas) = (ms(report.until.0), replicas_text(&report.replicas));
-        let _ = writeln!(out, "  logs and values at {until} ms: {replicas}");
-        let violations = match report.violations {
-            0 => "no violations".to_owned(),
-            count => counted(count, "violation"),
-        };
-        let completed = match report.answered {
-            0 => "no requests completed".to_owned(),
-            count => format!(
-                "{} completed, the slowest in {} ms",
-                counted(count, "request"),
-                ms(report.max_latency_us)
-            ),
-        };
-        let _ = writeln!(
-            out,
-            "  {completed}; {} pending; {violations}\n",
-            report.pending
-        );
     }
 }
 
@@ -231,10 +148,6 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             .map(OperationReport::from)
             .collect(),
         explanation: result.explanation.as_ref(),
-        reports: result
-            .reports
-            .as_ref()
-            .map(|reports| reports.iter().map(ActionReport::from).collect()),
         implementation: result
             .program
             .as_ref()
@@ -305,7 +218,6 @@ pub(crate) fn text(result: &RunResult) -> String {
     if let Some(explanation) = &result.explanation {
         out.push_str(&explanation.to_string());
     }
-    add_reports(&mut out, result);
     out.extend(
         result
             .crdt
@@ -326,11 +238,7 @@ pub(crate) fn text(result: &RunResult) -> String {
     );
     for host in world.hosts() {
         let node = host.node();
-        let role = if host.is_up() {
-            role_name(node.role())
-        } else {
-            "down"
-        };
+        let role = role_in_table(world, host);
         let values = host.store().values();
         let state: Vec<String> = values
             .map(|(key, value)| format!("{key}={value}"))
@@ -362,15 +270,9 @@ pub(crate) fn text(result: &RunResult) -> String {
     add_recovery(&mut out, result);
     add_steps(&mut out, result);
     out.push('\n');
-    for violation in world.violations() {
-        let (event, time) = (violation.event, time(violation.time.0));
-        let expected = world.scenario().expects_violation(violation.property);
-        let kind = if expected {
-            "expected violation"
-        } else {
-            "violation"
-        };
-        let _ = writeln!(out, "{kind} after event {event} at {time}: {violation}");
+    // The explanation has already listed them.
+    if result.explanation.is_none() {
+        add_violations(&mut out, world);
     }
     for warning in world.warnings() {
         let (event, time) = (warning.event, time(warning.time.0));
@@ -388,6 +290,35 @@ pub(crate) fn text(result: &RunResult) -> String {
     let _ = writeln!(out, "digest {}", world.digest());
     out.extend(result.program.as_ref().map(ProgramResult::text));
     out
+}
+
+/// Names the part that a server plays. The core calls learners and non-members followers.
+fn role_in_table(world: &ScenarioWorld, host: &Host) -> &'static str {
+    if !host.is_up() {
+        return "down";
+    }
+    if host.is_paused() {
+        return "paused";
+    }
+    let membership = effective_configuration(world).map(|members| member_role(members, host.id()));
+    match (host.node().role(), membership) {
+        (Role::Follower, Some(MemberRole::Learner)) => "learner",
+        (Role::Follower, Some(MemberRole::NonMember)) => "non-member",
+        (role, _) => role_name(role),
+    }
+}
+
+fn add_violations(out: &mut String, world: &ScenarioWorld) {
+    for violation in world.violations() {
+        let (event, time) = (violation.event, time(violation.time.0));
+        let expected = world.scenario().expects_violation(violation.property);
+        let kind = if expected {
+            "expected violation"
+        } else {
+            "violation"
+        };
+        let _ = writeln!(out, "{kind} after event {event} at {time}: {violation}");
+    }
 }
 
 /// Adds the result of the liveness check that `settle` starts.

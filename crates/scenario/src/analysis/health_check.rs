@@ -6,9 +6,9 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use crate::analysis::health_check::{HealthNote, QuorumKind, health_check};
-//! use crate::parse_action;
-//! use crate::{Run, Scenario};
+//! use raftworks_scenario::analysis::health_check::{HealthNote, QuorumKind, health_check};
+//! use raftworks_scenario::parse_action;
+//! use raftworks_scenario::{Run, Scenario};
 //! use raftworks_sim::Time;
 //!
 //! let scenario = Scenario::parse("servers 3\nat 1s crash 3\n").unwrap();
@@ -27,6 +27,7 @@ use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Action, DiskFault, Fault, Host, MemberChange};
 
+use super::leadership::{acting_leader, can_follow};
 use super::replicas::{first_conflict, known_committed};
 
 /// The smallest lag that is worth a note. Under load, healthy followers lack a few entries too.
@@ -37,6 +38,9 @@ const MIN_LAG_ENTRIES: u64 = 10;
 pub enum HealthNote {
     /// Such a quorum of working, connected voters exists now, and none is left after the action.
     LeavesNo(QuorumKind),
+    /// A commit quorum is [available](super::leadership::is_available) to this leader now, and none
+    /// is after the action. The voters that no longer hear from it are too few to elect another.
+    LeaderLosesQuorum(ServerId),
     /// The action relies on a server that lacks committed entries.
     Behind {
         /// The new voter, the new leader, or a voter that the remaining quorum needs.
@@ -88,6 +92,14 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
             return Some(HealthNote::LeavesNo(after.quorum_kind(contribution)));
         }
     }
+    if let Some(leader) = acting_leader(world)
+        && before.is_quorum_available(leader)
+        && !after.is_quorum_available(leader)
+        && !after.can_fail_over(leader)
+    {
+        return Some(HealthNote::LeaderLosesQuorum(leader.id()));
+    }
+
     let server = match actions {
         [
             action @ (Action::Transfer { .. }
@@ -169,6 +181,8 @@ struct Voters<'a> {
     world: &'a ScenarioWorld,
     /// There are several while a membership change is uncommitted, because any of them can prevail.
     configurations: Vec<Configuration>,
+    /// The leader that an action asks for a membership change, and its next configuration.
+    change: Option<(ServerId, Configuration)>,
     stopped: Vec<ServerId>,
     full_disks: Vec<ServerId>,
     /// Directed links, and whether they deliver messages. The last entry for a link counts.
@@ -196,6 +210,7 @@ impl<'a> Voters<'a> {
         Voters {
             world,
             configurations,
+            change: None,
             stopped: Vec::new(),
             full_disks: Vec::new(),
             links: Vec::new(),
@@ -232,6 +247,7 @@ impl<'a> Voters<'a> {
                 let leader = self.world.host(*groups.get(1)?.first()?)?;
                 let target = first.first().copied();
                 let next = next_configuration(leader.node().configuration(), change, target)?;
+                self.change = Some((leader.id(), next.clone()));
                 self.configurations = vec![next];
             }
             Action::Transfer { .. } => {}
@@ -313,6 +329,32 @@ impl<'a> Voters<'a> {
             let mut hosts = self.world.hosts().iter();
             hosts.any(|center| has_quorum_around(center, configuration))
         })
+    }
+
+    fn configuration_of<'b>(&'b self, leader: &'b Host) -> &'b Configuration {
+        match &self.change {
+            Some((id, next)) if *id == leader.id() => next,
+            _ => leader.node().configuration(),
+        }
+    }
+
+    /// Returns whether the voters that are available to `leader` are a commit quorum.
+    fn is_quorum_available(&self, leader: &Host) -> bool {
+        let missing = self.configuration_of(leader).missing(|voter| {
+            self.works(voter, Contribution::Store)
+                && self.delivers(leader.id(), voter)
+                && self.delivers(voter, leader.id())
+                && can_follow(self.world, leader, voter)
+        });
+        missing.is_empty()
+    }
+
+    /// Returns whether `leader` has stopped, or an election quorum no longer gets its heartbeats.
+    fn can_fail_over(&self, leader: &Host) -> bool {
+        self.stopped.contains(&leader.id())
+            || self.configuration_of(leader).is_quorum(|voter| {
+                self.works(voter, Contribution::Vote) && !self.delivers(leader.id(), voter)
+            })
     }
 
     /// Returns the lag in entries and the ID of the last voter in the most up-to-date commit
@@ -423,6 +465,21 @@ mod tests {
         // The new partition reconnects server 3.
         let isolated = "servers 3; at 1s isolate 3";
         assert_eq!(note(isolated, "partition 1 | rest"), None);
+    }
+
+    #[test]
+    fn counts_the_voters_that_are_available_to_the_leader() {
+        let loses_quorum = Some(HealthNote::LeaderLosesQuorum(ServerId(1)));
+        let wiped = "servers 5; at 1s wipe 3; then restart 3; then crash 4";
+        for action in ["crash 5", "pause 2", "isolate 5", "disk 2 full", "remove 5"] {
+            assert_eq!(note(wiped, action), loses_quorum, "{action}");
+        }
+        // A new leader counts server 3 again.
+        for action in ["crash 3", "crash 1", "isolate 1"] {
+            assert_eq!(note(wiped, action), None, "{action}");
+        }
+        let unheard = "servers 5; at 1s cut 3 -> 1; then crash 4";
+        assert_eq!(note(unheard, "crash 5"), loses_quorum);
     }
 
     #[test]

@@ -24,6 +24,8 @@ pub struct ReplicaComparison {
     pub unapplied: Vec<ServerId>,
     /// Members that are down or paused, and were not compared.
     pub stopped: Vec<ServerId>,
+    /// Number of members that were compared.
+    pub compared: usize,
 }
 
 impl ReplicaComparison {
@@ -41,6 +43,7 @@ impl ReplicaComparison {
             behind: Vec::new(),
             unapplied: Vec::new(),
             stopped: Vec::new(),
+            compared: members().filter(|host| host.is_running()).count(),
         };
         for host in members() {
             if !host.is_running() {

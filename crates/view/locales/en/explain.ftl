@@ -114,6 +114,7 @@ status-no-leader = There is no leader.
 status-no-running-leader = No leader is running.
 status-unnoticed = The running members still regard S{ $leader } as the leader.
 status-rivals = { $servers } are candidates in term { $term }.
+status-writes-stalled = Writes are not completing.
 status-no-leader-for = No server has been leader for at least { $duration }.
 status-nothing-committed-for = Nothing has been committed for at least { $duration }.
 
@@ -256,6 +257,7 @@ health-no-majority = Leaves no majority
 health-no-joint-majority = Leaves no joint majority
 health-no-commit-quorum = Leaves no commit quorum
 health-no-election-quorum = Leaves no election quorum
+health-leader-loses-quorum = Leaves S{ $leader } without a quorum
 health-others-keep-quorum = The others keep a quorum
 health-behind =
     { $count ->
@@ -279,19 +281,16 @@ report-line-downtime =
        *[other] Writes were unavailable for { $duration } in total.
     }
 report-line-slow-request = A request waited { $duration } for its response.
-report-line-caught-up = The running servers had caught up { $duration } after your action.
+report-line-ongoing = Writes have been unavailable for { $duration } so far.
 report-title = After “{ $action }”
 report-and-others = { $action }, among other actions
 report-downtime = Write downtime
 report-none = none
 report-downtime-spanning = { $total }, { $after } of it after this action
-report-caught-up = Catch-up
-report-not-yet = incomplete
-report-immediately = immediately
-report-after = after { $duration }
-report-close-after = within an election timeout of the leader after { $duration }
+report-so-far = { $total } so far
 report-replicas = Logs and values
 report-agree = agree
+report-no-conflicts = no conflicts
 report-diverged = { $servers } have applied different commands
 report-conflicting =
     { $count ->

@@ -1,12 +1,12 @@
-//! Reports what was measured since the user's last fault or administrative action: write downtime,
-//! catch-up time and the differences between the replicas.
+//! Reports what was measured since the user's last fault or administrative action: write downtime
+//! and the differences between the replicas.
 
 use std::cell::RefCell;
 
 use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart};
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::{Run, RunAction};
-use raftworks_sim::{Action, Event, EventKind};
+use raftworks_sim::{Action, Event, EventKind, Time};
 
 use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
 use crate::i18n::duration;
@@ -20,50 +20,46 @@ pub struct ActionReporter(RefCell<Option<LastAction>>);
 /// The seed and the actions that identify a run, and the event of its last action.
 type LastAction = (u64, Vec<RunAction>, Option<(Event, ReportStart)>);
 
-/// Returns the report on the user's last action, from that action up to the playhead. Client
-/// requests do not count as actions here.
-///
-/// Returns `None` while writes are unavailable, because the cluster's status explains that.
-pub fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
-    let (title, report) = measure(reporter, run)?;
+/// Returns the report on the user's last action, from that action up to the playhead, which is at
+/// `now`. Client requests do not count as actions here.
+pub fn action_report(reporter: &ActionReporter, run: &Run, now: Time) -> Option<InfoCard> {
+    let (title, report) = measure(reporter, run, now)?;
     Some(report_card(&title, &report))
 }
 
 /// Returns the main finding of [`action_report`] as one sentence, if there is any.
-pub fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
-    let (_, report) = measure(reporter, run)?;
-    let downtime_us = report.earlier_downtime_us + report.downtime_us;
+pub fn report_line(reporter: &ActionReporter, run: &Run, now: Time) -> Option<String> {
+    let (_, report) = measure(reporter, run, now)?;
+    if let Some(outage) = report.ongoing_outage() {
+        return Some(t!(
+            "report-line-ongoing",
+            duration = duration(outage.length_us(now))
+        ));
+    }
+
     // Downtime ends with a commit. A client can wait much longer, for example to find the leader.
+    let downtime_us = report.downtime_us();
     let timeout_us = run.world().settings().election_timeout.max_us;
     if report.max_latency_us > downtime_us + timeout_us {
         let duration = duration(report.max_latency_us);
         return Some(t!("report-line-slow-request", duration));
     }
-    if downtime_us > 0 {
-        let outages = run.world().downtime()?.outages();
-        let count = outages
-            .filter(|outage| outage.end >= Some(report.at))
-            .count();
-        return Some(t!(
-            "report-line-downtime",
-            count,
-            duration = duration(downtime_us)
-        ));
+    if report.outages.is_empty() {
+        return None;
     }
-    match report.caught_up_us {
-        Some(us @ 1..) if report.replicas.all_agree() => {
-            Some(t!("report-line-caught-up", duration = duration(us)))
-        }
-        _ => None,
-    }
+    Some(t!(
+        "report-line-downtime",
+        count = report.outages.len(),
+        duration = duration(downtime_us)
+    ))
 }
 
 /// Returns the name of the last action, and what was measured since.
-fn measure(reporter: &ActionReporter, run: &Run) -> Option<(String, ImpactReport)> {
+fn measure(reporter: &ActionReporter, run: &Run, now: Time) -> Option<(String, ImpactReport)> {
     let (world, actions) = (run.world(), run.actions());
     let is_past_intervention =
         |action: &RunAction| is_intervention(&action.action) && action.number < run.moment();
-    // The report measures outages, whose end an external leader does not report.
+    // Another implementation need not report its roles and logs.
     let last = actions.iter().rposition(is_past_intervention);
     let last = last.filter(|_| world.capabilities().is_none())?;
     let prefix = actions.get(..=last)?;
@@ -77,10 +73,10 @@ fn measure(reporter: &ActionReporter, run: &Run) -> Option<(String, ImpactReport
         (run.seed(), prefix.to_vec(), start)
     });
     let (event, start) = start.as_ref()?;
-    let report = ImpactReport::measure(world, *start, world.now());
-    if event.time >= world.now() || report.is_unavailable {
+    if event.time >= now {
         return None;
     }
+    let report = ImpactReport::measure(world, *start, now);
     Some((title(event, prefix)?, report))
 }
 
@@ -121,27 +117,8 @@ fn first_event(run: &Run, actions: &[RunAction]) -> Option<Event> {
 }
 
 fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
-    let downtime = match (report.earlier_downtime_us, report.downtime_us) {
-        (0, 0) => t!("report-none").to_owned(),
-        (0, us) => duration(us),
-        (before_us, after_us) => t!(
-            "report-downtime-spanning",
-            total = duration(before_us + after_us),
-            after = duration(after_us)
-        ),
-    };
-    let caught_up = match report.caught_up_us {
-        None => t!("report-not-yet").to_owned(),
-        // While writes continue, a member can keep up with the leader and never have every entry.
-        Some(us) if !report.replicas.all_agree() => {
-            t!("report-close-after", duration = duration(us))
-        }
-        Some(0) => t!("report-immediately").to_owned(),
-        Some(us) => t!("report-after", duration = duration(us)),
-    };
     let fields = [
-        (t!("report-downtime"), downtime),
-        (t!("report-caught-up"), caught_up),
+        (t!("report-downtime"), downtime_text(report)),
         (t!("report-replicas"), replicas_text(&report.replicas)),
     ];
     let fields = fields.into_iter().map(|(name, value)| InspectorField {
@@ -155,9 +132,32 @@ fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
     }
 }
 
+fn downtime_text(report: &ImpactReport) -> String {
+    if report.outages.is_empty() {
+        return t!("report-none").to_owned();
+    }
+    let mut total = duration(report.downtime_us());
+    if report.ongoing_outage().is_some() {
+        total = t!("report-so-far", total);
+    }
+    if report.earlier_downtime_us() == 0 {
+        return total;
+    }
+    let after = duration(report.downtime_us() - report.earlier_downtime_us());
+    t!("report-downtime-spanning", total, after)
+}
+
 /// Describes the differences between the members in lowercase clauses, naming every exception.
 pub fn replicas_text(replicas: &ReplicaComparison) -> String {
     let mut clauses = Vec::new();
+    // A sole survivor has nobody to agree with.
+    let is_comparable = replicas.compared > 1 || replicas.stopped.is_empty();
+    if is_comparable && replicas.all_agree() {
+        clauses.push(t!("report-agree").to_owned());
+    } else if is_comparable && replicas.conflicting.is_empty() && replicas.diverged.is_empty() {
+        clauses.push(t!("report-no-conflicts").to_owned());
+    }
+
     let list = |ids: &[_]| (!ids.is_empty()).then(|| (ids.len(), servers(ids)));
     if let Some((count, servers)) = list(&replicas.conflicting) {
         let (reference, index) = (replicas.reference, replicas.first_conflict);
@@ -172,9 +172,6 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
     if let Some((count, servers)) = list(&replicas.unapplied) {
         clauses.push(t!("report-unapplied", count, servers));
     }
-    if replicas.all_agree() {
-        clauses.push(t!("report-agree").to_owned());
-    }
     if let Some((count, servers)) = list(&replicas.stopped) {
         clauses.push(t!("report-not-compared", count, servers));
     }
@@ -184,31 +181,83 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
 #[cfg(test)]
 mod tests {
     use raftworks_scenario::parse_action;
-    use raftworks_sim::Time;
 
     use super::*;
     use crate::run_of;
 
+    fn action_report(reporter: &ActionReporter, run: &Run) -> Option<InfoCard> {
+        super::action_report(reporter, run, run.world().now())
+    }
+
+    fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
+        super::report_line(reporter, run, run.world().now())
+    }
+
     #[test]
-    fn crash_is_reported_once_the_cluster_has_recovered() {
+    fn outage_in_progress_lasts_until_the_playhead_even_without_events() {
         let reporter = ActionReporter::default();
-        let action_report = |run: &Run| super::action_report(&reporter, run);
+        let mut run = run_of("servers 3\n", 1_000_000);
+        run.act(Time(1_000_000), parse_action("crash all").unwrap());
+        let now = Time(2_800_000);
+        run.seek_time(now);
+        let line = super::report_line(&reporter, &run, now).unwrap();
+        assert_eq!(line, "Writes have been unavailable for 1.800 s so far.");
+        let fields = super::action_report(&reporter, &run, now).unwrap().fields;
+        assert_eq!(fields[0].value, "1.800 s so far");
+        assert_eq!(
+            fields[1].value,
+            "S1, S2 and S3 are not running and were not compared"
+        );
+    }
+
+    #[test]
+    fn outage_lasts_while_the_only_write_waits_for_a_slow_disk() {
+        let reporter = ActionReporter::default();
+        let mut run = run_of("servers 5\nseed 3\n", 662_000);
+        for action in ["disk leader latency 800ms", "write x=4 to leader"] {
+            run.act(Time(662_000), parse_action(action).unwrap());
+        }
+        run.seek_time(Time(1_295_000));
+        let line = report_line(&reporter, &run).unwrap();
+        assert!(line.ends_with(" ms so far."), "{line}");
+        run.seek_time(Time(3_000_000));
+        let line = report_line(&reporter, &run).unwrap();
+        assert!(line.starts_with("Writes were unavailable for 7"), "{line}");
+    }
+
+    #[test]
+    fn harmless_action_has_no_downtime() {
+        let reporter = ActionReporter::default();
+        let mut run = run_of("servers 3\nat 1s crash leader\n", 3_000_000);
+        run.act(Time(3_000_000), parse_action("restart down").unwrap());
+        run.seek_time(Time(4_000_000));
+        assert_eq!(
+            action_report(&reporter, &run).unwrap().fields[0].value,
+            "none"
+        );
+        assert_eq!(report_line(&reporter, &run), None);
+    }
+
+    #[test]
+    fn crash_is_reported_up_to_the_playhead() {
+        let reporter = ActionReporter::default();
+        let action_report = |run: &Run| action_report(&reporter, run);
         let mut run = run_of("servers 5\nclient pause 20ms\n", 1_000_000);
         assert_eq!(action_report(&run), None);
         run.act(Time(1_000_000), parse_action("crash leader").unwrap());
         run.seek_time(Time(1_050_000));
-        assert_eq!(action_report(&run), None, "nobody leads yet");
+        let early = action_report(&run).unwrap();
+        assert!(early.fields[0].value.ends_with(" so far"), "{early:?}");
         run.seek_time(Time(3_000_000));
         let card = action_report(&run).unwrap();
         assert!(card.title.starts_with("Crash S"), "{}", card.title);
-        let [stopped, caught_up, agree] = &card.fields[..] else {
+        let [stopped, agree] = &card.fields[..] else {
             panic!("{card:?}");
         };
         assert!(stopped.value.ends_with(" ms"), "{stopped:?}");
-        assert!(caught_up.value.contains("after "), "{caught_up:?}");
         assert!(agree.value.ends_with("is not running and was not compared"));
         run.seek_time(Time(1_050_000));
-        assert_eq!(action_report(&run), None, "it is not known yet");
+        assert_eq!(action_report(&run), Some(early));
         run.seek_time(Time(3_000_000));
         // A client write does not start a new report.
         run.act(Time(3_000_000), parse_action("write x=1").unwrap());
@@ -225,20 +274,14 @@ mod tests {
             run.act(now, parse_action(action).unwrap());
             run.seek_time(now.after_us(1_000_000));
             let fields = action_report(&reporter, &run).unwrap().fields;
-            (
-                fields[1].value.clone(),
-                fields.last().unwrap().value.clone(),
-            )
+            fields[1].value.clone()
         };
-        let (caught_up, replicas) = values_after("partition 1 2 | rest");
-        assert_eq!(caught_up, "incomplete");
-        assert_eq!(replicas, "S1 and S2 lack committed entries");
-        let (_, replicas) = values_after("write x=1 to 1");
+        let replicas = values_after("partition 1 2 | rest");
+        assert_eq!(replicas, "no conflicts; S1 and S2 lack committed entries");
+        let replicas = values_after("write x=1 to 1");
         assert!(replicas.starts_with("S1 and S2 differ from S"));
         assert!(replicas.ends_with(", starting at entry 2"), "{replicas}");
-        let (caught_up, replicas) = values_after("heal");
-        assert!(caught_up.starts_with("after "), "{caught_up}");
-        assert_eq!(replicas, "agree");
+        assert_eq!(values_after("heal"), "agree");
     }
 
     #[test]
@@ -308,7 +351,12 @@ mod tests {
     #[test]
     fn a_write_that_completes_between_two_outages_makes_the_downtime_a_total() {
         let mut run = run_of("servers 3\nat 10ms timeout 2\n", 1_000_000);
-        for action in ["disk 1 full", "disk 3 latency 400ms", "write x=2 to 2"] {
+        for action in [
+            "disk 1 full",
+            "disk 3 latency 400ms",
+            "write x=2 to 2",
+            "write y=3 to 2",
+        ] {
             run.act(Time(1_000_000), parse_action(action).unwrap());
         }
         run.seek_time(Time(3_000_000));

@@ -27,6 +27,9 @@ pub fn health_note(world: &ScenarioWorld, actions: &[Action]) -> Option<String> 
         HealthNote::LeavesNo(QuorumKind::Commit) => t!("health-no-commit-quorum"),
         HealthNote::LeavesNo(QuorumKind::Election) => t!("health-no-election-quorum"),
         HealthNote::OthersKeepQuorum => t!("health-others-keep-quorum"),
+        HealthNote::LeaderLosesQuorum(leader) => {
+            return Some(t!("health-leader-loses-quorum", leader));
+        }
         HealthNote::Behind { server, entries } => {
             return Some(t!("health-behind", server, count = entries));
         }

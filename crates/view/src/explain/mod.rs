@@ -8,7 +8,8 @@
 //! - `why`: the recorded causes of a selected event.
 //! - `counterexample`: the few events that led to a violation or a stall.
 //! - `health_check`: the note beside an action, such as that it leaves no majority.
-//! - `action_report`: how the cluster recovered from the last action.
+//! - `action_report`: the downtime since the last action.
+//! - `run_history`: the faults, leaders and elections of a whole run.
 
 pub mod action_report;
 pub mod answer_feedback;
@@ -16,6 +17,7 @@ pub mod counterexample;
 pub mod health_check;
 pub mod narration;
 pub mod news;
+pub mod run_history;
 pub mod safety;
 pub mod status;
 pub mod why;

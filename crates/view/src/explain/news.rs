@@ -80,13 +80,7 @@ fn describe_event(event: &SignificantEvent) -> (String, Option<String>) {
     match event {
         SignificantEvent::Elected { leader, term } => (t!("news-elected", leader, term), None),
         SignificantEvent::SteppedDown { leader, reason } => {
-            let headline = match reason {
-                StepDownReason::HigherTerm { from, .. } => t!("news-deposed", leader, from),
-                StepDownReason::NoQuorum => t!("news-no-quorum", leader),
-                StepDownReason::Removed { .. } => t!("news-no-longer-voter", leader),
-                _ => t!("news-stepped-down", leader),
-            };
-            (headline, None)
+            (describe_step_down(*leader, Some(*reason)), None)
         }
         SignificantEvent::DisruptionPrevented {
             server,
@@ -174,6 +168,16 @@ fn describe_event(event: &SignificantEvent) -> (String, Option<String>) {
             let (headline, explanation) = describe_join(*server, stage);
             (headline, Some(explanation))
         }
+    }
+}
+
+/// Returns a sentence that reports that `leader` stepped down, with the `reason` if it is known.
+pub fn describe_step_down(leader: ServerId, reason: Option<StepDownReason>) -> String {
+    match reason {
+        Some(StepDownReason::HigherTerm { from, .. }) => t!("news-deposed", leader, from),
+        Some(StepDownReason::NoQuorum) => t!("news-no-quorum", leader),
+        Some(StepDownReason::Removed { .. }) => t!("news-no-longer-voter", leader),
+        _ => t!("news-stepped-down", leader),
     }
 }
 

@@ -8,10 +8,12 @@ use raftworks_sim::{
 };
 
 use super::Tally;
+use super::fork::leaders;
+use super::status::available_voters;
 
 pub(crate) fn check(world: &ScenarioWorld, actions: &[Action], tally: &mut Tally) {
     let Some(note) = health_check(world, actions) else {
-        return;
+        return check_silence(world, actions, tally);
     };
     let is_true = match note {
         HealthNote::LeavesNo(kind) => {
@@ -21,10 +23,39 @@ pub(crate) fn check(world: &ScenarioWorld, actions: &[Action], tally: &mut Tally
             };
             has_no_quorum(world, &after, kind)
         }
+        HealthNote::LeaderLosesQuorum(leader) => {
+            let Some(after) = perform(world, actions) else {
+                return;
+            };
+            leader_has_quorum(world, leader) && !leader_has_quorum(&after, leader)
+        }
         HealthNote::Behind { server, entries } => lacks_entries(world, server, entries),
         HealthNote::OthersKeepQuorum => others_have_quorum(world, actions),
     };
     tally.check(&format_args!("{note:?} for {actions:?}"), is_true);
+}
+
+/// Checks that stopping followers without a note leaves the only leader its quorum.
+fn check_silence(world: &ScenarioWorld, actions: &[Action], tally: &mut Tally) {
+    if let [Action::Crash(_) | Action::Pause(_)] = actions
+        && let [leader] = leaders(world)[..]
+        && leader_has_quorum(world, leader)
+        && let Some(after) = perform(world, actions)
+        && leaders(&after) == [leader]
+    {
+        tally.check(
+            &format_args!("NoNote for {actions:?}"),
+            leader_has_quorum(&after, leader),
+        );
+    }
+}
+
+fn leader_has_quorum(world: &ScenarioWorld, leader: ServerId) -> bool {
+    let available = available_voters(world, leader);
+    let configuration = world.host(leader).unwrap().node().configuration();
+    configuration
+        .missing(|id| available.contains(&id))
+        .is_empty()
 }
 
 /// Returns a copy of `world` just after `actions`, or `None` if one of them is skipped.

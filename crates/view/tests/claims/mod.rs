@@ -13,10 +13,12 @@
 //! - `why`: the oracles for the causes of an event.
 //! - `violations`: the oracles for the steps of a violation.
 //! - `health_check`: the oracles for the note beside an action.
+//! - `history`: the oracles for the report of `raftworks run --explain`.
 //! - `reports`: the oracles for everything else.
 
 mod fork;
 mod health_check;
+mod history;
 mod news;
 mod reports;
 mod runs;
@@ -111,10 +113,12 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
         let mut times: Vec<u64> = (0..MOMENTS).map(|_| rng.between(0, until.0)).collect();
         times.sort_unstable();
         let mut commits = reports::Commits::default();
+        let mut history = history::Recorder::new(run.world());
         for time in times {
             while run.next_event_by(Time(time)).is_some() {
                 commits.observe(run.world());
                 news.observe(run.world());
+                history.observe(run.world());
             }
             let world = run.world();
             if world.abort_reason().is_some() {
@@ -125,6 +129,7 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
             let known = tally.failures.len();
             status::check(world, &status, &commits, &mut tally);
             reports::check(world, &commits, &mut tally);
+            history.check(&run, &commits, &mut tally);
             health_check::check(world, &runs::action(rng, world), &mut tally);
             news.check(&run, &mut runs::Rng::new(time), &mut tally);
             why::check(&run, &mut runs::Rng::new(time), &mut tally);
@@ -173,6 +178,11 @@ fn every_statement_about_a_random_run_is_true() {
         "NothingCommittedFor",
         "Undoes",
         "LeavesNo",
+        "NoNote",
+        "WritesStalled",
+        "During",
+        "Tenure",
+        "ElectionSeries",
         "Elected",
         "SteppedDown",
         "Overwritten",

@@ -3,7 +3,7 @@
 use raftworks_check::history::OperationStatus;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
-use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, SimNode, Time};
+use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, SimNode, Term, Time};
 
 use super::Tally;
 use super::fork::{Probe, probe, timeout_us};
@@ -12,7 +12,9 @@ use super::fork::{Probe, probe, timeout_us};
 #[derive(Default)]
 pub(crate) struct Commits {
     /// The times at which leaders advanced their commit indexes.
-    advances: Vec<(Time, Index)>,
+    advances: Vec<Time>,
+    /// The times at which leaders applied entries of their own terms, and the last such entries.
+    applies: Vec<(Time, (Term, Index))>,
     /// The leaders after each event, as a bit set of server IDs.
     leaders: Vec<u128>,
     /// The times of the events.
@@ -25,19 +27,27 @@ impl Commits {
         self.leaders
             .push(leaders.map(|host| 1 << host.id().0).sum());
         self.times.push(world.now());
+        for leader in world.hosts().iter().filter(|host| host.is_leader()) {
+            let node = leader.node();
+            let entry = (node.term(), node.last_applied());
+            let is_new = self.applies.last().is_none_or(|(_, last)| *last < entry);
+            if is_new && node.log().term_at(node.last_applied()) == Some(node.term()) {
+                self.applies.push((world.now(), entry));
+            }
+        }
         for (_, note) in &world.last_event().unwrap().notes {
             if let Note::CommitAdvanced {
-                index,
                 reason: CommitReason::Majority,
+                ..
             } = note
             {
-                self.advances.push((world.now(), *index));
+                self.advances.push(world.now());
             }
         }
     }
 
     pub(crate) fn last_advance(&self) -> Time {
-        self.advances.last().map_or(Time(0), |(time, _)| *time)
+        self.advances.last().copied().unwrap_or_default()
     }
 
     /// Returns the time of the event that ended the last leadership, unless there is a leader.
@@ -47,17 +57,12 @@ impl Commits {
             None => Some(Time(0)),
         }
     }
-
-    fn index_at(&self, time: Time) -> Index {
-        let mut earlier = self.advances.iter().rev().skip_while(|(at, _)| *at > time);
-        earlier.next().map_or(Index(0), |(_, index)| *index)
-    }
 }
 
 pub(crate) fn check(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
     check_downtime(world, &probe(world, 10), commits, tally);
     check_steady_commits(world, commits, tally);
-    check_replicas(world, commits, tally);
+    check_replicas(world, tally);
 }
 
 /// Checks that a long series of commits, a heartbeat interval apart at most, is not all downtime.
@@ -69,12 +74,16 @@ fn check_steady_commits(world: &ScenarioWorld, commits: &Commits, tally: &mut Ta
     let configs = world.hosts().iter().map(|host| host.node().config());
     let heartbeat_us = configs.map(|config| config.heartbeat_interval_us).min();
     let heartbeat_us = heartbeat_us.unwrap();
-    let is_steady =
-        |one: &(Time, Index), next: &(Time, Index)| next.0 <= one.0.after_us(heartbeat_us);
+    let is_steady = |one: &Time, next: &Time| *next <= one.after_us(heartbeat_us);
     for series in commits.advances.chunk_by(is_steady) {
-        let (from, to) = (series[0].0, series[series.len() - 1].0);
+        let (from, to) = (series[0], series[series.len() - 1]);
         let length_us = to.0 - from.0;
-        if length_us > timeout_us(world).max(4 * heartbeat_us) {
+        // Commits answer no client unless the leader also applies entries.
+        let has_applied = commits
+            .applies
+            .iter()
+            .any(|(time, _)| (from..to).contains(time));
+        if has_applied && length_us > timeout_us(world).max(4 * heartbeat_us) {
             tally.check(
                 &format_args!("Unavailable despite commits from {from:?} to {to:?}"),
                 world.downtime().unwrap().between(from, to) < length_us,
@@ -133,7 +142,7 @@ fn check_downtime(world: &ScenarioWorld, probe: &Probe, commits: &Commits, tally
     }
 }
 
-fn check_replicas(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
+fn check_replicas(world: &ScenarioWorld, tally: &mut Tally) {
     let comparison = ReplicaComparison::new(world);
     let reference = world.host(comparison.reference).unwrap().node();
     let members = reference.configuration().all();
@@ -190,6 +199,7 @@ fn check_replicas(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
         .min();
     let is_current = current_configurations(world).contains(&reference.configuration());
     let is_true = members.iter().all(is_right)
+        && comparison.compared + comparison.stopped.len() == members.len()
         && first.unwrap_or_default() == comparison.first_conflict
         && (is_current || members.is_empty());
     tally.check(&comparison, is_true);
@@ -206,21 +216,6 @@ fn check_replicas(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
         // With a rule disabled, a server may apply entries that are not committed.
         let is_true = are_equal || !world.ever_disabled_rules().is_empty();
         tally.check(&format_args!("Agree {comparison:?}"), is_true);
-    }
-
-    let caught_up_at = world.downtime().unwrap().caught_up_at();
-    if caught_up_at.is_some() && world.violations().is_empty() {
-        let due = commits.index_at(Time(world.now().0.saturating_sub(3 * timeout_us(world))));
-        // Wiping every disk restarts the log, and a forced reconfiguration forks it.
-        let is_loyal = |host: &&&Host| {
-            let mut locked_out = host.node().configuration().locked_out();
-            !locked_out.any(|id| id == comparison.reference)
-        };
-        let loyal = members.iter().filter(is_loyal).map(|host| known(host));
-        let due = due.min(loyal.max().unwrap_or_default());
-        let has_applied = |host: &&Host| !host.is_running() || host.node().last_applied() >= due;
-        let is_true = members.iter().all(has_applied);
-        tally.check(&format_args!("CaughtUp at {caught_up_at:?}"), is_true);
     }
 }
 

@@ -22,9 +22,26 @@ pub(crate) fn check(
     for claim in &status.claims {
         tally.check(claim, oracle.holds(claim));
     }
+    // After a long time without a commit, the headline must do more than name the leader.
+    if status
+        .claims
+        .iter()
+        .any(|claim| matches!(claim, Claim::NothingCommittedFor(_)))
+    {
+        let looks_healthy = status
+            .claims
+            .iter()
+            .any(|claim| claim.names_leader() && status.headline.contains(&claim.text()));
+        tally.check(&"Headline of an outage", !looks_healthy);
+    }
     if let Some(repair) = &status.repair {
         check_repair(world, repair, tally);
     }
+}
+
+/// Returns whether `claim` is true of `world`.
+pub(crate) fn holds(world: &ScenarioWorld, commits: &Commits, claim: &Claim) -> bool {
+    Oracle { world, commits }.holds(claim)
 }
 
 fn check_repair(world: &ScenarioWorld, Repair { fault, actions, .. }: &Repair, tally: &mut Tally) {
@@ -158,6 +175,8 @@ impl Oracle<'_> {
                 .all(|id| node(id).role() == Role::Candidate && node(id).term() == *term),
             Claim::MayNotCampaign(ids) => ids.iter().all(|id| !node(id).config().campaigns),
 
+            // `reports` checks the outages against the clients' history.
+            Claim::WritesStalled => world.downtime().unwrap().unavailable_since().is_some(),
             Claim::NoLeaderFor(tenths) => self
                 .commits
                 .leaderless_since()
@@ -315,7 +334,7 @@ fn is_connected(world: &ScenarioWorld, id: ServerId, other: ServerId) -> bool {
 }
 
 /// Returns the voters that can store and acknowledge the entries of `leader`.
-fn available_voters(world: &ScenarioWorld, leader: ServerId) -> Vec<ServerId> {
+pub(crate) fn available_voters(world: &ScenarioWorld, leader: ServerId) -> Vec<ServerId> {
     let node = host(world, leader).node();
     let mut voters = voters_of(node.configuration());
     voters.retain(|&id| {

@@ -370,6 +370,16 @@ fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .map(drop)
 }
 
+/// Positions in the list of a server's roles.
+const VOTER: u32 = 0;
+const NON_MEMBER: u32 = 2;
+
+fn choose_role(browser: &Browser<'_>, id: u32, role: u32) -> TestResult {
+    browser.wait("the form", &format!("const f = document.querySelector('[data-member=\"{id}\"]'); if (!f) return false; f.selectedIndex = {role}; f.dispatchEvent(new Event('change', {{ bubbles: true }})); return true"))?;
+    browser.wait_for_render()?;
+    Ok(())
+}
+
 fn members(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(
         browser,
@@ -378,8 +388,7 @@ fn members(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     run_command(browser, "change membership")?;
     for id in [4, 5] {
-        browser.wait("the form", &format!("const f = document.querySelector('[data-member=\"{id}\"]'); if (!f) return false; f.selectedIndex = 0; f.dispatchEvent(new Event('change', {{ bubbles: true }})); return true"))?;
-        browser.wait_for_render()?;
+        choose_role(browser, id, VOTER)?;
     }
     browser.click("[name=stay]")?;
     browser.click("[data-action=reconfigure]")?;
@@ -536,7 +545,8 @@ fn outdated_answer(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 const SERVERS_UP: &str = "return raftworks.state().servers.filter(server => server.up).length";
 
-/// The note appears in the context menu without resizing it, and in the palette.
+/// The note appears in the context menu without resizing it, in the membership panel and in the
+/// palette.
 fn health_note(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, "servers 5\nat 1s crash 5\n", 2_000)?;
     browser.click("[data-key=server-2] .body")?;
@@ -551,6 +561,12 @@ fn health_note(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.act('crash 4')")?;
     wait_for_text(browser, crash, "Leaves no majority")?;
     check_eq("the size of the button", browser.run(&size)?, size_before)?;
+
+    run_command(browser, "change membership")?;
+    for id in [1, 2] {
+        choose_role(browser, id, NON_MEMBER)?;
+    }
+    wait_for_text(browser, "[data-part=members]", "Leaves no joint majority")?;
 
     browser.press(&["/"])?;
     wait_for_text(browser, "[data-part=find] li", "Leaves no majority")

@@ -5,8 +5,8 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use crate::analysis::faults::{ActiveFault, ServerFault, active_faults};
-//! use crate::{Run, Scenario};
+//! use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault, active_faults};
+//! use raftworks_scenario::{Run, Scenario};
 //! use raftworks_sim::{ServerId, Time};
 //!
 //! let scenario = Scenario::parse("servers 3\nat 1s crash 1 2").unwrap();

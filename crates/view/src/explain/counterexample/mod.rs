@@ -93,6 +93,13 @@ pub struct CounterexampleStep {
     pub objection: Option<String>,
 }
 
+impl CounterexampleStep {
+    /// Returns whether the step only says that `violation` occurred.
+    pub fn restates(&self, violation: &Violation) -> bool {
+        self.objection == Some(property_objection(violation.property))
+    }
+}
+
 /// Returns the number of the event at which the run fails and playback should stop, if any.
 ///
 /// If only precursors have been violated so far, this simulates ahead on a fork, so the event may

@@ -53,6 +53,8 @@ pub enum Claim {
     /// These voters are configured not to start elections.
     MayNotCampaign(Vec<ServerId>),
 
+    /// An [outage](raftworks_check::downtime) is in progress.
+    WritesStalled,
     /// No server has been leader for this many tenths of a second, rounded down.
     NoLeaderFor(u64),
     /// No leader has advanced its commit index for this many tenths of a second, rounded down.
@@ -143,6 +145,7 @@ impl Claim {
             Claim::LeaderFailureUnnoticed(leader) => t!("status-unnoticed", leader),
             Claim::Rivals(ids, term) => t!("status-rivals", servers = servers_or_count(ids), term),
             Claim::MayNotCampaign(ids) => about_servers!(ids, "status-may-not-campaign"),
+            Claim::WritesStalled => t!("status-writes-stalled").to_owned(),
             Claim::NoLeaderFor(tenths) => t!("status-no-leader-for", duration = seconds(*tenths)),
             Claim::NothingCommittedFor(tenths) => {
                 t!("status-nothing-committed-for", duration = seconds(*tenths))

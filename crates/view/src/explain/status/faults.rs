@@ -26,7 +26,7 @@ pub enum Route {
 }
 
 /// Returns the claim that states `fault`.
-pub(super) fn fault_claim(world: &ScenarioWorld, fault: &ActiveFault) -> Claim {
+pub(crate) fn fault_claim(world: &ScenarioWorld, fault: &ActiveFault) -> Claim {
     match fault {
         ActiveFault::Servers(fault, ids) => Claim::Servers(*fault, ids.clone()),
         ActiveFault::Links(fault, links) => {

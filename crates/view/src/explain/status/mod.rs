@@ -19,10 +19,12 @@ mod summary;
 pub use claim::{Claim, RequestState};
 pub use external::observed_status;
 pub use faults::Route;
+pub(super) use faults::fault_claim;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, active_faults, undo};
 use raftworks_sim::Action;
 pub use request::describe_request;
+pub(super) use summary::obstacles;
 
 /// A plain-language summary of the cluster's status.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,7 +4,8 @@
 use raftworks_check::downtime::Downtime;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault};
-use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
+use raftworks_scenario::analysis::leadership::{acting_leader, is_available};
+use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{Configuration, Host, Role, ServerId, Time};
 
 use super::Claim;
@@ -29,6 +30,25 @@ pub(super) fn summarize(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summar
         summary.headline = vec![Claim::Violated(violation.property.name())];
     }
     summary
+}
+
+/// Returns the claims of the status that say that a quorum is missing, or that a leadership
+/// transfer blocks writes.
+pub(crate) fn obstacles(world: &ScenarioWorld, faults: &[ActiveFault]) -> Vec<Claim> {
+    let cluster = Cluster::new(world, faults);
+    let mut claims = vec![cluster.leadership()];
+    claims.extend(cluster.quorum_arithmetic());
+    claims.retain(|claim| match claim {
+        Claim::LeadsWithoutQuorum(_) | Claim::Transferring(..) => true,
+        Claim::Available {
+            available, needed, ..
+        } => available < needed,
+        Claim::Running {
+            running, needed, ..
+        } => running < needed,
+        _ => false,
+    });
+    claims
 }
 
 fn summarize_service(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summary {
@@ -57,7 +77,15 @@ fn summarize_service(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summary {
     } else {
         summary.details.extend(fault_claims);
     }
-    summary.headline.push(cluster.leadership());
+
+    // Naming the leader alone would make a stalled cluster look healthy.
+    let leadership = cluster.leadership();
+    if leadership.names_leader() && serving.is_none() && !cluster.is_completing_failover() {
+        summary.headline.push(Claim::WritesStalled);
+        summary.details.push(leadership);
+    } else {
+        summary.headline.push(leadership);
+    }
 
     let details = &mut summary.details;
     if let Some(ActiveFault::RulesDisabled(rules)) = faults.last() {
@@ -83,9 +111,7 @@ fn summarize_service(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summary {
 struct Cluster<'a> {
     world: &'a ScenarioWorld,
     faults: &'a [ActiveFault],
-    analysis: QuorumAnalysis<'a>,
-    /// The running leader that the status names. If there are several, this is one with a quorum,
-    /// and then the one with the highest term.
+    /// The [acting leader](acting_leader), which the status names.
     leader: Option<&'a Host>,
     /// The configuration of `leader` or, without one, of the most up-to-date log.
     configuration: &'a Configuration,
@@ -93,15 +119,11 @@ struct Cluster<'a> {
 
 impl<'a> Cluster<'a> {
     fn new(world: &'a ScenarioWorld, faults: &'a [ActiveFault]) -> Cluster<'a> {
-        let analysis = QuorumAnalysis::new(world);
-        let leader = running(world)
-            .filter(|host| host.is_leader())
-            .max_by_key(|host| (analysis.can_commit(host), host.node().term()));
-        let authority = leader.unwrap_or_else(|| analysis.authority());
+        let leader = acting_leader(world);
+        let authority = leader.unwrap_or_else(|| QuorumAnalysis::new(world).authority());
         Cluster {
             world,
             faults,
-            analysis,
             leader,
             configuration: authority.node().configuration(),
         }
@@ -117,6 +139,16 @@ impl<'a> Cluster<'a> {
 
     fn outage_start(&self) -> Option<Time> {
         self.world.downtime().and_then(Downtime::unavailable_since)
+    }
+
+    /// Returns whether a new leader is waiting for its first commit, at the end of a short outage.
+    fn is_completing_failover(&self) -> bool {
+        let Some(leader) = self.leader else {
+            return false;
+        };
+        let node = leader.node();
+        let has_committed = node.log().term_at(node.commit_index()) == Some(node.term());
+        !has_committed && leader.accepts_writes() && self.outage_length().is_none()
     }
 
     /// States who leads.
@@ -135,7 +167,7 @@ impl<'a> Cluster<'a> {
         }
         let missing = self
             .configuration
-            .missing(|id| self.is_available(leader, id));
+            .missing(|id| is_available(self.world, leader, id));
         if missing.is_empty() {
             Claim::Leads(leader.id())
         } else {
@@ -195,32 +227,18 @@ impl<'a> Cluster<'a> {
         if !self.faults.iter().all(is_all_or_nothing) {
             return None;
         }
-        let available = voters.iter().filter(|&&id| self.is_available(leader, id));
+        let available = voters
+            .iter()
+            .filter(|&&id| is_available(self.world, leader, id));
         let (available, needed) = (available.count(), members.quorums().commit);
         // A quorum of followers does not help a leader whose own disk takes no entries.
-        let is_misleading = available >= needed && !self.is_available(leader, leader.id());
+        let is_misleading = available >= needed && !is_available(self.world, leader, leader.id());
         (!is_misleading).then_some(Claim::Available {
             leader: leader.id(),
             available,
             voters: voters.len(),
             needed,
         })
-    }
-
-    /// Returns whether server `id` is [available](Claim::Available) to `leader`.
-    fn is_available(&self, leader: &Host, id: ServerId) -> bool {
-        let can_store = self
-            .analysis
-            .can_contribute(leader.id(), id, Contribution::Store);
-        // A server in a later term rejects the leader's entries (§5.1).
-        let accepts_leader = |host: &Host| host.node().term() <= leader.node().term();
-        // The leader notices a loss of entries only at the follower's next reply.
-        let progress = leader.node().follower(id);
-        let has_kept_entries = |host: &Host| {
-            progress.is_none_or(|progress| progress.match_index <= host.node().log().last().index)
-        };
-        let host = self.world.host(id);
-        can_store && host.is_some_and(|host| accepts_leader(host) && has_kept_entries(host))
     }
 
     fn uncommitted_change(&self) -> Option<Claim> {

@@ -1,0 +1,252 @@
+//! `raftworks run --explain`: reports the outages of a run with the faults that were active then,
+//! its leaders and elections, the state at its end, and its violations.
+//!
+//! The types here are the JSON form, which `docs/json.md` documents. `text` prints them.
+
+mod text;
+
+use std::sync::Arc;
+
+use raftworks_check::downtime::Outage;
+use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::Time;
+use raftworks_view::explain::action_report::replicas_text;
+use raftworks_view::explain::counterexample::find_counterexample;
+use raftworks_view::explain::run_history::{Conditions, ElectionSeries, RunHistory, Tenure};
+use raftworks_view::explain::status::{Claim, cluster_status, observed_status};
+use raftworks_view::i18n;
+use serde::Serialize;
+
+/// Everything that `--explain` prints.
+#[derive(Serialize)]
+pub(crate) struct Explanation {
+    headline: String,
+    /// `None` if a program reports too little to measure it.
+    downtime_us: Option<u64>,
+    outages: Vec<OutageReport>,
+    leaders: Vec<LeaderReport>,
+    elections: Vec<ElectionsReport>,
+    /// The playground's status line at the end of the run.
+    status: String,
+    /// The comparison of the logs. `None` if a program does not report them.
+    replicas: Option<String>,
+    requests: Requests,
+    /// The assumptions of Raft that the run broke before a violation.
+    assumptions: Vec<String>,
+    /// The violations and the steps that led to them, in order.
+    steps: Vec<Step>,
+}
+
+#[derive(Serialize)]
+struct OutageReport {
+    start_us: u64,
+    end_us: Option<u64>,
+    duration_us: u64,
+    conditions: Vec<ConditionsReport>,
+}
+
+#[derive(Serialize)]
+struct ConditionsReport {
+    time_us: u64,
+    faults: Vec<String>,
+    obstacles: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct LeaderReport {
+    server: u64,
+    term: u64,
+    start_us: u64,
+    end_us: Option<u64>,
+    text: String,
+}
+
+#[derive(Serialize)]
+struct ElectionsReport {
+    first_us: u64,
+    last_us: u64,
+    servers: Vec<u64>,
+    elections: usize,
+    pre_votes: usize,
+    text: String,
+}
+
+#[derive(Serialize)]
+struct Requests {
+    answered: usize,
+    slowest_us: u64,
+    pending: usize,
+}
+
+#[derive(Serialize)]
+struct Step {
+    event: u64,
+    time_us: u64,
+    text: String,
+    /// The rule that the step broke.
+    why: Option<String>,
+}
+
+impl Explanation {
+    /// Explains a run that has ended at `end`, and whose events `history` has observed.
+    pub(crate) fn new(history: &RunHistory, run: &Run, end: Time) -> Explanation {
+        let world = run.world();
+        // Nothing is known about the time after an abort.
+        let end = if world.abort_reason().is_some() {
+            world.now()
+        } else {
+            end
+        };
+        let impact = ImpactReport::measure(world, ReportStart::default(), end);
+        let has_logs = world
+            .capabilities()
+            .is_none_or(|program| program.reports_log);
+
+        let mut explanation = Explanation {
+            headline: text::NOT_MEASURED.to_owned(),
+            downtime_us: None,
+            outages: Vec::new(),
+            leaders: history.tenures.iter().map(LeaderReport::from).collect(),
+            elections: history
+                .elections
+                .iter()
+                .map(ElectionsReport::from)
+                .collect(),
+            status: status(world),
+            replicas: has_logs.then(|| replicas_text(&impact.replicas)),
+            requests: Requests {
+                answered: impact.answered,
+                slowest_us: impact.max_latency_us,
+                pending: impact.pending,
+            },
+            assumptions: Vec::new(),
+            steps: Vec::new(),
+        };
+        // Without its log, a leader that is stuck cannot be told from one that is idle.
+        if has_logs
+            && world
+                .capabilities()
+                .is_none_or(|program| !program.elections_only)
+        {
+            explanation.add_downtime(history, &impact);
+        }
+        explanation.add_counterexample(run);
+        explanation.add_violations(world);
+        explanation
+    }
+
+    fn add_downtime(&mut self, history: &RunHistory, impact: &ImpactReport) {
+        self.headline = text::headline(impact);
+        self.downtime_us = Some(impact.downtime_us());
+        for &outage in &impact.outages {
+            self.outages
+                .push(OutageReport::new(history, outage, impact.until));
+        }
+    }
+
+    fn add_counterexample(&mut self, run: &Run) {
+        let Some(first) = run.world().violations().first() else {
+            return;
+        };
+        let scenario = Arc::clone(run.scenario());
+        let replay = Run::replay(scenario, run.seed(), run.actions().to_vec());
+        let mut replay = replay.with_event_index();
+        replay.seek(run.moment());
+        let Some(counterexample) = find_counterexample(&replay) else {
+            return;
+        };
+
+        for assumption in &counterexample.assumptions {
+            self.assumptions.push(assumption.text());
+        }
+        for step in counterexample.steps {
+            // The violation gets a line of its own.
+            if step.restates(first) {
+                continue;
+            }
+            self.steps.push(Step {
+                event: step.event,
+                time_us: step.time_us,
+                text: step.sentence,
+                why: step.objection,
+            });
+        }
+    }
+
+    fn add_violations(&mut self, world: &ScenarioWorld) {
+        for violation in world.violations() {
+            let is_expected = world.scenario().expects_violation(violation.property);
+            let kind = if is_expected {
+                "Expected violation"
+            } else {
+                "Violation"
+            };
+            self.steps.push(Step {
+                event: violation.event,
+                time_us: violation.time.0,
+                text: format!("{kind} after event {}: {violation}", violation.event),
+                why: None,
+            });
+        }
+        self.steps.sort_by_key(|step| step.event);
+    }
+}
+
+/// Returns the status at the end, without the violation, which has a section of its own.
+fn status(world: &ScenarioWorld) -> String {
+    if world.capabilities().is_some() {
+        let (headline, details) = observed_status(world);
+        return format!("{headline} {details}").trim_end().to_owned();
+    }
+    let mut claims = cluster_status(world).claims;
+    claims.retain(|claim| !matches!(claim, Claim::Violated(_)));
+    i18n::join(claims.iter().map(Claim::text), " ")
+}
+
+impl OutageReport {
+    fn new(history: &RunHistory, outage: Outage, now: Time) -> OutageReport {
+        let conditions = history.conditions_during(outage);
+        OutageReport {
+            start_us: outage.start.0,
+            end_us: outage.end.map(|end| end.0),
+            duration_us: outage.length_us(now),
+            conditions: conditions.iter().map(ConditionsReport::from).collect(),
+        }
+    }
+}
+
+impl From<&Conditions> for ConditionsReport {
+    fn from(conditions: &Conditions) -> ConditionsReport {
+        ConditionsReport {
+            time_us: conditions.time.0,
+            faults: conditions.faults.iter().map(Claim::text).collect(),
+            obstacles: conditions.obstacles.iter().map(Claim::text).collect(),
+        }
+    }
+}
+
+impl From<&Tenure> for LeaderReport {
+    fn from(tenure: &Tenure) -> LeaderReport {
+        LeaderReport {
+            server: tenure.server.0,
+            term: tenure.term.0,
+            start_us: tenure.start.0,
+            end_us: tenure.end.map(|(time, _)| time.0),
+            text: text::tenure(tenure),
+        }
+    }
+}
+
+impl From<&ElectionSeries> for ElectionsReport {
+    fn from(series: &ElectionSeries) -> ElectionsReport {
+        ElectionsReport {
+            first_us: series.first.0,
+            last_us: series.last.0,
+            servers: series.servers.iter().map(|server| server.0).collect(),
+            elections: series.elections,
+            pre_votes: series.pre_votes,
+            text: text::elections(series),
+        }
+    }
+}

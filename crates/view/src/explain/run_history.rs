@@ -1,0 +1,233 @@
+//! Records the faults, leaders and elections of a whole run, for `raftworks run --explain`.
+//!
+//! Everything here is read from the simulator's state. Nothing is inferred: the history says which
+//! faults were active during an outage, and not which of them caused it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use raftworks_check::downtime::Outage;
+use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault, active_faults};
+use raftworks_sim::{Note, Role, ServerId, StepDownReason, Term, Time};
+
+use super::status::{Claim, fault_claim, obstacles};
+
+/// The faults, leaders and elections of a run so far.
+#[derive(Debug, Default)]
+pub struct RunHistory {
+    /// Every leadership, in the order of election. They overlap while an old leader has not heard
+    /// of its successor.
+    pub tenures: Vec<Tenure>,
+    /// The elections, in order.
+    pub elections: Vec<ElectionSeries>,
+    /// The conditions after each change, in order.
+    conditions: Vec<Conditions>,
+    /// The position in `tenures` of each current leader.
+    leaders: BTreeMap<ServerId, usize>,
+    /// The term of each current candidate or leader.
+    candidacies: BTreeMap<ServerId, Term>,
+}
+
+/// The faults of a cluster at one time, as its status words them.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Conditions {
+    /// The time at which the claims hold.
+    pub time: Time,
+    /// The active faults.
+    pub faults: Vec<Claim>,
+    /// A missing quorum, or a leadership transfer in progress.
+    pub obstacles: Vec<Claim>,
+}
+
+/// A period in which a server considered itself leader.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Tenure {
+    /// The leader.
+    pub server: ServerId,
+    /// Its term.
+    pub term: Term,
+    /// The time of its election.
+    pub start: Time,
+    /// When and how the period ended, if it has.
+    pub end: Option<(Time, TenureEnd)>,
+}
+
+/// The way in which a server stopped leading.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TenureEnd {
+    /// The server went down.
+    Crashed,
+    /// The server stepped down. Another implementation gives no reason.
+    SteppedDown(Option<StepDownReason>),
+}
+
+/// The elections and pre-votes that started between one new leader and the next.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct ElectionSeries {
+    /// The time at which the first one started.
+    pub first: Time,
+    /// The time at which the last one started.
+    pub last: Time,
+    /// The servers that started them.
+    pub servers: BTreeSet<ServerId>,
+    /// Number of times that a server became a candidate.
+    pub elections: usize,
+    /// Number of PreVote rounds. Those of another implementation are not counted.
+    pub pre_votes: usize,
+    /// Number of tenures that began before the series.
+    pub earlier_tenures: usize,
+}
+
+impl RunHistory {
+    /// Records the state of `world`. Call this before the first event and after every event.
+    pub fn observe(&mut self, world: &ScenarioWorld) {
+        self.observe_conditions(world);
+        // A single voter campaigns and wins in one event.
+        self.observe_elections(world);
+        self.observe_leaders(world);
+    }
+
+    /// Returns the conditions at the start of `outage`, and after each change of the faults in it.
+    pub fn conditions_during(&self, outage: Outage) -> Vec<Conditions> {
+        let begun = self
+            .conditions
+            .partition_point(|conditions| conditions.time <= outage.start);
+        let mut during: Vec<Conditions> = Vec::new();
+        for conditions in &self.conditions[begun.saturating_sub(1)..] {
+            if outage.end.is_some_and(|end| end <= conditions.time) {
+                break;
+            }
+            if during
+                .last()
+                .is_none_or(|last| last.faults != conditions.faults)
+            {
+                during.push(Conditions {
+                    time: conditions.time.max(outage.start),
+                    ..conditions.clone()
+                });
+            }
+        }
+        during
+    }
+
+    fn observe_conditions(&mut self, world: &ScenarioWorld) {
+        let new = Conditions::new(world);
+        // Simultaneous actions are one change.
+        self.conditions.pop_if(|last| last.time == new.time);
+        let has_changed = self
+            .conditions
+            .last()
+            .is_none_or(|last| last.faults != new.faults || last.obstacles != new.obstacles);
+        if has_changed {
+            self.conditions.push(new);
+        }
+    }
+
+    fn observe_elections(&mut self, world: &ScenarioWorld) {
+        for (server, note) in notes(world) {
+            if matches!(note, Note::PreElectionStarted { .. }) {
+                self.extend_series(*server, world.now()).pre_votes += 1;
+            }
+        }
+
+        // Compare roles, because another implementation writes no notes.
+        for host in world.hosts() {
+            let term = host.node().term();
+            if !host.is_up() || !matches!(host.node().role(), Role::Candidate | Role::Leader) {
+                self.candidacies.remove(&host.id());
+            } else if self.candidacies.insert(host.id(), term) != Some(term) {
+                self.extend_series(host.id(), world.now()).elections += 1;
+            }
+        }
+    }
+
+    /// Adds `server` to the current series, or starts one if a leader has been elected since.
+    fn extend_series(&mut self, server: ServerId, now: Time) -> &mut ElectionSeries {
+        let earlier_tenures = self.tenures.len();
+        if self
+            .elections
+            .last()
+            .is_none_or(|series| series.earlier_tenures != earlier_tenures)
+        {
+            self.elections.push(ElectionSeries {
+                first: now,
+                earlier_tenures,
+                ..ElectionSeries::default()
+            });
+        }
+        let current = self.elections.len() - 1;
+        let series = &mut self.elections[current];
+        series.last = now;
+        series.servers.insert(server);
+        series
+    }
+
+    fn observe_leaders(&mut self, world: &ScenarioWorld) {
+        for host in world.hosts() {
+            let server = host.id();
+            let term = host.node().term();
+            if let Some(&position) = self.leaders.get(&server) {
+                let tenure = &mut self.tenures[position];
+                if host.is_leader() && tenure.term == term {
+                    continue;
+                }
+                let end = if host.is_up() {
+                    TenureEnd::SteppedDown(step_down_reason(world, server))
+                } else {
+                    TenureEnd::Crashed
+                };
+                tenure.end = Some((world.now(), end));
+                self.leaders.remove(&server);
+            }
+            if host.is_leader() {
+                self.leaders.insert(server, self.tenures.len());
+                self.tenures.push(Tenure {
+                    server,
+                    term,
+                    start: world.now(),
+                    end: None,
+                });
+            }
+        }
+    }
+}
+
+impl Conditions {
+    fn new(world: &ScenarioWorld) -> Conditions {
+        let mut faults = active_faults(world);
+        // These statements rely on the rules and the internal state of our core.
+        let obstacles = if world.capabilities().is_none() {
+            obstacles(world, &faults)
+        } else {
+            faults.retain(|fault| {
+                !matches!(
+                    fault,
+                    ActiveFault::Servers(ServerFault::LogFull | ServerFault::Removed, _)
+                )
+            });
+            Vec::new()
+        };
+        Conditions {
+            time: world.now(),
+            faults: faults
+                .iter()
+                .map(|fault| fault_claim(world, fault))
+                .collect(),
+            obstacles,
+        }
+    }
+}
+
+fn notes(world: &ScenarioWorld) -> impl Iterator<Item = &(ServerId, Note)> {
+    world
+        .last_event()
+        .into_iter()
+        .flat_map(|event| &event.notes)
+}
+
+fn step_down_reason(world: &ScenarioWorld, leader: ServerId) -> Option<StepDownReason> {
+    notes(world).find_map(|(server, note)| match note {
+        Note::SteppedDown { reason, .. } if *server == leader => Some(*reason),
+        _ => None,
+    })
+}
