@@ -9,6 +9,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_fuzz::swarm;
+use raftworks_labs::crdt::comparison::APPS;
 use raftworks_labs::crdt::view as crdt;
 use raftworks_scenario::{Run, Scenario};
 use raftworks_view::scenarios;
@@ -36,8 +37,8 @@ fn digests() -> String {
         let (events, digest) = (outcome.events, outcome.digest);
         writeln!(lines, "swarm {seed} {events} {digest}").expect("text");
     }
-    for app in crdt::APP_ORDER {
-        let run = Run::new(app.scenario().expect("a scenario"), 1);
+    for app in APPS {
+        let run = Run::new(Arc::new(app.scenario().expect("a scenario")), 1);
         let outcome = crdt::comparison(&run).expect("a short run");
         let [raft, crdt] = outcome.reports.map(|report| report.digest);
         writeln!(lines, "crdt {} {raft} {crdt}", app.name()).expect("text");

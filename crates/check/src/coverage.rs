@@ -24,7 +24,7 @@ use raftworks_sim::{Effect, Event, EventKind, LossReason, MESSAGE_KINDS, Message
 use crate::safety::PROPERTIES;
 
 /// Labels of the per-message counters. A duplicated message counts as sent once per copy.
-const DELIVERY_OUTCOMES: [&str; 12] = [
+const DELIVERY_OUTCOMES: [&str; 11] = [
     "sent",
     "delivered",
     "lost",
@@ -35,7 +35,6 @@ const DELIVERY_OUTCOMES: [&str; 12] = [
     "corrupt",
     "forged",
     "replayed",
-    "expired",
     "too-many",
 ];
 
@@ -215,12 +214,11 @@ impl Coverage {
     }
 
     /// Returns the number of messages between servers that were rejected, by reason:
-    /// `[forged, replayed, too old, rate-limited]`.
-    pub fn rejected_message_counts(&self) -> [u64; 4] {
+    /// `[forged, replayed, rate-limited]`.
+    pub fn rejected_message_counts(&self) -> [u64; 3] {
         let reasons = [
             LossReason::Forged,
             LossReason::Replayed,
-            LossReason::TooOld,
             LossReason::RateLimited,
         ];
         reasons.map(|reason| {
@@ -309,8 +307,7 @@ fn loss_index(reason: LossReason) -> usize {
         LossReason::Corrupt => 5,
         LossReason::Forged => 6,
         LossReason::Replayed => 7,
-        LossReason::TooOld => 8,
-        LossReason::RateLimited => 9,
+        LossReason::RateLimited => 8,
     }
 }
 

@@ -138,16 +138,6 @@ enum Command {
         "plan timeouts --round-trip 12ms",
     ))]
     Plan(Plan),
-    /// Simulate network and Byzantine attacks
-    #[command(after_help = examples!(
-        "attack",
-        "attack replay-heartbeat",
-        "attack double-vote --evidence evidence.json",
-    ))]
-    Attack(lab::attack::AttackArguments),
-    /// Compare Raft with CRDTs (eventual consistency)
-    #[command(after_help = examples!("crdt bank", "crdt likes --compare-sync"))]
-    Crdt(lab::crdt::CrdtArguments),
     /// Render a run or recording as a static or animated SVG
     #[command(after_help = examples!(
         "render scenarios/leader-crash.raft --at 1s -o crash.svg",
@@ -233,8 +223,6 @@ fn main() -> ExitCode {
         Command::Plan(Plan::Quorum(arguments)) => lab::plan::quorum::run(&arguments),
         Command::Plan(Plan::Timeouts(arguments)) => lab::plan::timeouts::run(&arguments),
         Command::Plan(Plan::Leader(arguments)) => lab::plan::leader::run(&arguments),
-        Command::Attack(arguments) => lab::attack::run(&arguments),
-        Command::Crdt(arguments) => lab::crdt::run(&arguments),
         Command::Render(arguments) => render::run(&arguments),
         Command::Link(arguments) => link::run(&arguments),
         Command::Mdbook(arguments) => mdbook::run(&arguments),

@@ -220,33 +220,6 @@ fn availability_counts_the_servers_that_are_down_and_is_never_rounded_to_certain
 }
 
 #[test]
-fn a_spare_server_does_not_hide_a_partition() {
-    let path = inline(
-        "servers 4; until 4s; members 1 2 3; client near 1 every 400ms; \
-         client near 2 every 400ms; at 1s partition 1 | 2 3; at 2s heal",
-    );
-    let output = raftworks(&["crdt", "seats", "--scenario", &path]);
-    for row in ["partition {1} ", "partition {2, 3} ", "Catch-up"] {
-        assert!(stdout(&output).contains(row), "{}", stdout(&output));
-    }
-    assert!(stderr(&output).contains("relay updates"));
-}
-
-#[test]
-fn every_outcome_of_a_custom_attack_has_a_reason() {
-    for (steps, reason) in [
-        ("at 1s crash 2 3", "No leader could commit for 2s."),
-        ("at 1s tap all -> all; at 2s write x=1", "The attacker read"),
-        ("at 1s tap all -> all; at 2s write x=1", "were encrypted"),
-        ("at 1s cut 3 -> all", "no outage lasted 2s"),
-    ] {
-        let path = inline(&format!("servers 3; until 4s; at 10ms timeout 1; {steps}"));
-        let output = stdout(&raftworks(&["attack", "--scenario", &path]));
-        assert!(output.contains(reason), "{output}");
-    }
-}
-
-#[test]
 fn comparisons_warn_about_per_server_settings_that_take_precedence() {
     let path = inline("servers 3; until 1s; server 2 heartbeat 20ms; server 3 pre-vote on");
     let sweep = "heartbeat 9ms,30ms";

@@ -85,11 +85,11 @@ fn failures_are_reported_with_their_seed() {
 
 #[test]
 fn protection_option_applies_to_generated_scenarios() {
-    let signed = ["--seeds", "0..20", "--protection", "signatures"];
-    let outcome = fuzz(&signed);
+    let encrypted = ["--seeds", "0..20", "--protection", "encryption"];
+    let outcome = fuzz(&encrypted);
     assert_eq!(outcome["ok"], true, "{outcome:#}");
-    assert_eq!(outcome["source"], "swarm with protection signatures");
-    assert_ne!(outcome["digest"], fuzz(&signed[..2])["digest"]);
+    assert_eq!(outcome["source"], "swarm with protection encryption");
+    assert_ne!(outcome["digest"], fuzz(&encrypted[..2])["digest"]);
 }
 
 /// Merging the ranges from several machines gives the same result as one run over all seeds.

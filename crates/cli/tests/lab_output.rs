@@ -1,11 +1,6 @@
-//! Tests that the `PASSED` or `FAILED` line of `plan`, `bench` and `attack` matches the exit code,
-//! and that the book's table of attack outcomes matches the simulator.
+//! Tests that the `PASSED` or `FAILED` line of `plan` and `bench` matches the exit code.
 
-use raftworks_labs::security;
-use raftworks_labs::security::view::{AttackOutcome, THREATS};
-use raftworks_sim::PROTECTIONS;
-
-use crate::common::{file, raftworks, stderr, stdout, temp_path};
+use crate::common::{file, raftworks, stderr, stdout};
 
 /// Runs a command and asserts its exit code and the verdict on its last line.
 fn assert_verdict(arguments: &[&str], passes: bool) {
@@ -68,51 +63,4 @@ fn bench_overrides_a_title() {
     ]);
     assert!(output.status.success(), "{}", stderr(&output));
     assert!(stdout(&output).contains("title \"New\""));
-}
-
-#[test]
-fn verifying_evidence_ends_with_a_verdict() {
-    let path = temp_path("evidence.json");
-    assert!(
-        raftworks(&["attack", "double-vote", "--evidence", &path])
-            .status
-            .success()
-    );
-    assert_verdict(&["attack", "--verify", &path], true);
-
-    let text = std::fs::read_to_string(&path).unwrap();
-    let mut evidence: serde_json::Value = serde_json::from_str(&text).unwrap();
-    evidence["statements"][1] = evidence["statements"][0].clone();
-    let forged = file("forged.json", evidence.to_string().as_bytes());
-    assert_verdict(&["attack", "--verify", &forged], false);
-}
-
-#[test]
-fn the_book_lists_every_attack_with_its_outcome() {
-    let book = include_str!("../../../docs/threats.md");
-    for threat in THREATS {
-        // `attacks_have_their_expected_outcomes` checks these against the simulator.
-        let outcomes = threat.expected();
-        let is_safe = |outcome: &AttackOutcome| {
-            matches!(outcome, AttackOutcome::Stopped | AttackOutcome::Harmless)
-        };
-        let defense = match outcomes.iter().position(is_safe) {
-            Some(0) => "Not needed",
-            Some(level) => security::labels::protection_name(PROTECTIONS[level]),
-            None if outcomes.contains(&AttackOutcome::Caught) => "None, but caught",
-            None => "None",
-        };
-        let start = format!("| **{}**", threat.name());
-        let end = format!(
-            "| {} | {defense} |",
-            security::labels::outcome_name(outcomes[0])
-        );
-        let is_listed = book
-            .lines()
-            .any(|row| row.starts_with(&start) && row.ends_with(&end));
-        assert!(
-            is_listed,
-            "docs/threats.md has no row {start} \u{2026} {end}"
-        );
-    }
 }

@@ -3,6 +3,9 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
+use raftworks_labs::security::{AttackOutcome, THREATS};
+use raftworks_sim::Protection;
+
 use crate::common::{file, json, raftworks, raftworks_with_stdin, scenario, stderr, stdout};
 
 #[test]
@@ -392,6 +395,32 @@ fn member_that_keeps_lagging_is_named() {
     let path = file("lagging.raft", text.as_bytes());
     let output = stdout(&raftworks(&["run", &path, "--explain"]));
     assert!(output.contains("S3 lacks committed"), "{output}");
+}
+
+#[test]
+fn compares_an_application_with_crdts() {
+    // Snapshots replace the entries from which the Raft side is computed.
+    for options in ["", "option snapshots 2\n"] {
+        let text = [include_str!("../../../scenarios/crdt/bank.raft"), options].concat();
+        let run = json(&["run", &file("bank.raft", text.as_bytes()), "--json"]);
+        let bank = &run["crdt"];
+        assert_eq!(bank["raft"]["digest"], run["digest"]);
+        assert_eq!(bank["raft"]["final_value"], 20);
+        assert_eq!(bank["crdt"]["final_value"], -60);
+        assert_eq!(bank["crdt"]["conflicts"][0]["client"], 2);
+        assert_eq!(bank["sides"][0]["raft"]["rejected"], 1);
+        assert_eq!(bank["sides"][1]["raft"]["accepted"], 1);
+        assert_eq!(bank["sides"][0]["crdt"]["accepted"], 1);
+    }
+}
+
+#[test]
+fn every_attack_runs_by_name() {
+    for threat in THREATS {
+        let output = raftworks(&["run", threat.name()]);
+        let is_unsafe = threat.outcome(Protection::Off) == AttackOutcome::Unsafe;
+        assert_eq!(output.status.code(), Some(is_unsafe.into()), "{threat:?}");
+    }
 }
 
 #[test]

@@ -6,13 +6,13 @@
 
 use std::sync::Arc;
 
+use raftworks_check::Coverage;
 use raftworks_check::liveness::LivenessVerdict;
-use raftworks_check::{Coverage, Property};
 use raftworks_fuzz::swarm::SwarmResult;
 use raftworks_fuzz::{SwarmProfile, Verdict, swarm};
 use raftworks_scenario::Scenario;
 use raftworks_sim::{
-    ClusterSettings, DelayDistribution, Protection, Rule, ServerId, ServerOverride, Setting,
+    ClusterSettings, DelayDistribution, Protection, ServerId, ServerOverride, Setting,
 };
 
 /// Returns the seed range from `SWARM_SEEDS`, or `0..120` by default.
@@ -37,12 +37,11 @@ fn is_clean(outcome: &SwarmResult) -> bool {
 fn describe_failure(outcome: &SwarmResult) -> String {
     let violations = outcome.violations.iter().map(ToString::to_string);
     let finding = outcome.abort_reason.iter().map(ToString::to_string);
-    let proofs = outcome.proofs.iter().map(ToString::to_string);
     let liveness = match &outcome.liveness {
         Some(verdict) => verdict.to_string(),
         None => "the recovery phase was not reached".to_owned(),
     };
-    let all = violations.chain(finding).chain(proofs).chain([liveness]);
+    let all = violations.chain(finding).chain([liveness]);
     all.collect::<Vec<_>>().join("; ")
 }
 
@@ -147,33 +146,19 @@ fn former_failures_pass() {
     }
 }
 
-const SIGNATURES: Setting = Setting::Protection(Protection::Signatures);
+const ENCRYPTION: Setting = Setting::Protection(Protection::Encryption);
 
-/// `raftworks fuzz --protection signatures` runs the same check with more seeds.
+/// `raftworks fuzz --protection encryption` runs the same check with more seeds.
 #[test]
-fn signatures_never_accuse_an_honest_server() {
+fn message_protection_does_not_harm_an_honest_cluster() {
     let mut failures = Vec::new();
     for seed in seeds() {
-        let outcome = swarm::generate(seed, &SwarmProfile::default(), &[SIGNATURES], None).1;
+        let outcome = swarm::generate(seed, &SwarmProfile::default(), &[ENCRYPTION], None).1;
         if !is_clean(&outcome) {
             failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
-
-#[test]
-fn signatures_prove_double_voting() {
-    let proves_equivocation = |seed: &u64| {
-        let rule = Rule::find("one-vote").unwrap();
-        let settings = [SIGNATURES, Setting::Rule(rule, false)];
-        // The second vote is still in flight when the violation is detected, so target another
-        // property to keep the run going.
-        let stop_at = Some(Property::LogMatching);
-        let outcome = swarm::generate(*seed, &SwarmProfile::default(), &settings, stop_at).1;
-        !outcome.proofs.is_empty() && !is_clean(&outcome)
-    };
-    assert!((0..40).any(|seed| proves_equivocation(&seed)));
 }
 
 /// Gives servers differing settings and slow state machines, without changing the rest of the

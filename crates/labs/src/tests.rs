@@ -88,7 +88,7 @@ fn changes() -> [(UiChange, &'static str); 8] {
     };
     let (timing, baseline) = (Some(ElectionTiming::PAPER), Some(ElectionTiming::PAPER));
     let timeouts = TimeoutParameters::default().with(ConditionField::RoundTrip, "80ms");
-    let (threat, protection) = (Threat::DoubleVote, Protection::Signatures);
+    let (threat, protection) = (Threat::DoubleVote, Protection::Encryption);
     [
         (
             QuorumQuestion::Failures(what_if).into_change(),

@@ -96,8 +96,8 @@ syntax_elements! {
     Lease: "drift and a percentage, or off",
     Backoff: "redraw, exponential, candidates or both",
     LimitName: "the name of a limit",
-    Application: "cart, likes, bank, seats, name or configuration",
-    Protection: "off, mac, anti-replay, encryption or signatures",
+    Application: "bank, likes or seats",
+    Protection: "off, mac, anti-replay or encryption",
     LinkChange: "a link property: latency, loss, duplicate, \u{2026}",
     MessageKind: "a message type",
     ForgedKind: "a message that can be forged: append, append-reply, vote-request, vote-reply, \

@@ -168,7 +168,7 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
         }
         // Only the message kind, which is already hashed, is known. An external message shows in
         // the state of its receiver.
-        Packet::Key { .. } | Packet::External(_) => {}
+        Packet::External(_) => {}
     }
 }
 

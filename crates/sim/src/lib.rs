@@ -67,7 +67,6 @@ pub use message::{
     Tampering,
 };
 pub use net::link::Link;
-pub use net::security::{Equivocation, EquivocationProof};
 pub use observer::Observer;
 pub use raftworks_core::{
     AppendRefusal, Backoff, Body, ChangeRefusal, CommitReason, ConfigError, Configuration,

@@ -1,4 +1,4 @@
-//! Tests of the network: the key exchange, and the IDs of duplicated messages.
+//! Tests of the network: protected messages, and the IDs of duplicated messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -30,31 +30,6 @@ fn arrivals(text: &str, from_us: u64) -> BTreeMap<(ServerId, ServerId), Vec<Mess
     arrivals
 }
 
-const HANDSHAKE: [MessageKind; 2] = [MessageKind::KeyRequest, MessageKind::KeyReply];
-
-#[test]
-fn handshake_precedes_all_other_messages() {
-    let text = "servers 5\nuntil 3s\noption protection encryption\nduplicate 50%\n\n\
-                at 1s crash 1\nat 1.1s restart 1\nat 2s rotate-keys\n";
-    let initial = arrivals(text, 0);
-    assert!(initial.len() >= 4);
-    assert!(
-        initial.values().all(|kinds| kinds.starts_with(&HANDSHAKE)),
-        "{initial:?}"
-    );
-    let after_restart = arrivals(text, 1_100_000);
-    let mut after_restart = after_restart.iter().filter(|((one, _), _)| one.0 == 1);
-    assert!(after_restart.all(|(_, kinds)| kinds.starts_with(&HANDSHAKE)));
-    // Messages sent before the rotation may arrive before the new handshake does.
-    let after_rotation = arrivals(text, 2_000_000);
-    assert!(
-        after_rotation
-            .values()
-            .all(|kinds| kinds.contains(&MessageKind::KeyReply)),
-        "{after_rotation:?}"
-    );
-}
-
 #[test]
 fn clogged_links_hold_protected_messages() {
     for protection in ["mac", "encryption"] {
@@ -65,14 +40,14 @@ fn clogged_links_hold_protected_messages() {
 }
 
 #[test]
-fn unanswered_handshake_is_retried() {
-    let text =
-        "servers 3\nuntil 3s\noption protection signatures\n\nat 0s cut all -> all\nat 1s heal\n";
-    let arrivals = arrivals(text, 0);
-    assert!(
-        arrivals.len() >= 2 && arrivals.values().all(|kinds| kinds.starts_with(&HANDSHAKE)),
-        "{arrivals:?}"
-    );
+fn a_message_that_the_attacker_holds_arrives_only_after_its_release() {
+    let held = "servers 2\nuntil 2s\nlatency 100ms\nelection-timeout 5s..6s\n\
+                at 1ms campaign 1\nat 50ms hold vote-request from 1 to 2\n";
+    assert_eq!(arrivals(held, 0), BTreeMap::new());
+
+    let released = format!("{held}at 1s release vote-request from 1 to 2\n");
+    let arrived = &arrivals(&released, 1_000_000)[&(ServerId(1), ServerId(2))];
+    assert_eq!(arrived[0], MessageKind::RequestVote);
 }
 
 #[test]

@@ -418,7 +418,6 @@ fn sentences_state_only_what_was_observed() {
         "because",
         "resets its",
         "no effect",
-        "Key exchange",
         "heartbeats",
     ];
     let mut seen = [false; 4];

@@ -86,7 +86,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
         <div class="viewport">
             <main {class}>
                 if let Some(lazy) = lazy.filter(|_| embedding.views == [EmbedView::Crdt]) {
-                    { (lazy.crdt_lab)(ui) }
+                    { (lazy.crdt_embed)(ui) }
                 } else if ui.state.is_recording {
                     if let Some(recording) = recording {
                         { (recording.render)(ui, Part::Caption) }

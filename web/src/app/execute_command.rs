@@ -1,12 +1,11 @@
 //! Executes the commands that buttons, menus, keyboard shortcuts and the command palette emit.
 
-use raftworks_labs::{crdt, quorum};
+use raftworks_labs::quorum;
 use raftworks_view::app::commands::{BuildCommand, ImageFormat, PlaybackCommand, UiCommand};
-use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
 use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::selection;
-use raftworks_view::timeline::playback_rate::{DEFAULT_SPEED, PlaybackRate, next_speed};
+use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
 use yew::prelude::*;
 
 use super::StateStore;
@@ -55,12 +54,6 @@ pub(super) fn execute_command(
             }
             if next.tab != state.tab || matches!(change, UiChange::SwitchTab(_)) {
                 tabs::enter(player, next.tab);
-                let has_app = player.with(|run, _| run.scenario().cluster.application.is_some());
-                if has_app && next.tab != crdt::TAB && next.tab.belongs_to(Tab::Labs) {
-                    // The other labs cannot show an application.
-                    player.open_new_cluster(DEFAULT_SERVERS);
-                    player.set_speed(DEFAULT_SPEED);
-                }
             }
             dispatcher.dispatch(change);
         }
@@ -120,7 +113,6 @@ pub(super) fn execute_command(
 }
 
 fn execute_playback_command(player: &Player, state: &AppState, command: PlaybackCommand) {
-    let has_cues = state.tab == crdt::TAB;
     let faster = |faster| {
         let speed = next_speed(player.playhead().speed, faster);
         player.set_playback_rate(PlaybackRate::Fixed(speed));
@@ -128,7 +120,6 @@ fn execute_playback_command(player: &Player, state: &AppState, command: Playback
     match command {
         PlaybackCommand::Toggle if player.is_waiting_for_reading() => player.skip_reading_time(),
         PlaybackCommand::Toggle => player.toggle(),
-        PlaybackCommand::Forward if has_cues => player.next_caption(),
         PlaybackCommand::Forward => {
             if !(state.is_presenting && player.next_step()) {
                 player.step_forward();
@@ -137,7 +128,7 @@ fn execute_playback_command(player: &Player, state: &AppState, command: Playback
         PlaybackCommand::Back | PlaybackCommand::PreviousStep if state.tab == Tab::Learn => {
             learn::back(player);
         }
-        PlaybackCommand::Back if has_cues || state.is_presenting => player.previous_caption(),
+        PlaybackCommand::Back if state.is_presenting => player.previous_caption(),
         PlaybackCommand::Back => player.step_back(),
         PlaybackCommand::NextStep => next_step(player),
         PlaybackCommand::PreviousStep => {

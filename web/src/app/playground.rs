@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use raftworks_labs::crdt;
 use raftworks_scenario::{Details, Run};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
@@ -205,7 +204,7 @@ impl RunKind {
 }
 
 /// Shows the tab in which the player has opened a run, whether that came from a link, a file, the
-/// editor or the JavaScript API. Only the Raft vs. CRDTs lab can show a run with an application.
+/// editor or the JavaScript API.
 #[hook]
 fn use_players_tab(ui: &UiContext) {
     let player = &ui.player;
@@ -213,10 +212,7 @@ fn use_players_tab(ui: &UiContext) {
         player,
         UpdateRate::EveryFrame,
         player.clone(),
-        |player, run, _| match player.tab() {
-            Tab::Labs if run.scenario().cluster.application.is_some() => crdt::TAB,
-            tab => tab,
-        },
+        |player, _, _| player.tab(),
     );
     let ui = ui.clone();
     use_effect_with(*tab, move |&tab| {

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use raftworks_labs::security::view::AttackCase;
-use raftworks_labs::{LAB_TABS, LabParameters, crdt};
+use raftworks_labs::{LAB_TABS, LabParameters};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::share_link::{self, RECORDING_FILE};
 use raftworks_view::app::state::{AppState, Tab, UiChange};
@@ -57,9 +57,7 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
         named
     } else {
         player.open_fragment(fragment)?;
-        if player.with(|run, _| run.scenario().cluster.application.is_some()) {
-            crdt::TAB
-        } else if named.belongs_to(player.tab()) {
+        if named.belongs_to(player.tab()) {
             named
         } else {
             player.tab()

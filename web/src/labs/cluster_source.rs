@@ -10,7 +10,6 @@ use raftworks_view::app::state::Tab;
 use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
 use yew::prelude::*;
 
-use super::crdt;
 use crate::components::{UiContext, use_view_model};
 use crate::player::{Player, UpdateRate};
 
@@ -43,7 +42,6 @@ fn example(tab: Tab) -> Option<Scenario> {
 pub(super) fn load(player: &Player, tab: Tab, uses_my_cluster: bool) {
     match tab {
         Tab::LAB_REPLAY => return,
-        raftworks_labs::crdt::TAB => return crdt::restart(player, uses_my_cluster),
         _ if uses_my_cluster => player.open_copy_of_explore(),
         _ => {
             player.pause();
@@ -57,28 +55,21 @@ pub(super) fn load(player: &Player, tab: Tab, uses_my_cluster: bool) {
 /// Returns the source of the cluster that the open lab shows.
 #[hook]
 pub(super) fn use_cluster_source(ui: &UiContext) -> ClusterSource {
-    let key = (
-        ui.player.clone(),
-        ui.state.tab,
-        ui.state.lab_uses_my_cluster,
-    );
     *use_view_model(
         &ui.player,
         UpdateRate::Throttled,
-        key,
-        |(player, tab, uses_my_cluster), run, _| source(player, *tab, run, *uses_my_cluster),
+        (ui.player.clone(), ui.state.tab),
+        |(player, tab), run, _| source(player, *tab, run),
     )
 }
 
-fn source(player: &Player, tab: Tab, run: &Run, uses_my_cluster: bool) -> ClusterSource {
+fn source(player: &Player, tab: Tab, run: &Run) -> ClusterSource {
     let is_copy = |own: &Run, _| {
         own.scenario() == run.scenario()
             && own.seed() == run.seed()
             && own.actions() == run.actions()
     };
-    if tab == raftworks_labs::crdt::TAB {
-        crdt::source(player, run, uses_my_cluster)
-    } else if player.with_explore_run(is_copy) {
+    if player.with_explore_run(is_copy) {
         ClusterSource::Explore
     } else if example(tab).is_some_and(|scenario| scenario.to_string() == player.scenario_text()) {
         ClusterSource::Example

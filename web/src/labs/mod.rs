@@ -4,11 +4,11 @@
 pub(crate) mod bar;
 mod cluster_source;
 pub(crate) mod crdt;
-mod equivocation_proof;
 mod experiment_forms;
 mod experiment_page;
 mod export;
 mod gallery;
+mod menu;
 mod quorum;
 mod security;
 mod trial_scheduler;
@@ -48,7 +48,7 @@ fn LabPage(props: &LabPageProps) -> Html {
     match ui.state.tab {
         Tab::Labs => gallery::render(ui),
         TOLERANCE_TAB | PLACEMENT_TAB | PLAN_TAB | SIZES_TAB => quorum::render(ui),
-        raftworks_labs::crdt::TAB => crdt::render(ui),
+        raftworks_labs::crdt::CrdtParameters::TAB => crdt::render(ui),
         AttackCase::TAB => security::render(ui),
         _ => experiment_forms::page(ui),
     }

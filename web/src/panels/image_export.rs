@@ -1,7 +1,6 @@
 //! Saves a view of the simulation, such as the cluster drawing, as an SVG or PNG image for slides
 //! and documents. The image shows the run at the current playback position.
 
-use raftworks_labs::crdt::view as crdt;
 use raftworks_sim::Time;
 use raftworks_view::app::commands::ImageFormat;
 use raftworks_view::cluster::Viewport;
@@ -20,12 +19,6 @@ const IMAGE_SIZE_PX: (f64, f64) = (1_200.0, 800.0);
 pub(crate) fn export_image(player: &Player, subject: ImageSubject, format: ImageFormat) {
     let svg = player.with(|run, playhead| {
         let now = Time(playhead.time_us);
-        if subject == ImageSubject::Cluster
-            && let Some(comparison) = crdt::comparison(run)
-        {
-            return crdt::draw(&crdt::view(&comparison, now), IMAGE_SIZE_PX)
-                .to_svg(&run.scenario().title);
-        }
         let options = RecordOptions {
             subject,
             viewport: Viewport {

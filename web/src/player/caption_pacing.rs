@@ -154,24 +154,19 @@ impl Player {
         self.0.pacer.start_caption(&self.0.run.borrow());
     }
 
-    /// Pauses and seeks to the next caption or cue. Steps by one event if there is none.
+    /// Pauses and seeks to the next caption. Steps by one event if there is none.
     pub fn next_caption(&self) {
         let next = self.with(|run, _| until_next_caption(run));
-        let cue = self.0.cues.borrow().after(self.playhead().time_us);
-        match (next, cue) {
-            (Some((number, _)), _) => {
+        match next {
+            Some((number, _)) => {
                 self.0.playing.set(false);
                 self.seek(number + 1);
             }
-            (None, Some(us)) => {
-                self.pause();
-                self.seek_time(us);
-            }
-            (None, None) => self.step_forward(),
+            None => self.step_forward(),
         }
     }
 
-    /// Pauses and seeks to the previous caption or cue, if there is one.
+    /// Pauses and seeks to the previous caption, if there is one.
     pub fn previous_caption(&self) {
         self.0.playing.set(false);
         let before = self.with(|run, _| {
@@ -183,11 +178,8 @@ impl Player {
             let mut captions = captions.map(|mark| mark.number + 1);
             captions.find(|&at| at < moment)
         });
-        let cue = self.0.cues.borrow().before(self.playhead().time_us);
         if let Some(at) = before {
             self.seek(at);
-        } else if let Some(us) = cue {
-            self.seek_time(us);
         }
     }
 
@@ -296,7 +288,7 @@ mod tests {
 
     #[test]
     fn violation_waits_for_the_caption_to_be_read() {
-        let text = raftworks_labs::security::view::Threat::DoubleVote.text();
+        let text = raftworks_labs::security::Threat::DoubleVote.text();
         let player = Player::new();
         player.open_text(text).unwrap();
         player.set_playback_rate(PlaybackRate::Reading);

@@ -72,12 +72,8 @@ impl Player {
             let speed = self.speed();
             self.0.pacer.tick(wall_ms);
             let now_us = self.0.time_us.get();
-            let limit = self.0.cues.borrow_mut().tick(now_us as u64, wall_ms);
             let change_us = self.pending_change().map(|change| change.time_us);
-            let limit = [limit, self.clip().end_us, change_us]
-                .into_iter()
-                .flatten()
-                .min();
+            let limit = [self.clip().end_us, change_us].into_iter().flatten().min();
             let max_us = limit.map_or(f64::MAX, |us| (us as f64 - now_us).max(0.0));
             self.advance(
                 playback_rate::advance_us(wall_ms, speed).min(max_us),

@@ -23,7 +23,6 @@ mod prompts;
 mod recording;
 mod replay;
 mod steps;
-mod tab_captions;
 mod tabs;
 mod undo;
 
@@ -91,7 +90,6 @@ struct Inner {
     loading: Cell<Option<(u64, u64)>>,
     /// Generation and moment at which the last link opened.
     link_position: Cell<Option<(u64, u64)>>,
-    cues: RefCell<tab_captions::Cues>,
     steps: steps::StepState,
     search: event_search::SearchState,
     /// Incremented whenever the event history is replaced or rewritten.
@@ -173,7 +171,6 @@ impl Player {
             replay_scheduler: TaskTimer::default(),
             loading: Cell::default(),
             link_position: Cell::default(),
-            cues: RefCell::default(),
             steps: steps::StepState::default(),
             search: event_search::SearchState::default(),
             generation: Cell::new(0),

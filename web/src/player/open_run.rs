@@ -42,7 +42,7 @@ impl Player {
     /// error, the player is unchanged.
     pub fn open_text(&self, text: &str) -> Result<(), ParseError> {
         let scenario = Scenario::parse(text)?;
-        self.switch_to_tab_for(&scenario, Tab::Explore);
+        self.show_tab(Tab::Explore);
         let source = ScenarioSource::Text(text.to_owned());
         self.open(unplayed(scenario, source), HistoryStep::Open);
         Ok(())
@@ -82,11 +82,10 @@ impl Player {
         self.close_live();
     }
 
-    /// Switches to `tab`, unless only a lab can show `scenario`.
-    fn switch_to_tab_for(&self, scenario: &Scenario, tab: Tab) {
-        let has_application = scenario.cluster.application.is_some();
+    /// Switches to `tab`'s own run. An embed has no tabs.
+    fn show_tab(&self, tab: Tab) {
         if !self.0.is_embed.get() {
-            self.switch_tab(if has_application { Tab::Labs } else { tab });
+            self.switch_tab(tab);
         }
         self.show_own_run();
     }
@@ -103,7 +102,7 @@ impl Player {
 
     fn open_decoded_link(&self, link: ShareLink, tab: Tab) -> Result<(), LinkError> {
         let run = link.unplayed_run()?;
-        self.switch_to_tab_for(run.scenario(), tab);
+        self.show_tab(tab);
         self.cancel_replay();
         self.0.playing.set(false);
         // Keep the other branches when the user navigates back to a link into the same tree.

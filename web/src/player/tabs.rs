@@ -234,9 +234,6 @@ mod tests {
     fn links_and_texts_open_in_the_right_tab() {
         let player = player();
         let own = link(&player);
-        let application = raftworks_labs::crdt::view::APP_ORDER[0].scenario().unwrap();
-        player.open_text(&application.to_string()).unwrap();
-        assert_eq!(player.tab(), Tab::Labs);
         for (fragment, tab) in [
             ("tab=learn&v=2&scenario=leader-election", Tab::Learn),
             ("tab=break-it&v=2&scenario=leader-election", Tab::BreakIt),

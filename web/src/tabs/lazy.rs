@@ -57,7 +57,7 @@ pub(crate) struct LazyModule {
     /// Loads the open lab's cluster, and renders the lab or the gallery if the flag is set.
     pub(crate) lab_page: fn(&UiContext, bool) -> Html,
     /// Renders the Raft vs. CRDTs comparison, for embeds.
-    pub(crate) crdt_lab: fn(&UiContext) -> Html,
+    pub(crate) crdt_embed: fn(&UiContext) -> Html,
     /// Performs a request inside a Web Worker.
     pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
     /// Copies the current run into Explore.
@@ -83,7 +83,7 @@ fn entry_points() -> LazyModule {
         render_counterexample: counterexample::render_counterexample,
         break_it: break_it::render,
         disable_rule: break_it::disable_rule,
-        crdt_lab: labs::crdt::render,
+        crdt_embed: labs::crdt::embed,
         lab_bar: labs::bar::render,
         lab_page: labs::page,
         serve_request: crate::labs::trial_worker::serve_request,

@@ -271,13 +271,6 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
             detail: violation.detail.to_string(),
         })
         .collect();
-    failures.extend(outcome.proofs.iter().map(|proof| FuzzFailure {
-        seed,
-        property: "Equivocation".to_owned(),
-        event: proof.event,
-        time_us: proof.time.0,
-        detail: proof.to_string(),
-    }));
     let failure_at_end = |property: &str, detail: String| FuzzFailure {
         seed,
         property: property.to_owned(),

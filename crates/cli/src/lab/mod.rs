@@ -1,11 +1,8 @@
-//! The commands that run experiments on Raft clusters or help to plan one: `bench`, `plan`,
-//! `attack` and `crdt`.
+//! The commands that run experiments on Raft clusters or help to plan one: `bench` and `plan`.
 //!
 //! The computations are in `raftworks-labs`. These modules parse arguments and format results.
 
-pub(crate) mod attack;
 pub(crate) mod bench;
-pub(crate) mod crdt;
 mod experiment_output;
 mod experiment_runner;
 pub(crate) mod plan;

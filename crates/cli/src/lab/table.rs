@@ -15,7 +15,7 @@ pub(super) fn cell(value: f64) -> String {
 }
 
 /// Builds a table row from fixed text.
-pub(super) fn cells<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+pub(crate) fn cells<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     texts.into_iter().map(str::to_owned).collect()
 }
 

@@ -152,7 +152,6 @@ fn reason_name(reason: LossReason) -> &'static str {
         LossReason::Corrupt => "corrupt",
         LossReason::Forged => "forged",
         LossReason::Replayed => "replayed",
-        LossReason::TooOld => "expired",
         LossReason::RateLimited => "too-many",
     }
 }

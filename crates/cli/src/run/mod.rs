@@ -7,6 +7,7 @@
 //! - `skipped_steps`: steps that were skipped or never triggered.
 //! - `program`: the parts for another implementation.
 
+mod crdt;
 mod events;
 mod explain;
 mod program;

@@ -52,29 +52,25 @@ struct RunReport<'a> {
     implementation: Option<serde_json::Value>,
 }
 
-/// Counts of intercepted commands and rejected messages, and the servers that equivocated.
+/// Counts of intercepted commands and rejected messages.
 #[derive(Serialize)]
 struct AttackReport {
     commands_read: u64,
     commands_hidden: u64,
     forged: u64,
     replayed: u64,
-    expired: u64,
     rate_limited: u64,
-    equivocators: Vec<u64>,
 }
 
 impl AttackReport {
     fn from_world(world: &ScenarioWorld) -> Option<AttackReport> {
-        let [forged, replayed, expired, rate_limited] = world.coverage().rejected_message_counts();
+        let [forged, replayed, rate_limited] = world.coverage().rejected_message_counts();
         let report = AttackReport {
             commands_read: world.commands_read(),
             commands_hidden: world.commands_hidden(),
             forged,
             replayed,
-            expired,
             rate_limited,
-            equivocators: world.proofs().iter().map(|proof| proof.culprit.0).collect(),
         };
         let is_protected = world.settings().options.protection != Protection::Off;
         (is_protected || report.commands_read + report.commands_hidden + rate_limited > 0)
@@ -138,7 +134,7 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             })
             .collect(),
         attack: AttackReport::from_world(world),
-        crdt: result.crdt.as_ref().map(crate::lab::crdt::as_json),
+        crdt: result.crdt.as_ref().map(super::crdt::as_json),
         skipped: &result.skipped,
         waiting: skipped_steps::untriggered_lines(world),
         linearizability: LinearizabilityReport::new(world),
@@ -222,7 +218,7 @@ pub(crate) fn text(result: &RunResult) -> String {
         result
             .crdt
             .iter()
-            .map(|comparison| crate::lab::crdt::text(comparison) + "\n"),
+            .map(|comparison| super::crdt::text(comparison) + "\n"),
     );
     let disabled_rules: Vec<&str> = world
         .ever_disabled_rules()
@@ -350,15 +346,11 @@ fn add_attack(out: &mut String, world: &ScenarioWorld) {
     let rejected = world.coverage().rejected_message_counts().into_iter().zip([
         "forged",
         "replayed",
-        "expired",
         "over the rate limit",
     ]);
     for (count, reason) in rejected.filter(|(count, _)| *count > 0) {
         let messages = counted(count as usize, "message");
         let _ = writeln!(out, "{messages} rejected as {reason}");
-    }
-    for proof in world.proofs() {
-        let _ = writeln!(out, "{proof}");
     }
 }
 

@@ -42,7 +42,7 @@ use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_check::{Coverage, Property, Violation, ViolationDetail};
 use raftworks_core::{ServerId, Time};
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{AbortReason, Action, Digest, EquivocationProof, EventKind, Setting};
+use raftworks_sim::{AbortReason, Action, Digest, EventKind, Setting};
 
 use self::faults::FaultKind;
 use self::injector::FaultInjector;
@@ -90,8 +90,6 @@ pub struct SwarmResult {
     pub violations: Vec<Violation>,
     /// The reason that the run was aborted, if it was.
     pub abort_reason: Option<AbortReason>,
-    /// Proofs of equivocation, if messages are signed.
-    pub proofs: Vec<EquivocationProof>,
     /// Result of the liveness check, or `None` if the run ended before there was one.
     pub liveness: Option<LivenessVerdict>,
     /// Whether the recovery phase was skipped, because no quorum was guaranteed to make progress.
@@ -101,12 +99,11 @@ pub struct SwarmResult {
 }
 
 impl SwarmResult {
-    /// Returns the verdict. A run fails with a violation, an abort, an equivocation or a missed
+    /// Returns the verdict. A run fails with a violation, an abort or a missed
     /// recovery.
     pub fn verdict(&self) -> Verdict {
         let has_failed = !self.violations.is_empty()
             || self.abort_reason.is_some()
-            || !self.proofs.is_empty()
             || self
                 .liveness
                 .as_ref()
@@ -356,7 +353,6 @@ fn finish(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
         digest: world.digest(),
         violations: goal.violations(&world).cloned().collect(),
         abort_reason: world.abort_reason().copied(),
-        proofs: world.proofs().to_vec(),
         liveness: recovery
             .verdict()
             .map(|verdict| goal.liveness(verdict, &world)),

@@ -2,10 +2,8 @@
 //! drawing as a person would, from its shapes and axis labels. Those of the performance lab are
 //! next to its other tests.
 
-mod crdt;
 mod failover;
 mod quorum;
-mod security;
 
 use raftworks_view::app::state::Tab;
 

@@ -2,11 +2,8 @@
 //! types, and compares the outcomes.
 
 pub mod comparison;
-pub mod labels;
+mod parameters;
 pub mod types;
 pub mod view;
 
-use raftworks_view::app::state::Tab;
-
-/// The tab that shows the CRDT lab.
-pub const TAB: Tab = Tab::Lab("crdt");
+pub use parameters::CrdtParameters;

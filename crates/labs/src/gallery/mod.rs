@@ -141,10 +141,10 @@ pub const LABS: [Lab; 5] = [
         texts: || (t!("lab-crdt"), t!("lab-crdt.summary")),
         thumbnail: include_str!("crdt.svg"),
         sections: &[Section {
-            tab: crdt::TAB,
+            tab: crdt::CrdtParameters::TAB,
             texts: || section_texts!("section-crdt"),
             example: None,
-            restore: |_, _, _| Ok(None),
+            restore: restore::<crdt::CrdtParameters>,
         }],
     },
     Lab {

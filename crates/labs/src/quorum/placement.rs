@@ -90,7 +90,6 @@ fn ack_latency_us(world: &ScenarioWorld, leader: ServerId, server: ServerId) -> 
     };
     let leader_host = world.host(leader)?;
     let heartbeat_us = leader_host.node().config().heartbeat_interval_us;
-    let protection_us = world.settings().options.protection.cost_us();
     let one_way_us = |from, to, bytes: u64| {
         let link = world.link(from, to)?.settings;
         let transmit_us = |bytes: u64| (bytes * 1_000_000).checked_div(link.bandwidth).unwrap_or(0);
@@ -101,7 +100,7 @@ fn ack_latency_us(world: &ScenarioWorld, leader: ServerId, server: ServerId) -> 
         let straggler_us =
             u64::from(link.straggler_ppm > 500_000) * median_delay_us(link.straggler);
         let network_us = transmit_us(bytes) + median_delay_us(link.latency) + straggler_us;
-        Some(poll_us + network_us + protection_us + world.host(to)?.slow_us())
+        Some(poll_us + network_us + world.host(to)?.slow_us())
     };
     if leader == server {
         return Some(disk_us(host));

@@ -1,10 +1,8 @@
 //! Lists the attacks that the user can try in the security lab. Each attack has a scenario that
 //! demonstrates it, and an attacker who controls either the network or a server.
 
-use std::sync::Arc;
-
-use AttackOutcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
 use raftworks_scenario::{ParseError, Scenario};
+use raftworks_sim::Protection::{AntiReplay, Encryption, Mac};
 use raftworks_sim::{Protection, Setting};
 
 use super::AttackOutcome;
@@ -18,9 +16,10 @@ pub enum Attacker {
     Insider,
 }
 
-/// Defines `Threat` from a table of variants, scenario names, attackers and expected outcomes.
+/// Defines `Threat` from a table of variants, scenario names, attackers, the outcomes without
+/// protection, and the weakest protections that stop the attacks.
 macro_rules! threats {
-    ($($(#[$doc:meta])* $Threat:ident: $name:literal, $attacker:ident, $expected:expr;)*) => {
+    ($($(#[$doc:meta])* $Threat:ident: $name:literal, $attacker:ident, $damage:ident, $defense:expr;)*) => {
         /// A built-in attack.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Threat { $($(#[$doc])* $Threat,)* }
@@ -40,17 +39,13 @@ macro_rules! threats {
                 match self { $(Threat::$Threat => Attacker::$attacker,)* }
             }
 
-            /// Returns the outcome that Raft and the cryptography predict at each protection level,
-            /// weakest first.
-            pub const fn expected(self) -> [AttackOutcome; 5] {
-                match self { $(Threat::$Threat => $expected,)* }
+            /// Returns the weakest message protection that stops the attack, if any does.
+            pub const fn defense(self) -> Option<Protection> {
+                match self { $(Threat::$Threat => $defense,)* }
             }
 
-            /// Returns the source text of the attack's scenario, which has no message protection.
-            pub fn text(self) -> &'static str {
-                match self { $(Threat::$Threat => {
-                    raftworks_builtin_scenarios::ATTACKS.get($name).unwrap_or_default()
-                })* }
+            const fn unprotected_outcome(self) -> AttackOutcome {
+                match self { $(Threat::$Threat => AttackOutcome::$damage,)* }
             }
         }
     };
@@ -58,70 +53,71 @@ macro_rules! threats {
 
 threats! {
     /// Eavesdrops on the commands that clients write.
-    Eavesdrop: "eavesdrop", Network, [Read, Read, Read, Stopped, Stopped];
+    Eavesdrop: "eavesdrop", Network, Leak, Some(Encryption);
     /// Cuts the links between servers.
-    CutLinks: "cut-links", Network, [NoLeader; 5];
+    CutLinks: "cut-links", Network, Outage, None;
     /// Forges a message with a higher term.
-    ForgeTerm: "forge-term", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    ForgeTerm: "forge-term", Network, Outage, Some(Mac);
     /// Forges votes.
-    ForgeVotes: "forge-votes", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
+    ForgeVotes: "forge-votes", Network, Unsafe, Some(Mac);
     /// Forges a log entry.
-    ForgeEntry: "forge-entry", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
+    ForgeEntry: "forge-entry", Network, Unsafe, Some(Mac);
     /// Raises the commit index in a message.
-    AlterCommit: "alter-commit", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
+    AlterCommit: "alter-commit", Network, Unsafe, Some(Mac);
     /// Replays the last heartbeat of a crashed leader.
-    ReplayHeartbeat: "replay-heartbeat", Network, [NoLeader, NoLeader, Stopped, Stopped, Stopped];
+    ReplayHeartbeat: "replay-heartbeat", Network, Outage, Some(AntiReplay);
     /// Delays heartbeats and releases them after the leader has crashed.
-    DelayHeartbeats: "delay-heartbeats", Network, [NoLeader, NoLeader, NoLeader, Stopped, Stopped];
+    DelayHeartbeats: "delay-heartbeats", Network, Outage, None;
     /// Redirects a vote to another candidate.
-    RedirectVote: "redirect-vote", Network, [Broken, Stopped, Stopped, Stopped, Stopped];
+    RedirectVote: "redirect-vote", Network, Unsafe, Some(Mac);
     /// Reflects a server's messages back to it.
-    Reflect: "reflect", Network, [Harmless, Stopped, Stopped, Stopped, Stopped];
+    Reflect: "reflect", Network, Safe, Some(Mac);
     /// Floods a server with more messages than it can process.
-    Flood: "flood", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    Flood: "flood", Network, Outage, Some(Mac);
     /// Adds attacker-controlled voters to the cluster (a Sybil attack).
-    Sybil: "sybil", Network, [Broken, Broken, Broken, Broken, Stopped];
+    Sybil: "sybil", Network, Unsafe, None;
     /// Impersonates a removed server, using its old keys.
-    StaleKeys: "stale-keys", Network, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    StaleKeys: "stale-keys", Network, Outage, Some(Mac);
     /// Votes for two candidates in the same term.
-    DoubleVote: "double-vote", Insider, [Broken, Broken, Broken, Broken, Caught];
+    DoubleVote: "double-vote", Insider, Unsafe, None;
     /// Acknowledges entries that it has not stored.
-    FalseAcknowledgement: "false-ack", Insider, [Broken; 5];
+    FalseAcknowledgement: "false-ack", Insider, Unsafe, None;
     /// Equivocates as leader, by sending different entries to different followers.
-    Equivocate: "equivocate", Insider, [Broken, Broken, Broken, Broken, Caught];
+    Equivocate: "equivocate", Insider, Unsafe, None;
     /// Votes for candidates whose logs are behind its own.
-    IgnoreLogs: "ignore-logs", Insider, [Broken; 5];
+    IgnoreLogs: "ignore-logs", Insider, Unsafe, None;
     /// Repeatedly increments the term.
-    InflateTerms: "inflate-terms", Insider, [NoLeader; 5];
+    InflateTerms: "inflate-terms", Insider, Outage, None;
     /// Floods the other servers with more messages than they can process.
-    InsiderFlood: "insider-flood", Insider, [NoLeader; 5];
+    InsiderFlood: "insider-flood", Insider, Outage, None;
     /// Floods servers that enforce a per-peer rate limit.
-    RateLimitedFlood: "limited-flood", Insider, [Stopped; 5];
+    RateLimitedFlood: "limited-flood", Insider, Safe, None;
     /// Stops sending messages.
-    Silent: "silent", Insider, [Harmless; 5];
+    Silent: "silent", Insider, Safe, None;
     /// Rolls its disk back to an old copy.
-    DiskRollback: "disk-rollback", Insider, [Broken, Broken, Broken, Broken, Caught];
+    DiskRollback: "disk-rollback", Insider, Unsafe, None;
 }
 
 impl Threat {
-    /// Returns the variant of this attack in which the cluster has a defense other than message
-    /// protection, if there is one.
-    pub const fn with_mitigation(self) -> Option<Threat> {
-        match self {
-            Threat::InsiderFlood => Some(Threat::RateLimitedFlood),
-            _ => None,
+    /// Returns the attack's cell in the table. A test runs the scenario of every cell.
+    pub fn outcome(self, protection: Protection) -> AttackOutcome {
+        match self.defense() {
+            Some(defense) if protection >= defense => AttackOutcome::Safe,
+            _ => self.unprotected_outcome(),
         }
     }
 
-    /// Returns the attack's scenario at the given protection level.
-    pub fn scenario(self, protection: Protection) -> Result<Arc<Scenario>, ParseError> {
-        Ok(with_protection(&Scenario::parse(self.text())?, protection))
+    /// Returns the source text of the attack's scenario, which has no message protection.
+    pub fn text(self) -> &'static str {
+        raftworks_builtin_scenarios::ATTACKS
+            .get(self.name())
+            .unwrap_or_default()
     }
-}
 
-/// Returns a copy of `scenario` that uses the given protection level.
-pub fn with_protection(scenario: &Scenario, protection: Protection) -> Arc<Scenario> {
-    let mut scenario = scenario.clone();
-    scenario.cluster.set(Setting::Protection(protection));
-    Arc::new(scenario)
+    /// Returns the attack's scenario at the given protection level.
+    pub fn scenario(self, protection: Protection) -> Result<Scenario, ParseError> {
+        let mut scenario = Scenario::parse(self.text())?;
+        scenario.cluster.set(Setting::Protection(protection));
+        Ok(scenario)
+    }
 }

@@ -1,8 +1,8 @@
-//! Names of the security lab's attacks, outcomes, protection levels and alerts.
+//! Names of the security lab's attacks, outcomes and protection levels.
 
 use raftworks_sim::Protection;
 
-use crate::security::{Alert, AttackOutcome, Threat};
+use crate::security::{AttackOutcome, Threat};
 use crate::t;
 
 /// Returns the name of an attack.
@@ -36,13 +36,10 @@ pub fn threat_name(threat: Threat) -> &'static str {
 /// Returns the name of an attack's outcome.
 pub fn outcome_name(outcome: AttackOutcome) -> &'static str {
     match outcome {
-        AttackOutcome::Broken => t!("security-outcomes-broken"),
-        AttackOutcome::Caught => t!("security-outcomes-caught"),
-        AttackOutcome::NoLeader => t!("security-outcomes-no-leader"),
-        AttackOutcome::Read => t!("security-outcomes-read"),
-        AttackOutcome::Stopped => t!("security-outcomes-stopped"),
-        AttackOutcome::Harmless => t!("security-outcomes-harmless"),
-        AttackOutcome::NotApplicable(_) => t!("security-outcomes-not-applicable"),
+        AttackOutcome::Unsafe => t!("security-outcomes-unsafe"),
+        AttackOutcome::Outage => t!("security-outcomes-outage"),
+        AttackOutcome::Leak => t!("security-outcomes-leak"),
+        AttackOutcome::Safe => t!("security-outcomes-safe"),
     }
 }
 
@@ -53,7 +50,6 @@ pub fn protection_name(protection: Protection) -> &'static str {
         Protection::Mac => t!("security-protections-mac"),
         Protection::AntiReplay => t!("security-protections-replay"),
         Protection::Encryption => t!("security-protections-encryption"),
-        Protection::Signatures => t!("security-protections-signatures"),
     }
 }
 
@@ -64,28 +60,5 @@ pub fn protection_description(protection: Protection) -> &'static str {
         Protection::Mac => t!("security-adds-mac"),
         Protection::AntiReplay => t!("security-adds-replay"),
         Protection::Encryption => t!("security-adds-encryption"),
-        Protection::Signatures => t!("security-adds-signatures"),
-    }
-}
-
-/// Returns the label of the button that enables a protection level.
-pub fn protection_button(protection: Protection) -> &'static str {
-    match protection {
-        Protection::Off => t!("security-protect-none"),
-        Protection::Mac => t!("security-protect-mac"),
-        Protection::AntiReplay => t!("security-protect-replay"),
-        Protection::Encryption => t!("security-protect-encryption"),
-        Protection::Signatures => t!("security-protect-signatures"),
-    }
-}
-
-/// Returns the name of an alert.
-pub fn alert_name(alert: Alert) -> &'static str {
-    match alert {
-        Alert::Forged => t!("security-alarms-forged"),
-        Alert::Replayed => t!("security-alarms-repeated"),
-        Alert::Expired => t!("security-alarms-too-old"),
-        Alert::NoLeader => t!("security-alarms-no-leader"),
-        Alert::Equivocation => t!("security-alarms-contradiction"),
     }
 }

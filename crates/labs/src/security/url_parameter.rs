@@ -1,5 +1,5 @@
 //! Reads and writes the URL parameters that select an attack and a protection level in the security
-//! lab, as in `attack=forge-votes&protection=signatures`.
+//! lab, as in `attack=forge-votes&protection=mac`.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::PROTECTIONS;
@@ -35,7 +35,10 @@ impl LabParameters for AttackCase {
             let level = PROTECTIONS
                 .into_iter()
                 .find(|protection| protection.name() == name);
-            level.ok_or((name, ExpectedValue::OneOf("off, mac, signatures, \u{2026}")))
+            level.ok_or((
+                name,
+                ExpectedValue::OneOf("off, mac, anti-replay, encryption"),
+            ))
         })?;
         let default = AttackCase::default();
         Ok(Some(AttackCase {

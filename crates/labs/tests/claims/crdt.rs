@@ -5,9 +5,7 @@ use std::sync::Arc;
 
 use raftworks_check::OperationRecord;
 use raftworks_check::history::OperationStatus;
-use raftworks_labs::crdt::comparison::{
-    APPS, CrdtComparison, DisplayValue, ExampleApp, RequestRecord, compare,
-};
+use raftworks_labs::crdt::comparison::{APPS, CrdtComparison, ExampleApp, RequestRecord, compare};
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
 use raftworks_sim::{CommandKind, Invocation, Time};
 
@@ -20,28 +18,15 @@ fn completed_at(record: &OperationRecord) -> Option<Time> {
     }
 }
 
-/// Returns whether each write is accepted, in log order, and the final value, for the applications
-/// whose state is a number.
-fn model(app: ExampleApp, log: &[&OperationRecord]) -> Option<(Vec<bool>, DisplayValue)> {
-    let count = log.len() as u64;
-    match app {
-        ExampleApp::Likes => Some((vec![true; log.len()], DisplayValue::Number(count))),
-        ExampleApp::Seats => Some((
-            (0..count).map(|sold| sold < 100).collect(),
-            DisplayValue::Number(100_u64.saturating_sub(count)),
-        )),
-        ExampleApp::Bank => {
-            let mut balance = 100;
-            let accepted = log.iter().map(|record| {
-                let is_deposit = record.invocation.sequence().is_multiple_of(3);
-                let next = balance + if is_deposit { 80 } else { -80 };
-                balance = if next < 0 { balance } else { next };
-                next >= 0
-            });
-            Some((accepted.collect(), DisplayValue::Money(balance)))
-        }
-        _ => None,
-    }
+/// Returns whether each write is accepted, in log order, and the final value.
+fn model(app: ExampleApp, log: &[&OperationRecord]) -> (Vec<bool>, i64) {
+    let count = i64::try_from(log.len()).unwrap();
+    let (limit, value) = match app {
+        ExampleApp::Likes => (count, count),
+        ExampleApp::Seats => (100, 100 - count.min(100)),
+        ExampleApp::Bank => (1, 100 - 80 * count.min(1)),
+    };
+    ((0..count).map(|earlier| earlier < limit).collect(), value)
 }
 
 /// Returns the number of requests that were checked.
@@ -75,7 +60,7 @@ fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
     for (request, write) in requests.iter().zip(&writes) {
         let index = request.execution.as_ref().map(|execution| execution.order);
         assert_eq!(
-            (request.input.client, request.sent_at, request.responded_at),
+            (request.client, request.sent_at, request.responded_at),
             (write.client, write.invoked.time, completed_at(write)),
             "{case}"
         );
@@ -88,20 +73,19 @@ fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
     let mut log = writes.clone();
     log.retain(|record| record.effect.is_some());
     log.sort_by_key(|record| record.effect.as_ref().map(|effect| effect.index));
-    if let Some((accepted, final_value)) = model(app, &log) {
-        let executions = requests
-            .iter()
-            .filter_map(|request| request.execution.as_ref());
-        let mut responses: Vec<_> = executions
-            .map(|execution| (execution.order, execution.response.accepted))
-            .collect();
-        responses.sort_unstable();
-        assert!(
-            responses.iter().map(|response| response.1).eq(accepted),
-            "{case}"
-        );
-        assert_eq!(report.final_value, final_value, "{case}");
-    }
+    let (accepted, final_value) = model(app, &log);
+    let executions = requests
+        .iter()
+        .filter_map(|request| request.execution.as_ref());
+    let mut responses: Vec<_> = executions
+        .map(|execution| (execution.order, execution.response.accepted))
+        .collect();
+    responses.sort_unstable();
+    assert!(
+        responses.iter().map(|response| response.1).eq(accepted),
+        "{case}"
+    );
+    assert_eq!(report.final_value, final_value, "{case}");
     assert!(
         report.invariant_holds && report.conflicts.is_empty(),
         "{case}"
@@ -131,13 +115,9 @@ fn check_counts(comparison: &CrdtComparison, writes: &[&OperationRecord], case: 
         let sent = comparison.histories[0].requests.iter().zip(writes);
         let (answered, pending): (Vec<_>, Vec<_>) = sent
             .filter(|(request, _)| is_counted(request))
-            .partition(|(_, write)| completed_at(write).is_some_and(|at| at <= during.end));
-        // The book says that the last 100 ms of a partition do not count towards this.
-        let is_late =
-            |record: &OperationRecord| record.invoked.time.after_us(100_000) <= during.end;
-        let pending = pending.iter().filter(|(_, write)| is_late(write)).count();
+            .partition(|(_, write)| completed_at(write).is_some());
         let reported = (raft.accepted + raft.rejected, raft.pending);
-        assert_eq!(reported, (answered.len(), pending), "{case}");
+        assert_eq!(reported, (answered.len(), pending.len()), "{case}");
     }
 }
 
@@ -161,17 +141,9 @@ fn the_raft_side_equals_the_client_history() {
     let (mut runs, mut requests) = (0, 0);
     for seed in cluster_seeds(12) {
         let cluster = random_cluster(seed);
-        let (name, app) = APPS[usize::try_from(seed).unwrap() % APPS.len()];
+        let app = APPS[usize::try_from(seed).unwrap() % APPS.len()];
         let case = format!("cluster {seed}");
-        // As with `--cluster`.
-        let world = ScenarioWorld::new(Arc::new(cluster.clone()), 1);
-        for app in [ExampleApp::Bank, app] {
-            if let Some(scenario) = app.adapt_to(&world) {
-                requests += check(scenario, app, &case);
-                runs += 1;
-            }
-        }
-        // As with `--scenario`, which keeps the members and the per-server settings.
+        let name = app.name();
         let step_us = cluster.until.0 / 8;
         let faults = format!(
             "application {name}\nclient near 1 every {}us\nat {}us isolate 1\nat {}us heal\n\

@@ -5,6 +5,7 @@
 
 mod clusters;
 mod crdt;
+mod cryptography;
 mod failover;
 mod performance;
 mod quorum;

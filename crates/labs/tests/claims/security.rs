@@ -1,185 +1,192 @@
-//! Checks each outcome that the security lab reports, for many seeds. The oracle replays the
-//! attack's scenario and looks for the evidence itself, in the events and packets.
+//! Checks the Security lab's table and sentences. The oracle replays each attack's scenario and
+//! looks for the evidence itself, in the events.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use raftworks_labs::security::{
-    AttackOutcome, AttackResult, LEADERLESS_LIMIT_US, THREATS, Threat, run_attack,
-};
+use raftworks_labs::security::view::{AttackCase, view};
+use raftworks_labs::security::{AttackOutcome, Attacker, THREATS, Threat, labels, run_attack};
+use raftworks_labs::t;
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{
-    Action, Attack, Body, Command, EventKind, LossReason, Message, Note, PROTECTIONS, Packet,
-    Protection, ServerId, Time,
-};
+use raftworks_sim::{EventKind, LossReason, MessageKind, PROTECTIONS, Protection};
 
-use crate::clusters::{Rng, cluster_seeds};
+use crate::clusters::cluster_seeds;
 
 /// The network activity observed during an attack.
 #[derive(Default, Debug)]
 struct Evidence {
+    /// The number of the attacker's messages that were delivered.
     accepted: u64,
-    rejected: u64,
-    lost_on_cut_links: u64,
-    commands_on_tapped_links: u64,
-    is_violated: bool,
-    /// The times at which a commit index advanced.
-    commits: Vec<Time>,
-    /// The last time at which there was a leader.
-    had_leader_at: Time,
-    /// The first vote (index 0) or entry that each server sent in each term.
-    statements: BTreeMap<(ServerId, u64, u64), String>,
-    has_equivocated: bool,
+    /// The reasons for which any messages were lost.
+    losses: BTreeSet<&'static str>,
+    /// Whether an `AppendEntries` arrived after a later one on its link.
+    is_reordered: bool,
+    commands_read: u64,
+    commands_hidden: u64,
+    key_rotations: u32,
 }
 
 impl Evidence {
-    fn on_delivered(&mut self, message: &Message<Command>, is_tapped: bool) {
-        let mut statements = Vec::new();
-        match &message.body {
-            Body::RequestVoteReply { granted: true } => {
-                statements.push((0, message.to.to_string()));
+    fn collect(scenario: &Scenario) -> Evidence {
+        let mut world = ScenarioWorld::new(Arc::new(scenario.clone()), scenario.seed);
+        let mut seen = Evidence::default();
+        let mut hostile = BTreeSet::new();
+        let mut latest = BTreeMap::new();
+        while let Some(event) = world.next_event_by(scenario.until).cloned() {
+            match event.kind {
+                EventKind::Delivered { message, .. } => {
+                    seen.accepted += u64::from(hostile.remove(&message));
+                    if message.kind == MessageKind::AppendEntries {
+                        let position = (message.term, message.number);
+                        seen.is_reordered |=
+                            latest.insert(message.servers(), position) > Some(position);
+                    }
+                }
+                EventKind::Lost { reason, .. } => {
+                    seen.losses.insert(reason.name());
+                }
+                _ => {}
             }
-            Body::AppendEntries { entries, .. } => {
-                let commands = entries
-                    .iter()
-                    .filter_map(|entry| Some((entry.index, entry.command()?)));
-                statements
-                    .extend(commands.map(|(index, command)| (index.0, format!("{command:?}"))));
-                self.commands_on_tapped_links += u64::from(is_tapped && !statements.is_empty());
-            }
-            _ => {}
+
+            let sent = event
+                .sent
+                .iter()
+                .filter_map(|id| world.in_flight_message(*id));
+            hostile.extend(
+                sent.filter(|sent| sent.tampering.is_some())
+                    .map(|sent| sent.id),
+            );
         }
-        for (index, statement) in statements {
-            let first = self.statements.entry((message.from, message.term.0, index));
-            self.has_equivocated |= *first.or_insert_with(|| statement.clone()) != statement;
+
+        seen.commands_read = world.commands_read();
+        seen.commands_hidden = world.commands_hidden();
+        seen.key_rotations = world.key_rotations();
+        seen
+    }
+
+    fn has_lost(&self, reason: LossReason) -> bool {
+        self.losses.contains(reason.name())
+    }
+
+    /// Returns whether the run shows what `reason` says. In particular, an attack that fails must
+    /// have reached its target.
+    fn supports(&self, AttackCase { threat, protection }: AttackCase, reason: &str) -> bool {
+        let is_forged = self.has_lost(LossReason::Forged);
+        let is_replayed = self.has_lost(LossReason::Replayed);
+        let is_cut = self.has_lost(LossReason::Cut);
+        let is_authentic = !is_forged && !is_replayed;
+        let got_through = self.accepted > 0;
+
+        if threat.outcome(protection) == AttackOutcome::Safe {
+            let claims = [
+                (t!("security-forged"), is_forged && !got_through),
+                (
+                    t!("security-keys-rotated"),
+                    is_forged && self.key_rotations > 0,
+                ),
+                (t!("security-repeated"), is_replayed && !is_forged),
+                (t!("security-hidden"), self.commands_hidden > 0),
+                (
+                    t!("security-too-many"),
+                    self.has_lost(LossReason::RateLimited),
+                ),
+                (t!("security-tolerated"), got_through || is_cut),
+            ];
+            return claims.contains(&(reason, true));
         }
+
+        let is_insider = threat.attacker() == Attacker::Insider;
+        let claims = [
+            (t!("security-plaintext"), self.commands_read > 0),
+            (
+                t!("security-unauthenticated"),
+                got_through && protection == Protection::Off,
+            ),
+            (
+                t!("security-genuine"),
+                got_through && protection == Protection::Mac,
+            ),
+            (t!("security-only-late"), is_authentic && !self.is_reordered),
+            (t!("security-not-authorized"), threat == Threat::Sybil),
+            (t!("security-not-preventable"), is_cut),
+            (t!("security-valid-keys"), is_insider && !is_forged),
+        ];
+        claims.contains(&(reason, true))
     }
 }
 
-fn collect_evidence(scenario: &Arc<Scenario>, seed: u64) -> Evidence {
-    let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
-    let (mut evidence, mut is_tapped, mut is_altering) = (Evidence::default(), false, false);
-    let mut hostile = BTreeSet::new();
-    while let Some(event) = world.next_event_by(scenario.until).cloned() {
-        let mut notes = event.notes.iter();
-        if notes.any(|(_, note)| matches!(note, Note::CommitAdvanced { .. })) {
-            evidence.commits.push(event.time);
-        }
-        if world.leader().is_some() {
-            evidence.had_leader_at = event.time;
-        }
-        match event.kind {
-            EventKind::Acted {
-                action: Action::Attack(attack),
-                skipped,
-                ..
-            } => match attack {
-                Attack::Tap { .. } => is_tapped = true,
-                Attack::Alter { .. } => is_altering = true,
-                Attack::ForgeChange(_) => evidence.rejected += u64::from(skipped.is_some()),
-                Attack::Hold(_) => {
-                    let held = world
-                        .in_flight_messages()
-                        .filter(|message| message.held_at.is_some());
-                    hostile.extend(held.map(|message| message.id));
-                }
-                _ => hostile.extend(&event.sent),
-            },
-            EventKind::Delivered { message, packet } => {
-                evidence.accepted += u64::from(hostile.contains(&message));
-                if let Some(Packet::Raft(message)) = &packet {
-                    evidence.on_delivered(message, is_tapped);
-                }
-            }
-            EventKind::Lost {
-                reason: LossReason::Cut,
-                ..
-            } => evidence.lost_on_cut_links += 1,
-            EventKind::Lost {
-                message,
-                reason:
-                    LossReason::Forged
-                    | LossReason::Replayed
-                    | LossReason::TooOld
-                    | LossReason::RateLimited,
-                ..
-            } => evidence.rejected += u64::from(hostile.contains(&message)),
-            _ => {}
-        }
-        let sent = event.sent.into_iter().filter(|_| is_altering);
-        hostile.extend(sent.filter(|id| {
-            let message = world.in_flight_message(*id);
-            message.is_some_and(|message| message.tampering.is_some())
-        }));
-    }
-    evidence.is_violated = !world.violations().is_empty();
-    evidence
-}
-
-fn outcome_is_true(
-    threat: Threat,
-    protection: Protection,
-    seed: u64,
-    result: &AttackResult,
-) -> bool {
-    let scenario = threat.scenario(protection).unwrap();
-    let seen = collect_evidence(&scenario, seed);
-    // An ordinary election may be in progress when the run ends.
-    let election_us = 3 * scenario.cluster.election_timeout.max_us;
-    let is_led_at_end = scenario.until <= seen.had_leader_at.after_us(election_us);
-    let is_encrypted = protection >= Protection::Encryption;
-    match result.outcome {
-        AttackOutcome::Broken => seen.is_violated,
-        AttackOutcome::Caught => {
-            seen.is_violated && seen.has_equivocated && protection == Protection::Signatures
-        }
-        _ if seen.is_violated => false,
-        AttackOutcome::NoLeader => {
-            // Followers may still learn of earlier commits when the outage begins.
-            let end = result.evident_at.unwrap();
-            let is_late = |at: &Time| *at <= end && end <= at.after_us(LEADERLESS_LIMIT_US / 2);
-            !seen.commits.iter().any(is_late)
-        }
-        AttackOutcome::Read => seen.commands_on_tapped_links > 0 && !is_encrypted,
-        AttackOutcome::Stopped if threat == Threat::Eavesdrop => {
-            seen.commands_on_tapped_links > 0 && is_encrypted
-        }
-        AttackOutcome::Stopped if threat.expected()[0] == AttackOutcome::Broken => {
-            seen.rejected > 0 && seen.accepted == 0
-        }
-        AttackOutcome::Stopped => seen.rejected > 0 && is_led_at_end,
-        AttackOutcome::Harmless => match threat {
-            Threat::Silent => seen.lost_on_cut_links > 0 && is_led_at_end,
-            Threat::Reflect => seen.accepted > 0 && is_led_at_end,
-            // Raft has no defense against the others.
-            _ => false,
-        },
-        // This claims nothing about the attack. The test limits how often it occurs.
-        AttackOutcome::NotApplicable(_) => true,
-    }
+fn cases() -> impl Iterator<Item = AttackCase> {
+    THREATS
+        .iter()
+        .flat_map(|&threat| PROTECTIONS.map(|protection| AttackCase { threat, protection }))
 }
 
 #[test]
-fn attack_outcomes_are_backed_by_evidence() {
+fn the_table_holds_with_any_seed() {
     let mut failures = Vec::new();
-    let (mut total, mut undecided) = (0, 0);
-    for seed in cluster_seeds(4) {
-        let mut rng = Rng::new(seed);
-        for &threat in THREATS {
-            for protection in [Protection::Off, rng.pick(&PROTECTIONS[1..])] {
-                let result = run_attack(&threat.scenario(protection).unwrap(), seed);
-                total += 1;
-                undecided += u64::from(matches!(result.outcome, AttackOutcome::NotApplicable(_)));
-                if !outcome_is_true(threat, protection, seed, &result) {
-                    let (attack, level) = (threat.name(), protection.name());
-                    failures.push(format!(
-                        "raftworks attack {attack} --protection {level} --seed {seed}: {:?}",
-                        result.outcome
-                    ));
-                }
+    for case in cases() {
+        let scenario = case.threat.scenario(case.protection).unwrap();
+        for seed in cluster_seeds(3) {
+            let result = run_attack(&scenario, seed);
+            if result.outcome() != case.threat.outcome(case.protection) {
+                failures.push(format!("{case:?}, seed {seed}: {result:?}"));
             }
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    assert!(20 * undecided < total, "{undecided} of {total} undecided");
+}
+
+#[test]
+fn the_sentences_about_each_cell_are_backed_by_evidence() {
+    let mut failures = Vec::new();
+    for case in cases() {
+        let view = view(case).unwrap();
+        let result = match case.threat.outcome(case.protection) {
+            AttackOutcome::Unsafe => "A safety property is violated.",
+            AttackOutcome::Outage => "The cluster is unavailable for ",
+            AttackOutcome::Leak => "Client data is exposed.",
+            AttackOutcome::Safe => "The attack fails.",
+        };
+        let seen = Evidence::collect(&view.scenario);
+        if !view.headline.contains(result) || !seen.supports(case, view.reason) {
+            failures.push(format!(
+                "{case:?}: {} {} {seen:?}",
+                view.headline, view.reason
+            ));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn the_sentence_about_mutual_tls_names_every_attack_that_it_does_not_stop() {
+    let mut unstopped = THREATS.to_vec();
+    unstopped.retain(|threat| threat.attacker() == Attacker::Network && threat.defense().is_none());
+    assert_eq!(
+        unstopped,
+        [Threat::CutLinks, Threat::DelayHeartbeats, Threat::Sybil]
+    );
+}
+
+#[test]
+fn the_book_lists_every_attack_with_its_outcome() {
+    assert_eq!(
+        THREATS.len(),
+        raftworks_builtin_scenarios::ATTACKS.names().len()
+    );
+
+    let book = include_str!("../../../../docs/threats.md");
+    for threat in THREATS {
+        let outcome = threat.outcome(Protection::Off);
+        let defense = match outcome {
+            AttackOutcome::Safe => "Not needed",
+            _ => threat.defense().map_or("None", labels::protection_name),
+        };
+        let start = format!("| **{}**", threat.name());
+        let end = format!("| {} | {defense} |", labels::outcome_name(outcome));
+        let is_listed = book
+            .lines()
+            .any(|row| row.starts_with(&start) && row.ends_with(&end));
+        assert!(is_listed, "docs/threats.md has no row {start} … {end}");
+    }
 }

@@ -511,7 +511,6 @@ fn summarize_message(
             }
             _ => (0, 0, false),
         },
-        Packet::Key { .. } => (0, 0, false),
     };
     let index = index.min(INDEX_MASK.into()) as u32;
     summary.detail = index | (count.min(255) as u32) << INDEX_BITS;

@@ -438,8 +438,6 @@ pub enum FailedPrecondition {
     ClientUnavailable(ClientId),
     /// No matching message has been captured, is in flight or is being held.
     NoSuchMessage,
-    /// The membership change lacks an administrator's signature.
-    NotSigned,
     /// There are already this many servers, which is the simulator's limit.
     ServerLimit(u64),
     /// The implementation lacks the feature that the action needs.

@@ -148,8 +148,6 @@ pub enum LossReason {
     Forged,
     /// Replay protection rejected the message's sequence number.
     Replayed,
-    /// The message was in flight for too long to count as fresh.
-    TooOld,
     /// The sender exceeded the receiver's rate limit.
     RateLimited,
 }
@@ -166,7 +164,6 @@ impl LossReason {
             LossReason::Corrupt => "corrupt",
             LossReason::Forged => "forged",
             LossReason::Replayed => "replayed",
-            LossReason::TooOld => "expired",
             LossReason::RateLimited => "too-many",
         }
     }

@@ -51,16 +51,12 @@ pub enum MessageKind {
     Request,
     /// A server's response to a client.
     Response,
-    /// The first message of a key exchange between two servers.
-    KeyRequest,
-    /// The reply to `KeyRequest`.
-    KeyReply,
     /// A message of an external implementation that is none of the above.
     Other,
 }
 
 /// All message kinds, in declaration order.
-pub const MESSAGE_KINDS: [MessageKind; 16] = [
+pub const MESSAGE_KINDS: [MessageKind; 14] = [
     MessageKind::RequestVote,
     MessageKind::RequestVoteReply,
     MessageKind::AppendEntries,
@@ -74,8 +70,6 @@ pub const MESSAGE_KINDS: [MessageKind; 16] = [
     MessageKind::ReadIndexReply,
     MessageKind::Request,
     MessageKind::Response,
-    MessageKind::KeyRequest,
-    MessageKind::KeyReply,
     MessageKind::Other,
 ];
 
@@ -90,7 +84,6 @@ impl MessageKind {
                 | MessageKind::InstallSnapshotReply
                 | MessageKind::ReadIndexReply
                 | MessageKind::Response
-                | MessageKind::KeyReply
         )
     }
 }
@@ -107,7 +100,7 @@ pub struct MessageId {
     pub to: Address,
     /// The message kind.
     pub kind: MessageKind,
-    /// The sender's term, or 0 for client and key exchange messages.
+    /// The sender's term, or 0 for client messages.
     pub term: Term,
     /// The sequence number among messages of this kind on this link, starting at 1. A duplicate
     /// gets its own number.
@@ -135,11 +128,6 @@ pub enum Packet {
     Request(Request),
     /// A response to a client.
     Response(Response),
-    /// A key exchange message. Servers exchange keys before any encrypted traffic.
-    Key {
-        /// Whether this is the reply rather than the request.
-        is_reply: bool,
-    },
 }
 
 impl Packet {
@@ -164,8 +152,6 @@ impl Packet {
             Packet::External(message) => message.info.kind(),
             Packet::Request(_) => MessageKind::Request,
             Packet::Response(_) => MessageKind::Response,
-            Packet::Key { is_reply: false } => MessageKind::KeyRequest,
-            Packet::Key { is_reply: true } => MessageKind::KeyReply,
         }
     }
 
@@ -214,17 +200,16 @@ impl Packet {
                 _ => 0,
             },
             Packet::Response(_) => 0,
-            Packet::Key { .. } => 32,
         };
         FRAME_BYTES + payload_bytes
     }
 
-    /// Returns the sender's term, or 0 for client and key exchange messages.
+    /// Returns the sender's term, or 0 for client messages.
     pub fn term(&self) -> Term {
         match self {
             Packet::Raft(message) => message.term,
             Packet::External(message) => message.sender_term,
-            Packet::Request(_) | Packet::Response(_) | Packet::Key { .. } => Term(0),
+            Packet::Request(_) | Packet::Response(_) => Term(0),
         }
     }
 }
@@ -294,7 +279,7 @@ impl InFlightMessage {
     }
 }
 
-/// Security metadata of a message, which stands in for its MAC or signature.
+/// Security metadata of a message, which stands in for its MAC.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Seal {
     /// Protection level at the time of sending.
@@ -305,8 +290,6 @@ pub struct Seal {
     pub key_generation: u32,
     /// Sequence number on this direction of the link.
     pub sequence: u64,
-    /// Time at which the message was sealed.
-    pub time: Time,
     /// Whether the message is unaltered and was sealed by a holder of the keys.
     pub intact: bool,
 }

@@ -12,10 +12,14 @@ use raftworks_core::{ServerId, Time};
 use crate::context::Context;
 use crate::event::{AbortReason, EventKind, LossReason};
 use crate::host::{Host, host_index};
-use crate::message::{Address, DeliveryOutcome, InFlightMessage, MessageId, Packet};
+use crate::message::{Address, DeliveryOutcome, InFlightMessage, MessageId, MessageKind, Packet};
 use crate::net::Network;
 use crate::net::link::{self, Transit};
 use crate::rng::Purpose;
+
+/// Stands for [`MessageKind::Other`] in RNG keys. It is fixed, so that the seeds of known failures
+/// in other implementations do not depend on the number of message kinds.
+const OTHER_KIND_RNG_KEY: u64 = 15;
 
 impl Network {
     /// Assigns an ID to a packet and sends it. The link may duplicate it.
@@ -49,7 +53,7 @@ impl Network {
         let copy = duplicate.then(|| packet.clone());
         let slot = self.enqueue_packet(cx, hosts, link_index, id, packet, None);
         if self.security.is_some() {
-            self.apply_transport_security(cx, hosts, slot, None);
+            self.seal_message(cx, slot, None);
         }
         if let Some(packet) = copy {
             self.send_duplicate(cx, hosts, id, packet);
@@ -76,7 +80,7 @@ impl Network {
         };
         let slot = self.enqueue_packet(cx, hosts, link_index, id, packet, Some(original.number));
         if self.security.is_some() {
-            self.apply_transport_security(cx, hosts, slot, Some(original));
+            self.seal_message(cx, slot, Some(original));
         }
     }
 
@@ -163,7 +167,11 @@ impl Network {
     pub(crate) fn message_rng_key(&self, id: MessageId) -> [u64; 4] {
         let endpoints =
             (self.endpoint_index(id.from) as u64) << 32 | self.endpoint_index(id.to) as u64;
-        [endpoints, id.kind as u64, id.term.0, u64::from(id.number)]
+        let kind = match id.kind {
+            MessageKind::Other => OTHER_KIND_RNG_KEY,
+            kind => kind as u64,
+        };
+        [endpoints, kind, id.term.0, u64::from(id.number)]
     }
 
     /// Buffers an arriving message if its receiver is paused or slow, or if it has overtaken another

@@ -268,7 +268,7 @@ impl Network {
         self.queue.reschedule(victim);
     }
 
-    pub(crate) fn hold_on_clogged_link(&mut self, cx: &Context, slot: u32) {
+    fn hold_on_clogged_link(&mut self, cx: &Context, slot: u32) {
         let now = cx.now;
         let buffered = self.is_buffered(slot);
         if let Some(message) = self.queue.get_mut(slot)

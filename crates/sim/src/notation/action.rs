@@ -270,9 +270,6 @@ impl Display for FailedPrecondition {
                 write!(f, "client {} is not free to send a write", client.0)
             }
             FailedPrecondition::NoSuchMessage => f.write_str("there is no matching message"),
-            FailedPrecondition::NotSigned => {
-                f.write_str("the change is not signed by an administrator")
-            }
         }
     }
 }

@@ -6,7 +6,7 @@ use crate::message::MessageKind;
 use crate::settings::{KeyDistribution, ResourceLimit};
 
 /// Message kinds.
-pub const MESSAGE_KEYWORDS: [(&str, MessageKind); 16] = [
+pub const MESSAGE_KEYWORDS: [(&str, MessageKind); 14] = [
     ("vote-request", MessageKind::RequestVote),
     ("vote-reply", MessageKind::RequestVoteReply),
     ("append", MessageKind::AppendEntries),
@@ -20,8 +20,6 @@ pub const MESSAGE_KEYWORDS: [(&str, MessageKind); 16] = [
     ("read-index-reply", MessageKind::ReadIndexReply),
     ("request", MessageKind::Request),
     ("response", MessageKind::Response),
-    ("key-request", MessageKind::KeyRequest),
-    ("key-reply", MessageKind::KeyReply),
     ("other", MessageKind::Other),
 ];
 

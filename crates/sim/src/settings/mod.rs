@@ -527,7 +527,7 @@ impl ServerOverride {
 ///
 /// While one is selected, latency and loss are keyed by link and time instead of by message, so
 /// that both versions see the same network conditions.
-pub const APPLICATIONS: [&str; 6] = ["cart", "likes", "bank", "seats", "name", "configuration"];
+pub const APPLICATIONS: [&str; 3] = ["bank", "likes", "seats"];
 
 impl ClusterSettings {
     /// Returns the cluster's initial members.

@@ -12,19 +12,16 @@ pub enum Protection {
     Mac,
     /// Each message has a sequence number, which is accepted only once (RFC 4303, section 3.4.3).
     AntiReplay,
-    /// Messages are encrypted (ChaCha20-Poly1305), and expired ones are rejected.
+    /// Messages are encrypted (ChaCha20-Poly1305).
     Encryption,
-    /// Messages are signed (Ed25519), which makes equivocation provable.
-    Signatures,
 }
 
 /// All protection levels, from weakest to strongest.
-pub const PROTECTIONS: [Protection; 5] = [
+pub const PROTECTIONS: [Protection; 4] = [
     Protection::Off,
     Protection::Mac,
     Protection::AntiReplay,
     Protection::Encryption,
-    Protection::Signatures,
 ];
 
 impl Protection {
@@ -35,20 +32,6 @@ impl Protection {
             Protection::Mac => "mac",
             Protection::AntiReplay => "anti-replay",
             Protection::Encryption => "encryption",
-            Protection::Signatures => "signatures",
-        }
-    }
-
-    /// Returns the simulated cost of sealing and opening one message, in microseconds.
-    ///
-    /// The cost is the same whether or not real cryptography runs. It was measured with
-    /// `cargo run --release -p raftworks-labs --example sealing`.
-    pub const fn cost_us(self) -> u64 {
-        match self {
-            Protection::Off => 0,
-            Protection::Mac | Protection::AntiReplay => 2,
-            Protection::Encryption => 5,
-            Protection::Signatures => 180,
         }
     }
 }

@@ -201,10 +201,6 @@ impl World {
                 self.client_driver(to, observer)
                     .on_response(from, &response);
             }
-            (_, _, Packet::Key { is_reply }) => {
-                self.network
-                    .on_handshake_message(&mut self.cx, &self.hosts, message, is_reply);
-            }
             (_, _, packet) => debug_assert!(false, "{packet:?} has the wrong kind of endpoint"),
         }
     }

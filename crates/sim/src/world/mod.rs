@@ -39,7 +39,7 @@ use crate::host::{Disk, ExternalCluster, Host, host_index, start_node};
 use crate::kv::ClientId;
 use crate::message::{Address, InFlightMessage, MessageId};
 use crate::net::link::Link;
-use crate::net::security::{EquivocationProof, TransportSecurity};
+use crate::net::security::TransportSecurity;
 use crate::net::{NO_MESSAGE, Network};
 use crate::observer::Observer;
 use crate::rng::Purpose;
@@ -426,12 +426,6 @@ impl World {
     pub fn is_attacked(&self) -> bool {
         let security = self.network.security();
         security.is_some_and(TransportSecurity::is_attacked)
-    }
-
-    /// Returns the proofs of equivocation: pairs of contradictory statements signed by one server.
-    pub fn proofs(&self) -> &[EquivocationProof] {
-        let security = self.network.security();
-        security.map_or(&[], TransportSecurity::proofs)
     }
 }
 

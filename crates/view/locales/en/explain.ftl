@@ -358,7 +358,6 @@ counterexample-twice = A request is applied twice.
 counterexample-rule-forbids = The disabled rule forbids this step ({ $section }).
 counterexample-no-longer-holds = { $property } ({ $source }) no longer holds after this step.
 counterexample-believed = Raft cannot detect that this information is false.
-counterexample-proven = Raft cannot detect that this information is false. However, S{ $culprit } signed two contradictory messages, which proves that it equivocated.
 counterexample-is-violated = { $property } is violated
 counterexample-second-leader = S{ $server } also becomes leader in term { $term }.
 counterexample-applies-other = S{ $server } and the other servers apply different entries at index { $index }.

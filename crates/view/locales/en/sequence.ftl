@@ -9,7 +9,6 @@ sequence-yes = yes
 sequence-no = no
 sequence-timeout-now = TimeoutNow
 sequence-read-index = ReadIndex
-sequence-key = key
 sequence-read-index-reply = index { $index }
 sequence-read = read
 sequence-write = write

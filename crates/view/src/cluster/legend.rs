@@ -382,7 +382,6 @@ fn messages(layout: &ClusterLayout) -> Vec<LegendEntry> {
         (Request, Symbol::Read, t!("legend-read")),
         (Response, Symbol::Succeeded, t!("legend-succeeded")),
         (Response, Symbol::Redirect, t!("legend-redirect")),
-        (MessageKind::KeyRequest, Symbol::Key, t!("legend-key")),
     ];
     let draw = |(kind, symbol, description)| {
         message_crop().part(&marker(kind, symbol).draw(layout), description)

@@ -36,7 +36,6 @@ pub(super) enum Symbol {
     CompareAndSet,
     Succeeded,
     Redirect,
-    Key,
     /// A message of an external implementation whose meaning is not reported.
     Other,
 }
@@ -57,7 +56,6 @@ impl Symbol {
             Symbol::CompareAndSet => "C",
             Symbol::Succeeded => "✓",
             Symbol::Redirect => "→",
-            Symbol::Key => "K",
             Symbol::Other => "…",
         }
     }
@@ -345,7 +343,6 @@ fn symbol(message: &InFlightMessage, details: Details) -> Symbol {
             }
         },
         Packet::External(external) => external_symbol(external.info, message.id.term),
-        Packet::Key { .. } => Symbol::Key,
     }
 }
 

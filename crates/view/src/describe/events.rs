@@ -234,11 +234,6 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
         }
         Packet::Response(response) => response_sentence(&subject(to), &response.body),
         Packet::External(message) => observed_delivery(id, packet, message.info),
-        Packet::Key { .. } => sentence!(
-            "event-agree-on-key",
-            from = address(id.from),
-            to = address(to)
-        ),
     }
 }
 
@@ -300,7 +295,6 @@ fn lost(id: MessageId, reason: LossReason) -> Sentence {
         LossReason::Corrupt => t!("event-corrupt", message),
         LossReason::Forged => t!("event-forged", message),
         LossReason::Replayed => t!("event-repeated", message),
-        LossReason::TooOld => t!("event-too-old", message),
         LossReason::RateLimited => t!("event-too-many", message),
     };
     sentence!("event-lost", description = text)

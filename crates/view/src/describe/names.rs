@@ -46,8 +46,6 @@ pub fn message_name(kind: MessageKind) -> &'static str {
         MessageKind::ReadIndexReply => t!("label-read-index-reply"),
         MessageKind::Request => t!("label-client-request"),
         MessageKind::Response => t!("label-client-reply"),
-        MessageKind::KeyRequest => t!("label-key-request"),
-        MessageKind::KeyReply => t!("label-key-reply"),
         MessageKind::Other => t!("label-other-message"),
     }
 }

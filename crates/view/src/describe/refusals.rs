@@ -34,7 +34,6 @@ pub fn skip_reason(skipped: &SkipReason) -> String {
             FailedPrecondition::NoSuchMessage => t!("refusal-nothing-to-attack").to_owned(),
             FailedPrecondition::ServerLimit(max) => t!("refusal-server-limit", max),
             FailedPrecondition::Unsupported => t!("refusal-unsupported").to_owned(),
-            FailedPrecondition::NotSigned => t!("refusal-not-signed").to_owned(),
         },
         SkipReason::CorruptDisk(id) => t!("refusal-unreadable", server = id),
         SkipReason::ClientBusy => t!("refusal-client-busy").to_owned(),

@@ -365,7 +365,6 @@ fn message(world: &ScenarioWorld, in_flight: &InFlightMessage, now_us: u64) -> I
             let text = shorten(&format!("{:?}", message.payload), MAX_MESSAGE_CHARS);
             fields.push(field(t!("external-contents"), &text));
         }
-        Packet::Key { .. } => {}
     }
     let transit_us = in_flight.arrives_at.0.saturating_sub(in_flight.sent_at.0);
     let elapsed_us = now_us.min(in_flight.held_at.map_or(now_us, |at| at.0));

@@ -299,7 +299,7 @@ fn contents_text(packet: &Packet) -> String {
             _ => "",
         },
         Packet::Request(request) => return format!(", {}", request.invocation),
-        Packet::Response(_) | Packet::Key { .. } | Packet::External(_) => "",
+        Packet::Response(_) | Packet::External(_) => "",
     };
     text.to_owned()
 }

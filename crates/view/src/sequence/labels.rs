@@ -109,8 +109,6 @@ pub(super) fn short_arrow_label(summary: &EventSummary) -> String {
         MessageKind::Request => t!("sequence-write"),
         MessageKind::Response => t!("sequence-done"),
         MessageKind::Other => t!("label-other-message"),
-        MessageKind::KeyRequest => t!("sequence-key"),
-        MessageKind::KeyReply => return format!("{}✓", t!("sequence-key")),
     };
     label.to_owned()
 }

@@ -207,7 +207,7 @@ fn category_of(summary: &EventSummary, heartbeat: impl FnOnce() -> bool) -> Opti
         }
         MessageKind::ReadIndex | MessageKind::ReadIndexReply => EventCategory::Reads,
         MessageKind::Request | MessageKind::Response => EventCategory::Clients,
-        MessageKind::KeyRequest | MessageKind::KeyReply | MessageKind::Other => return None,
+        MessageKind::Other => return None,
     })
 }
 

@@ -230,12 +230,6 @@ fn core_steps() -> Vec<Step> {
         seeds,
     ));
     steps.extend(shards(
-        "convictions",
-        "a million seeds with signed messages; no honest server is accused",
-        10,
-        false_accusations,
-    ));
-    steps.extend(shards(
         "mutants",
         "mutation testing of the core with cargo-mutants",
         32,
@@ -284,27 +278,18 @@ fn webkit() -> TaskResult {
     browser_tests::journeys(Webkit)
 }
 
+/// Fuzzes a shard of a million seeds. The range depends on the date, so each day covers new seeds
+/// and a rerun on the same day resumes.
 fn seeds(shard: Shard) -> TaskResult {
-    fuzz_million_seeds(shard, "seeds", &[])
-}
-
-fn false_accusations(shard: Shard) -> TaskResult {
-    fuzz_million_seeds(shard, "convictions", &["--protection", "signatures"])
-}
-
-/// Fuzzes a shard of a million seeds and writes the results to a file whose name starts with
-/// `results`. The range depends on the date, so each day covers new seeds and a rerun on the same day
-/// resumes.
-fn fuzz_million_seeds(shard: Shard, results: &str, options: &[&str]) -> TaskResult {
     let today = SystemTime::now().duration_since(UNIX_EPOCH);
     let day = today.map_or(0, |since| since.as_secs() / (24 * 60 * 60));
     // With `CARGO_TARGET_DIR`, Cargo does not create this folder.
     std::fs::create_dir_all("target").map_err(|error| format!("target: {error}"))?;
-    let results = format!("target/{results}-{day}-{}.jsonl", shard.index);
+    let results = format!("target/seeds-{day}-{}.jsonl", shard.index);
     let seeds = shard.seeds(day * 1_000_000, 1_000_000);
     let mut fuzz = cargo(&["run", "--profile=dist", "--package", "raftworks", "--"]);
     fuzz.args(["fuzz", "--seeds", &seeds, "--resume"]);
-    run_command(fuzz.args(["--json-lines", &results]).args(options))
+    run_command(fuzz.args(["--json-lines", &results]))
 }
 
 /// Runs a test in a release build, with an environment variable that makes it run longer.

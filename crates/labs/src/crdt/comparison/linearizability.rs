@@ -8,17 +8,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raftworks_sim::{ServerId, Time};
+use raftworks_sim::Time;
 
-use super::example_apps::{AppData, AppRequest, AppResponse, ExampleApp, ObservableState};
+use super::example_apps::{AppData, AppResponse, ExampleApp};
 
 /// Maximum number of states to explore per response before giving up.
 const MAX_STATES: usize = 5_000;
 
 /// One request in the history being checked.
 pub(super) struct AppCall<'a> {
-    /// The request that the client sent.
-    pub(super) request: &'a AppRequest,
     /// Time of the invocation.
     pub(super) invoked_at: Time,
     /// Time and contents of the response, or `None` if there was none.
@@ -26,8 +24,8 @@ pub(super) struct AppCall<'a> {
 }
 
 /// Possible application states, keyed by the pending calls that have already been linearized and by
-/// the observable state.
-type CandidateStates = BTreeMap<(BTreeSet<usize>, ObservableState), AppData>;
+/// the application's value.
+type CandidateStates = BTreeMap<(BTreeSet<usize>, i64), AppData>;
 
 /// Returns whether `calls` is linearizable, or `None` if the search exceeds `MAX_STATES`.
 pub(super) fn is_linearizable(app: ExampleApp, calls: &[AppCall<'_>]) -> Option<bool> {
@@ -41,7 +39,7 @@ pub(super) fn is_linearizable(app: ExampleApp, calls: &[AppCall<'_>]) -> Option<
     let mut events: Vec<(Time, bool, usize)> = invocations.chain(responses).collect();
     events.sort_unstable();
     let data = AppData::default();
-    let mut states = CandidateStates::from([((BTreeSet::new(), data.observable_state()), data)]);
+    let mut states = CandidateStates::from([((BTreeSet::new(), app.value(&data)), data)]);
     let mut pending = BTreeSet::new();
     for (_, is_response, index) in events {
         if !is_response {
@@ -68,25 +66,25 @@ fn states_after_response(
 ) -> Option<CandidateStates> {
     let mut after = CandidateStates::new();
     let mut seen = BTreeSet::new();
-    while let Some(((mut linearized, observable), data)) = states.pop_first() {
-        if !seen.insert((linearized.clone(), observable.clone())) {
+    while let Some(((mut linearized, value), data)) = states.pop_first() {
+        if !seen.insert((linearized.clone(), value)) {
             continue;
         }
         if seen.len() > MAX_STATES {
             return None;
         }
         if linearized.remove(&completed) {
-            after.insert((linearized, observable), data);
+            after.insert((linearized, value), data);
             continue;
         }
         for &next in pending.difference(&linearized) {
             let call = &calls[next];
             let mut data = data.clone();
-            let (response, _) = app.execute(&mut data, ServerId(1), Time(0), call.request);
+            let response = app.execute_serially(&mut data);
             if call.response.is_none_or(|(_, actual)| *actual == response) {
                 let mut linearized = linearized.clone();
                 linearized.insert(next);
-                states.insert((linearized, data.observable_state()), data);
+                states.insert((linearized, app.value(&data)), data);
             }
         }
     }

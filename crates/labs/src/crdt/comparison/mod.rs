@@ -8,17 +8,16 @@
 //!
 //! The entry point is [`compare`].
 
-mod demo_scenarios;
 mod example_apps;
 mod linearizability;
 mod outcome;
 mod replicas;
 mod simulation;
 
-pub use example_apps::{APPS, AppRequest, AppResponse, ConfigVersion, DisplayValue, ExampleApp};
-pub use outcome::{CrdtComparison, PartitionPeriod, RequestCounts, SyncTraffic, SystemReport};
-use raftworks_sim::{ServerId, Time};
-pub use simulation::{compare, compare_sync_protocols};
+pub use example_apps::{APPS, AppResponse, ExampleApp};
+pub use outcome::{CrdtComparison, PartitionPeriod, RequestCounts, SystemReport};
+use raftworks_sim::{ClientId, ServerId, Time};
+pub use simulation::compare;
 
 /// The requests, responses and server values recorded for one of the two systems.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -26,7 +25,7 @@ pub struct SystemHistory {
     /// The requests, in the order in which they were sent. Both systems receive the same requests.
     pub requests: Vec<RequestRecord>,
     /// Each change of a server's displayed value, in chronological order.
-    pub values: Vec<(Time, ServerId, DisplayValue)>,
+    pub values: Vec<(Time, ServerId, i64)>,
     /// Time at which every running server had all the updates that existed anywhere when the
     /// partition healed.
     pub caught_up_at: Option<Time>,
@@ -35,8 +34,10 @@ pub struct SystemHistory {
 /// A client request and its result.
 #[derive(Clone, PartialEq, Debug)]
 pub struct RequestRecord {
-    /// The request that the client sent.
-    pub input: AppRequest,
+    /// The client that sent the request.
+    pub client: ClientId,
+    /// The client's sequence number for the request, starting at 1.
+    pub sequence: u64,
     /// The server that the client is colocated with.
     pub server: ServerId,
     /// Time at which the client sent the request.
@@ -68,11 +69,19 @@ impl RequestRecord {
 }
 
 impl SystemHistory {
+    /// Returns the number of requests that never received a response.
+    pub fn unanswered(&self) -> usize {
+        self.requests
+            .iter()
+            .filter(|request| request.responded_at.is_none())
+            .count()
+    }
+
     /// Returns the value that `server` displayed at `time`.
-    pub fn value_at(&self, server: ServerId, time: Time) -> Option<&DisplayValue> {
+    pub fn value_at(&self, server: ServerId, time: Time) -> Option<i64> {
         let mut before = self.values.iter().rev();
         let latest = before.find(|(at, id, _)| *id == server && *at <= time);
-        latest.map(|(_, _, value)| value)
+        latest.map(|(_, _, value)| *value)
     }
 }
 

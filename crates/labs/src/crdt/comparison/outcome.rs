@@ -2,19 +2,14 @@
 //! partition, which conflicted, whether the servers converged, and whether the application's
 //! invariant held.
 
-use std::collections::BTreeMap;
-
 use raftworks_check::LinearizabilityResult;
 use raftworks_check::linearizability::STEP_BUDGET;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Digest, Host, Selector, ServerId, Time};
 
-use super::example_apps::{AppData, DisplayValue, ExampleApp};
+use super::example_apps::{AppData, ExampleApp};
 use super::linearizability::{AppCall, is_linearizable};
 use super::{RequestRecord, SystemHistory};
-
-/// Allowance for a normal round trip. An unanswered request counts as pending only after this long.
-const ROUND_TRIP_US: u64 = 100_000;
 
 /// A period during which the network was partitioned.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -27,17 +22,18 @@ pub struct PartitionPeriod {
     pub sides: Vec<Vec<ServerId>>,
 }
 
-/// Results of the requests sent on one side of a partition while it lasted.
+/// Results of the requests sent on one side of a partition while it lasted. Each request is
+/// counted once, however late its response, so both systems have the same total.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct RequestCounts {
     /// Number of requests that succeeded.
     pub accepted: usize,
     /// Number of requests that the application rejected.
     pub rejected: usize,
-    /// Number of requests that received no response during the partition.
+    /// Number of requests that have no response yet.
     pub pending: usize,
-    /// Number of the pending requests that were rejected after the partition healed.
-    pub rejected_later: usize,
+    /// Maximum latency of the requests that have one.
+    pub max_latency_us: Option<u64>,
 }
 
 /// Consistency and latency results for one of the two systems.
@@ -56,9 +52,7 @@ pub struct SystemReport {
     /// Whether the application's invariant held.
     pub invariant_holds: bool,
     /// The application's final value.
-    pub final_value: DisplayValue,
-    /// Indexes of the requests whose removal of a cart item was overridden by a concurrent add.
-    pub undone: Vec<usize>,
+    pub final_value: i64,
     /// Maximum latency of the requests that received a response.
     pub max_latency_us: Option<u64>,
     /// The servers that were compared to determine `converged`.
@@ -80,22 +74,8 @@ pub struct CrdtComparison {
     pub histories: [SystemHistory; 2],
     /// The consistency and latency results of each system.
     pub reports: [SystemReport; 2],
-    /// The cost of synchronizing the CRDT replicas.
-    pub traffic: SyncTraffic,
     /// End time of the scenario.
     pub until: Time,
-}
-
-/// Network and buffering costs of synchronizing the CRDT replicas.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct SyncTraffic {
-    /// Number of messages sent, including lost ones.
-    pub messages: u64,
-    /// Total size of the messages in the postcard encoding.
-    pub bytes: u64,
-    /// Peak number of operations that one server buffered while waiting for their causal
-    /// dependencies.
-    pub max_buffered: usize,
 }
 
 /// The history and state of one system at the end of a run.
@@ -113,7 +93,6 @@ impl CrdtComparison {
         world: &ScenarioWorld,
         final_states: [FinalState; 2],
         partition: Option<PartitionPeriod>,
-        traffic: SyncTraffic,
     ) -> CrdtComparison {
         let raft_linearizable = match world.linearizability(STEP_BUDGET).result {
             LinearizabilityResult::Linearizable => Some(true),
@@ -122,8 +101,6 @@ impl CrdtComparison {
         };
         let crdt_linearizable = is_linearizable(app, &to_calls(&final_states[1].history.requests));
         let healed_at = partition.as_ref().and_then(|partition| partition.until);
-        let latency_us =
-            |request: &RequestRecord| Some(request.responded_at?.0 - request.sent_at.0);
         let report = |world: &FinalState, is_linearizable| {
             let history = &world.history;
             let (conflicts, serial) = replay_serially(app, &history.requests);
@@ -132,10 +109,10 @@ impl CrdtComparison {
                 is_linearizable,
                 converged: world.converged,
                 catch_up_us: caught_up.map(|(at, healed)| at.0 - healed.0),
-                invariant_holds: conflicts.is_empty() && app.invariant_holds(&world.data, &serial),
+                invariant_holds: conflicts.is_empty()
+                    && app.value(&world.data) == app.value(&serial),
                 conflicts,
-                final_value: app.display_value(&world.data),
-                undone: undone_removals(&history.requests, &world.data, &serial),
+                final_value: app.value(&world.data),
                 max_latency_us: history.requests.iter().filter_map(latency_us).max(),
                 servers: world.servers.clone(),
                 digest: world.digest,
@@ -150,7 +127,6 @@ impl CrdtComparison {
             partition,
             reports,
             histories: final_states.map(|world| world.history),
-            traffic,
             until: world.scenario().until,
         }
     }
@@ -179,6 +155,10 @@ impl CrdtComparison {
     }
 }
 
+fn latency_us(request: &RequestRecord) -> Option<u64> {
+    Some(request.responded_at?.0 - request.sent_at.0)
+}
+
 fn count_requests(
     history: &SystemHistory,
     partition: &PartitionPeriod,
@@ -192,18 +172,16 @@ fn count_requests(
     });
     let mut counts = RequestCounts::default();
     for request in sent {
-        match request.response_by(until) {
-            Some(response) if response.accepted => counts.accepted += 1,
-            Some(_) => counts.rejected += 1,
-            None if request.sent_at.after_us(ROUND_TRIP_US) <= until => {
-                counts.pending += 1;
-                let is_rejected = request
-                    .response_by(now)
-                    .is_some_and(|response| !response.accepted);
-                counts.rejected_later += usize::from(is_rejected);
-            }
-            None => {}
+        let Some(response) = request.response_by(now) else {
+            counts.pending += 1;
+            continue;
+        };
+        if response.accepted {
+            counts.accepted += 1;
+        } else {
+            counts.rejected += 1;
         }
+        counts.max_latency_us = counts.max_latency_us.max(latency_us(request));
     }
     counts
 }
@@ -213,7 +191,6 @@ pub(super) fn to_calls(requests: &[RequestRecord]) -> Vec<AppCall<'_>> {
     requests
         .iter()
         .map(|request| AppCall {
-            request: &request.input,
             invoked_at: request.sent_at,
             response: request
                 .responded_at
@@ -230,31 +207,18 @@ fn replay_serially(app: ExampleApp, requests: &[RequestRecord]) -> (Vec<usize>, 
         execution
             .response
             .accepted
-            .then_some((execution.order, execution.at, index))
+            .then_some((execution.order, index))
     });
-    let mut accepted: Vec<(u64, Time, usize)> = accepted.collect();
+    let mut accepted: Vec<(u64, usize)> = accepted.collect();
     accepted.sort_unstable();
     let mut data = AppData::default();
-    let rejected_index = |(_, at, index): &(u64, Time, usize)| {
-        let input = &requests[*index].input;
-        let (response, _) = app.execute(&mut data, ServerId(1), *at, input);
-        (!response.accepted).then_some(*index)
-    };
-    let conflicts = accepted.iter().filter_map(rejected_index).collect();
-    (conflicts, data)
-}
-
-/// Returns the index of the last removal of each item that is in the final cart but not in that of
-/// the serial replay.
-fn undone_removals(requests: &[RequestRecord], actual: &AppData, serial: &AppData) -> Vec<usize> {
-    let mut last = BTreeMap::new();
-    for (index, RequestRecord { input, .. }) in requests.iter().enumerate() {
-        if input.is_reversal() && actual.has_in_cart(&input.key) && !serial.has_in_cart(&input.key)
-        {
-            last.insert(&input.key, index);
+    let mut conflicts = Vec::new();
+    for (_, index) in accepted {
+        if !app.execute_serially(&mut data).accepted {
+            conflicts.push(index);
         }
     }
-    last.into_values().collect()
+    (conflicts, data)
 }
 
 /// Returns the sides of the current partition, or a single side if there is none. A server outside

@@ -1,19 +1,19 @@
 //! Simulates the CRDT replicas for the lab that compares CRDTs with Raft. Each server answers its
-//! clients without consulting the others, and periodically gossips its updates to a few peers.
+//! clients without consulting the others, and periodically gossips its state to a few peers.
 
 use std::collections::BTreeMap;
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Address, ServerId, Time};
-use serde::Serialize;
 
 use super::example_apps::{AppData, ExampleApp};
-use super::{Execution, RequestRecord, SyncTraffic, SystemHistory};
+use super::{Execution, RequestRecord, SystemHistory};
 use crate::crdt::types::Merge;
-use crate::crdt::types::sync::SyncProtocol;
 
 /// Interval between a server's gossip rounds.
 const GOSSIP_INTERVAL_US: u64 = 50_000;
+/// Nominal size of a gossip message, for links with limited bandwidth.
+const GOSSIP_BYTES: u64 = 64;
 /// Number of peers contacted in each gossip round.
 const FAN_OUT: usize = 2;
 /// Delay before retrying a lost request, or an event at a server that is down or paused.
@@ -22,51 +22,40 @@ const RETRY_DELAY_US: u64 = 100_000;
 const MAX_SETTLE_US: u64 = 60_000_000;
 
 /// An event scheduled at one replica.
-enum ReplicaEvent<M> {
+enum ReplicaEvent {
     /// The request with this index has been written to disk and can be executed.
     Request(usize),
     /// The server starts a gossip round.
     Gossip,
-    /// A synchronization message arrives.
-    Receive { from: ServerId, message: M },
+    /// A peer's state arrives.
+    Receive(AppData),
 }
 
 /// Scheduled events, ordered by time and then by a sequence number that breaks ties.
-type EventQueue<M> = BTreeMap<(Time, u64), (ServerId, ReplicaEvent<M>)>;
+type EventQueue = BTreeMap<(Time, u64), (ServerId, ReplicaEvent)>;
 
-pub(super) struct CrdtSystem<P: SyncProtocol<AppData>> {
+pub(super) struct CrdtSystem {
     app: ExampleApp,
-    servers: Vec<Replica<P>>,
-    /// Last observed incarnation of each server, used to detect restarts.
-    incarnations: Vec<u32>,
-    queue: EventQueue<P::Message>,
+    servers: Vec<AppData>,
+    queue: EventQueue,
     /// Sequence number that orders both scheduled events and executed requests.
     sequence: u64,
     /// Join of all replicas' states at the time the partition healed.
     catch_up_target: Option<AppData>,
     pub(super) history: SystemHistory,
-    pub(super) traffic: SyncTraffic,
     /// Record of the sends and executions, to be hashed into the digest.
     pub(super) digest: Vec<u64>,
 }
 
-#[derive(Default)]
-struct Replica<P> {
-    state: AppData,
-    protocol: P,
-}
-
-impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
+impl CrdtSystem {
     pub(super) fn new(app: ExampleApp, servers: usize) -> Self {
         let mut system = CrdtSystem {
             app,
-            servers: (0..servers).map(|_| Replica::default()).collect(),
-            incarnations: vec![0; servers],
+            servers: vec![AppData::default(); servers],
             queue: BTreeMap::new(),
             sequence: 0,
             catch_up_target: None,
             history: SystemHistory::default(),
-            traffic: SyncTraffic::default(),
             digest: Vec::new(),
         };
         for id in 1..=servers as u64 {
@@ -80,25 +69,24 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     /// Starts an empty replica on each server that was added to `world`.
     pub(super) fn add_new_servers(&mut self, world: &ScenarioWorld) {
         for host in world.hosts().iter().skip(self.servers.len()) {
-            self.servers.push(Replica::default());
-            self.incarnations.push(0);
+            self.servers.push(AppData::default());
             self.schedule(world.now(), host.id(), ReplicaEvent::Gossip);
         }
     }
 
     pub(super) fn data(&self, server: ServerId) -> Option<&AppData> {
         let index = (server.0 as usize).checked_sub(1)?;
-        self.servers.get(index).map(|replica| &replica.state)
+        self.servers.get(index)
     }
 
-    fn schedule(&mut self, at: Time, server: ServerId, event: ReplicaEvent<P::Message>) {
+    fn schedule(&mut self, at: Time, server: ServerId, event: ReplicaEvent) {
         self.sequence += 1;
         self.queue.insert((at, self.sequence), (server, event));
     }
 
     /// Sends a request to the server that its client is colocated with.
     pub(super) fn submit(&mut self, world: &ScenarioWorld, request: RequestRecord) {
-        let (client, server) = (Address::Client(request.input.client), request.server);
+        let (client, server) = (Address::Client(request.client), request.server);
         let arrival =
             world.colocated_arrival_time(client, Address::Server(server), request.sent_at, 0);
         let written = arrival.and_then(|at| world.colocated_write_time(server, at));
@@ -124,9 +112,8 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     pub(super) fn settle(&mut self, world: &ScenarioWorld) -> bool {
         let (end, mut now) = (world.now().after_us(MAX_SETTLE_US), world.now());
         loop {
-            let is_request = |(_, event): &(ServerId, ReplicaEvent<P::Message>)| {
-                matches!(event, ReplicaEvent::Request(_))
-            };
+            let is_request =
+                |(_, event): &(ServerId, ReplicaEvent)| matches!(event, ReplicaEvent::Request(_));
             let is_idle = !self.queue.values().any(is_request);
             if now >= end || (is_idle && self.has_converged(world)) {
                 return self.has_converged(world);
@@ -153,7 +140,7 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     pub(super) fn joined_state(&self) -> AppData {
         let mut joined = AppData::default();
         let replicas = self.servers.iter();
-        replicas.for_each(|replica| joined.merge(&replica.state));
+        replicas.for_each(|replica| joined.merge(replica));
         joined
     }
 
@@ -162,55 +149,27 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
         world: &ScenarioWorld,
         now: Time,
         server: ServerId,
-        event: ReplicaEvent<P::Message>,
+        event: ReplicaEvent,
     ) {
         let (Some(host), index) = (world.host(server), server.0 as usize - 1) else {
             return;
         };
-        if std::mem::replace(&mut self.incarnations[index], host.incarnation())
-            != host.incarnation()
-        {
-            self.servers[index].protocol.restart();
-        }
         if !host.is_up() || host.is_paused() {
             return self.defer(now, server, event, host.is_up());
         }
         match event {
             ReplicaEvent::Request(request) => self.execute_request(world, now, server, request),
             ReplicaEvent::Gossip => self.gossip(world, now, server),
-            ReplicaEvent::Receive { from, message } => {
-                let Replica { state, protocol } = &mut self.servers[index];
-                let reply = protocol.receive(state, from, message);
-                self.traffic.max_buffered = protocol.buffered().max(self.traffic.max_buffered);
+            ReplicaEvent::Receive(state) => {
+                self.servers[index].merge(&state);
                 self.record_state(world, now, server);
-                if let Some(reply) = reply {
-                    self.send(world, now, (server, from), reply);
-                }
             }
-        }
-    }
-
-    fn send(
-        &mut self,
-        world: &ScenarioWorld,
-        now: Time,
-        (from, to): (ServerId, ServerId),
-        message: P::Message,
-    ) {
-        let bytes = postcard::to_allocvec(&message).map_or(0, |encoded| encoded.len() as u64);
-        self.traffic.messages += 1;
-        self.traffic.bytes += bytes;
-        if let Some(at) =
-            world.colocated_arrival_time(Address::Server(from), Address::Server(to), now, bytes)
-        {
-            self.digest.extend([now.0, from.0, to.0, at.0]);
-            self.schedule(at, to, ReplicaEvent::Receive { from, message });
         }
     }
 
     /// Reschedules an event at a server that is down or paused. Synchronization messages to a
     /// server that is down are dropped instead.
-    fn defer(&mut self, now: Time, server: ServerId, event: ReplicaEvent<P::Message>, is_up: bool) {
+    fn defer(&mut self, now: Time, server: ServerId, event: ReplicaEvent, is_up: bool) {
         let should_retry =
             is_up || matches!(event, ReplicaEvent::Request(_) | ReplicaEvent::Gossip);
         if should_retry {
@@ -227,13 +186,8 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
     ) {
         let replica = &mut self.servers[server.0 as usize - 1];
         let request = &mut self.history.requests[index];
-        let (response, delta) = self
-            .app
-            .execute(&mut replica.state, server, now, &request.input);
-        if let Some(delta) = delta {
-            replica.protocol.on_update(server, delta);
-        }
-        let client = Address::Client(request.input.client);
+        let response = self.app.execute(replica, server);
+        let client = Address::Client(request.client);
         self.digest
             .extend([now.0, server.0, index as u64, u64::from(response.accepted)]);
         self.sequence += 1;
@@ -258,11 +212,19 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
             .take(FAN_OUT.min(others.count()));
         for &to in peers {
             let replica = &mut self.servers[server.0 as usize - 1];
-            if let Some(delta) = self.app.rebalance(&mut replica.state, server, to) {
-                replica.protocol.on_update(server, delta);
-            }
-            if let Some(message) = replica.protocol.gossip(&replica.state, to) {
-                self.send(world, now, (server, to), message);
+            self.app.rebalance(replica, server, to);
+            let state = replica.clone();
+
+            // A lost message needs no retry, because the next one contains everything that it did.
+            let arrival = world.colocated_arrival_time(
+                Address::Server(server),
+                Address::Server(to),
+                now,
+                GOSSIP_BYTES,
+            );
+            if let Some(at) = arrival {
+                self.digest.extend([now.0, server.0, to.0, at.0]);
+                self.schedule(at, to, ReplicaEvent::Receive(state));
             }
         }
         self.schedule(
@@ -274,10 +236,10 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> CrdtSystem<P> {
 
     /// Records the server's displayed value, and the time at which all replicas have caught up.
     fn record_state(&mut self, world: &ScenarioWorld, now: Time, server: ServerId) {
-        let Some(value) = self.data(server).map(|data| self.app.display_value(data)) else {
+        let Some(value) = self.data(server).map(|data| self.app.value(data)) else {
             return;
         };
-        if self.history.value_at(server, now) != Some(&value) {
+        if self.history.value_at(server, now) != Some(value) {
             self.history.values.push((now, server, value));
         }
         self.track_catch_up(world, now);

@@ -12,48 +12,22 @@ use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{
     ClientId, CommandKind, Effect, EventKind, Index, Invocation, Selector, ServerId, Time,
 };
-use serde::Serialize;
 
-use super::example_apps::{AppData, AppRequest, ExampleApp};
+use super::example_apps::{AppData, ExampleApp};
 use super::outcome::{CrdtComparison, FinalState, PartitionPeriod, partition_sides};
 use super::replicas::{CrdtSystem, running_servers};
 use super::{Execution, RequestRecord, SystemHistory};
-use crate::crdt::types::sync::{DeltaSync, FullStateSync, MerkleSync, OperationSync, SyncProtocol};
 
 /// Minimum time after the end of the scenario for which pending requests can still complete.
 const MIN_DRAIN_US: u64 = 5_000_000;
 
-/// Runs the clients' requests in `run` on both Raft and delta-synchronized CRDTs, until the
+/// Runs the clients' requests in `run` on both Raft and CRDTs, until the
 /// scenario has ended and the pending requests have completed or timed out.
 ///
 /// User actions recorded in `run` apply to both systems.
 pub fn compare(app: ExampleApp, run: Run) -> CrdtComparison {
-    compare_with::<DeltaSync<AppData>>(app, run)
-}
-
-/// Runs [`compare`] once for each synchronization protocol, and returns the results with the
-/// protocols' names.
-pub fn compare_sync_protocols(app: ExampleApp, run: &Run) -> [(&'static str, CrdtComparison); 4] {
-    [
-        (
-            "full state",
-            compare_with::<FullStateSync<AppData>>(app, run.fork()),
-        ),
-        ("deltas", compare(app, run.fork())),
-        (
-            "operations",
-            compare_with::<OperationSync<AppData>>(app, run.fork()),
-        ),
-        ("Merkle tree", compare_with::<MerkleSync>(app, run.fork())),
-    ]
-}
-
-fn compare_with<P: SyncProtocol<AppData, Message: Serialize>>(
-    app: ExampleApp,
-    run: Run,
-) -> CrdtComparison {
     let (until, mut digest) = (run.scenario().until, run.world().digest());
-    let mut lockstep = Lockstep::<P>::new(app, run);
+    let mut lockstep = Lockstep::new(app, run);
     while let Some(next) = lockstep.run.next_time() {
         lockstep.is_over = next > until;
         let is_done =
@@ -91,13 +65,7 @@ fn compare_with<P: SyncProtocol<AppData, Message: Serialize>>(
         digest: digest.with_words(&lockstep.replicas.digest),
         servers: running_servers(lockstep.run.world()).collect(),
     };
-    CrdtComparison::new(
-        app,
-        lockstep.run.world(),
-        [raft, crdt],
-        lockstep.partition,
-        lockstep.replicas.traffic,
-    )
+    CrdtComparison::new(app, lockstep.run.world(), [raft, crdt], lockstep.partition)
 }
 
 /// Returns the running servers that apply commands: voters and learners.
@@ -109,24 +77,23 @@ fn applying_servers(world: &ScenarioWorld) -> impl Iterator<Item = ServerId> {
 }
 
 fn record_of<'a>(world: &'a ScenarioWorld, request: &RequestRecord) -> Option<&'a OperationRecord> {
-    let input = &request.input;
     world
         .history()
-        .get_by_sequence(input.client, input.sequence)
+        .get_by_sequence(request.client, request.sequence)
 }
 
-struct Lockstep<P: SyncProtocol<AppData>> {
+struct Lockstep {
     run: Run,
     raft: RaftSystem,
-    replicas: CrdtSystem<P>,
+    replicas: CrdtSystem,
     /// The first partition of the run.
     partition: Option<PartitionPeriod>,
     /// Whether the scenario has ended, after which new requests are ignored.
     is_over: bool,
 }
 
-impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
-    fn new(app: ExampleApp, run: Run) -> Lockstep<P> {
+impl Lockstep {
+    fn new(app: ExampleApp, run: Run) -> Lockstep {
         let servers = run.world().hosts().len();
         let mut lockstep = Lockstep {
             raft: RaftSystem::new(app, servers),
@@ -135,10 +102,10 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
             is_over: false,
             run,
         };
-        let start = app.display_value(&AppData::default());
+        let start = app.value(&AppData::default());
         for host in lockstep.run.world().hosts() {
             for history in [&mut lockstep.raft.history, &mut lockstep.replicas.history] {
-                history.values.push((Time(0), host.id(), start.clone()));
+                history.values.push((Time(0), host.id(), start));
             }
         }
         lockstep
@@ -193,25 +160,19 @@ impl<P: SyncProtocol<AppData, Message: Serialize>> Lockstep<P> {
             return;
         }
         let server = sender.settings().colocated_with.unwrap_or(to);
-        let request = |data: Option<&AppData>| RequestRecord {
-            input: AppRequest {
-                client,
-                sequence,
-                key: command.key().to_owned(),
-                expected_version: data.and_then(AppData::version),
-            },
+        let request = RequestRecord {
+            client,
+            sequence,
             server,
             sent_at: self.run.world().now(),
             execution: None,
             responded_at: None,
         };
         let index = self.raft.history.requests.len();
-        let raft = request(self.raft.data(server));
-        let crdt = request(self.replicas.data(server));
         self.raft.request_indexes.insert((client, sequence), index);
         self.raft.unapplied.push(index);
-        self.raft.history.requests.push(raft);
-        self.replicas.submit(self.run.world(), crdt);
+        self.raft.history.requests.push(request.clone());
+        self.replicas.submit(self.run.world(), request);
     }
 
     /// Records the start or the healing of the first partition.
@@ -315,18 +276,15 @@ impl RaftSystem {
                 continue;
             };
             let request = &mut self.history.requests[*request];
-            // Use a fixed server ID and time, so that the result depends only on the log order.
-            let (response, _) =
-                self.app
-                    .execute(&mut machine.data, ServerId(1), Time(0), &request.input);
+            let response = self.app.execute_serially(&mut machine.data);
             request.execution.get_or_insert(Execution {
                 order: machine.applied.0,
                 at: world.now(),
                 response,
             });
         }
-        let value = self.app.display_value(&machine.data);
-        if self.history.value_at(server, world.now()) != Some(&value) {
+        let value = self.app.value(&machine.data);
+        if self.history.value_at(server, world.now()) != Some(value) {
             self.history.values.push((world.now(), server, value));
         }
         self.servers[server.0 as usize - 1] = machine;

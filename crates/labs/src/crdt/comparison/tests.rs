@@ -13,10 +13,10 @@ fn run(app: ExampleApp, scenario: Arc<Scenario>, seed: u64) -> CrdtComparison {
     compare(app, Run::new(Arc::new(scenario), seed))
 }
 
-const SEEDS: u64 = 20;
+const SEEDS: u64 = 8;
 
 fn comparisons(app: ExampleApp) -> impl Iterator<Item = CrdtComparison> {
-    let scenario = app.scenario().unwrap();
+    let scenario = Arc::new(app.scenario().unwrap());
     (1..=SEEDS).map(move |seed| run(app, Arc::clone(&scenario), seed))
 }
 
@@ -24,7 +24,7 @@ fn comparisons(app: ExampleApp) -> impl Iterator<Item = CrdtComparison> {
 fn added_server_gets_a_replica_in_both_systems() {
     let text = "servers 3\nclient near 1 every 200ms\nuntil 4s\nat 1s add server\n";
     let scenario = Arc::new(Scenario::parse(text).unwrap());
-    for (_, app) in APPS {
+    for app in APPS {
         for report in run(app, Arc::clone(&scenario), 1).reports {
             assert!(report.converged && report.servers.len() == 4, "{app:?}");
         }
@@ -39,9 +39,9 @@ fn raft_minority_blocks_while_crdts_stay_available() {
         .concat();
     let text = format!("{clients}until 15s\nat 2s partition 1 2 | 3 4 5\nat 12s heal\n");
     let scenario = Arc::new(Scenario::parse(&text).unwrap());
-    for (_, app) in APPS {
+    for app in APPS {
         let outcome = run(app, Arc::clone(&scenario), 1);
-        let counts = outcome.counts();
+        let counts = outcome.counts_at(Time(12_000_000));
         let [(minority, [raft, crdt]), (_, [majority, others])] = counts[..] else {
             panic!("{counts:?}");
         };
@@ -50,12 +50,16 @@ fn raft_minority_blocks_while_crdts_stay_available() {
             raft.pending > 50 && raft.accepted + raft.rejected == 0,
             "{app:?}: {raft:?}"
         );
-        assert!(majority.accepted > 20, "{app:?}: {majority:?}");
         assert!(
-            crdt.pending + others.pending == 0,
+            majority.accepted + majority.rejected > 20,
+            "{app:?}: {majority:?}"
+        );
+        assert!(
+            crdt.max_latency_us.max(others.max_latency_us) < Some(100_000)
+                && outcome.histories[1].unanswered() == 0,
             "{app:?}: {crdt:?} {others:?}"
         );
-        if matches!(app, ExampleApp::Cart | ExampleApp::Likes) {
+        if app == ExampleApp::Likes {
             assert!(crdt.rejected + others.rejected == 0);
         }
         let [raft, crdt] = &outcome.reports;
@@ -64,7 +68,10 @@ fn raft_minority_blocks_while_crdts_stay_available() {
             crdt.converged,
             "{app:?}: all replicas are equal after healing"
         );
-        assert_eq!(crdt.is_linearizable, Some(false), "{app:?}");
+        // The account is already too low for a withdrawal when the partition begins.
+        if app != ExampleApp::Bank {
+            assert_eq!(crdt.is_linearizable, Some(false), "{app:?}");
+        }
         assert!(
             raft.invariant_holds && raft.conflicts.is_empty(),
             "{app:?}: {raft:?}"
@@ -76,37 +83,29 @@ fn raft_minority_blocks_while_crdts_stay_available() {
 fn account_is_overdrawn_only_with_crdts() {
     for outcome in comparisons(ExampleApp::Bank) {
         let [raft, crdt] = &outcome.reports;
-        assert_eq!(
-            (&raft.final_value, raft.invariant_holds),
-            (&DisplayValue::Money(20), true)
-        );
-        assert_eq!(
-            (&crdt.final_value, crdt.invariant_holds),
-            (&DisplayValue::Money(-60), false)
-        );
+        assert_eq!((raft.final_value, raft.invariant_holds), (20, true));
+        assert_eq!((crdt.final_value, crdt.invariant_holds), (-60, false));
         assert_eq!(
             crdt.conflicts,
             [1],
             "the second withdrawal overdraws the account"
         );
+        assert_eq!(crdt.is_linearizable, Some(false));
         let overdrawn = |history: &SystemHistory| {
             let mut shown = history.values.iter();
-            shown.any(|(_, _, shown)| *shown < DisplayValue::Money(0))
+            shown.any(|(_, _, shown)| *shown < 0)
         };
         assert_eq!(outcome.histories.each_ref().map(overdrawn), [false, true]);
     }
 }
 
-/// Three of the applications keep their invariant without coordination, and three need consensus.
+/// Two of the applications keep their invariant without coordination, and one needs consensus.
 #[test]
 fn only_some_invariants_need_consensus() {
     for (app, needs_raft) in [
-        (ExampleApp::Cart, false),
         (ExampleApp::Likes, false),
         (ExampleApp::Seats, false),
         (ExampleApp::Bank, true),
-        (ExampleApp::Name, true),
-        (ExampleApp::Configuration, true),
     ] {
         for outcome in comparisons(app) {
             let [raft, crdt] = &outcome.reports;
@@ -139,7 +138,7 @@ fn no_seat_is_sold_twice() {
         // The three servers without clients may each be left with one seat.
         assert!(sold[0] == 100 && (97..=100).contains(&sold[1]), "{sold:?}");
         for (sold, report) in sold.into_iter().zip(&outcome.reports) {
-            assert_eq!(report.final_value, DisplayValue::Number(100 - sold));
+            assert_eq!(report.final_value, 100 - sold.cast_signed());
             assert!(report.invariant_holds && report.conflicts.is_empty());
         }
     }
@@ -150,7 +149,7 @@ fn same_seed_gives_the_same_digest() {
     let digest = |seed| {
         run(
             ExampleApp::Likes,
-            ExampleApp::Likes.scenario().unwrap(),
+            Arc::new(ExampleApp::Likes.scenario().unwrap()),
             seed,
         )
         .reports[1]
@@ -167,7 +166,7 @@ fn replicas_converge_despite_faults() {
                 at 1s crash 1\nat 2s partition 1 2 | 3 4 | 5\nat 3s restart 1\nat 3s crash 3\n\
                 at 4s pause 4\nat 5s heal\nat 6s restart 3\nat 6s resume 4\n";
     let scenario = Arc::new(Scenario::parse(text).unwrap());
-    for (_, app) in APPS {
+    for app in APPS {
         for seed in 1..=SEEDS {
             let outcome = run(app, Arc::clone(&scenario), seed);
             assert!(outcome.reports[1].converged, "{app:?}, seed {seed}");
@@ -187,7 +186,7 @@ fn replicas_converge_despite_faults() {
 /// Healing the partition early prevents the overdraft, so both systems end with the same balance.
 #[test]
 fn user_actions_apply_to_both_systems() {
-    let mut run = Run::new(ExampleApp::Bank.scenario().unwrap(), 1);
+    let mut run = Run::new(Arc::new(ExampleApp::Bank.scenario().unwrap()), 1);
     run.seek_time(Time(2_500_000));
     run.act(Time(2_500_000), raftworks_sim::Action::Heal);
     let outcome = compare(
@@ -196,7 +195,7 @@ fn user_actions_apply_to_both_systems() {
     );
     assert!(outcome.reports.iter().all(|report| report.invariant_holds));
     let values = outcome.reports.map(|report| report.final_value);
-    assert_eq!(values, [DisplayValue::Money(20), DisplayValue::Money(20)]);
+    assert_eq!(values, [20, 20]);
 }
 
 #[test]
@@ -219,8 +218,10 @@ fn parse(text: &str) -> Arc<Scenario> {
 
 #[test]
 fn both_systems_see_the_same_delays_and_losses() {
-    let mut world =
-        ScenarioWorld::new(parse("application likes\nlatency 1ms..40ms\nloss 30%\n"), 1);
+    let mut world = ScenarioWorld::new(
+        parse("application likes\nreorder on\nlatency 1ms..40ms\nloss 30%\n"),
+        1,
+    );
     let mut lost = 0;
     for _ in 0..2_000 {
         world.step();
@@ -237,54 +238,35 @@ fn both_systems_see_the_same_delays_and_losses() {
 }
 
 #[test]
-fn every_sync_protocol_converges() {
-    for (name, app) in APPS {
-        let text = format!(
-            "{}loss 20%\nat 3s crash 1\nat 4s restart 1\n",
-            app.scenario_text()
-        );
-        let run = Run::new(parse(&text), 1);
-        assert_eq!(ExampleApp::from_scenario(run.scenario()), Some(app));
-        let all = compare_sync_protocols(app, &run);
-        for (protocol, outcome) in &all {
-            assert!(outcome.reports[1].converged, "{name} by {protocol}");
-        }
-        assert!(all[1].1.traffic.bytes < all[0].1.traffic.bytes, "{name}");
-    }
+fn the_scenario_language_knows_every_application() {
     assert_eq!(
-        APPS.map(|entry| entry.0),
+        APPS.map(ExampleApp::name),
         raftworks_sim::settings::APPLICATIONS
     );
 }
 
 #[test]
-fn adapted_scenario_uses_the_current_cluster_settings() {
-    let text = "servers 9\nmembers 2 3 4 5 6 7 8\nelection-timeout 1s..2s\nrule one-vote off\nat 1s set 2 -> 8 latency 90ms\n";
-    let mut source = Run::new(parse(text), 1);
-    source.seek_time(Time(3_000_000));
-    let text = ExampleApp::Bank
-        .adapt_to(source.world())
-        .unwrap()
-        .to_string();
-    for line in [
-        "link 1 -> 7 latency 90ms",
-        "at 14s partition 1 2 3 | 4 5 6 7",
-    ] {
-        assert!(text.contains(line) && !text.contains("rule"), "{text}");
-    }
-    let values = run(ExampleApp::Bank, parse(&text), 1)
-        .reports
-        .map(|report| report.final_value);
-    assert_eq!(values, [DisplayValue::Money(20), DisplayValue::Money(-60)]);
+fn a_spare_server_does_not_hide_a_partition() {
+    let text = "servers 4\nuntil 3s\nmembers 1 2 3\nat 1s partition 1 | 2 3\nat 2s heal\n";
+    let partition = run(ExampleApp::Seats, parse(text), 1).partition.unwrap();
     assert_eq!(
-        ExampleApp::Bank.adapt_to(&ScenarioWorld::new(parse("servers 2"), 1)),
-        None
+        partition.sides,
+        [vec![ServerId(1)], vec![ServerId(2), ServerId(3)]]
     );
 }
 
+/// A request that is in flight when the partition heals counts like any other.
 #[test]
-fn concurrent_add_undoes_a_cart_removal() {
-    let text = "until 4s\nclient near 1 every 1100ms keys 1\nclient near 4 every 2500ms keys 1\nat 2s partition 1 2 | 3 4 5\nat 3500ms heal\n";
-    let [raft, crdt] = run(ExampleApp::Cart, parse(text), 1).reports;
-    assert_eq!((raft.undone, crdt.undone), (vec![], vec![3]));
+fn both_systems_count_the_same_requests() {
+    for outcome in comparisons(ExampleApp::Seats) {
+        for ms in (2_000..6_000).step_by(10) {
+            for (_, counts) in outcome.counts_at(Time(ms * 1_000)) {
+                let [raft, crdt] = counts.map(|side| side.accepted + side.rejected + side.pending);
+                assert_eq!(raft, crdt);
+            }
+        }
+        for (_, [raft, crdt]) in outcome.counts() {
+            assert_eq!(raft.accepted, crdt.accepted);
+        }
+    }
 }

@@ -10,21 +10,20 @@
 //!
 //! let mut seats = BoundedCounter::default();
 //! seats.add(ServerId(1), 10);
-//! assert!(seats.take(ServerId(1), 3).is_some());
+//! assert!(seats.take(ServerId(1), 3));
 //! // Seats remain, but replica 2 holds none of them.
-//! assert!(seats.take(ServerId(2), 1).is_none());
+//! assert!(!seats.take(ServerId(2), 1));
 //! assert_eq!(seats.value(), 7);
 //! ```
 
 use std::collections::BTreeMap;
 
 use raftworks_sim::ServerId;
-use serde::Serialize;
 
 use super::Merge;
 
 /// A non-negative counter whose value is divided into per-replica shares.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct BoundedCounter {
     /// Cumulative transfers, keyed by sender and recipient. An increment is recorded as a replica's
     /// transfer to itself. Only the sender updates an entry, and entries only grow.
@@ -34,18 +33,13 @@ pub struct BoundedCounter {
 }
 
 impl BoundedCounter {
-    /// Increments the counter and `replica`'s share by `count`. Returns the delta.
-    pub fn add(&mut self, replica: ServerId, count: u64) -> BoundedCounter {
-        self.transfer(replica, replica, count)
+    /// Increments the counter and `replica`'s share by `count`.
+    pub fn add(&mut self, replica: ServerId, count: u64) {
+        self.transfer(replica, replica, count);
     }
 
-    fn transfer(&mut self, from: ServerId, to: ServerId, count: u64) -> BoundedCounter {
-        let given = self.given.entry((from, to)).or_default();
-        *given += count;
-        BoundedCounter {
-            given: BTreeMap::from([((from, to), *given)]),
-            taken: BTreeMap::new(),
-        }
+    fn transfer(&mut self, from: ServerId, to: ServerId, count: u64) {
+        *self.given.entry((from, to)).or_default() += count;
     }
 
     /// Returns the counter's value according to the updates merged so far.
@@ -71,42 +65,26 @@ impl BoundedCounter {
         received.saturating_sub(spent)
     }
 
-    /// Decrements the counter by `count` and returns the delta, or `None` if `replica`'s share is
-    /// too small.
-    pub fn take(&mut self, replica: ServerId, count: u64) -> Option<BoundedCounter> {
+    /// Decrements the counter by `count`, unless `replica`'s share is too small. Returns whether it
+    /// did.
+    pub fn take(&mut self, replica: ServerId, count: u64) -> bool {
         if self.share(replica) < count {
-            return None;
+            return false;
         }
-        let taken = self.taken.entry(replica).or_default();
-        *taken += count;
-        Some(BoundedCounter {
-            given: BTreeMap::new(),
-            taken: BTreeMap::from([(replica, *taken)]),
-        })
+        *self.taken.entry(replica).or_default() += count;
+        true
     }
 
-    /// Transfers half of the difference between the two shares from `from` to `to`. Returns the
-    /// delta, or `None` if there is nothing to transfer.
-    pub fn rebalance(&mut self, from: ServerId, to: ServerId) -> Option<BoundedCounter> {
-        let surplus = self.share(from).saturating_sub(self.share(to));
-        let count = Some(surplus / 2).filter(|count| *count > 0)?;
-        Some(self.transfer(from, to, count))
+    /// Transfers half of the difference between the two shares, if `from` has the larger one.
+    pub fn rebalance(&mut self, from: ServerId, to: ServerId) {
+        let count = self.share(from).saturating_sub(self.share(to)) / 2;
+        if count > 0 {
+            self.transfer(from, to, count);
+        }
     }
 }
 
 impl Merge for BoundedCounter {
-    fn parts(&self) -> Vec<BoundedCounter> {
-        let given = self.given.clone().into_iter().map(|entry| BoundedCounter {
-            given: [entry].into(),
-            taken: BTreeMap::new(),
-        });
-        let taken = self.taken.clone().into_iter().map(|entry| BoundedCounter {
-            given: BTreeMap::new(),
-            taken: [entry].into(),
-        });
-        given.chain(taken).collect()
-    }
-
     fn merge(&mut self, other: &BoundedCounter) {
         for (&pair, &count) in &other.given {
             let own = self.given.entry(pair).or_default();

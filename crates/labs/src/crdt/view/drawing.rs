@@ -27,7 +27,7 @@ const MARGIN: f64 = 24.0;
 pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
     let mut drawing = Drawing::default();
     if width < 1.0 || height < 1.0 {
-        return Chart::new(view.headline, drawing, (width, height));
+        return Chart::new(&view.headline, drawing, (width, height));
     }
     let is_tall = width < 500.0 && height > width;
     let (area_width, area_height) = if is_tall {
@@ -62,7 +62,7 @@ pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
     };
     let at = |(x, y): (f64, f64)| Point { x, y };
     drawing.line("between", at(from), at(to));
-    Chart::new(view.headline, drawing, (width, height))
+    Chart::new(&view.headline, drawing, (width, height))
 }
 
 /// The rectangle in which one system is drawn.

@@ -1,12 +1,16 @@
 //! Tests of the CRDT lab's captions, tables and drawing.
 
+use raftworks_scenario::Scenario;
+
 use super::*;
-use crate::t;
+use crate::crdt::comparison::APPS;
 
 fn run_builtin(app: ExampleApp) -> CrdtComparison {
-    let scenario = app.scenario().unwrap();
-    let seed = scenario.seed;
-    compare(app, Run::new(scenario, seed))
+    compare(app, Run::new(Arc::new(app.scenario().unwrap()), 1))
+}
+
+fn run_text(text: &str) -> Option<CrdtComparison> {
+    comparison(&Run::new(Arc::new(Scenario::parse(text).unwrap()), 1))
 }
 
 fn at(comparison: &CrdtComparison, ms: u64) -> ComparisonView {
@@ -20,106 +24,52 @@ fn cells(row: &ComparisonRow) -> [&str; 2] {
 #[test]
 fn bank_demo_narrates_each_stage() {
     let comparison = run_builtin(ExampleApp::Bank);
-    assert_eq!(cues(&comparison).len(), 3);
-    let before = at(&comparison, 1_000);
-    assert!(before.headline.starts_with("Two people each") && !before.is_partitioned);
-    assert_eq!(
-        cells(&before.rows[2]),
-        ["100\u{a0}€"; 2],
-        "no request has been made yet"
-    );
-    let partitioned = at(&comparison, 2_300);
-    assert_eq!(
-        (partitioned.headline, partitioned.is_partitioned),
-        (before.headline, true)
-    );
-    assert_eq!(cells(&partitioned.rows[2])[0], "100\u{a0}€");
-    let end = view(&comparison, partitioned.skip_to.unwrap());
-    assert!(end.headline.starts_with("With CRDTs, the account") && end.skip_to.is_none());
-    let diverged = at(&comparison, 4_500);
-    assert_eq!(cells(&diverged.rows[2])[0], "differs");
-    assert!(diverged.headline.contains("twice"), "{}", diverged.headline);
-    assert_eq!(cells(&diverged.rows[0]), ["waiting", "gets 80\u{a0}€"]);
-    assert_eq!(cells(&diverged.rows[1]), ["gets 80\u{a0}€"; 2]);
-    let violations = |system: &SystemView| {
-        system
-            .sides
-            .iter()
-            .flatten()
-            .filter(|server| server.is_violation)
-            .count()
-    };
-    assert_eq!(
-        diverged.systems.each_ref().map(violations),
-        [0, 3],
-        "one side overdraws the account"
-    );
-    let after = at(&comparison, 5_900);
-    assert_eq!(after.rows[0].cells[0].text, "delayed, then refused");
-    assert_eq!(cells(&after.rows[2]), ["20\u{a0}€", "\u{2212}60\u{a0}€"]);
-    assert!(
-        after.is_over
-            && after.rows[2].cells[1].is_violation
-            && !after.rows[2].cells[0].is_violation
-    );
-}
-
-/// Models the player, which stays at a cue until both its reading time and its events have passed.
-#[test]
-fn each_application_shows_its_result_within_ten_seconds() {
-    let slow_cluster = crate::run_of("servers 3\nelection-timeout 1s..2s\n", 0);
-    for app in APP_ORDER {
-        let adapted = Arc::new(app.adapt_to(slow_cluster.world()).unwrap());
-        for scenario in [app.scenario().unwrap(), adapted] {
-            let (start, speed) = (playback_start(&scenario), playback_speed(&scenario));
-            let comparison = compare(app, Run::new(Arc::clone(&scenario), scenario.seed));
-            let wall_s =
-                |from_us: u64, to_us: u64| (to_us - from_us.max(start.0)) as f64 / 1e6 / speed;
-            let partition_s = wall_s(0, comparison.partition.as_ref().unwrap().from.0);
-            assert!(
-                (0.5..2.0).contains(&partition_s),
-                "{app:?}: {partition_s} s"
-            );
-
-            let cues = cues(&comparison);
-            let headlines: Vec<&str> = cues
-                .iter()
-                .map(|cue| view(&comparison, Time(cue.0)).headline)
-                .collect();
-            let texts = labels::app_texts(app);
-            assert_eq!(
-                (headlines[1], headlines.last()),
-                (texts.during, Some(&texts.after))
-            );
-            let shown_s = cues
-                .windows(2)
-                .map(|pair| wall_s(pair[0].0, pair[1].0).max(pair[0].1 / 1e3));
-            let result_s: f64 = shown_s.sum();
-            assert!(result_s < 10.0, "{app:?}: {result_s} s, {headlines:?}");
-        }
+    for (ms, headline, drawn, count) in [
+        (1_000, t!("crdt-same-requests"), ">100\u{a0}€<", 10),
+        (3_000, t!("crdt-partitioned"), ">1 waiting<", 1),
+        (4_500, t!("crdt-overpaid"), ">1 accepted<", 3),
+        (6_000, "60\u{a0}€ overdrawn", ">\u{2212}60\u{a0}€<", 5),
+    ] {
+        let view = at(&comparison, ms);
+        let svg = draw(&view, (800.0, 600.0)).drawing;
+        assert!(view.headline.contains(headline), "{view:?}");
+        assert_eq!(svg.matches(drawn).count(), count, "{view:?}");
     }
+
+    let rows = rows(&comparison);
+    assert_eq!(cells(&rows[0]), ["yes", "no"]);
+    assert_eq!(cells(&rows[1]), ["20\u{a0}€", "\u{2212}60\u{a0}€"]);
+    assert_eq!(cells(&rows[2]), ["1 refused", "1 accepted"]);
 }
 
 #[test]
-fn each_application_ends_with_its_lesson() {
-    for app in APP_ORDER {
-        let comparison = run_builtin(app);
-        let view = at(&comparison, 9_900);
-        assert!(view.is_over, "{app:?}");
-        let is_consistent = view.systems[1]
-            .sides
-            .iter()
-            .flatten()
-            .all(|server| !server.is_violation);
-        assert_eq!(
-            is_consistent,
-            matches!(
-                app,
-                ExampleApp::Likes | ExampleApp::Seats | ExampleApp::Cart
-            ),
-            "{app:?}"
-        );
-        assert!(!view.explanation.is_empty(), "{app:?}");
+fn each_caption_agrees_with_the_drawing_while_it_is_shown() {
+    for app in APPS {
+        for heal_ms in [2_700, 3_500, 5_000] {
+            let text = app.scenario().unwrap().to_string();
+            let comparison =
+                run_text(&text.replace("5s heal", &format!("{heal_ms}ms heal"))).unwrap();
+            for ms in (0..6_000).step_by(50) {
+                let view = at(&comparison, ms);
+                let svg = draw(&view, (800.0, 600.0)).drawing;
+                let expected = match (svg.contains("is-bad"), svg.contains("divides")) {
+                    (true, _) => t!("crdt-overpaid"),
+                    (false, true) => t!("crdt-partitioned"),
+                    (false, false) if ms >= heal_ms => t!("crdt-healed"),
+                    (false, false) => t!("crdt-same-requests"),
+                };
+                assert_eq!(view.headline, expected, "{app:?} at {ms} ms");
+            }
+
+            // The second withdrawal is at 3.2 s.
+            let holds = app != ExampleApp::Bank || heal_ms < 3_200;
+            let end = at(&comparison, 6_000);
+            assert_eq!(end.headline == app_texts(app).held, holds);
+            assert_eq!(end.explanation, app_texts(app).lesson);
+            for (system, value) in end.systems.iter().zip(&rows(&comparison)[1].cells) {
+                assert!(system.sides.iter().flatten().all(|cell| cell == value));
+            }
+        }
     }
 }
 
@@ -136,52 +86,29 @@ fn drawing_shows_all_servers_of_both_systems() {
     assert_eq!(draw(&view, (0.0, 0.0)).drawing, "");
 }
 
-/// The lab adapts to the cluster that the user was last running, so try that of every built-in
-/// scenario.
 #[test]
-fn lessons_hold_on_every_built_in_cluster() {
-    for file in raftworks_view::scenarios::LIST {
-        let source = crate::run_of(file.text(), 1_000_000);
-        for app in [ExampleApp::Bank, ExampleApp::Likes] {
-            let run = Run::new(Arc::new(app.adapt_to(source.world()).expect(file.key)), 1);
-            let view = at(&super::comparison(&run).expect(file.key), 3_600_000);
-            assert_eq!(
-                view.explanation,
-                labels::app_texts(app).lesson,
-                "{}",
-                file.key
-            );
-            assert!(view.is_over && !draw(&view, (360.0, 420.0)).drawing.contains("NaN"));
-        }
-    }
-}
-
-#[test]
-fn custom_scenarios_get_generic_captions() {
-    let of =
-        |text: &str| super::comparison(&crate::run_of(&format!("application bank\n{text}"), 0));
+fn custom_scenarios_get_their_own_answers() {
     let clients = [1, 3, 5]
         .map(|id| format!("client near {id} pause 3s\n"))
         .concat();
-    let three = format!("{clients}until 5s\nat 1s partition 1 2 | 3 4 | 5\n");
+    let text = format!("application bank\n{clients}until 5s\nat 1s partition 1 2 | 3 4 | 5\n");
+    let three_sides = run_text(&text).unwrap();
+    assert!(answer(&three_sides).contains("140\u{a0}€ overdrawn"));
+    let unanswered = &rows(&three_sides)[8];
+    assert_eq!(unanswered.name, "Never answered");
+    assert_eq!(cells(unanswered), ["3", "0"]);
+
+    let idle = run_text("application bank\nservers 1").unwrap();
+    assert_eq!(answer(&idle), t!("crdt-no-requests"));
     assert_eq!(
-        at(&of(&three).unwrap(), 9_000).headline,
-        t!("crdt-invariant-violated")
+        run_text("application bank\nclient every 1ms\nuntil 3600s"),
+        None
     );
-    let end = at(&of(&(three + "at 4s heal")).unwrap(), 9_000);
-    assert_eq!(
-        (end.headline, end.conflicts.len()),
-        (t!("crdt-invariant-violated"), 2)
-    );
-    assert!(
-        end.explanation.ends_with("overdrew the account."),
-        "{}",
-        end.explanation
-    );
-    assert_eq!(cells(&end.results[0]), ["yes", "no"]);
-    assert_eq!(
-        at(&of("servers 1").unwrap(), 0).headline,
-        t!("crdt-same-requests")
-    );
-    assert_eq!(of("client every 1ms\nuntil 3600s"), None);
+}
+
+#[test]
+fn a_violation_on_the_raft_side_is_reported() {
+    let mut comparison = run_builtin(ExampleApp::Likes);
+    comparison.reports[0].invariant_holds = false;
+    assert_eq!(answer(&comparison), t!("crdt-invariant-violated"));
 }

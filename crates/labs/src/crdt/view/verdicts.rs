@@ -1,86 +1,97 @@
-//! Formats the final results of the CRDT lab. A table compares Raft with CRDTs on correctness,
-//! convergence and latency, and a list describes the conflicting requests that the CRDT replicas
-//! accepted.
+//! The final results of a comparison: one sentence, and a table.
 
 use raftworks_view::i18n;
 
-use super::{ComparisonCell, ComparisonRow, client_label};
-use crate::crdt::comparison::{CrdtComparison, SystemReport};
-use crate::crdt::labels;
+use super::{ComparisonCell, app_texts, summarize_responses, value_cell};
+use crate::crdt::comparison::{CrdtComparison, SystemHistory};
 use crate::t;
 
-/// Maximum number of conflicts that are listed individually.
-const MAX_LISTED_CONFLICTS: usize = 5;
+/// A table row that compares the two systems.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ComparisonRow {
+    /// The row's label.
+    pub name: String,
+    /// The values for Raft and for CRDTs.
+    pub cells: [ComparisonCell; 2],
+}
 
-/// Returns the rows of the table of final results.
-pub(super) fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
-    let row = |name: &str, format_cell: fn(&SystemReport) -> String| ComparisonRow {
-        name: name.to_owned(),
-        cells: comparison.reports.each_ref().map(|report| ComparisonCell {
-            text: format_cell(report),
-            is_violation: false,
-        }),
-    };
-    let mut invariant = row(labels::app_texts(comparison.app).invariant, |report| {
-        yes_or_no(Some(report.invariant_holds))
+/// Says whether the application's invariant held.
+pub fn answer(comparison: &CrdtComparison) -> String {
+    let [raft, crdt] = &comparison.reports;
+    if comparison.histories[0].requests.is_empty() {
+        return t!("crdt-no-requests").to_owned();
+    }
+    if crdt.final_value < 0 {
+        return t!("crdt-overdrawn", amount = crdt.final_value.unsigned_abs());
+    }
+    // Raft can lose writes if a scenario disables a rule or wipes disks.
+    if !raft.invariant_holds || !crdt.invariant_holds {
+        return t!("crdt-invariant-violated").to_owned();
+    }
+    app_texts(comparison.app).held.to_owned()
+}
+
+/// Returns the rows of the table of results.
+pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
+    let texts = app_texts(comparison.app);
+    let reports = comparison.reports.each_ref();
+    let invariant = reports.map(|report| ComparisonCell {
+        is_violation: !report.invariant_holds,
+        ..yes_or_no(Some(report.invariant_holds))
     });
-    for (cell, report) in invariant.cells.iter_mut().zip(&comparison.reports) {
-        cell.is_violation = !report.invariant_holds;
+    let values = reports.map(|report| value_cell(comparison.app, report.final_value));
+    let mut rows = vec![row(texts.invariant, invariant), row(texts.value, values)];
+
+    for (side, counts) in comparison.counts() {
+        let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
+        let servers = names.join(", ");
+        let responses = counts.map(summarize_responses).map(cell);
+        let latencies = counts.map(|counts| duration(counts.max_latency_us));
+        rows.push(row(&t!("crdt-side-requests", servers), responses));
+        rows.push(row(t!("crdt-side-latency"), latencies));
     }
-    vec![
-        invariant,
-        row(t!("crdt-linearizable"), |report| {
-            yes_or_no(report.is_linearizable)
-        }),
-        row(t!("crdt-converged"), |report| {
-            yes_or_no(Some(report.converged))
-        }),
-        row(t!("crdt-caught-up"), |report| {
-            format_optional_duration(report.catch_up_us)
-        }),
-        row(t!("crdt-slowest"), |report| {
-            format_optional_duration(report.max_latency_us)
-        }),
-    ]
+
+    let unanswered = comparison
+        .histories
+        .each_ref()
+        .map(SystemHistory::unanswered);
+    if unanswered != [0, 0] {
+        let counts = unanswered.map(|count| cell(Some(count.to_string())));
+        rows.push(row(t!("crdt-unanswered"), counts));
+    }
+
+    let catch_up = reports.map(|report| duration(report.catch_up_us));
+    let converged = reports.map(|report| yes_or_no(Some(report.converged)));
+    let linearizable = reports.map(|report| yes_or_no(report.is_linearizable));
+    rows.push(row(t!("crdt-caught-up"), catch_up));
+    rows.push(row(t!("crdt-converged"), converged));
+    rows.push(row(t!("crdt-linearizable"), linearizable));
+    rows
 }
 
-fn yes_or_no(value: Option<bool>) -> String {
-    value
-        .map_or(t!("crdt-unknown"), |value| {
-            if value { t!("crdt-yes") } else { t!("crdt-no") }
-        })
-        .to_owned()
+fn row(name: &str, cells: [ComparisonCell; 2]) -> ComparisonRow {
+    ComparisonRow {
+        name: name.to_owned(),
+        cells,
+    }
 }
 
-fn format_optional_duration(us: Option<u64>) -> String {
-    us.map_or_else(|| t!("crdt-no-value").to_owned(), i18n::duration)
+fn cell(text: Option<String>) -> ComparisonCell {
+    ComparisonCell {
+        text: text.unwrap_or_else(|| t!("crdt-no-value").to_owned()),
+        is_violation: false,
+    }
 }
 
-/// Describes the conflicting and undone requests of the CRDT run, each with its time, server and
-/// client.
-///
-/// Only the first few are listed, followed by a count of the rest.
-pub fn conflicts(comparison: &CrdtComparison) -> Vec<String> {
-    let crdt = &comparison.reports[1];
-    let describe = |request: &usize| {
-        let request = &comparison.histories[1].requests[*request];
-        let description =
-            labels::app_texts(comparison.app).conflict?(&client_label(request.input.client));
-        Some(t!(
-            "crdt-conflict-at",
-            time = i18n::time(request.sent_at.0),
-            server = request.server,
-            conflict = description
-        ))
+fn yes_or_no(value: Option<bool>) -> ComparisonCell {
+    let text = match value {
+        Some(true) => t!("crdt-yes"),
+        Some(false) => t!("crdt-no"),
+        None => t!("crdt-unknown"),
     };
-    let mut all = crdt.conflicts.iter().chain(&crdt.undone);
-    let mut lines: Vec<String> = all
-        .by_ref()
-        .take(MAX_LISTED_CONFLICTS)
-        .filter_map(describe)
-        .collect();
-    if let more @ 1.. = all.count() {
-        lines.push(t!("crdt-more-conflicts", count = more));
-    }
-    lines
+    cell(Some(text.to_owned()))
+}
+
+fn duration(us: Option<u64>) -> ComparisonCell {
+    cell(us.map(i18n::duration))
 }

@@ -3,14 +3,13 @@
 //!
 //! When a server sends a message, the message is sealed and then passes any tap on its link, where
 //! the attacker can capture or alter it. On arrival, the receiver checks the seal and its rate
-//! limit. Cryptography is modeled rather than computed: a [`Seal`] records what a real MAC or
-//! signature would prove.
+//! limit. Cryptography is modeled rather than computed: a [`Seal`] records what a real MAC
+//! would prove.
 
 use std::collections::BTreeMap;
 
 use raftworks_core::{Body, Index, Message, Note, ServerId};
 
-use super::handshake::Handshakes;
 use crate::action::{Attack, FailedPrecondition, Forgery, SkipReason, require_change};
 use crate::context::Context;
 use crate::event::LossReason;
@@ -18,9 +17,7 @@ use crate::host::{Host, host_index};
 use crate::kv::Command;
 use crate::message::{Address, DeliveryOutcome, MessageId, MessageKind, Packet, Seal, Tampering};
 use crate::net::link_faults::server_pairs;
-use crate::net::security::EquivocationProof;
 use crate::net::security::channels::{ReceiverPolicy, SecureChannels};
-use crate::net::security::equivocation::EquivocationDetector;
 use crate::net::security::forgery::CapturedMessage;
 use crate::net::{Network, link};
 use crate::settings::{Protection, ResourceLimit};
@@ -32,11 +29,10 @@ const FIRST_FORGED_NUMBER: u32 = 1_000_001;
 /// The sender and receiver of a directed link between servers.
 type ServerPair = (ServerId, ServerId);
 
-/// The security state of the network: keys, handshakes and the attacker.
+/// The security state of the network: the keys and the attacker.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TransportSecurity {
-    pub(super) channels: SecureChannels,
-    pub(super) handshakes: Handshakes,
+    channels: SecureChannels,
     /// The index of the last configuration whose commit triggered a key rotation.
     rotated_at_index: Index,
     taps: BTreeMap<ServerPair, Tap>,
@@ -48,7 +44,6 @@ pub(crate) struct TransportSecurity {
     /// encrypted.
     commands_read: u64,
     commands_hidden: u64,
-    detector: EquivocationDetector,
 }
 
 /// The attacker's state on one directed link: captured messages and tampering rules.
@@ -75,8 +70,6 @@ impl Network {
         attack: &Attack,
         groups: &[Vec<ServerId>],
     ) -> Result<(), SkipReason> {
-        let now = cx.now;
-        let protection = cx.settings.options.protection;
         let security = self.security.get_or_insert_default();
         match attack {
             Attack::Tap { .. } => {
@@ -102,11 +95,8 @@ impl Network {
                 return require_change(previous.filter(|old| *old != Some(generation)).count() > 0);
             }
             Attack::RenewKeys => {
-                security.channels.rotate_keys(now);
+                security.channels.rotate_keys(cx.now);
                 return Ok(());
-            }
-            Attack::ForgeChange(_) if protection == Protection::Signatures => {
-                return Err(SkipReason::NotPossible(FailedPrecondition::NotSigned));
             }
             Attack::ForgeChange(_) => {
                 security.injected += 1;
@@ -174,24 +164,11 @@ impl Network {
         }
     }
 
-    /// Seals a newly sent message, exposes it to the attacker, and holds it if a key exchange is
-    /// needed.
-    pub(crate) fn apply_transport_security(
-        &mut self,
-        cx: &mut Context,
-        hosts: &[Host],
-        slot: u32,
-        copy_of: Option<MessageId>,
-    ) {
-        self.seal_message(cx, slot, copy_of);
-        self.wait_for_key(cx, hosts, slot);
-    }
-
-    fn seal_message(&mut self, cx: &Context, slot: u32, copy_of: Option<MessageId>) {
+    /// Seals a newly sent message, and exposes it to the attacker.
+    pub(crate) fn seal_message(&mut self, cx: &Context, slot: u32, copy_of: Option<MessageId>) {
         let protection = cx.settings.options.protection;
         let original = copy_of.and_then(|id| self.queue.get(self.queue.find(id)?));
         let inherited = original.map(|in_flight| (in_flight.seal.clone(), in_flight.tampering));
-        let now = cx.now;
         let (Some(security), Some(in_flight)) = (&mut self.security, self.queue.get_mut(slot))
         else {
             return;
@@ -205,9 +182,7 @@ impl Network {
             return;
         }
         if protection != Protection::Off {
-            in_flight.seal = Some(Box::new(security.channels.seal(protection, ends, now)));
-            in_flight.arrives_at = in_flight.arrives_at.after_us(protection.cost_us());
-            in_flight.ends_at = in_flight.ends_at.after_us(protection.cost_us());
+            in_flight.seal = Some(Box::new(security.channels.seal(protection, ends)));
         }
         let has_keys = security.attacker_has_keys(ends.0);
         if let Some(tap) = security.taps.get_mut(&ends) {
@@ -238,10 +213,6 @@ impl Network {
                 }
             }
         }
-        // A message on a clogged link must stay unscheduled.
-        if protection != Protection::Off && in_flight.held_at.is_none() {
-            self.queue.reschedule(slot);
-        }
     }
 
     /// Returns the reason why the receiver rejects an arriving message, or `None` if it accepts it.
@@ -255,8 +226,6 @@ impl Network {
         let protection = cx.settings.options.protection;
         let policy = ReceiverPolicy {
             protection,
-            // Accepting older messages would let delayed heartbeats suppress an election.
-            max_age_us: cx.settings.election_timeout.min_us / 2,
             rate_limit: cx.settings.limit_override(ResourceLimit::MessagesPerSecond),
         };
         // A message queued at a slow server was already verified on arrival.
@@ -265,22 +234,9 @@ impl Network {
             .get(slot)
             .filter(|in_flight| !in_flight.was_queued)?;
         let ends = in_flight.id.servers()?;
-        if matches!(in_flight.packet, Packet::Key { .. }) {
-            // Key exchange messages are not sealed, because there is no key yet.
-            return None;
-        }
         let security = self.security.as_mut()?;
         let seal = in_flight.seal.as_deref();
-        let reason = security.channels.verify(&policy, seal, ends, cx.now);
-        if protection == Protection::Signatures
-            && reason.is_none()
-            && let Packet::Raft(message) = &in_flight.packet
-        {
-            security
-                .detector
-                .on_signed_message(message, cx.events, cx.now);
-        }
-        reason
+        security.channels.verify(&policy, seal, ends, cx.now)
     }
 
     /// Resends the last captured message of this kind, to its original receiver or to
@@ -322,10 +278,9 @@ impl Network {
             return false;
         };
         let message = forgery.forge(kind, ends, &host.node);
-        let now = cx.now;
         let seal = self.security.as_mut().and_then(|security| {
             let generation = *security.stolen.get(&ends.0)?;
-            let seal = security.channels.seal(protection, ends, now);
+            let seal = security.channels.seal(protection, ends);
             Some(Seal {
                 key_generation: generation,
                 ..seal
@@ -417,10 +372,6 @@ impl TransportSecurity {
 
     pub(crate) fn is_attacked(&self) -> bool {
         self.injected > 0 || self.taps.values().any(|tap| !tap.forgeries.is_empty())
-    }
-
-    pub(crate) fn proofs(&self) -> &[EquivocationProof] {
-        self.detector.proofs()
     }
 
     /// Returns whether the attacker has this server's current keys.

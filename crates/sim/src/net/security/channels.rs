@@ -1,9 +1,9 @@
 //! Simulates the defenses that protect messages between servers: authentication, replay protection,
-//! encryption, signatures and rate limiting.
+//! encryption and rate limiting.
 //!
 //! No cryptography is computed here. A [`Seal`] records who sealed a message with which keys, and
-//! whether the message has been altered since. The attack lab runs real cryptography alongside this
-//! model, and the two must agree on every message.
+//! whether the message has been altered since. A test of the Security lab runs real cryptography
+//! alongside this model, and the two must agree on every message.
 
 use std::collections::BTreeMap;
 
@@ -41,8 +41,6 @@ struct ChannelState {
 /// A server's requirements for incoming messages.
 pub(crate) struct ReceiverPolicy {
     pub(crate) protection: Protection,
-    /// Maximum age of a message, in microseconds.
-    pub(crate) max_age_us: u64,
     /// Maximum number of messages per second from each peer, if limited.
     pub(crate) rate_limit: Option<u64>,
 }
@@ -89,12 +87,7 @@ impl SecureChannels {
     }
 
     /// Seals an outgoing message with the current keys and the next sequence number.
-    pub(crate) fn seal(
-        &mut self,
-        protection: Protection,
-        endpoints: (ServerId, ServerId),
-        time: Time,
-    ) -> Seal {
+    pub(crate) fn seal(&mut self, protection: Protection, endpoints: (ServerId, ServerId)) -> Seal {
         let channel = self.links.entry(endpoints).or_default();
         channel.last_sent += 1;
         Seal {
@@ -102,7 +95,6 @@ impl SecureChannels {
             endpoints,
             key_generation: self.generation,
             sequence: channel.last_sent,
-            time,
             intact: true,
         }
     }
@@ -120,10 +112,6 @@ impl SecureChannels {
         let seal = seal.filter(|seal| self.is_authentic(protection, seal, endpoints, now));
         if protection != Protection::Off && seal.is_none() {
             return Some(LossReason::Forged);
-        }
-        let sent_at = seal.map_or(now, |seal| seal.time);
-        if protection >= Protection::Encryption && now.0 > sent_at.0 + policy.max_age_us {
-            return Some(LossReason::TooOld);
         }
         if protection < Protection::AntiReplay && policy.rate_limit.is_none() {
             return None;

@@ -3,15 +3,10 @@
 //!
 //! - `attacker`: performs attacks, and applies transport security to each message.
 //! - `forgery`: builds forged messages.
-//! - `channels`: authentication, replay protection, encryption, signatures and rate limits.
-//! - `handshake`: the key exchange that precedes encrypted traffic.
-//! - `equivocation`: proves that a server signed contradictory messages.
+//! - `channels`: authentication, replay protection, encryption and rate limits.
 
 mod attacker;
 mod channels;
-mod equivocation;
 mod forgery;
-mod handshake;
 
 pub(crate) use attacker::TransportSecurity;
-pub use equivocation::{Equivocation, EquivocationProof};

@@ -194,10 +194,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         (None, Some(lie_event)) => (
             meaning.to_owned(),
             lie_event.sentence.clone(),
-            match run.world().proofs().first() {
-                Some(proof) => t!("counterexample-proven", culprit = proof.culprit),
-                None => t!("counterexample-believed").to_owned(),
-            },
+            t!("counterexample-believed").to_owned(),
         ),
         (None, None) => (
             meaning.to_owned(),

@@ -139,11 +139,7 @@ impl EventCategory {
                 Some(EventCategory::Snapshots)
             }
             MessageKind::Request | MessageKind::Response => Some(EventCategory::Clients),
-            MessageKind::ReadIndex
-            | MessageKind::ReadIndexReply
-            | MessageKind::KeyRequest
-            | MessageKind::KeyReply
-            | MessageKind::Other => None,
+            MessageKind::ReadIndex | MessageKind::ReadIndexReply | MessageKind::Other => None,
         }
     }
 }
