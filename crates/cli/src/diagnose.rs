@@ -1,4 +1,5 @@
-//! `raftworks diagnose`: reports from a cluster's logs who led, when there was no leader, and why.
+//! `raftworks diagnose`: reports from a cluster's logs who led, when nobody did, and what the members
+//! reported at that time.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -22,7 +23,7 @@ pub(crate) struct DiagnoseArguments {
     /// Logs of one cluster, plain or gzip; - for standard input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Ignore earlier lines, e.g. "2026-03-01 12:00" or 12:00:05
+    /// Start of the report, e.g. "2026-03-01 12:00" or 12:00:05
     #[arg(long, value_name = "TIME")]
     since: Option<TimeLimit>,
     /// Ignore later lines

@@ -16,12 +16,17 @@ fn exit_status_is_zero_only_for_a_leader_without_findings() {
         (
             "a1 became leader at term 1\n",
             0,
-            "a1 is the only leader in these logs.",
+            "These logs show that a1 led.",
         ),
         (
             "a1 became follower at term 1\n",
             1,
-            "These logs show no leader being elected.",
+            "No leader was recognized in these logs.",
+        ),
+        (
+            "a1 became leader at term 1\netcd Version: 3.4.16\n",
+            1,
+            "No leader is confirmed at the end.",
         ),
         (
             "a1 became leader at term 1\nb2 became leader at term 1\n",
@@ -58,7 +63,7 @@ fn time_range_selects_lines() {
     assert!(headline(&[]).contains("deposed the leader"));
     assert_eq!(
         headline(&["--until", "12:38:20"]),
-        "m1 is the only leader in these logs."
+        "These logs show that m1 led."
     );
     let before = headline(&["--until", "2026-12-27T13:38:45+01:00"]);
     assert!(before.contains("m2 kept campaigning"), "{before}");
@@ -97,6 +102,8 @@ fn every_json_field_is_documented() {
         finding,
         &finding["evidence"][0],
         &report["periods"][0],
+        &report["warnings"][0],
+        &report["warnings"][0]["messages"][0],
         &report["elections"][0],
     ] {
         for key in object.as_object().expect("an object").keys() {

@@ -1,11 +1,11 @@
-//! Explains what happened in a Raft cluster, simulated or real.
+//! Reports from the logs of a Raft cluster who led, when nobody did, and what the members reported
+//! at that time.
 //!
-//! - [`incident`]: the report on leaders, outages and their causes.
-//! - [`logs`] and [`simulation`]: the two sources of that report.
+//! - [`logs`]: reads the logs of etcd, hashicorp/raft and raft-rs.
+//! - [`incident`]: turns them into a report and a picture.
 
 pub mod incident;
 pub mod logs;
 mod observation;
-pub mod simulation;
 
-pub use observation::{Observations, System};
+pub use observation::{Level, Observations, System};

@@ -1,8 +1,7 @@
 //! Observations: the input of the [incident report](crate::incident).
 //!
 //! An observation is one thing that one member logged, such as "became candidate at term 4". The
-//! [log reader](crate::logs) and the [run reader](crate::simulation) produce them, so that the
-//! analysis needs to know neither log formats nor the simulator.
+//! [log reader](crate::logs) produces them, so that the analysis needs to know no log format.
 
 use serde::Serialize;
 
@@ -25,14 +24,12 @@ pub struct Observations {
     pub(crate) list: Vec<Observation>,
     /// The minimum election timeout, if the input states it.
     pub(crate) timeout_us: Option<i64>,
-    /// The faults that a scenario injected, each with its time.
-    pub(crate) faults: Vec<(i64, String)>,
-    /// Sentences about parts of the input that were left out.
+    /// The start of the time range. Earlier observations only provide context.
+    pub(crate) since_us: i64,
+    /// Sentences about parts of the input that were left out, or may have been misread.
     pub(crate) omissions: Vec<String>,
     /// Whether observations were dropped to save memory.
     pub(crate) is_truncated: bool,
-    /// Whether the timestamps state a year.
-    pub(crate) has_year: bool,
 }
 
 /// The Raft implementation that was observed.
@@ -47,9 +44,6 @@ pub enum System {
     /// raft-rs, as in `TiKV`.
     #[serde(rename = "raft-rs")]
     RaftRs,
-    /// A simulated run.
-    #[serde(rename = "simulator")]
-    Simulator,
 }
 
 impl System {
@@ -59,20 +53,29 @@ impl System {
             System::Etcd => "etcd",
             System::Hashicorp => "hashicorp/raft",
             System::RaftRs => "raft-rs",
-            System::Simulator => "the simulator",
         }
     }
+}
 
-    /// Returns whether a candidate logs the replies to its vote requests.
-    pub(crate) fn logs_replies(self) -> bool {
-        self != System::Hashicorp
-    }
+/// The severity of a line. Lower levels are not distinguished.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Level {
+    /// A warning.
+    Warning,
+    /// An error, or a line without a level that reads like one.
+    Error,
+    /// A fatal error or a panic.
+    Fatal,
 }
 
 /// One thing that a member logged.
 #[derive(Clone, Debug)]
 pub(crate) struct Observation {
     pub(crate) kind: Kind,
+    /// The system whose pattern has matched the line.
+    pub(crate) system: Option<System>,
+    pub(crate) level: Option<Level>,
     /// The member that logged it.
     pub(crate) member: MemberId,
     /// The other member that it concerns.
@@ -89,11 +92,15 @@ pub(crate) struct Observation {
     pub(crate) time: Time,
     /// The time on a clock that is common to all members, as far as their skew is known.
     pub(crate) at_us: i64,
-    /// For how long the log had no line at all, up to shortly before this one. Zero if unknown.
-    pub(crate) silence_us: i64,
+    /// Whether this is the first recognized line of a new process.
+    pub(crate) is_launch: bool,
+    /// A hash that is equal for messages that differ only in details, such as numbers.
+    pub(crate) signature: u64,
+    /// The number of similar lines that this one stands for, including itself.
+    pub(crate) count: u64,
     /// Index into [`Observations::files`].
     pub(crate) file: u32,
-    /// The line number, or the number of the simulator's event.
+    /// The line number.
     pub(crate) line: u64,
     /// The position among all observations, once they are sorted.
     pub(crate) order: u32,
@@ -113,27 +120,52 @@ impl Observation {
             voters: Box::default(),
             time,
             at_us: time.us,
-            silence_us: 0,
+            system: None,
+            level: None,
+            is_launch: false,
+            signature: 0,
+            count: 1,
             file: 0,
             line,
             order: 0,
             text: Box::default(),
         }
     }
+
+    pub(crate) fn has_time(&self) -> bool {
+        self.time.precision != Precision::Missing
+    }
+
+    pub(crate) fn is_fatal(&self) -> bool {
+        self.level == Some(Level::Fatal)
+    }
+
+    /// Returns whether a pattern has matched the line.
+    pub(crate) fn is_recognized(&self) -> bool {
+        !matches!(self.kind, Kind::Boundary | Kind::Warning)
+    }
 }
 
 /// The meaning of an observation.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Kind {
-    /// The first or the last line of a log, whatever it says.
+    /// A line of which only the time matters: the first, the last, or one next to a banner.
     Boundary,
-    /// The process has started.
+    /// A warning or an error that no pattern matches.
+    Warning,
+    /// The process is starting. One start may log several such lines.
     Launch,
+    /// Vault is starting, and logs at the info level. It runs no Raft until it is unsealed.
+    SealedLaunch,
+    /// Vault has been sealed, on request or during a shutdown.
+    Sealed,
+    /// Vault has been unsealed.
+    Unsealed,
     /// k3s or RKE2 has started an etcd on a copy of the data. The reader leaves out that run.
     TemporaryLaunch,
     /// Vault has been initialized, by a temporary instance of Raft. The reader leaves out that run.
     Initialized,
-    /// The member has stated its own address, and nothing else of interest.
+    /// The member has stated its own name, and nothing else of interest.
     Identity,
     /// Consul or Nomad has discovered a server. The first one after a start is the writer itself.
     Discovery,
@@ -143,14 +175,14 @@ pub(crate) enum Kind {
     ForcedCluster,
     /// The process has begun an orderly shutdown.
     Stop,
-    /// The simulator has crashed the member.
-    Crash,
+    /// The member has learned of its removal from the cluster.
+    Removed,
+    /// The member has found a `peers.json`, which replaces its configuration.
+    Recovery,
     /// The member uses a configuration with these `voters`.
     Configuration,
     /// The member has entered a phase of a campaign.
     Campaign(Phase),
-    /// An operator has told the member to campaign.
-    Prompted,
     /// The leader `peer` has told the member to campaign.
     Transfer,
     /// The leader has begun to give up its role on request, in favor of `peer` if that is known.
@@ -159,6 +191,10 @@ pub(crate) enum Kind {
     Elected,
     /// The member has learned that `peer` leads.
     Leader,
+    /// Consul's gossip says that `peer` was elected. That may be old news.
+    Announcement,
+    /// The application has noticed that the member no longer leads.
+    Deposed,
     /// The member knows no leader. `peer` is the one that it knew until now.
     LostLeader,
     /// The member has become a follower.
@@ -179,16 +215,12 @@ pub(crate) enum Kind {
     SlowSync,
     /// The leader has sent a heartbeat `duration_us` late.
     LateHeartbeat,
-    /// The simulator had paused the member for `duration_us`.
-    Pause,
     /// The member could not reach `peer`.
     Unreachable(ConnectionError),
     /// The member has connected to `peer`.
     Reachable,
     /// The member has found that entries are missing from its log.
     LostEntries,
-    /// One of the simulator's checks has failed.
-    Violation,
 }
 
 /// The phases of one campaign, in order. A system may skip any of them.
@@ -214,8 +246,6 @@ pub(crate) enum Answer {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum ConnectionError {
     Refused,
-    /// A refusal that etcd's prober reports. It repeats an error for a while after it has ended.
-    RefusedEarlier,
     Closed,
     Timeout,
     Tls,
@@ -227,7 +257,7 @@ pub(crate) enum ConnectionError {
 /// A time as it was logged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Time {
-    /// Microseconds since 1970, or since the start of a simulation. The true time is not earlier.
+    /// Microseconds since 1970. The true time is not earlier.
     pub(crate) us: i64,
     pub(crate) precision: Precision,
 }

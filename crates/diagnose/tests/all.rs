@@ -3,6 +3,7 @@
 mod common;
 mod formats;
 mod incidents;
-mod oracle;
 mod real_clusters;
 mod safety;
+mod sentences;
+mod warnings;

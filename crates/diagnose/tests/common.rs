@@ -1,6 +1,7 @@
 //! Loads, changes and diagnoses logs.
 //!
-//! The logs in `incidents/` are from etcd 3.5.16 and Nomad 1.11.3. In `logs/etcd-text` and
+//! The logs in `incidents/` are from etcd 3.5.16, Consul 1.7.3, Nomad 1.11.3 and Vault 2.0.1.
+//! In `logs/etcd-text` and
 //! `logs/etcd-json`, from etcd 3.4.16, the leader is killed and restarted, the next leader is paused,
 //! and a fourth member joins. The raft-rs logs are from the `logs` example of the raft-rs adapter.
 
@@ -88,8 +89,27 @@ impl Logs {
         })
     }
 
+    /// Removes the lines before a time of day, as a rotation does.
+    pub(crate) fn cut(&self, since_ms: i64) -> Logs {
+        let files = self.0.iter().map(|(name, text)| {
+            let lines: Vec<&str> = text.split_inclusive('\n').collect();
+            let last = lines
+                .iter()
+                .rposition(|line| time_of_day(line).is_some_and(|(_, ms)| ms < since_ms));
+            (
+                name.clone(),
+                lines[last.map_or(0, |last| last + 1)..].concat(),
+            )
+        });
+        Logs(files.collect())
+    }
+
     pub(crate) fn try_report(&self) -> Result<Report, LogError> {
-        let mut reader = LogReader::new(TimeRange::default());
+        self.report_on(TimeRange::default())
+    }
+
+    pub(crate) fn report_on(&self, range: TimeRange) -> Result<Report, LogError> {
+        let mut reader = LogReader::new(range);
         for (name, text) in &self.0 {
             let mut file = reader.open(name);
             file.push(text.as_bytes())?;
@@ -108,6 +128,9 @@ impl Logs {
 pub(crate) fn time_of_day(text: &str) -> Option<(usize, i64)> {
     text.match_indices(':').find_map(|(colon, _)| {
         let at = colon.checked_sub(2)?;
+        if text.get(at + 5..at + 6) != Some(":") {
+            return None;
+        }
         let number = |offset: usize, length: usize| {
             text.get(at + offset..at + offset + length)?
                 .parse::<i64>()

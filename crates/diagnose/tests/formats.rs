@@ -94,8 +94,9 @@ fn members_may_share_a_file() {
 }
 
 #[test]
-fn lines_of_an_unknown_writer_are_left_out() {
+fn lines_of_an_unknown_writer_are_only_quoted() {
     let report = interleave(&Logs::fixture("incidents/etcd-slow-disk")).report();
+    assert!(report.to_string().contains("slow fdatasync"), "{report}");
     assert!(
         report
             .findings
@@ -105,7 +106,7 @@ fn lines_of_an_unknown_writer_are_left_out() {
     );
     assert!(
         report
-            .unknown
+            .limits
             .iter()
             .any(|note| note.contains("one file per member")),
         "{report}"
@@ -205,7 +206,7 @@ fn old_wording_of_hashicorp_is_read() {
         }
     }
     let headline = Logs::of(&[&log]).report().headline;
-    let expected = "10.0.0.1:8300 did not hear from a majority (10.0.0.2:8300 and 10.0.0.3:8300 did not answer).";
+    let expected = "10.0.0.1:8300 did not hear from a majority in time.";
     assert!(headline.ends_with(expected), "{headline}");
 }
 
@@ -220,7 +221,7 @@ fn temporary_etcd_of_k3s_is_left_out() {
     );
     assert!(
         report
-            .unknown
+            .limits
             .iter()
             .any(|note| note.contains("temporary etcd"))
     );
@@ -290,8 +291,8 @@ fn quiet_log_is_not_healthy() {
     let report = Logs::of(&[quiet, "a1 became leader at term 2\n"]).report();
     assert!(
         report
-            .unknown
-            .contains(&"a.log adds no line about Raft.".to_owned())
+            .limits
+            .contains(&"No line about Raft was recognized in a.log.".to_owned())
     );
 }
 
@@ -333,14 +334,12 @@ fn only_the_end_of_an_endless_election_is_kept() {
     file.finish().expect("a file");
     let report = diagnose(reader.finish().expect("a log"));
     assert!(
-        report
-            .headline
-            .ends_with("campaigned 70000 times without winning."),
+        report.elections[0].text.ends_with("campaigned 70000 times"),
         "{report}"
     );
     assert!(
         report
-            .unknown
+            .limits
             .iter()
             .any(|note| note.contains("too many messages"))
     );
@@ -355,6 +354,8 @@ fn corrupted_logs_cause_no_panic() {
         "logs/raft-rs-json",
         "incidents/etcd-latency",
         "incidents/nomad-all-crash",
+        "incidents/vault-left-sealed",
+        "incidents/consul-rolling-new-addresses",
     ];
     for (seed, fixture) in (0..200_u64).zip(fixtures.into_iter().cycle()) {
         let mut state = seed;

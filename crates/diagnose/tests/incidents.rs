@@ -1,9 +1,10 @@
 //! Compares the reports on real incidents with what was done to those clusters.
 //!
 //! Each `truth.txt` lists the faults and the leaders that the system's API reported, the findings
-//! that a report `must` have, and those that it `may` have.
+//! that a report `must` have, those that it `may` have, and the texts that it must `quote`.
 
 use raftworks_diagnose::incident::{Finding, FindingKind, Report};
+use raftworks_diagnose::logs::TimeRange;
 
 use crate::common::{Logs, fixture_path, leaders, time_of_day};
 
@@ -14,6 +15,9 @@ const WITHOUT_CAUSE: [&str; 4] = [
     "nomad-latency",
     "nomad-slow-disk",
 ];
+
+/// The interval at which the API was polled.
+const POLLING_MS: i64 = 500;
 
 struct Case {
     name: String,
@@ -32,11 +36,11 @@ fn cases() -> Vec<Case> {
         }
     };
     let cases: Vec<Case> = folders.map(case).collect();
-    assert_eq!(cases.len(), 36);
+    assert_eq!(cases.len(), 48);
     cases
 }
 
-/// Returns whether a finding is the one that `truth.txt` names, as in `down m1` or `no-quorum`.
+/// Returns whether a finding is the one that `truth.txt` names, as in `restart m1` or `no-quorum`.
 fn matches(expected: &str, finding: &Finding) -> bool {
     let kind = serde_json::to_value(finding.kind).expect("a name");
     let mut words = expected.split(' ');
@@ -50,22 +54,66 @@ impl Case {
         names.filter(|name| !name.is_empty()).collect()
     }
 
-    /// Returns the periods from a step such as `SIGSTOP m1` to the next one that undoes it.
-    fn periods(&self, member: &str, begins: &[&str], ends: &str) -> Vec<i64> {
-        let steps = self
+    /// Returns the time of day and the text of each step and observation.
+    fn steps(&self) -> impl Iterator<Item = (i64, &str)> {
+        self.truth
+            .lines()
+            .filter_map(|line| Some((time_of_day(line)?.1, line.get(13..)?.trim())))
+    }
+
+    fn count(&self, prefix: &str) -> usize {
+        self.steps()
+            .filter(|(_, step)| step.starts_with(prefix))
+            .count()
+    }
+
+    /// Returns a time shortly before the first fault.
+    fn before_fault_ms(&self) -> Option<i64> {
+        let setup = [
+            "API", "writes", "start", "init", "join", "unseal", "the logs",
+        ];
+        let (ms, _) = self
+            .steps()
+            .find(|(_, step)| !setup.iter().any(|word| step.starts_with(word)))?;
+        Some(ms - 2_000)
+    }
+
+    fn assert_quotes(&self, report: &Report) {
+        for text in self
             .truth
             .lines()
-            .filter_map(|line| Some((time_of_day(line)?.1, line.get(13..)?)));
-        let (mut lengths_ms, mut since_ms) = (Vec::new(), None);
-        for (ms, step) in steps {
-            if begins.iter().any(|verb| step == format!("{verb} {member}")) {
-                since_ms = Some(ms);
-            } else if step.starts_with(&format!("{ends} {member}")) || step == "the logs are copied"
-            {
-                lengths_ms.extend(since_ms.take().map(|since_ms| ms - since_ms));
+            .filter_map(|line| line.strip_prefix("quote: "))
+        {
+            assert!(
+                report.to_string().contains(text),
+                "{}: {text}\n{report}",
+                self.name
+            );
+        }
+    }
+
+    /// Asserts that no leader outlives its process, and that no write succeeds without a leader.
+    fn assert_true_periods(&self, report: &Report) {
+        for period in &report.periods {
+            let (Some(time), Some(duration)) = (&period.start.time, &period.duration) else {
+                continue;
+            };
+            let (_, since_ms) = time_of_day(time).expect("a time");
+            let claimed = since_ms + POLLING_MS..since_ms + claimed_ms(duration) - POLLING_MS;
+            for (_, step) in self.steps().filter(|(ms, _)| claimed.contains(ms)) {
+                let is_false = match &period.leader {
+                    Some(leader) => {
+                        step == format!("SIGKILL {leader}")
+                            || step.starts_with(&format!("start {leader}"))
+                    }
+                    None => {
+                        period.text == "no leader"
+                            && (step == "writes succeed" || step.contains(" leads"))
+                    }
+                };
+                assert!(!is_false, "{}: {step}\n{report}", self.name);
             }
         }
-        lengths_ms
     }
 
     /// Asserts that nothing in the report contradicts the truth, however little it says.
@@ -73,37 +121,55 @@ impl Case {
         let context = format!("{}, {} files:\n{report}", self.name, logs.0.len());
         for (leader, term) in leaders(report) {
             let reported = self
-                .truth
-                .lines()
-                .filter_map(|line| line.split_once("API: ")?.1.split_once(" leads term "));
+                .steps()
+                .filter_map(|(_, step)| step.strip_prefix("API: ")?.split_once(" leads term "));
             for (other, _) in reported.filter(|(_, other)| other.parse().ok() == term) {
                 assert_eq!(leader, other, "{context}");
             }
         }
         for finding in &report.findings {
-            let (begins, ends): (&[&str], _) = match finding.kind {
-                FindingKind::Down | FindingKind::RestartLoop => (&["SIGKILL", "SIGTERM"], "start"),
-                FindingKind::Stalled => (&["SIGSTOP"], "SIGCONT"),
-                kind if kind.is_violation() => {
-                    assert_eq!(self.name, "etcd-wiped", "{context}");
-                    continue;
-                }
-                _ => continue,
-            };
-            let longest_ms = self
-                .periods(&finding.members[0], begins, ends)
-                .into_iter()
-                .max();
-            assert!(longest_ms >= Some(claimed_ms(&finding.text)), "{context}");
+            assert!(
+                !finding.kind.is_violation() || self.name == "etcd-wiped",
+                "{context}"
+            );
+            if finding.kind == FindingKind::Stalled {
+                assert!(
+                    self.count(&format!("SIGSTOP {}", finding.members[0])) > 0,
+                    "{context}"
+                );
+            }
         }
+        for (file, _) in &logs.0 {
+            let name = file.trim_end_matches(".log");
+            let events = |action: &str| {
+                report
+                    .events
+                    .iter()
+                    .filter(|event| event.source.file == *file && event.text.ends_with(action))
+                    .count()
+            };
+            assert!(
+                events("restarted") < self.count(&format!("start {name}")),
+                "{context}"
+            );
+            assert!(
+                events("shut down") <= self.count(&format!("SIGTERM {name}")),
+                "{context}"
+            );
+        }
+
         let quotes = report.findings.iter().flat_map(|finding| &finding.evidence);
         for quote in quotes.chain(report.periods.iter().map(|period| &period.start)) {
             let (_, text) = logs
                 .0
                 .iter()
-                .find(|(name, _)| Some(name) == quote.file.as_ref())
+                .find(|(name, _)| *name == quote.file)
                 .expect("a file");
-            let line = text.lines().nth(quote.line as usize - 1).expect("a line");
+            // A banner has the time of the next line that has one.
+            let mut lines = text.lines().skip(quote.line as usize - 1);
+            let line = lines
+                .find(|line| time_of_day(line).is_some() && !line.contains(", built "))
+                .unwrap_or_default();
             assert!(
                 quote.time.as_ref().is_none_or(|time| line.contains(time)),
                 "{context}"
@@ -136,9 +202,9 @@ fn incidents_get_their_cause_and_nothing_else() {
     for case in cases() {
         let report = case.logs.report();
         case.assert_true(&case.logs, &report);
-        case.assert_no_other_finding(&report, |finding| {
-            case.name == "nomad-latency" && finding.kind == FindingKind::FailedElections
-        });
+        case.assert_true_periods(&report);
+        case.assert_quotes(&report);
+        case.assert_no_other_finding(&report, |_| false);
         let must = case.listed("must:");
         let is_found = |expected: &&str| {
             report
@@ -153,10 +219,15 @@ fn incidents_get_their_cause_and_nothing_else() {
             "{}:\n{report}",
             case.name
         );
+        let is_calm = must.is_empty() && !case.truth.contains("quote:");
         assert!(
-            report.is_healthy || !must.is_empty(),
+            report.is_healthy == is_calm || !has_cause,
             "{}:\n{report}",
             case.name
+        );
+        assert!(
+            !report.to_string().contains("No log was identified"),
+            "{report}"
         );
         for line in case.truth.lines() {
             if let Some((leader, term)) = line
@@ -169,7 +240,10 @@ fn incidents_get_their_cause_and_nothing_else() {
                 );
             }
         }
-        assert!(report.to_string().lines().count() <= 50, "{report}");
+        assert!(
+            report.to_string().lines().count() <= 50 + 25 * case.logs.0.len(),
+            "{report}"
+        );
     }
 }
 
@@ -180,9 +254,13 @@ fn single_log_says_nothing_false() {
             let logs = case.logs.only(index);
             let report = logs.report();
             case.assert_true(&logs, &report);
+            case.assert_true_periods(&report);
             assert!(!report.headline.contains("cluster had"), "{report}");
             assert!(
-                report.unknown.iter().any(|note| note.contains("saw: add")),
+                report
+                    .limits
+                    .iter()
+                    .any(|note| note.contains("known majority")),
                 "{report}"
             );
             assert!(
@@ -194,11 +272,75 @@ fn single_log_says_nothing_false() {
 }
 
 #[test]
+fn logs_that_begin_shortly_before_the_fault_say_nothing_false() {
+    for case in cases() {
+        let Some(since_ms) = case.before_fault_ms() else {
+            continue;
+        };
+        let logs = case.logs.cut(since_ms);
+        let Ok(report) = logs.try_report() else {
+            assert!(
+                logs.0.iter().all(|(_, text)| text.is_empty()),
+                "{}",
+                case.name
+            );
+            continue;
+        };
+        case.assert_true(&logs, &report);
+        case.assert_true_periods(&report);
+        case.assert_quotes(&report);
+
+        let starts = case
+            .steps()
+            .filter(|&(ms, step)| ms > since_ms && step.starts_with("start "));
+        let listed = report
+            .events
+            .iter()
+            .filter(|event| event.text.ends_with("started"));
+        assert_eq!(listed.count(), starts.count(), "{}:\n{report}", case.name);
+    }
+}
+
+#[test]
+fn time_range_keeps_the_names_the_voters_and_the_leader() {
+    for case in cases() {
+        let Some(ms) = case.before_fault_ms() else {
+            continue;
+        };
+        let since = format!(
+            "{:02}:{:02}:{:02}",
+            ms / 3_600_000,
+            ms / 60_000 % 60,
+            ms / 1_000 % 60
+        );
+        let range = TimeRange {
+            since: since.parse().ok(),
+            until: None,
+        };
+        let Ok(report) = case.logs.report_on(range) else {
+            assert!(WITHOUT_CAUSE.contains(&&*case.name), "{}", case.name);
+            continue;
+        };
+        let whole = case.logs.report();
+        assert_eq!(report.headline, whole.headline, "{}", case.name);
+        assert_eq!(report.is_healthy, whole.is_healthy, "{}", case.name);
+        assert!(report.events.len() < whole.events.len(), "{report}");
+        case.assert_quotes(&report);
+    }
+}
+
+#[test]
 fn skew_of_three_seconds_causes_nothing_false() {
     for case in cases() {
         let exact = case.logs.report();
         for index in 0..case.logs.0.len() {
-            for by_ms in [-3_000, -1_200, -50, 50, 1_200, 3_000] {
+            // The long recordings, which have polled writes, get only the extremes.
+            let skews_ms: &[i64] = if case.count("writes") > 0 {
+                &[-3_000, 3_000]
+            } else {
+                &[-3_000, -1_200, -50, 50, 1_200, 3_000]
+            };
+            for &by_ms in skews_ms {
                 let logs = case.logs.skew(index, by_ms);
                 let report = logs.report();
                 println!("{}: file {index} is moved by {by_ms} ms", case.name);
@@ -208,14 +350,15 @@ fn skew_of_three_seconds_causes_nothing_false() {
                     let must = case.listed("must:").join(" ");
                     let is_faulty = |member: &String| must.contains(member);
                     match finding.kind {
-                        FindingKind::FailedElections | FindingKind::Unexplained => !must.is_empty(),
                         FindingKind::CutOff => {
                             must.starts_with("cut-off") && finding.members.iter().all(is_faulty)
                         }
                         FindingKind::CutLink => {
                             must.starts_with("cut-off") && finding.members.iter().any(is_faulty)
                         }
-                        FindingKind::NoAnswer => finding.members.iter().all(is_faulty),
+                        FindingKind::NoAnswer | FindingKind::Refused => {
+                            finding.members.iter().all(is_faulty)
+                        }
                         _ => false,
                     }
                 });
@@ -233,7 +376,9 @@ fn skew_of_three_seconds_causes_nothing_false() {
                         .sum()
                 };
                 // Without skew, a bound for Nomad is up to 3 s lower than the time between its lines.
-                let slack_ms = if case.name.starts_with("etcd") {
+                // So is one that lasts to the end, with no second election to bound the skew.
+                let slack_ms = if case.name.starts_with("etcd") && case.name != "etcd-cert-expired"
+                {
                     200
                 } else {
                     3_000
@@ -250,15 +395,15 @@ fn large_skew_is_estimated_and_corrected() {
     for index in 0..3 {
         for (by_ms, direction) in [(7_250_000, "2 h ahead"), (-30_500, " s behind")] {
             let report = logs.skew(index, by_ms).report();
-            let name = format!("the clock of m{} ", index + 1);
+            let name = format!("The clock of m{} ", index + 1);
             assert!(
                 report
-                    .unknown
+                    .limits
                     .iter()
                     .any(|note| note.contains(&name) && note.contains(direction)),
                 "{report}"
             );
-            assert!(report.headline.contains("m1 was down"), "{report}");
+            assert!(report.headline.contains("m1 restarted"), "{report}");
         }
     }
 }
@@ -268,23 +413,27 @@ fn planned_stops_and_transfers_are_events() {
     let report = Logs::fixture("incidents/etcd-rolling-restart").report();
     let events: Vec<&str> = report.events.iter().map(|event| &*event.text).collect();
     let expected = [
-        "m2 began an orderly shutdown",
-        "m3 began an orderly shutdown",
-        "m1 began an orderly shutdown",
-        "m1 asked m2 to take over as leader",
+        "m2 began to shut down",
+        "m2 restarted",
+        "m3 began to shut down",
+        "m3 restarted",
+        "m1 began to shut down",
+        "m1 began to transfer leadership",
+        "m2 was asked by m1 to take over",
+        "m1 stepped down",
+        "m1 restarted",
     ];
-    assert_eq!(events, expected);
+    assert_eq!(events[3..], expected);
     assert!(report.is_healthy);
 }
 
 #[test]
 fn one_log_does_not_blame_a_change_of_leader_on_a_later_stop() {
     let logs = Logs::fixture("incidents/etcd-rolling-restart");
-    let successor = logs.only(1).report();
-    assert!(!successor.to_string().contains("m1 closed"), "{successor}");
-    let third = logs.only(2).report();
-    assert!(!third.headline.contains("m1 closed"), "{third}");
-    assert!(third.to_string().contains("stopped on purpose"), "{third}");
+    for index in [1, 2] {
+        let report = logs.only(index).report();
+        assert!(report.findings.is_empty(), "{report}");
+    }
 }
 
 /// Keeps the lines of the files in `kept` that `is_wanted` selects, given the file and the line.
@@ -325,17 +474,17 @@ fn incomplete_logs_cause_no_false_statement() {
     for (report, false_statement) in [
         (
             excerpt("nomad-isolated", &[0, 1], |_, _| true),
-            "m2 did not answer m1",
+            "cluster had",
         ),
         (
             excerpt("etcd-cut-link", &[0, 1, 2], |index, line| {
                 index != 1 || is_before(line, "12:38:20")
             }),
-            "cut off",
+            "m2 logged",
         ),
         (
             excerpt("nomad-leader-deaf", &[1, 2], |_, _| true),
-            "once: m3 campaigned",
+            "cluster had",
         ),
         (
             excerpt("nomad-leader-crash", &[0, 1, 2], |_, line| {
@@ -343,10 +492,7 @@ fn incomplete_logs_cause_no_false_statement() {
             }),
             "stalled",
         ),
-        (
-            excerpt("nomad-latency", &[0, 1, 2], has_warning),
-            "to the end of the logs",
-        ),
+        (excerpt("nomad-latency", &[0, 1, 2], has_warning), "and won"),
         (
             excerpt("etcd-quorum-loss", &[0, 1, 2], |_, line| {
                 is_before(line, "12:37:54.500")
@@ -355,7 +501,7 @@ fn incomplete_logs_cause_no_false_statement() {
         ),
         (
             excerpt("etcd-rolling-restart", &[1, 2], |_, _| true),
-            "once: m1",
+            "m1 restarted",
         ),
         (
             Logs::fixture("incidents/nomad-leader-crash")
@@ -399,6 +545,9 @@ fn transfer_is_an_event_in_the_log_of_the_old_leader() {
             .only(index)
             .report();
         assert!(report.findings.is_empty(), "{report}");
-        assert!(report.events[0].text.contains("hand over"), "{report}");
+        assert!(
+            report.to_string().contains("began to transfer leadership"),
+            "{report}"
+        );
     }
 }

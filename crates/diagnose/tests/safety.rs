@@ -24,15 +24,12 @@ fn two_leaders_come_first_whatever_the_clocks_say() {
 }
 
 #[test]
-fn followers_reveal_two_leaders_whose_logs_are_missing() {
+fn hearsay_is_no_violation() {
     let logs = Logs::of(&[
         "raft.node: a1 elected leader c3 at term 7",
         "raft.node: b2 changed leader from c3 to d4 at term 7",
     ]);
-    assert_eq!(
-        logs.report().headline,
-        "c3 and d4 were both leaders of term 7."
-    );
+    assert!(!has_violation(&logs.report()));
 }
 
 #[test]

@@ -42,10 +42,13 @@ fn Diagnose(props: &DiagnoseProps) -> Html {
     let pasted = use_state(String::new);
     // Counts the requests, so that a new one, or closing the dialog, stops the one in progress.
     let requests = use_mut_ref(|| 0_u32);
+    // The files of the current report. Those that are dropped or chosen next are added to them.
+    let files = use_mut_ref(Vec::new);
     let open = {
-        let (set_state, requests) = (state.setter(), requests.clone());
+        let (set_state, requests, files) = (state.setter(), requests.clone(), files.clone());
         Callback::from(move |source: Source| {
-            let (set_state, requests) = (set_state.clone(), requests.clone());
+            let (set_state, requests, files) = (set_state.clone(), requests.clone(), files.clone());
+            let source = add_to(&mut files.borrow_mut(), source);
             let request = requests.replace_with(|count| *count + 1) + 1;
             wasm_bindgen_futures::spawn_local(async move {
                 let update = |state| {
@@ -58,7 +61,11 @@ fn Diagnose(props: &DiagnoseProps) -> Html {
                 match read::read(source, |percent| update(State::Reading(percent))).await {
                     Ok(Some(report)) => update(State::Done(Rc::new(report))),
                     Ok(None) => false,
-                    Err(message) => update(State::Failed(message)),
+                    Err(message) => {
+                        // A file that cannot be read must not spoil the next attempt.
+                        files.borrow_mut().clear();
+                        update(State::Failed(message))
+                    }
                 };
             });
         })
@@ -74,10 +81,27 @@ fn Diagnose(props: &DiagnoseProps) -> Html {
     }
     if let State::Done(report) = &*state {
         let set_state = state.setter();
-        let on_back = Callback::from(move |()| set_state.set(State::Choosing));
-        return html! { <ReportView report={Rc::clone(report)} {on_back} /> };
+        let on_add = (!files.borrow().is_empty()).then(|| on_files_selected(&open));
+        let on_back = Callback::from(move |()| {
+            files.borrow_mut().clear();
+            set_state.set(State::Choosing);
+        });
+        return html! { <ReportView report={Rc::clone(report)} {on_add} {on_back} /> };
     }
     form(&state, &pasted, &open)
+}
+
+/// Adds the files of `source` to `files`, and returns all of them. Any other source replaces them.
+fn add_to(files: &mut Vec<File>, source: Source) -> Source {
+    let Source::Files(added) = source else {
+        files.clear();
+        return source;
+    };
+    // The logs of different members may have the same name.
+    let identity = |file: &File| (file.name(), file.size(), file.last_modified());
+    files.retain(|file| added.iter().all(|new| identity(new) != identity(file)));
+    files.extend(added);
+    Source::Files(files.clone())
 }
 
 fn form(state: &State, pasted: &UseStateHandle<String>, open: &Callback<Source>) -> Html {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raftworks_diagnose::incident::{Finding, Quote, Report};
+use raftworks_diagnose::incident::{Entry, Finding, Quote, Report, Warnings};
 use raftworks_view::t;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -17,6 +17,9 @@ const MAX_ROWS: usize = 500;
 #[derive(Properties, PartialEq)]
 pub(super) struct ReportProps {
     pub(super) report: Rc<Report>,
+    /// Adds the files of an input element, if the report is one on files.
+    #[prop_or_default]
+    pub(super) on_add: Option<Callback<Event>>,
     /// Returns to the choice of logs.
     pub(super) on_back: Callback<()>,
 }
@@ -25,6 +28,7 @@ pub(super) struct ReportProps {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Table {
     Evidence,
+    Warnings,
     Leaders,
     Elections,
     Events,
@@ -77,8 +81,10 @@ pub(super) fn ReportView(props: &ReportProps) -> Html {
             </div>
             <div class="incident-notes">
                 { sentences(t!("diagnose-suggestions"), &report.suggestions) }
-                { sentences(t!("diagnose-unknown"), &report.unknown) }
-                <Actions report={Rc::clone(report)} on_back={props.on_back.clone()} />
+                { sentences(t!("diagnose-limits"), &report.limits) }
+                <h4>{ t!("diagnose-files") }</h4>
+                <p data-part="incident-files">{ report.files.join(", ") }</p>
+                <Actions report={Rc::clone(report)} on_add={props.on_add.clone()} on_back={props.on_back.clone()} />
             </div>
         </div>
     }
@@ -96,17 +102,17 @@ fn sentences(title: &str, sentences: &[String]) -> Html {
 fn tables(report: &Report, selected: usize, chosen: &UseStateHandle<Table>) -> Html {
     let finding = report.findings.get(selected);
     let evidence = finding.iter().flat_map(|finding| &finding.evidence);
-    let evidence = evidence.map(|quote| row(Some(quote), html! { <code>{ &quote.text }</code> }));
+    let evidence = evidence.map(|quote| row(quote, html! { <code>{ &quote.text }</code> }));
     let leaders = report.periods.iter().map(|period| {
         let duration = period.duration.as_deref().unwrap_or_default();
         row(
-            Some(&period.start),
+            &period.start,
             html! { <>{ &period.text }{ " " }<span class="quiet">{ duration }</span></> },
         )
     });
-    let entries = |entries: &[raftworks_diagnose::incident::Entry]| -> Vec<Html> {
+    let entries = |entries: &[Entry]| -> Vec<Html> {
         let rows = entries.iter().take(MAX_ROWS + 1);
-        rows.map(|entry| row(entry.source.as_ref(), html! { { &entry.text } }))
+        rows.map(|entry| row(&entry.source, html! { { &entry.text } }))
             .collect()
     };
     let mut tables = vec![
@@ -114,6 +120,11 @@ fn tables(report: &Report, selected: usize, chosen: &UseStateHandle<Table>) -> H
             Table::Evidence,
             t!("diagnose-evidence", number = selected + 1),
             evidence.collect(),
+        ),
+        (
+            Table::Warnings,
+            t!("diagnose-warnings").to_owned(),
+            report.warnings.iter().flat_map(warning_rows).collect(),
         ),
         (
             Table::Leaders,
@@ -159,11 +170,31 @@ fn tables(report: &Report, selected: usize, chosen: &UseStateHandle<Table>) -> H
     }
 }
 
-fn row(source: Option<&Quote>, content: Html) -> Html {
+fn warning_rows(warnings: &Warnings) -> Vec<Html> {
+    let mut rows = vec![html! { <li class="quotes-note"><b>{ &warnings.member }</b></li> }];
+    for warning in &warnings.messages {
+        let content = html! {
+            <>
+                <code>{ &warning.source.text }</code>
+                if warning.count > 1 {
+                    { " " }<span class="quotes-count">{ t!("diagnose-similar", count = warning.count) }</span>
+                }
+            </>
+        };
+        rows.push(row(&warning.source, content));
+    }
+    if warnings.omitted > 0 {
+        let note = t!("diagnose-omitted", count = warnings.omitted);
+        rows.push(html! { <li class="quotes-note quiet">{ note }</li> });
+    }
+    rows
+}
+
+fn row(source: &Quote, content: Html) -> Html {
     html! {
         <li>
-            <span class="quiet">{ source.map(Quote::position) }</span>
-            <span class="quiet">{ source.and_then(|quote| quote.time.clone()) }</span>
+            <span class="quiet">{ source.position() }</span>
+            <span class="quiet">{ source.time.clone() }</span>
             <span>{ content }</span>
         </li>
     }
@@ -244,6 +275,11 @@ fn Actions(props: &ReportProps) -> Html {
     });
     html! {
         <div class="actions">
+            if let Some(onchange) = props.on_add.clone() {
+                <label class="button file"><span>{ t!("diagnose-add") }</span>
+                    <input type="file" class="hidden" multiple=true {onchange} />
+                </label>
+            }
             <button type="button" class="button" onclick={copy}>{ t!("diagnose-copy") }</button>
             <button type="button" class="button" onclick={save}>{ t!("diagnose-save") }</button>
             <button type="button" class="button" data-action="other-logs" onclick={props.on_back.reform(|_: MouseEvent| ())}>

@@ -1,7 +1,8 @@
 //! The periods in which a member knew no leader, and its campaigns in them.
 
 use super::index::Index;
-use crate::observation::{Kind, MemberId, MemberSet, Observation, Phase, SECOND_US};
+use super::windows::{ELECTION, MOMENT, ROUND};
+use crate::observation::{Kind, MemberId, MemberSet, Observation, Phase};
 
 /// A period in which a member knew no leader.
 #[derive(Debug)]
@@ -24,32 +25,31 @@ pub(super) struct Round<'a> {
     pub(super) asked: MemberSet,
     /// The members that replied before the next round.
     pub(super) answered: MemberSet,
+    /// The members to which a request failed.
+    pub(super) failed: MemberSet,
     /// The line with which the member's next round began, if this one timed out.
     pub(super) timeout: Option<&'a Observation>,
     pub(super) is_won: bool,
-    /// Whether a leader or an operator asked for the campaign.
-    pub(super) is_prompted: bool,
 }
 
 /// Returns the streaks of `member`.
 pub(super) fn streaks<'a>(index: &Index<'a>, member: MemberId) -> Vec<Streak<'a>> {
-    // A voter without a leader campaigns every one to two timeouts. After a longer pause, lines
-    // may be missing.
-    let max_pause_us = 5 * index.timeout_us + if index.is_simulated() { 0 } else { SECOND_US };
     let mut builder = Builder::default();
     let mut previous = Kind::Boundary;
     for &line in index.own(member) {
         if builder
             .current
             .as_ref()
-            .is_some_and(|streak| line.at_us - streak.end.at_us > max_pause_us)
+            .is_some_and(|streak| line.at_us - streak.end.at_us > index.us(ELECTION))
         {
             builder.close();
         }
         match line.kind {
+            _ if line.is_launch => builder.close(),
+            Kind::Warning | Kind::Boundary => continue,
             Kind::Campaign(phase) => {
-                let is_prompted = matches!(previous, Kind::Prompted | Kind::Transfer);
-                builder.on_campaign(line, phase, is_prompted, index.timeout_us);
+                let is_prompted = previous == Kind::Transfer;
+                builder.on_campaign(line, phase, is_prompted, index.us(ROUND));
             }
             Kind::LostLeader | Kind::QuorumLost => {
                 // hashicorp/raft names a leader that it followed only when it loses that leader.
@@ -64,7 +64,8 @@ pub(super) fn streaks<'a>(index: &Index<'a>, member: MemberId) -> Vec<Streak<'a>
             }
             Kind::Request | Kind::Reply { .. } | Kind::LateReply => builder.on_message(line),
             Kind::Elected | Kind::Leader => builder.on_leader(line),
-            Kind::Launch | Kind::Start | Kind::Crash => builder.close(),
+            Kind::Start => builder.close(),
+            Kind::Unreachable(_) if line.text.contains("Vote RPC") => builder.on_message(line),
             _ => {}
         }
         previous = line.kind;
@@ -76,7 +77,7 @@ pub(super) fn streaks<'a>(index: &Index<'a>, member: MemberId) -> Vec<Streak<'a>
                 .rounds
                 .iter()
                 .any(|round| round.phase > Phase::Timeout);
-        let ends_at_once = last.at_us - streak.end.at_us < index.timeout_us / 2;
+        let ends_at_once = last.at_us - streak.end.at_us < index.us(MOMENT);
         if (would_log_leader || ends_at_once) && !builder.is_following {
             streak.is_open = true;
             streak.end = last;
@@ -117,17 +118,17 @@ impl<'a> Builder<'a> {
         line: &'a Observation,
         phase: Phase,
         is_prompted: bool,
-        timeout_us: i64,
+        round_us: i64,
     ) {
         if self.is_following {
             self.close();
         }
         let rounds = &mut self.extend(line).rounds;
         if let Some(round) = rounds.last_mut() {
-            let is_prompt = line.at_us - round.line.at_us <= 2 * timeout_us;
+            let is_prompt = line.at_us - round.line.at_us <= round_us;
             if phase > round.phase && is_prompt {
                 (round.line, round.phase) = (line, phase);
-                round.is_prompted |= is_prompted;
+
                 return;
             }
             round.timeout = (!is_prompted).then_some(line);
@@ -137,9 +138,9 @@ impl<'a> Builder<'a> {
             phase,
             asked: MemberSet::default(),
             answered: MemberSet::default(),
+            failed: MemberSet::default(),
             timeout: None,
             is_won: false,
-            is_prompted,
         });
     }
 
@@ -150,6 +151,9 @@ impl<'a> Builder<'a> {
             .and_then(|streak| streak.rounds.last_mut());
         match (round, line.peer) {
             (Some(round), Some(peer)) if line.kind == Kind::Request => round.asked.insert(peer),
+            (Some(round), Some(peer)) if matches!(line.kind, Kind::Unreachable(_)) => {
+                round.failed.insert(peer);
+            }
             (Some(round), Some(peer)) => round.answered.insert(peer),
             _ => {}
         }

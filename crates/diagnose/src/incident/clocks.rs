@@ -7,12 +7,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::observation::{
-    Answer, Kind, MemberId, Observation, Observations, Phase, SECOND_US, System,
-};
+use super::windows::{ASSUMED_SKEW_US, DRIFTS_US};
+use crate::observation::{Answer, Kind, MemberId, Observation, Observations, Phase};
 
-/// The largest skew that a report must withstand if the logs do not bound it.
-pub(super) const ASSUMED_SKEW_US: i64 = 3 * SECOND_US;
 /// Stands for a missing constraint. Two of them can be added without overflow.
 const UNBOUNDED: i64 = i64::MAX / 4;
 
@@ -35,13 +32,13 @@ impl Clocks {
             offsets_us: vec![0; count],
             is_inconsistent: false,
         };
-        if input.system == System::Simulator || count == 0 {
+        if count == 0 {
             return clocks;
         }
         let constraints = constraints(input);
-        // Clocks drift and are adjusted, so a long log may need some slack.
-        let mut slacks = [0, SECOND_US / 10, SECOND_US].into_iter();
-        let solved = slacks.find_map(|slack_us| shortest_paths(&constraints, slack_us));
+        let solved = DRIFTS_US
+            .into_iter()
+            .find_map(|slack_us| shortest_paths(&constraints, slack_us));
         clocks.is_inconsistent = solved.is_none();
         clocks.leads = solved.unwrap_or_else(|| vec![vec![UNBOUNDED; count]; count]);
 

@@ -1,6 +1,10 @@
 //! The observations by member and time, and the settings that follow from them.
 
 use super::clocks::Clocks;
+use super::windows::{
+    BURST_US, CAMPAIGN_INTERVALS_US, DEFAULT_TIMEOUT_US, NEARBY_US, SLOW_DEFAULT_TIMEOUT_US, STALL,
+    Timeouts,
+};
 use crate::observation::{
     Kind, MemberId, MemberSet, Observation, Observations, Phase, Precision, SECOND_US, System,
 };
@@ -14,15 +18,17 @@ pub(super) struct Index<'a> {
     /// The members whose logs were read.
     pub(super) logged: MemberSet,
     /// The minimum election timeout, which is an estimate unless the input states it.
-    pub(super) timeout_us: i64,
+    timeout_us: i64,
     /// Whether a member logs each leader that it learns of. etcd does, but its library may not.
     pub(super) names_leaders: bool,
     /// The observations that each member has logged.
     own: Vec<Vec<&'a Observation>>,
     /// The observations that other members have logged about each member.
     about: Vec<Vec<&'a Observation>>,
-    /// The voters, from each time on.
-    configurations: Vec<(i64, MemberSet)>,
+    /// The lines that list the voters.
+    pub(super) configurations: Vec<(&'a Observation, MemberSet)>,
+    /// The members that were voters at any time, or may have been.
+    pub(super) all_voters: MemberSet,
 }
 
 impl<'a> Index<'a> {
@@ -36,30 +42,65 @@ impl<'a> Index<'a> {
             }
         }
         let names_leaders = match input.system {
-            System::Simulator => true,
             System::Etcd => input
                 .list
                 .iter()
                 .any(|line| line.text.contains("raft.node:")),
             System::Hashicorp | System::RaftRs => false,
         };
+
+        // An anonymous log without a recognized line may be that of any program.
+        let lines = input
+            .list
+            .iter()
+            .filter(|line| line.is_recognized() || !input.anonymous.contains(line.member));
+        let logged: MemberSet = lines.map(|line| line.member).collect();
+        let configurations = configurations(input.system, &own);
+        let listed = configurations
+            .iter()
+            .fold(MemberSet::default(), |all, &(_, voters)| all.union(voters));
+        let peers = input.list.iter().filter_map(|line| line.peer).collect();
+        let members = logged.union(listed).union(peers);
+        let all_voters = if listed.is_empty() {
+            members.without(input.anonymous)
+        } else {
+            listed
+        };
         Index {
             input,
             clocks,
-            members: (0..count as u16).map(MemberId).collect(),
-            logged: input.list.iter().map(|line| line.member).collect(),
+            members,
+            logged,
+            all_voters,
             timeout_us: input
                 .timeout_us
                 .unwrap_or_else(|| estimate_timeout_us(input, &own)),
             names_leaders,
-            configurations: configurations(input.system, &own),
+            configurations,
             own,
             about,
         }
     }
 
-    pub(super) fn is_simulated(&self) -> bool {
-        self.input.system == System::Simulator
+    /// Converts a window to microseconds.
+    pub(super) fn us(&self, window: Timeouts) -> i64 {
+        (window.0 * self.timeout_us as f64) as i64
+    }
+
+    /// Returns all members, and the writers of any other logs.
+    pub(super) fn writers(&self) -> impl Iterator<Item = MemberId> {
+        (0..self.own.len() as u16).map(MemberId)
+    }
+
+    pub(super) fn is_in_range(&self, line: &Observation) -> bool {
+        line.time.us >= self.input.since_us
+    }
+
+    /// Returns the lines of all members between two times, inclusive.
+    pub(super) fn between(&self, since_us: i64, until_us: i64) -> &'a [Observation] {
+        let all = &self.input.list;
+        let lines = &all[all.partition_point(|line| line.at_us < since_us)..];
+        &lines[..lines.partition_point(|line| line.at_us <= until_us)]
     }
 
     pub(super) fn name(&self, member: MemberId) -> &'a str {
@@ -76,8 +117,24 @@ impl<'a> Index<'a> {
 
     /// Returns what the writer of `line` has logged after it.
     pub(super) fn own_after(&self, line: &Observation) -> &[&'a Observation] {
+        after(self.own(line.member), line)
+    }
+
+    /// Returns what the writer of `line` has logged before it.
+    pub(super) fn own_before(&self, line: &Observation) -> &[&'a Observation] {
         let own = self.own(line.member);
-        &own[own.partition_point(|other| other.order <= line.order)..]
+        &own[..own.partition_point(|other| other.order < line.order)]
+    }
+
+    /// Returns whether `member` has logged a long delay of its own that overlaps a period.
+    pub(super) fn has_stalled(&self, member: MemberId, since_us: i64, until_us: i64) -> bool {
+        window(self.own(member), since_us, until_us + NEARBY_US)
+            .iter()
+            .any(|line| {
+                matches!(line.kind, Kind::LateHeartbeat | Kind::SlowSync)
+                    && line.duration_us >= self.us(STALL)
+                    && line.at_us - line.duration_us <= until_us
+            })
     }
 
     /// Returns the members whose logs begin by `begun_us`, and last at least until `ended_us`.
@@ -93,17 +150,9 @@ impl<'a> Index<'a> {
     pub(super) fn listed_voters(&self, at_us: i64) -> Option<MemberSet> {
         let begun = self
             .configurations
-            .partition_point(|&(since_us, _)| since_us <= at_us);
-        let (_, voters) = self.configurations.get(begun.saturating_sub(1))?;
+            .partition_point(|(line, _)| line.at_us <= at_us);
+        let (_, voters) = self.configurations.get(begun.checked_sub(1)?)?;
         Some(*voters)
-    }
-
-    /// Returns whether a configuration that was logged by a time has left out `member`.
-    pub(super) fn is_removed(&self, member: MemberId, at_us: i64) -> bool {
-        let first = self.configurations.first();
-        first.is_some_and(|&(since_us, _)| since_us <= at_us)
-            && !self.input.anonymous.contains(member)
-            && !self.voters(at_us).contains(member)
     }
 
     /// Returns the voters at a time. If the logs do not list them, any member may be one.
@@ -114,16 +163,23 @@ impl<'a> Index<'a> {
 
     /// Returns whether the logs are those of a majority, and so can speak for the cluster.
     pub(super) fn has_majority(&self) -> bool {
-        let voters = self.voters(i64::MAX);
-        let logged = self.logged.intersection(voters.union(self.input.anonymous));
         // An excerpt that names one member need not come from a cluster of one.
-        let is_complete = logged.len() > 1 || !self.configurations.is_empty();
-        self.is_simulated() || (is_complete && logged.len() >= voters.majority())
+        if self.logged.len() == 1 {
+            return self.members == self.logged && !self.configurations.is_empty();
+        }
+        self.logged.intersection(self.all_voters).len() >= self.all_voters.majority().max(2)
+    }
+
+    /// Returns whether the logs list the voters, and each has a log.
+    pub(super) fn has_all_logs(&self) -> bool {
+        !self.configurations.is_empty()
+            && self.has_majority()
+            && self.all_voters.without(self.logged).is_empty()
     }
 
     /// Returns whether `earlier` certainly did not happen after `later`.
     pub(super) fn precedes(&self, earlier: &Observation, later: &Observation) -> bool {
-        if earlier.member == later.member || self.is_simulated() {
+        if earlier.member == later.member {
             return earlier.order <= later.order;
         }
         later.time.precision != Precision::Missing && self.is_apart(earlier, later, 0)
@@ -157,7 +213,18 @@ pub(super) fn window<'a, 'b>(
     &lines[..lines.partition_point(|line| line.at_us <= until_us)]
 }
 
-fn configurations(system: System, own: &[Vec<&Observation>]) -> Vec<(i64, MemberSet)> {
+/// Returns the part of `lines` after `line`.
+pub(super) fn after<'a, 'b>(
+    lines: &'b [&'a Observation],
+    line: &Observation,
+) -> &'b [&'a Observation] {
+    &lines[lines.partition_point(|other| other.order <= line.order)..]
+}
+
+fn configurations<'a>(
+    system: System,
+    own: &[Vec<&'a Observation>],
+) -> Vec<(&'a Observation, MemberSet)> {
     let mut all = Vec::new();
     for lines in own {
         let mut listing = lines
@@ -166,16 +233,16 @@ fn configurations(system: System, own: &[Vec<&Observation>]) -> Vec<(i64, Member
             .peekable();
         while let Some(line) = listing.next() {
             // etcd goes through all earlier configurations when it starts.
-            let is_replayed = system != System::Simulator
+            let is_replayed = system != System::Hashicorp
                 && listing
                     .peek()
-                    .is_some_and(|next| next.at_us - line.at_us <= 2 * SECOND_US);
+                    .is_some_and(|next| next.at_us - line.at_us <= BURST_US);
             if !is_replayed {
-                all.push((line.at_us, line.voters.iter().copied().collect()));
+                all.push((*line, line.voters.iter().copied().collect()));
             }
         }
     }
-    all.sort_by_key(|&(at_us, _)| at_us);
+    all.sort_by_key(|(line, _)| line.order);
     all
 }
 
@@ -198,8 +265,7 @@ fn estimate_timeout_us(input: &Observations, own: &[Vec<&Observation>]) -> i64 {
             }
         }
     }
-    // Shorter intervals are between the phases of one campaign.
-    intervals.retain(|us| (SECOND_US / 10..=120 * SECOND_US).contains(us));
+    intervals.retain(|us| CAMPAIGN_INTERVALS_US.contains(us));
     intervals.sort_unstable();
     // hashicorp/raft reports a silent follower after its lease, which is half the timeout.
     let silences = input
@@ -214,9 +280,9 @@ fn estimate_timeout_us(input: &Observations, own: &[Vec<&Observation>]) -> i64 {
     let is_nomad = || input.list.iter().any(|line| line.text.contains("nomad"));
     let estimate_us = match intervals.len() {
         0 | 1 if lease_us.is_none() && input.system == System::Hashicorp && !is_nomad() => {
-            5 * SECOND_US
+            SLOW_DEFAULT_TIMEOUT_US
         }
-        0 | 1 => SECOND_US,
+        0 | 1 => DEFAULT_TIMEOUT_US,
         count => intervals[count / 2] * 2 / 3,
     };
     estimate_us.max(2 * lease_us.unwrap_or(0))

@@ -1,4 +1,4 @@
-//! The incident report: who led, when there was no leader, and why.
+//! The incident report: who led, when nobody did, and what the members reported at that time.
 //!
 //! [`diagnose`] derives four lists from the observations, and rules turn these into findings.
 //! Nothing is predicted or replayed. Four principles keep the report truthful:
@@ -6,21 +6,22 @@
 //! - A finding quotes its lines, and every time is that of a line.
 //! - Only the logs of a majority speak for the cluster. Otherwise the report says what those members
 //!   knew.
-//! - Only a member's own log, or a refused or closed connection, shows that it was down. A timeout
-//!   means that it did not answer.
+//! - A missing line proves nothing. Time without evidence is unknown, and a line that no rule knows
+//!   is still quoted.
 //! - A duration is a bound that holds for any clock skew that the logs allow.
 //!
 //! The modules, in the order in which they run:
 //!
 //! - `clocks`: the skew between the members' clocks.
-//! - `index`: the observations by member and time.
+//! - `index`: the observations by member and time. `windows` names the distances in time.
 //! - `campaigns`, `outages`, `leaders` and `gaps`: the four lists.
 //! - `findings`: the rules.
-//! - `headline` and `report`: the result.
+//! - `events`, `warnings`, `headline` and `report`: the result.
 //! - `text`, `picture` and `words`: its presentation.
 
 mod campaigns;
 mod clocks;
+mod events;
 mod findings;
 mod gaps;
 mod headline;
@@ -30,17 +31,19 @@ mod outages;
 mod picture;
 mod report;
 mod text;
+mod warnings;
+mod windows;
 mod words;
 
-use self::campaigns::Streak;
+use self::campaigns::{Round, Streak};
 use self::clocks::Clocks;
 pub use self::findings::FindingKind;
 use self::gaps::Gap;
 use self::index::Index;
 use self::leaders::Tenure;
 use self::outages::Outage;
-pub use self::report::{Entry, Finding, Period, Quote, Report};
-use crate::observation::{MemberId, Observation, Observations};
+pub use self::report::{Entry, Finding, Period, Quote, Report, Warning, Warnings};
+use crate::observation::{MemberId, MemberSet, Observation, Observations};
 
 /// Analyzes the observations of one cluster.
 pub fn diagnose(mut input: Observations) -> Report {
@@ -53,8 +56,10 @@ pub fn diagnose(mut input: Observations) -> Report {
         observation.order = order;
     }
 
+    outages::mark_launches(&mut input);
+
     let index = Index::new(&input, clocks);
-    let members = index.members.iter();
+    let members = index.writers();
     let (streaks, outages) = members
         .map(|member| {
             (
@@ -69,9 +74,10 @@ pub fn diagnose(mut input: Observations) -> Report {
         outages,
         tenures: Vec::new(),
         gaps: Vec::new(),
+        witnesses: None,
     };
     incident.tenures = leaders::tenures(&incident);
-    incident.gaps = gaps::gaps(&incident);
+    (incident.gaps, incident.witnesses) = gaps::gaps(&incident);
     report::report(&incident)
 }
 
@@ -84,6 +90,8 @@ struct Incident<'a> {
     outages: Vec<Vec<Outage<'a>>>,
     tenures: Vec<Tenure<'a>>,
     gaps: Vec<Gap<'a>>,
+    /// The members that knew no leader in the gaps, or `None` if the cluster had none.
+    witnesses: Option<MemberSet>,
 }
 
 impl<'a> Incident<'a> {
@@ -93,23 +101,52 @@ impl<'a> Incident<'a> {
         streaks[..streaks.partition_point(|streak| streak.start.order <= line.order)].last()
     }
 
-    /// Returns the outage in which `member` certainly was when `line` was written.
-    fn outage_at(&self, member: MemberId, line: &Observation) -> Option<&Outage<'a>> {
-        let outages = &self.outages[member.index()];
-        let begun = outages.partition_point(|outage| outage.start.order <= line.order);
-        let outage = outages[..begun].last()?;
-        let is_inside = outage.is_confirmed
-            && self.index.precedes(outage.start, line)
-            && outage.end.is_none_or(|end| self.index.precedes(line, end));
-        is_inside.then_some(outage)
+    /// Returns the latest campaign in that streak, up to `line`.
+    fn round_before(&self, member: MemberId, line: &Observation) -> Option<&Round<'a>> {
+        let rounds = &self.streak_before(member, line)?.rounds;
+        rounds[..rounds.partition_point(|round| round.line.order <= line.order)].last()
     }
 
-    /// Returns the tenure that began last before `line`.
-    fn tenure_before(&self, line: &Observation) -> Option<&Tenure<'a>> {
+    /// Returns the outage of `member` that began last before a time.
+    fn outage_before(&self, member: MemberId, at_us: i64) -> Option<&Outage<'a>> {
+        let outages = &self.outages[member.index()];
+        outages[..outages.partition_point(|outage| outage.start.at_us <= at_us)].last()
+    }
+
+    /// Returns whether `line` begins a process, and the logs show an earlier one.
+    fn is_restart(&self, line: &Observation) -> bool {
+        let first = self.outages[line.member.index()]
+            .iter()
+            .find_map(|outage| outage.restart);
+        line.is_launch && first.is_some_and(|first| first.order <= line.order)
+    }
+
+    /// Returns the gap in which `line` was written.
+    fn gap_at(&self, line: &Observation) -> Option<&Gap<'a>> {
+        let ended = self.gaps.partition_point(|gap| gap.end.order < line.order);
+        self.gaps
+            .get(ended)
+            .filter(|gap| gap.start.order <= line.order)
+    }
+
+    /// Returns the tenures that began before `line`, or with it.
+    fn tenures_before(&self, line: &Observation) -> &[Tenure<'a>] {
         let begun = self
             .tenures
             .partition_point(|tenure| tenure.start.order <= line.order);
-        self.tenures[..begun].last()
+        &self.tenures[..begun]
+    }
+
+    fn tenure_before(&self, line: &Observation) -> Option<&Tenure<'a>> {
+        self.tenures_before(line).last()
+    }
+
+    /// Returns the tenures in the time range, beginning with the newest one at its start.
+    fn tenures_in_range(&self) -> &[Tenure<'a>] {
+        let earlier = self
+            .tenures
+            .partition_point(|tenure| !self.index.is_in_range(tenure.start));
+        &self.tenures[earlier.saturating_sub(1)..]
     }
 }
 

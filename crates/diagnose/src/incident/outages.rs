@@ -1,241 +1,166 @@
-//! The periods in which a member's process did not run.
+//! The starts of each member's process, and the periods in which it took no part in Raft.
 //!
-//! Only the member's own log, or a connection that it refused or closed, shows that.
+//! Both come from the member's own log. A refused connection alone proves nothing, because a
+//! firewall can cause one too.
 
-use super::index::{Index, window};
-use crate::observation::ConnectionError::{Closed, Refused, RefusedEarlier};
-use crate::observation::{Kind, MemberId, Observation, SECOND_US, System};
+use std::collections::BTreeSet;
 
-/// The time for which etcd's prober may repeat an error, and the longest interval between the
-/// errors about a member that stays unreachable.
-pub(super) const ERROR_INTERVAL_US: i64 = 35 * SECOND_US;
+use super::index::{Index, after};
+use super::windows::BURST_US;
+use crate::observation::ConnectionError::{Closed, Refused};
+use crate::observation::{Kind, MemberId, Observation, Observations, System};
 
-/// A period in which a member's process did not run.
+/// The end of one run of a member, and the time until the next.
 #[derive(Debug)]
 pub(super) struct Outage<'a> {
-    /// The first sign of the outage. Without one, the member's last line before it.
+    /// The first line at which the member no longer took part.
     pub(super) start: &'a Observation,
-    /// The first sign of the member's return, or the last one of its absence. `None` if the outage
-    /// lasts to the end of the logs.
+    /// The line with which Raft started again, if any.
     pub(super) end: Option<&'a Observation>,
-    /// Whether `start` shows that the member was down at that time.
-    pub(super) is_confirmed: bool,
-    /// The last connection that the member refused.
-    pub(super) refusal: Option<&'a Observation>,
-    /// The line with which an orderly shutdown began.
-    pub(super) stop: Option<&'a Observation>,
-    /// A lower bound on the duration, if there is a positive one.
-    pub(super) at_least_us: Option<i64>,
+    /// Whether the member's own log shows `start`. Otherwise that log has fallen silent, and `start`
+    /// is another member's failure to connect.
+    pub(super) is_certain: bool,
+    /// Whether the member has logged a shutdown.
+    pub(super) is_stop: bool,
+    /// The first line of the next process.
+    pub(super) restart: Option<&'a Observation>,
+}
+
+/// Marks the first recognized line of each process. The list must be sorted.
+pub(super) fn mark_launches(input: &mut Observations) {
+    for member in 0..input.names.len() {
+        let own = input
+            .list
+            .iter_mut()
+            .filter(|line| line.member.index() == member);
+        let mut own: Vec<&mut Observation> = own.filter(|line| line.is_recognized()).collect();
+        // The messages of the start in progress. If one repeats, the process has started again.
+        let mut messages = BTreeSet::new();
+        let mut logs_launches = false;
+
+        for position in 0..own.len() {
+            match own[position].kind {
+                Kind::Launch | Kind::SealedLaunch => {
+                    let signature = own[position].signature;
+                    if messages.contains(&signature) {
+                        messages.clear();
+                    }
+                    own[position].is_launch = messages.is_empty();
+                    messages.insert(signature);
+                    logs_launches = true;
+                }
+                // A bare library logs only the start of Raft. Vault logs that whenever it is unsealed.
+                Kind::Start if !logs_launches && !own[position].text.contains("storage.raft") => {
+                    let preamble = own[..position].iter().rev().take_while(|line| {
+                        input.system != System::Hashicorp
+                            && matches!(line.kind, Kind::Configuration | Kind::Follower)
+                            && own[position].at_us - line.at_us <= BURST_US
+                    });
+                    let first = position - preamble.count();
+                    own[first].is_launch = true;
+                }
+                _ => messages.clear(),
+            }
+        }
+    }
 }
 
 /// Returns the outages of `member`.
 pub(super) fn outages<'a>(index: &Index<'a>, member: MemberId) -> Vec<Outage<'a>> {
-    if index.logged.contains(member) {
-        from_own_log(index, member)
-    } else {
-        from_other_logs(index, member)
-    }
-}
+    // A run ends before a new process, or before Vault starts Raft again after a seal.
+    let mut is_sealed = false;
+    let runs = index.own(member).chunk_by(|line, next| {
+        is_sealed |= line.kind == Kind::Sealed;
+        let is_new =
+            next.is_launch || (is_sealed && matches!(next.kind, Kind::Identity | Kind::Start));
+        is_sealed &= !is_new;
+        !is_new
+    });
+    let runs: Vec<&[&Observation]> = runs.collect();
 
-fn from_own_log<'a>(index: &Index<'a>, member: MemberId) -> Vec<Outage<'a>> {
     let mut outages = Vec::new();
-    // The latest line that shows the process running, and its shutdown.
-    let (mut last, mut stop): (Option<&Observation>, Option<&Observation>) = (None, None);
-    let mut is_starting = false;
-    for &line in index.own(member) {
-        match line.kind {
-            Kind::Launch | Kind::Start if line.kind == Kind::Launch || !is_starting => {
-                if let Some(last) = last {
-                    outages.push(between(index, last, Some(line), stop.take()));
-                }
-                is_starting = line.kind == Kind::Launch;
-            }
-            // The event that crashes a simulated server may have other effects on it too.
-            _ if last.is_some_and(|last| last.kind == Kind::Crash) => continue,
-            Kind::Start => is_starting = false,
-            // Nomad and Consul print the signal without a timestamp, and then log the shutdown.
-            Kind::Stop if stop.is_none_or(|stop| stop.time.latest_us().is_none()) => {
-                stop = Some(line);
-            }
-            // These also precede the line that reports a start.
-            Kind::Boundary
-            | Kind::Identity
-            | Kind::Configuration
-            | Kind::Follower
-            | Kind::ForcedCluster => continue,
-            _ => {}
-        }
-        last = Some(line);
-    }
-    if let Some(last) = last {
-        let end = index
-            .own(member)
-            .last()
-            .filter(|_| last.kind != Kind::Crash);
-        let outage = between(index, end.unwrap_or(&last), None, stop);
-        if outage.is_confirmed || stop.is_some() {
-            outages.push(outage);
+    for (position, run) in runs.iter().enumerate() {
+        let next = runs.get(position + 1).copied().unwrap_or_default();
+        // The lines before the first start may be those of the starting process.
+        if next.is_empty()
+            || run
+                .iter()
+                .any(|line| line.is_recognized() || line.is_fatal())
+        {
+            outages.extend(outage_between(index, run, next));
         }
     }
     outages
 }
 
-/// Returns the outage between a member's last line and its next start.
-fn between<'a>(
+/// Returns the outage after `run`, if there is a sign of one. `next` is empty after the last run.
+fn outage_between<'a>(
     index: &Index<'a>,
-    last: &'a Observation,
-    restart: Option<&'a Observation>,
-    stop: Option<&'a Observation>,
-) -> Outage<'a> {
-    let member = last.member;
-    let (since_us, until_us) = (
-        last.at_us,
-        restart.map_or(i64::MAX, |restart| restart.at_us),
-    );
-    // A peer may notice the end of a process just before that process writes its last line.
-    let since_us = since_us - if stop.is_some() { SECOND_US } else { 0 };
-    let mut signs: Vec<&Observation> = Vec::new();
-    for &line in window(index.about(member), since_us, until_us) {
-        // A process can also be killed within the clocks' uncertainty after its last line.
-        let is_final = restart.is_none() && line.kind == Kind::Unreachable(Closed);
-        let is_after_last = stop.is_some() || is_final || index.precedes(last, line);
-        if is_sign_of_life(line) && restart.is_none_or(|restart| index.precedes(line, restart)) {
-            signs.clear();
-        } else if is_sign_of_life(line) && !signs.is_empty() {
-            // This may be the return, on a clock that is behind. Later signs are of the next outage.
-            break;
-        } else if is_sign_of_absence(index, line) && is_after_last {
-            signs.push(line);
-        }
-    }
-    let mut outage = from_signs(index, &signs, restart).unwrap_or(Outage {
-        start: last,
-        end: restart,
-        is_confirmed: false,
-        refusal: None,
-        stop,
-        at_least_us: None,
-    });
-    outage.stop = stop;
-    if last.kind == Kind::Crash {
-        outage.is_confirmed = true;
-        outage.at_least_us = restart.map(|restart| restart.at_us - last.at_us);
-    }
-    outage
-}
-
-fn from_other_logs<'a>(index: &Index<'a>, member: MemberId) -> Vec<Outage<'a>> {
-    let mut outages = Vec::new();
-    let mut signs: Vec<&Observation> = Vec::new();
-    for &line in index.about(member) {
-        let is_overdue = signs
-            .last()
-            .is_some_and(|last| line.at_us - last.at_us > ERROR_INTERVAL_US);
-        if is_overdue && !index.names_leaders {
-            outages.extend(from_signs(index, &signs, signs.last().copied()));
-            signs.clear();
-        }
-        if is_sign_of_life(line) {
-            // Only a leader of hashicorp/raft logs a connection, and only after a backoff.
-            let end = if index.names_leaders {
-                Some(line)
-            } else {
-                signs.last().copied()
-            };
-            outages.extend(from_signs(index, &signs, end));
-            signs.clear();
-        } else if is_sign_of_absence(index, line) {
-            signs.push(line);
-        }
-    }
-    let end = signs.last().copied().filter(|_| !index.names_leaders);
-    outages.extend(from_signs(index, &signs, end));
-    // Connections are refused while a cluster starts, until all members listen.
-    outages.retain(|outage| {
-        let observer = index.own(outage.start.member);
-        let recent = window(
-            observer,
-            outage.start.at_us - 5 * SECOND_US,
-            outage.start.at_us,
-        );
-        let is_brief = outage
-            .end
-            .is_some_and(|end| end.at_us - outage.start.at_us < 5 * SECOND_US);
-        !is_brief || recent.iter().all(|line| line.kind != Kind::Start)
-    });
-    outages
-}
-
-/// Returns the outage that `signs` show, unless they have a more harmless explanation.
-fn from_signs<'a>(
-    index: &Index<'a>,
-    signs: &[&'a Observation],
-    end: Option<&'a Observation>,
+    run: &[&'a Observation],
+    next: &[&'a Observation],
 ) -> Option<Outage<'a>> {
-    let &start = signs.first()?;
-    let latest = |error| {
-        signs
-            .iter()
-            .copied()
-            .rfind(|line| line.kind == Kind::Unreachable(error))
-    };
-    let refusal = latest(Refused).or(latest(RefusedEarlier));
-    let restart = end.filter(|end| matches!(end.kind, Kind::Launch | Kind::Start));
-    if refusal.is_none() && restart.is_none() {
-        // A running member also closes connections, but then accepts new ones at once.
-        let last_lines = signs
-            .iter()
-            .filter_map(|sign| index.own(sign.member).last());
-        let until = end.or(last_lines.copied().max_by_key(|line| line.order))?;
-        if !index.is_apart(start, until, 2 * index.timeout_us) {
-            return None;
-        }
-    }
-    let refusals = signs
-        .iter()
-        .filter(|line| line.kind == Kind::Unreachable(Refused));
-    let bounds = refusals.copied().chain(restart);
-    let at_least_us = bounds
-        .filter_map(|later| index.clocks.at_least_us(start, later))
-        .max();
+    let first = next.first().copied();
+    let raft_start = next.iter().copied().find(|line| line.kind == Kind::Start);
+    let start = own_end(run)
+        .or_else(|| first_refusal(index, run, first))
+        .or(first)?;
     Some(Outage {
         start,
-        end,
-        is_confirmed: true,
-        refusal,
-        stop: None,
-        // A process runs for a moment before it logs anything or accepts connections.
-        at_least_us: at_least_us
-            .map(|us| us - SECOND_US)
-            .filter(|&us| us >= SECOND_US),
+        end: raft_start.or(first),
+        is_certain: start.member == run[0].member,
+        is_stop: run.iter().any(|line| line.kind == Kind::Stop),
+        restart: first.filter(|line| line.is_launch),
     })
 }
 
-fn is_sign_of_life(line: &Observation) -> bool {
-    matches!(
-        line.kind,
-        Kind::Reachable | Kind::Vote(_) | Kind::Reply { .. } | Kind::Leader
-    )
+/// Returns the line of `run` from which it shows that Raft did not run.
+fn own_end<'a>(run: &[&'a Observation]) -> Option<&'a Observation> {
+    let timed = run.iter().copied().filter(|line| line.has_time());
+    let mut known = timed.filter(|line| line.is_recognized() || line.is_fatal());
+    let last = known.clone().next_back()?;
+
+    // Raft keeps running for a part of a shutdown, so only the last line counts.
+    let has_ended = known.any(|line| match line.kind {
+        Kind::Stop | Kind::Sealed => true,
+        _ => line.is_fatal() && last.at_us - line.at_us <= BURST_US,
+    });
+    if !has_ended && last.kind != Kind::SealedLaunch {
+        return None;
+    }
+
+    // The process has failed or stayed sealed before it got to Raft.
+    let mut recognized = run.iter().filter(|line| line.is_recognized());
+    let never_ran = run[0].is_launch
+        && recognized.all(|line| matches!(line.kind, Kind::Launch | Kind::SealedLaunch))
+        && (last.kind == Kind::SealedLaunch || last.at_us - run[0].at_us <= BURST_US);
+    Some(if never_ran { run[0] } else { last })
 }
 
-fn is_sign_of_absence(index: &Index<'_>, line: &Observation) -> bool {
-    let (Kind::Unreachable(error), Some(peer)) = (line.kind, line.peer) else {
-        return false;
-    };
-    match error {
-        Refused => true,
-        // hashicorp/raft closes connections that are idle or slow.
-        Closed => index.input.system != System::Hashicorp,
-        RefusedEarlier => {
-            let since_us = line.at_us - ERROR_INTERVAL_US;
-            let mut recent = window(index.about(peer), since_us, line.at_us).iter().rev();
-            let latest = recent.find(|other| {
-                other.member == line.member
-                    && other.kind != line.kind
-                    && other.kind != Kind::Request
-            });
-            latest.is_none_or(|latest| !is_sign_of_life(latest))
+/// Returns the first refused or closed connection after the last sign of life of `run`.
+fn first_refusal<'a>(
+    index: &Index<'a>,
+    run: &[&'a Observation],
+    next: Option<&Observation>,
+) -> Option<&'a Observation> {
+    let last = run.iter().rfind(|line| {
+        line.is_recognized() || next.is_none_or(|next| next.at_us - line.at_us > BURST_US)
+    })?;
+
+    // A running member also closes connections, so that takes a second sign.
+    let mut is_confirmed = next.is_some();
+    let mut first = None;
+    for &line in after(index.about(last.member), last) {
+        if next.is_some_and(|next| !index.precedes(line, next)) {
+            break;
         }
-        _ => false,
+        is_confirmed |= matches!(line.kind, Kind::LostLeader | Kind::Unreachable(Refused));
+        match line.kind {
+            Kind::Reachable | Kind::Vote(_) | Kind::Reply { .. } | Kind::Leader => first = None,
+            // hashicorp/raft also closes connections that are idle or slow.
+            Kind::Unreachable(Closed) if index.input.system == System::Hashicorp => {}
+            Kind::Unreachable(Refused | Closed) => first = first.or(Some(line)),
+            _ => {}
+        }
     }
+    first.filter(|_| is_confirmed)
 }

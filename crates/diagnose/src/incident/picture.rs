@@ -9,9 +9,10 @@ use std::fmt::Write as _;
 use super::Incident;
 use super::findings::{FindingKind, Occurrence};
 use super::report::Report;
+use super::windows::NEARBY_US;
 use super::words::{duration, escape};
 use crate::logs::civil;
-use crate::observation::{Precision, SECOND_US};
+use crate::observation::{Kind, MemberId, Observation, SECOND_US};
 
 /// A class and its color.
 type Color = (&'static str, &'static str);
@@ -47,12 +48,13 @@ type Span = (i64, i64);
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Picture {
     range: Span,
-    is_simulated: bool,
+    /// The meaning of a gap, which depends on whether the logs are those of a majority.
+    gap_label: &'static str,
     has_times: bool,
     lanes: Vec<Lane>,
-    /// Each tenure, with its lane and term.
+    /// The known parts of each tenure, with its lane and term.
     leaders: Vec<(Span, usize, Option<u64>)>,
-    /// Each period without a leader, with its label.
+    /// Each period without a leader, with its label, the longest first.
     gaps: Vec<(Span, String)>,
     /// Each occurrence of a finding, with its lane, number and kind.
     marks: Vec<(Span, usize, usize, FindingKind)>,
@@ -61,126 +63,177 @@ pub(super) struct Picture {
 #[derive(Clone, PartialEq, Debug)]
 struct Lane {
     name: String,
-    has_log: bool,
+    lacks_log: bool,
     outages: Vec<Span>,
-    restarts: Vec<i64>,
-    failed_campaigns: Vec<i64>,
+    starts: Vec<i64>,
+    campaigns: Vec<i64>,
 }
 
 impl Picture {
+    /// Collects the parts. `incidents` are the sorted times that the picture must include.
     pub(super) fn new(
         incident: &Incident<'_>,
-        groups: &[(String, Vec<Occurrence<'_>>)],
+        findings: &[Vec<Occurrence<'_>>],
+        incidents: &[i64],
     ) -> Picture {
         let index = &incident.index;
-        let timed = || {
-            index
-                .input
-                .list
-                .iter()
-                .filter(|line| line.time.precision != Precision::Missing)
+        let range = range(incident, incidents);
+        let gap_label = if incident.witnesses.is_none() {
+            "no leader"
+        } else {
+            "no leader known"
         };
-        let first_us = timed().next().map_or(0, |line| line.at_us);
-        let last_us = timed().next_back().map_or(0, |line| line.at_us);
-        let lanes = index.members.iter().map(|member| {
-            let outages = &incident.outages[member.index()];
-            let confirmed = outages.iter().filter(|outage| outage.is_confirmed);
-            let restarts = outages
-                .iter()
-                .filter_map(|outage| outage.end)
-                .filter(|end| end.member == member);
-            let rounds = incident.streaks[member.index()]
-                .iter()
-                .flat_map(|streak| &streak.rounds);
-            Lane {
-                name: escape(index.name(member)),
-                has_log: index.logged.contains(member),
-                outages: confirmed
-                    .map(|outage| {
-                        (
-                            outage.start.at_us,
-                            outage.end.map_or(last_us, |end| end.at_us),
-                        )
-                    })
-                    .collect(),
-                restarts: restarts.map(|line| line.at_us).collect(),
-                failed_campaigns: rounds
-                    .filter(|round| !round.is_won)
-                    .map(|round| round.line.at_us)
-                    .collect(),
-            }
-        });
-        let leaders = incident.tenures.iter().map(|tenure| {
-            let gaps = &incident.gaps[incident
-                .gaps
-                .partition_point(|gap| gap.start.order < tenure.start.order)..];
-            // A minority that is left without a leader does not know whether that leader remains.
-            let unknown = gaps
-                .first()
-                .filter(|gap| gap.is_open || index.has_majority())
-                .map(|gap| gap.start);
-            let ends = [tenure.end, tenure.successor, unknown]
-                .into_iter()
-                .flatten();
-            let end_us = ends.map(|end| end.at_us).fold(last_us, i64::min);
-            (
-                (tenure.start.at_us, end_us),
-                tenure.member.index(),
-                tenure.term,
-            )
-        });
-        let gaps = incident.gaps.iter().map(|gap| {
-            let length = gap.at_least_us.filter(|&us| us > 0).map(duration);
-            let sign = if index.is_simulated() {
-                ""
-            } else {
-                "\u{2265} "
+        let mut gaps = Vec::new();
+        for gap in &incident.gaps {
+            let label = match gap.at_least_us {
+                0 => gap_label.to_owned(),
+                us => format!("{gap_label}, \u{2265} {}", duration(us)),
             };
-            let what = if index.has_majority() {
-                "no leader"
-            } else {
-                "no leader known"
-            };
-            let label = length.map_or(what.to_owned(), |length| format!("{what}, {sign}{length}"));
-            ((gap.start.at_us, gap.end.at_us), label)
-        });
+            gaps.push(((gap.start.at_us, gap.end.at_us), label));
+        }
+        gaps.sort_by_key(|((since_us, until_us), _)| since_us - until_us);
+
         let mut marks = Vec::new();
-        for (number, (_, parts)) in (1..).zip(groups) {
+        for (number, parts) in (1..).zip(findings) {
             for found in parts {
-                let witness = found.evidence[0].member;
-                let is_shared =
-                    matches!(found.kind, FindingKind::CutLink) || found.members.is_empty();
-                let members = found
-                    .members
-                    .iter()
-                    .filter(|_| !is_shared)
-                    .chain(is_shared.then_some(witness));
-                let span = (found.since_us.max(first_us), found.until_us.min(last_us));
-                marks.extend(members.map(|member| (span, member.index(), number, found.kind)));
+                for (member, span) in marked_spans(found) {
+                    marks.push((span, lane_of(incident, member), number, found.kind));
+                }
             }
         }
 
-        // Leave out the uneventful start and end of long logs.
-        let eventful = incident.gaps.iter().filter(|gap| !gap.is_startup);
-        let spans = eventful
-            .map(|gap| (gap.start.at_us, gap.end.at_us))
-            .chain(marks.iter().map(|mark| mark.0));
-        let whole = spans.reduce(|all, span| (all.0.min(span.0), all.1.max(span.1)));
-        let (since_us, until_us) = whole.unwrap_or((first_us, last_us));
-        let padding_us = ((until_us - since_us) / 4).max(10 * index.timeout_us);
-        let range = (
-            first_us.max(since_us - padding_us),
-            last_us.min(until_us + padding_us),
-        );
         Picture {
-            range: (range.0, range.1.max(range.0 + index.timeout_us)),
-            is_simulated: index.is_simulated(),
-            has_times: timed().next().is_some(),
-            lanes: lanes.collect(),
-            leaders: leaders.collect(),
-            gaps: gaps.collect(),
+            range,
+            gap_label,
+            has_times: index.input.list.iter().any(Observation::has_time),
+            lanes: index
+                .members
+                .iter()
+                .map(|member| lane(incident, member))
+                .collect(),
+            leaders: leaders(incident),
+            gaps,
             marks,
         }
+    }
+}
+
+/// Returns the period to draw, without the uneventful start and end of long logs.
+fn range(incident: &Incident<'_>, incidents: &[i64]) -> Span {
+    let index = &incident.index;
+    let mut timed = index.input.list.iter().filter(|line| line.has_time());
+    let mut first_us = timed
+        .next()
+        .map_or(0, |line| line.at_us)
+        .max(index.input.since_us);
+    let mut last_us = timed.next_back().map_or(0, |line| line.at_us);
+    if let [since_us, .., until_us] | [since_us @ until_us] = *incidents {
+        // Include the last sign of the leader before, since the incident may have begun then.
+        let earlier = incident
+            .tenures
+            .iter()
+            .rfind(|tenure| tenure.start.at_us <= since_us);
+        let since_us = earlier
+            .filter(|tenure| tenure.end.is_some_and(|end| end.is_launch))
+            .map_or(since_us, |tenure| tenure.until_us.min(since_us));
+        let padding_us = ((until_us - since_us) / 4).max(NEARBY_US);
+        first_us = first_us.max(since_us - padding_us);
+        last_us = last_us.min(until_us + padding_us);
+    }
+    (first_us, last_us.max(first_us + SECOND_US))
+}
+
+fn lane_of(incident: &Incident<'_>, member: MemberId) -> usize {
+    incident
+        .index
+        .members
+        .iter()
+        .take_while(|&other| other != member)
+        .count()
+}
+
+fn lane(incident: &Incident<'_>, member: MemberId) -> Lane {
+    let index = &incident.index;
+    let outages = incident.outages[member.index()]
+        .iter()
+        .filter(|outage| outage.is_certain && outage.start.has_time());
+    let starts = index
+        .own(member)
+        .iter()
+        .filter(|line| line.is_launch && line.has_time());
+    let rounds = incident.streaks[member.index()]
+        .iter()
+        .flat_map(|streak| &streak.rounds);
+    // A log that matches no voter may be this member's, under another name.
+    let are_logs_matched =
+        index.logged.without(index.all_voters).is_empty() && index.input.anonymous.is_empty();
+    Lane {
+        name: escape(index.name(member)),
+        lacks_log: are_logs_matched && !index.logged.contains(member),
+        outages: outages
+            .map(|outage| {
+                (
+                    outage.start.at_us,
+                    outage.end.map_or(i64::MAX, |end| end.at_us),
+                )
+            })
+            .collect(),
+        starts: starts.map(|line| line.at_us).collect(),
+        campaigns: rounds
+            .filter(|round| !round.is_won)
+            .map(|round| round.line.at_us)
+            .collect(),
+    }
+}
+
+/// Returns the known time of each tenure, less the gaps in which it was not followed.
+fn leaders(incident: &Incident<'_>) -> Vec<(Span, usize, Option<u64>)> {
+    let mut leaders = Vec::new();
+    // Gossip does not tell when the election was.
+    for tenure in incident
+        .tenures
+        .iter()
+        .filter(|tenure| tenure.start.kind != Kind::Announcement)
+    {
+        let lane = lane_of(incident, tenure.member);
+        let mut since_us = tenure.start.at_us;
+        let earlier = incident
+            .gaps
+            .partition_point(|gap| gap.start.order < tenure.start.order);
+        for gap in incident.gaps[earlier..]
+            .iter()
+            .take_while(|gap| gap.start.at_us < tenure.until_us)
+        {
+            leaders.push(((since_us, gap.start.at_us), lane, tenure.term));
+            since_us = gap.end.at_us;
+        }
+        if since_us <= tenure.until_us {
+            leaders.push(((since_us, tenure.until_us), lane, tenure.term));
+        }
+    }
+    leaders
+}
+
+/// Returns the members in whose lanes an occurrence is marked, each with its period.
+fn marked_spans(found: &Occurrence<'_>) -> Vec<(MemberId, Span)> {
+    let whole = (found.since_us, found.until_us);
+    match found.kind {
+        // A panic has no timestamp, and may come long after the line before it.
+        _ if !found.evidence[0].has_time() => Vec::new(),
+        FindingKind::CutLink | FindingKind::LateVotes => vec![(found.evidence[0].member, whole)],
+        // These begin at a different time for each member.
+        FindingKind::Sealed | FindingKind::NoQuorum | FindingKind::Rejected => {
+            let spans = found.members.iter().filter_map(|member| {
+                let mut own = found.evidence.iter().filter(|line| line.member == member);
+                let first = own.next()?;
+                Some((
+                    member,
+                    (first.at_us, own.next_back().unwrap_or(first).at_us),
+                ))
+            });
+            spans.collect()
+        }
+        _ => found.members.iter().map(|member| (member, whole)).collect(),
     }
 }
 
@@ -205,6 +258,7 @@ impl Report {
         };
         if picture.has_times {
             canvas.axis();
+            canvas.unknown();
             canvas.gaps();
             canvas.lanes(name_chars);
             canvas.leaders();
@@ -275,7 +329,6 @@ impl Canvas<'_> {
             let (us, time) = (tick * step_us, civil(tick * step_us));
             let (hour, minute) = (time.hour(), time.minute());
             let label = match step_us / SECOND_US {
-                _ if self.picture.is_simulated => format!("{} s", us as f64 / 1e6),
                 0 => format!(
                     "{hour:02}:{minute:02}:{:02}.{}",
                     time.second(),
@@ -296,9 +349,36 @@ impl Canvas<'_> {
         }
     }
 
+    /// Outlines the parts of the top row that neither a leader nor a gap covers.
+    fn unknown(&mut self) {
+        let leaders = self.picture.leaders.iter().map(|leader| leader.0);
+        let mut known: Vec<Span> = leaders
+            .chain(self.picture.gaps.iter().map(|gap| gap.0))
+            .collect();
+        known.sort_unstable();
+        known.push((i64::MAX, i64::MAX));
+
+        let mut from = self.left;
+        for (since_us, until_us) in known {
+            let to = self.x(since_us);
+            if to - from > 3.0 {
+                self.outline((from, to), LEADER_Y, 27.0);
+                self.label(
+                    (from, to),
+                    LEADER_Y,
+                    &["unknown".to_owned(), "?".to_owned()],
+                    MUTED,
+                );
+            }
+            from = from.max(self.x(until_us));
+        }
+    }
+
     fn gaps(&mut self) {
         self.text(20.0, LEADER_Y + 4.0, "Leader", INK, BOLD);
-        let (mut drawn, mut free_x) = (BTreeSet::new(), 0.0);
+        let mut drawn = BTreeSet::new();
+        // The extent of each label so far, together with its gap.
+        let mut taken: Vec<(f64, f64)> = Vec::new();
         for (span, label) in &self.picture.gaps {
             let Some((from, to)) = self
                 .extent(*span)
@@ -316,7 +396,10 @@ impl Canvas<'_> {
             self.bar((from, to), LEADER_Y, 28.0, HATCHED);
             let half = label.chars().count() as f64 * CHAR_WIDTH / 2.0;
             let center = f64::midpoint(from, to).min(self.right + 12.0 - half);
-            if to - from > 12.0 && center - half > free_x {
+            let is_free = taken
+                .iter()
+                .all(|&(start, end)| center + half < start || center - half > end);
+            if is_free && (to - from > 12.0 || taken.is_empty()) {
                 self.text(
                     center,
                     LEADER_Y - 22.0,
@@ -324,7 +407,7 @@ impl Canvas<'_> {
                     INK,
                     &format!("{BOLD} {CENTERED}"),
                 );
-                free_x = center + half;
+                taken.push((from.min(center - half), to.max(center + half)));
             }
         }
     }
@@ -332,18 +415,7 @@ impl Canvas<'_> {
     fn lanes(&mut self, name_chars: usize) {
         for (number, lane) in self.picture.lanes.iter().enumerate() {
             let y = lane_y(number);
-            // The end of a long name, such as an address, is the part that differs.
-            let excess = lane.name.chars().count().saturating_sub(name_chars);
-            let name: String = lane
-                .name
-                .chars()
-                .skip(excess + usize::from(excess > 0))
-                .collect();
-            let name = if excess > 0 {
-                format!("\u{2026}{name}")
-            } else {
-                name
-            };
+            let name = abbreviate(&lane.name, &self.picture.lanes, name_chars);
             self.text(
                 20.0,
                 y + 5.0,
@@ -351,13 +423,13 @@ impl Canvas<'_> {
                 INK,
                 "font-size=\"14\" font-weight=\"700\"",
             );
-            if !lane.has_log {
-                self.text(20.0, y + 21.0, "no log", MUTED, "");
+            if lane.lacks_log {
+                self.text(20.0, y + 21.0, "no lines", MUTED, "");
             }
             self.bar(
                 (self.left, self.right),
                 y,
-                if lane.has_log { 4.0 } else { 1.0 },
+                if lane.lacks_log { 1.0 } else { 4.0 },
                 &fill(LINK),
             );
             let mut drawn = BTreeSet::new();
@@ -370,10 +442,10 @@ impl Canvas<'_> {
                     self.outage(extent, y);
                 }
             }
-            for x in self.distinct(&lane.restarts) {
-                self.restart(x, y);
+            for x in self.distinct(&lane.starts) {
+                self.start(x, y);
             }
-            let campaigns = self.distinct(&lane.failed_campaigns);
+            let campaigns = self.distinct(&lane.campaigns);
             let is_crowded = campaigns.len() as f64 > (self.right - self.left) / 12.0;
             for &x in &campaigns {
                 self.campaign(x, y, if is_crowded { 2.2 } else { 4.5 });
@@ -398,18 +470,15 @@ impl Canvas<'_> {
             else {
                 continue;
             };
-            // A leader that is elected as the logs end must still be visible.
-            let to = if span.1 >= self.picture.range.1 {
-                to.max(from + 12.0)
-            } else {
-                to
-            };
+            // A leader of which only the election is known must still be visible.
+            let to = to.max(from + 3.0);
             let color = fill(TERMS[term.map_or(position, |term| (term % 8) as usize) % 8]);
             self.bar((from, to), LEADER_Y, 28.0, &color);
             self.label(
                 (from, to),
                 LEADER_Y,
                 &[self.picture.lanes[lane].name.clone()],
+                ON_COLOR,
             );
             self.bar((from, to), lane_y(lane), 28.0, &format!("{color} rx=\"6\""));
             let labels = match term {
@@ -420,15 +489,15 @@ impl Canvas<'_> {
                 ],
                 None => vec!["leader".to_owned()],
             };
-            self.label((from, to), lane_y(lane), &labels);
+            self.label((from, to), lane_y(lane), &labels, ON_COLOR);
         }
     }
 
     /// Writes the first of `labels` that fits into a bar.
-    fn label(&mut self, (from, to): (f64, f64), y: f64, labels: &[String]) {
+    fn label(&mut self, (from, to): (f64, f64), y: f64, labels: &[String], color: Color) {
         let fits = |label: &&String| label.chars().count() as f64 * CHAR_WIDTH + 12.0 < to - from;
         if let Some(label) = labels.iter().find(fits) {
-            self.text(from + 8.0, y + 4.0, label, ON_COLOR, BOLD);
+            self.text(from + 8.0, y + 4.0, label, color, BOLD);
         }
     }
 
@@ -488,24 +557,26 @@ impl Canvas<'_> {
         let (mut x, mut y) = (20.0, self.bottom + 48.0);
         for (item, text) in [
             "leader (one color per term)",
-            "no leader",
-            "failed campaign",
-            "down",
-            "restart",
+            self.picture.gap_label,
+            "unknown",
+            "campaign",
+            "Raft not running",
+            "start",
         ]
         .into_iter()
         .enumerate()
         {
-            let width = 44.0 + text.len() as f64 * 6.0;
+            let width = 44.0 + text.len() as f64 * 6.5;
             if x + width > self.right + 20.0 {
                 (x, y) = (20.0, y + 22.0);
             }
             match item {
                 0 => self.bar((x, x + 20.0), y, 12.0, &fill(TERMS[1])),
                 1 => self.bar((x, x + 20.0), y, 12.0, HATCHED),
-                2 => self.campaign(x + 12.0, y, 4.5),
-                3 => self.outage((x, x + 22.0), y),
-                _ => self.restart(x + 10.0, y),
+                2 => self.outline((x, x + 20.0), y, 12.0),
+                3 => self.campaign(x + 12.0, y, 4.5),
+                4 => self.outage((x, x + 22.0), y),
+                _ => self.start(x + 10.0, y),
             }
             self.text(x + 27.0, y + 4.0, text, MUTED, "");
             x += width;
@@ -513,12 +584,20 @@ impl Canvas<'_> {
         y
     }
 
+    fn outline(&mut self, (from, to): (f64, f64), y: f64, height: f64) {
+        let data = format!(
+            "M{from:.1} {}H{to:.1}v{height}H{from:.1}z",
+            y - height / 2.0
+        );
+        self.path(&data, MUTED, "stroke-dasharray=\"2 3\"");
+    }
+
     fn outage(&mut self, (from, to): (f64, f64), y: f64) {
         let dotted = "stroke-width=\"2\" stroke-linecap=\"round\" stroke-dasharray=\"0 6\"";
         self.path(&format!("M{from:.1} {y}H{to:.1}"), MUTED, dotted);
     }
 
-    fn restart(&mut self, x: f64, y: f64) {
+    fn start(&mut self, x: f64, y: f64) {
         let _ = write!(
             self.out,
             "<path d=\"M{x:.1} {}l10 6-10 6z\" {}/>",
@@ -561,6 +640,39 @@ impl Canvas<'_> {
     }
 }
 
+/// Shortens a name to about `max_chars`, keeping the part that differs from the most similar one.
+fn abbreviate(name: &str, lanes: &[Lane], max_chars: usize) -> String {
+    let chars: Vec<char> = name.chars().collect();
+    if chars.len() <= max_chars {
+        return name.to_owned();
+    }
+
+    let others = lanes.iter().filter(|lane| lane.name != name);
+    let shared = others.map(|lane| {
+        lane.name
+            .chars()
+            .zip(&chars)
+            .take_while(|(a, b)| a == *b)
+            .count()
+    });
+    let shared = shared.max().unwrap_or(0);
+    // End with the word or number that differs, as far as it fits.
+    let room = max_chars - 2;
+    let word = chars[shared..]
+        .iter()
+        .take_while(|c| c.is_alphanumeric())
+        .count();
+    let end = (shared + word.clamp(1, room)).clamp(room, chars.len());
+    let start = end - room;
+
+    let before = if start > 0 { "\u{2026}" } else { "" };
+    let after = if end < chars.len() { "\u{2026}" } else { "" };
+    format!(
+        "{before}{}{after}",
+        String::from_iter(&chars[start..end]).trim_matches('.')
+    )
+}
+
 fn lane_y(lane: usize) -> f64 {
     LANES_TOP + LANE_HEIGHT * (lane as f64 + 0.55)
 }
@@ -578,7 +690,8 @@ fn xml(text: &str) -> String {
 
 fn label(kind: FindingKind) -> &'static str {
     match kind {
-        FindingKind::Violation => "violation",
+        FindingKind::Fatal => "fatal error",
+        FindingKind::Sealed => "sealed",
         FindingKind::LostEntries => "entries lost",
         FindingKind::TwoLeaders => "two leaders",
         FindingKind::DoubleVote => "double vote",
@@ -587,17 +700,14 @@ fn label(kind: FindingKind) -> &'static str {
         FindingKind::NotMember => "not a voter",
         FindingKind::NoQuorum => "no majority",
         FindingKind::Disruptive => "deposes the leader",
-        FindingKind::SlowNetwork => "votes arrive late",
-        FindingKind::SlowDisk => "slow disk",
+        FindingKind::LateVotes => "votes arrive late",
+        FindingKind::SlowDisk => "slow writes",
         FindingKind::Stalled => "stalled",
-        FindingKind::RestartLoop => "restart loop",
-        FindingKind::CutOff => "cut off",
-        FindingKind::CutLink => "no link to the leader",
-        FindingKind::NoHeartbeats => "hears no leader",
-        FindingKind::Down => "down",
-        FindingKind::NoAnswer => "no answer",
+        FindingKind::Restart => "restart",
+        FindingKind::CutOff | FindingKind::CutLink => "unheard by the leader",
+        FindingKind::NoHeartbeats => "keeps campaigning",
+        FindingKind::Refused => "connections refused",
+        FindingKind::NoAnswer => "no reply in time",
         FindingKind::LateHeartbeats => "late heartbeats",
-        FindingKind::FailedElections => "elections fail",
-        FindingKind::Unexplained => "leader lost",
     }
 }

@@ -1,47 +1,49 @@
 //! The result of the analysis, in words.
 
-use std::collections::BTreeMap;
-
 use serde::Serialize;
 
-use super::clocks::ASSUMED_SKEW_US;
 use super::findings::{self, FindingKind, Occurrence};
+use super::headline::{Leadership, headline};
 use super::index::Index;
+use super::leaders::Tenure;
 use super::picture::Picture;
-use super::words::{
-    capitalize, duration, duration_rounded_up, escape, sentence, simulated_time, times,
-};
-use super::{Incident, headline};
-use crate::observation::{Kind, MemberSet, Observation, Precision, SECOND_US, System};
+use super::windows::{ASSUMED_SKEW_US, ELECTION, MOMENT, NOTABLE_SKEW_US};
+use super::words::{at_least, duration, escape, sentence, times};
+use super::{Incident, events, warnings};
+use crate::observation::{Kind, Level, MemberSet, Observation, System};
 
 /// Maximum number of lines that a finding quotes.
 const MAX_QUOTES: usize = 4;
+/// Maximum number of different warnings for each member.
+const MAX_WARNINGS: usize = 100;
 
 /// An incident report. Its texts contain no control characters, whatever the logs contain.
 ///
 /// The `Display` implementation prints it as text.
 #[derive(Clone, PartialEq, Debug, Serialize)]
 pub struct Report {
-    /// One sentence that sums up the incident.
+    /// A few short sentences that sum up the incident.
     pub headline: String,
     /// The implementation that was observed.
     pub system: System,
-    /// Whether there was a leader, also at the end, and nothing to report.
+    /// Whether there is no finding, the logs end with a leader, and each loss of one was announced.
     pub is_healthy: bool,
-    /// The actions of the scenario, for a simulated run.
-    pub faults: Vec<Entry>,
-    /// The findings: violations first, then the cause that the headline names.
+    /// The names of the files that were read.
+    pub files: Vec<String>,
+    /// The findings, the most important first.
     pub findings: Vec<Finding>,
-    /// Planned stops and transfers of leadership.
+    /// The warnings and errors of each member that has logged any.
+    pub warnings: Vec<Warnings>,
+    /// Starts, stops, step-downs, transfers and changes of membership.
     pub events: Vec<Entry>,
-    /// The leaders and the periods without one, in order.
+    /// The leaders, the periods without one, and the unknown periods, in order.
     pub periods: Vec<Period>,
     /// The campaigns of each member.
     pub elections: Vec<Entry>,
     /// Advice. Unlike the rest of the report, these sentences are not facts.
     pub suggestions: Vec<String>,
-    /// The questions that the logs cannot answer.
-    pub unknown: Vec<String>,
+    /// The limits of the report, such as a missing log.
+    pub limits: Vec<String>,
     #[serde(skip)]
     pub(super) picture: Picture,
 }
@@ -61,47 +63,66 @@ pub struct Finding {
     pub scenario: Option<&'static str>,
 }
 
-/// A line of a log, or an event of a simulated run.
+/// The warnings and errors of one member, whether or not a rule knows them.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+pub struct Warnings {
+    /// The name of the member.
+    pub member: String,
+    /// Fatal errors first, then lines just before a step-down or an exit, then those near an incident.
+    pub messages: Vec<Warning>,
+    /// The number of further messages that were left out.
+    pub omitted: usize,
+}
+
+/// A line that stands for all that differ from it only in details, such as numbers and addresses.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+pub struct Warning {
+    /// The severity.
+    pub level: Level,
+    /// The number of such lines in the time range.
+    pub count: u64,
+    /// One of the lines.
+    pub source: Quote,
+}
+
+/// A line of a log.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Quote {
-    /// The name of the file, or `None` for a simulated run.
-    pub file: Option<String>,
-    /// The line number, or the number of the event.
+    /// The name of the file.
+    pub file: String,
+    /// The line number.
     pub line: u64,
     /// The time on the writer's clock, such as `12:38:49.123`, if the line has one.
     pub time: Option<String>,
-    /// The time in microseconds since 1970 or since the start of the run.
+    /// The time in microseconds since 1970.
     pub time_us: Option<i64>,
     /// The message, shortened.
     pub text: String,
 }
 
 impl Quote {
-    /// Returns `FILE:LINE`, or `event NUMBER`.
+    /// Returns `FILE:LINE`.
     pub fn position(&self) -> String {
-        match &self.file {
-            Some(file) => format!("{file}:{}", self.line),
-            None => format!("event {}", self.line),
-        }
+        format!("{}:{}", self.file, self.line)
     }
 }
 
 /// A sentence about one point in time.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Entry {
-    /// The time, if it is known.
-    pub time: Option<String>,
     /// The description.
     pub text: String,
-    /// The line that shows it. The actions of a scenario have none.
-    pub source: Option<Quote>,
+    /// The line that shows it.
+    pub source: Quote,
 }
 
-/// The tenure of a leader, or a period without one.
+/// The tenure of a leader, a period without one, or an unknown period.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Period {
-    /// The name of the leader, or `None` for a period without one.
+    /// The name of the leader, if there is one.
     pub leader: Option<String>,
+    /// Whether the logs leave open who led.
+    pub is_unknown: bool,
     /// The leader's term, if the logs state it.
     pub term: Option<u64>,
     /// A description, such as `m1 leads term 2`.
@@ -114,73 +135,59 @@ pub struct Period {
 
 pub(super) fn report(incident: &Incident<'_>) -> Report {
     let index = &incident.index;
-    let losses = headline::losses(incident);
-    let mut occurrences = findings::find(incident);
-    headline::add_unexplained(incident, &losses, &mut occurrences);
-    let mut groups = fold(occurrences);
-    let headline = headline::headline(incident, &losses, &mut groups);
+    let leadership = Leadership::new(incident);
+    let findings = findings::find(incident);
 
-    let mut suggestions: Vec<String> = Vec::new();
-    for found in groups.iter().map(|(_, parts)| &parts[0]) {
-        let suggestion = escape(&found.suggestion);
-        let is_injected = index.is_simulated() && found.kind.is_fault_of_host();
-        if !is_injected && !suggestion.is_empty() && !suggestions.contains(&suggestion) {
+    let mut suggestions = Vec::new();
+    for suggestion in findings
+        .iter()
+        .filter_map(|parts| parts[0].kind.suggestion())
+        .map(str::to_owned)
+    {
+        if !suggestions.contains(&suggestion) {
             suggestions.push(suggestion);
         }
     }
-    let ends_with_leader = !incident.tenures.is_empty()
-        && headline::final_doubt(incident).is_none()
-        && incident.gaps.last().is_none_or(|gap| !gap.is_open);
-    let faults = index.input.faults.iter().map(|(us, text)| Entry {
-        time: Some(simulated_time(*us)),
-        text: escape(text),
-        source: None,
-    });
+
+    // The times at which something went wrong. The warnings and the picture concentrate on them.
+    let evidence = findings
+        .iter()
+        .flatten()
+        .flat_map(|found| found.evidence.iter().copied());
+    let gaps = incident.gaps.iter().flat_map(|gap| [gap.start, gap.end]);
+    let losses = leadership.losses.iter().map(|&(_, line)| line);
+    let mut incidents: Vec<i64> = evidence
+        .chain(gaps)
+        .chain(losses)
+        .map(|line| line.at_us)
+        .collect();
+    incidents.sort_unstable();
+
     Report {
-        headline: escape(&capitalize(&headline)),
+        headline: escape(&headline(incident, &leadership, &findings)),
         system: index.input.system,
-        is_healthy: ends_with_leader && groups.is_empty() && !index.input.is_truncated,
-        faults: faults.collect(),
-        findings: groups
+        is_healthy: leadership.is_healthy() && findings.is_empty() && !index.input.is_truncated,
+        files: index.input.files.iter().map(|name| escape(name)).collect(),
+        findings: findings.iter().map(|parts| finding(index, parts)).collect(),
+        warnings: member_warnings(incident, &incidents),
+        events: events::events(incident)
             .iter()
-            .map(|(text, parts)| finding(index, text, parts))
+            .map(|(line, text)| entry(index, line, text))
             .collect(),
-        events: events(incident),
         periods: periods(incident),
         elections: elections(incident),
         suggestions,
-        unknown: unknown(incident, &groups)
-            .iter()
-            .map(|text| escape(text))
-            .collect(),
-        picture: Picture::new(incident, &groups),
+        limits: limits(index).iter().map(|text| escape(text)).collect(),
+        picture: Picture::new(incident, &findings, &incidents),
     }
 }
 
-/// Groups the occurrences of the same kind and members, and sums up each group in a clause.
-fn fold(mut occurrences: Vec<Occurrence<'_>>) -> Vec<(String, Vec<Occurrence<'_>>)> {
-    occurrences.sort_by_key(|found| (found.kind, found.since_us));
-    let mut groups: Vec<(String, Vec<Occurrence<'_>>)> = Vec::new();
-    for found in occurrences {
-        let mut same_kind = groups
-            .iter_mut()
-            .rev()
-            .take_while(|(_, parts)| parts[0].kind == found.kind);
-        // Each violation of a simulated run is that of another property.
-        let is_repeatable = found.kind != FindingKind::Violation;
-        match same_kind.find(|(_, parts)| is_repeatable && parts[0].members == found.members) {
-            Some((_, parts)) => parts.push(found),
-            None => groups.push((found.text.clone(), vec![found])),
-        }
-    }
-    for (text, parts) in groups.iter_mut().filter(|(_, parts)| parts.len() > 1) {
-        *text = format!("{text} (the first of {} such cases)", parts.len());
-    }
-    groups
-}
-
-fn finding(index: &Index<'_>, text: &str, parts: &[Occurrence<'_>]) -> Finding {
+fn finding(index: &Index<'_>, parts: &[Occurrence<'_>]) -> Finding {
     let first = &parts[0];
+    let text = match parts.len() {
+        1 => first.text.clone(),
+        count => format!("{} (the first of {count} similar findings)", first.text),
+    };
     let later = parts[1..].iter().map(|found| &found.evidence[0]);
     let lines = first
         .evidence
@@ -194,266 +201,241 @@ fn finding(index: &Index<'_>, text: &str, parts: &[Occurrence<'_>]) -> Finding {
             .iter()
             .map(|member| escape(index.name(member)))
             .collect(),
-        text: escape(&sentence(text)),
+        text: escape(&sentence(&text)),
         evidence: lines.map(|line| quote(index, line)).collect(),
         scenario: first.kind.scenario(),
     }
 }
 
+fn member_warnings(incident: &Incident<'_>, incidents: &[i64]) -> Vec<Warnings> {
+    let index = &incident.index;
+    let mut all = Vec::new();
+    for member in index.writers() {
+        let groups = warnings::groups(incident, member, incidents);
+        let messages = groups.iter().take(MAX_WARNINGS).filter_map(|group| {
+            Some(Warning {
+                level: group.line.level?,
+                count: group.count,
+                source: quote(index, group.line),
+            })
+        });
+        if !groups.is_empty() {
+            all.push(Warnings {
+                member: escape(index.name(member)),
+                messages: messages.collect(),
+                omitted: groups.len().saturating_sub(MAX_WARNINGS),
+            });
+        }
+    }
+    all
+}
+
 fn quote(index: &Index<'_>, line: &Observation) -> Quote {
-    let time = index.time(line);
     Quote {
-        file: index
-            .input
-            .files
-            .get(line.file as usize)
-            .map(|name| escape(name)),
+        file: escape(&index.input.files[line.file as usize]),
         line: line.line,
-        time_us: time.as_ref().map(|_| line.time.us),
-        time,
+        time: index.time(line),
+        time_us: line.has_time().then_some(line.time.us),
         text: escape(&line.text),
     }
 }
 
 fn entry(index: &Index<'_>, line: &Observation, text: &str) -> Entry {
     Entry {
-        time: index.time(line),
         text: escape(text),
-        source: Some(quote(index, line)),
+        source: quote(index, line),
     }
-}
-
-fn events(incident: &Incident<'_>) -> Vec<Entry> {
-    let index = &incident.index;
-    let stops = incident
-        .outages
-        .iter()
-        .flatten()
-        .filter_map(|outage| outage.stop);
-    let others = index.input.list.iter().filter(|line| match line.kind {
-        Kind::Transfer | Kind::ForcedCluster => true,
-        // The successor's own log says more.
-        Kind::Handover => line.peer.is_none_or(|peer| !index.logged.contains(peer)),
-        _ => false,
-    });
-    let mut lines: Vec<&Observation> = stops.chain(others).collect();
-    lines.sort_by_key(|line| line.order);
-    let event = |line: &Observation| {
-        let name = index.name(line.member);
-        let text = match (line.kind, line.peer) {
-            (Kind::Transfer, Some(leader)) => {
-                format!("{} asked {name} to take over as leader", index.name(leader))
-            }
-            (Kind::Handover, _) => format!("{name} began to hand over the leadership"),
-            (Kind::ForcedCluster, _) => format!("{name} was started with --force-new-cluster"),
-            _ => format!("{name} began an orderly shutdown"),
-        };
-        entry(index, line, &text)
-    };
-    lines.into_iter().map(event).collect()
 }
 
 fn periods(incident: &Incident<'_>) -> Vec<Period> {
     let index = &incident.index;
-    let leader = |line: &Observation, member, term: Option<u64>, duration| {
-        let name = escape(index.name(member));
-        let period = Period {
-            text: term.map_or_else(
-                || format!("{name} leads"),
-                |term| format!("{name} leads term {term}"),
-            ),
-            leader: Some(name),
-            term,
-            duration,
-            start: quote(index, line),
-        };
-        (line.order, period)
-    };
     let mut periods = Vec::new();
     let mut order = 0;
-    for tenure in &incident.tenures {
-        let end = tenure.end.or(tenure.successor);
-        // A leader may have failed a while before any line shows it.
-        let length = match (end, tenure.last_line) {
-            _ if !tenure.is_own() => None,
-            (Some(end), _) if index.is_simulated() => {
-                Some(duration(end.at_us - tenure.start.at_us))
-            }
-            (Some(end), _) => {
-                let bound_us = index.clocks.at_least_us(end, tenure.start).map(|us| -us);
-                let bound_us = bound_us
-                    .filter(|&us| us > 0 && tenure.start.time.precision != Precision::Missing);
-                bound_us.map(|us| format!("at most {}", duration_rounded_up(us)))
-            }
-            (None, Some(last)) => {
-                let bound_us = index.clocks.at_least_us(tenure.start, last);
-                bound_us
-                    .filter(|&us| us >= index.timeout_us)
-                    .map(|us| index.at_least(us))
-            }
-            (None, None) => None,
-        };
+    for tenure in incident.tenures_in_range() {
         // The list keeps the order of the terms, even if the clocks disagree.
         order = order.max(tenure.start.order);
-        periods.push((
-            order,
-            leader(tenure.start, tenure.member, tenure.term, length).1,
-        ));
+        let mut led = leader_period(index, tenure.start, tenure.term);
+        let is_interrupted =
+            next_gap_us(incident, tenure.start).is_some_and(|us| us < tenure.last_line.at_us);
+        if tenure.is_own()
+            && !is_interrupted
+            && index.is_apart(tenure.start, tenure.last_line, index.us(MOMENT))
+        {
+            led.duration = index
+                .clocks
+                .at_least_us(tenure.start, tenure.last_line)
+                .and_then(at_least);
+        }
+        periods.push((order, led));
+
+        if ends_unseen(incident, tenure) {
+            order = order.max(tenure.last_line.order);
+            let unknown = period(index, tenure.last_line, "unknown");
+            periods.push((
+                order,
+                Period {
+                    is_unknown: true,
+                    ..unknown
+                },
+            ));
+        }
     }
-    let text = if index.has_majority() {
-        "no leader".to_owned()
-    } else {
-        escape(&format!("{} knew no leader", index.names(index.logged)))
+
+    let text = match incident.witnesses {
+        Some(members) => format!("{} knew no leader", index.names(members)),
+        None => "no leader".to_owned(),
     };
     for gap in &incident.gaps {
-        let period = Period {
-            leader: None,
-            term: None,
-            text: text.clone(),
-            duration: gap
-                .at_least_us
-                .filter(|&us| us > 0)
-                .map(|us| index.at_least(us)),
-            start: quote(index, gap.start),
-        };
-        periods.push((gap.start.order, period));
+        let duration = at_least(gap.at_least_us);
+        periods.push((
+            gap.start.order,
+            Period {
+                duration,
+                ..period(index, gap.start, &text)
+            },
+        ));
+
         // A member that was cut off may return to the same leader.
         let is_listed = incident
             .tenure_before(gap.end)
             .is_some_and(|tenure| tenure.start.order > gap.start.order);
-        if let Some(member) = gap
-            .end
-            .peer
-            .filter(|_| gap.end.kind == Kind::Leader && !is_listed)
-        {
-            periods.push(leader(gap.end, member, gap.end.term, None));
+        if gap.end.kind == Kind::Leader && gap.end.peer.is_some() && !is_listed {
+            periods.push((gap.end.order, leader_period(index, gap.end, gap.end.term)));
+        } else if !is_listed && !gap.is_open {
+            let unknown = period(index, gap.end, "unknown");
+            periods.push((
+                gap.end.order,
+                Period {
+                    is_unknown: true,
+                    ..unknown
+                },
+            ));
         }
     }
     periods.sort_by_key(|(order, _)| *order);
     periods.into_iter().map(|(_, period)| period).collect()
 }
 
-/// Sums up the campaigns of each member.
-fn elections(incident: &Incident<'_>) -> Vec<Entry> {
-    let index = &incident.index;
-    let mut entries = BTreeMap::new();
-    for member in index.logged.iter() {
-        let rounds = || {
-            incident.streaks[member.index()]
-                .iter()
-                .flat_map(|streak| &streak.rounds)
-        };
-        let Some(first) = rounds().next() else {
-            continue;
-        };
-        let outcome = match (
-            rounds().filter(|round| round.is_won).count(),
-            rounds().count(),
-        ) {
-            (0, _) => "did not win".to_owned(),
-            (1, 1) => "won".to_owned(),
-            (wins, _) => format!("won {}", times(wins)),
-        };
-        let mut text = format!(
-            "{} campaigned {} and {outcome}",
-            index.name(member),
-            times(rounds().count())
-        );
-        let failed = || rounds().filter(|round| round.timeout.is_some());
-        let all = |set: fn(&super::campaigns::Round<'_>) -> MemberSet| {
-            failed()
-                .map(set)
-                .fold(MemberSet::default(), MemberSet::union)
-        };
-        let silent = all(|round| round.asked).without(all(|round| round.answered));
-        if failed().count() > 1 && !silent.is_empty() {
-            text = format!(
-                "{text}; {} timed out without a reply from {}",
-                failed().count(),
-                index.names(silent)
-            );
-        }
-        entries.insert(first.line.order, entry(index, first.line, &text));
+fn period(index: &Index<'_>, start: &Observation, text: &str) -> Period {
+    Period {
+        leader: None,
+        is_unknown: false,
+        term: None,
+        text: escape(text),
+        duration: None,
+        start: quote(index, start),
     }
-    entries.into_values().collect()
 }
 
-fn unknown(incident: &Incident<'_>, groups: &[(String, Vec<Occurrence<'_>>)]) -> Vec<String> {
-    let index = &incident.index;
-    if index.is_simulated() {
-        return Vec::new();
+/// Describes an election, or a line that names another member as the leader.
+fn leader_period(index: &Index<'_>, start: &Observation, term: Option<u64>) -> Period {
+    let writer = index.name(start.member);
+    let leader = start.peer.map_or(writer, |peer| index.name(peer));
+    let mut text = match term {
+        Some(term) => format!("{leader} leads term {term}"),
+        None if start.kind == Kind::Announcement => format!("{leader} has been elected"),
+        None => format!("{leader} leads"),
+    };
+    if leader != writer {
+        text = format!("{text}, according to {writer}");
     }
-    let mut unknown = Vec::new();
-    let missing = index.voters(i64::MAX).without(index.logged);
-    if !index.input.anonymous.is_empty() {
-        let names = index.names(index.input.anonymous);
-        unknown.push(format!(
-            "Which address belongs to {names}: add the lines from the start of the server."
-        ));
-    } else if !missing.is_empty() {
-        let logs = if missing.len() > 1 {
-            "their logs"
-        } else {
-            "its log"
+    Period {
+        leader: Some(escape(leader)),
+        term,
+        ..period(index, start, &text)
+    }
+}
+
+/// Returns the start of the first gap that ends after `line`.
+fn next_gap_us(incident: &Incident<'_>, line: &Observation) -> Option<i64> {
+    let ended = incident
+        .gaps
+        .partition_point(|gap| gap.end.order <= line.order);
+    incident.gaps.get(ended).map(|gap| gap.start.at_us)
+}
+
+/// Returns whether the time after a tenure is unknown to the end, or for longer than an election.
+fn ends_unseen(incident: &Incident<'_>, tenure: &Tenure<'_>) -> bool {
+    let index = &incident.index;
+    let next_us = tenure
+        .successor
+        .or(index.input.list.last())
+        .map(|line| line.at_us);
+    let known_us = next_us
+        .into_iter()
+        .chain(next_gap_us(incident, tenure.last_line))
+        .min();
+    let is_final = tenure.end.is_some()
+        && tenure.successor.is_none()
+        && next_gap_us(incident, tenure.last_line).is_none();
+    is_final || known_us.is_some_and(|us| us - tenure.until_us > index.us(ELECTION))
+}
+
+/// Counts the campaigns of each member.
+fn elections(incident: &Incident<'_>) -> Vec<Entry> {
+    let index = &incident.index;
+    let mut entries = Vec::new();
+    for member in index.logged.iter() {
+        let rounds = incident.streaks[member.index()]
+            .iter()
+            .flat_map(|streak| &streak.rounds);
+        let rounds: Vec<_> = rounds
+            .filter(|round| index.is_in_range(round.line))
+            .collect();
+        let Some(first) = rounds.first() else {
+            continue;
         };
-        unknown.push(format!("What {} saw: add {logs}.", index.names(missing)));
+
+        let mut text = format!("{} campaigned {}", index.name(member), times(rounds.len()));
+        let wins = index
+            .own_after(first.line)
+            .iter()
+            .filter(|line| line.kind == Kind::Elected)
+            .count();
+        if wins > 0 {
+            text = format!("{text} and won {}", times(wins));
+        }
+        entries.push(entry(index, first.line, &text));
+    }
+    entries
+}
+
+fn limits(index: &Index<'_>) -> Vec<String> {
+    let mut limits = Vec::new();
+    let anonymous = index.input.anonymous.intersection(index.members);
+    if !anonymous.is_empty() {
+        limits.push(format!(
+            "No ID or address was recognized for {}, so a member may appear under two names.",
+            index.names(anonymous)
+        ));
+    }
+    let missing = index.members.without(index.logged).without(anonymous);
+    if !missing.is_empty() {
+        limits.push(format!(
+            "No log was identified for {}. Pass each member's log, from its start if you can.",
+            index.names(missing)
+        ));
     }
     if !index.has_majority() {
-        unknown.push(
-            "Whether the cluster had a leader: that takes the logs of a majority.".to_owned(),
+        limits.push(
+            "Only the logs of a known majority can show that the cluster had no leader.".to_owned(),
         );
     }
-    if incident.tenures.is_empty() {
-        unknown.push(
-            "Who led: add the lines back to the last election, at the info level.".to_owned(),
-        );
+    limits.extend(clock_notes(index));
+    if index.input.is_truncated {
+        limits.push("There were too many messages to keep, so the oldest were left out. Select a time range.".to_owned());
     }
-    let has = |kind| groups.iter().any(|(_, parts)| parts[0].kind == kind);
-    if has(FindingKind::Down) || has(FindingKind::RestartLoop) {
-        unknown.push(
-            "Why a process ended: see the log of the kernel or the service manager.".to_owned(),
-        );
-    }
-    let down = groups
-        .iter()
-        .filter(|(_, parts)| parts[0].kind == FindingKind::Down)
-        .flat_map(|(_, parts)| parts[0].members.without(index.logged).iter());
-    let down: MemberSet = down.collect();
-    if !down.is_empty() {
-        unknown.push(format!(
-            "Whether {} stopped on purpose: only a member's own log shows that.",
-            index.names_were(down)
-        ));
-    }
-    if has(FindingKind::Stalled) {
-        unknown.push("Whether the process, its host or its disk stalled. Lines that are missing from a log can also look like a stall.".to_owned());
-    }
-    unknown.extend(clock_notes(index));
-    if let Some(first) = index
-        .input
-        .list
-        .first()
-        .filter(|_| index.input.is_truncated)
-    {
-        let time = index.time(first).unwrap_or_default();
-        unknown.push(format!("What happened before {time}: there were too many messages to keep. Select a time range."));
-    }
-    unknown.push(match index.input.system {
-        System::Hashicorp => "Whether writes succeeded. hashicorp/raft logs neither slow disks nor granted votes.",
-        _ => "Whether writes succeeded.",
-    }.to_owned());
-    unknown.extend(index.input.omissions.iter().cloned());
-    unknown
+    limits.extend(index.input.omissions.iter().cloned());
+    limits.push(
+        "A cluster that has a leader can still fail requests. This report does not check them."
+            .to_owned(),
+    );
+    limits
 }
 
 fn clock_notes(index: &Index<'_>) -> Vec<String> {
     let mut notes = Vec::new();
-    let has_times = |member| {
-        index
-            .own(member)
-            .iter()
-            .any(|line| line.time.precision != Precision::Missing)
-    };
+    let has_times = |member| index.own(member).iter().any(|line| line.has_time());
     let untimed: MemberSet = index
         .logged
         .iter()
@@ -461,7 +443,7 @@ fn clock_notes(index: &Index<'_>) -> Vec<String> {
         .collect();
     if !untimed.is_empty() {
         notes.push(format!(
-            "When anything happened to {}: the lines have no timestamps.",
+            "No timestamp was recognized in the log of {}.",
             index.names(untimed)
         ));
     }
@@ -471,11 +453,13 @@ fn clock_notes(index: &Index<'_>) -> Vec<String> {
         let (since_us, until_us) = (own[0].at_us, own[own.len() - 1].at_us);
         if index.covering(until_us, since_us).intersection(timed) == MemberSet::of(member) {
             let name = index.name(member);
-            notes.push(format!("What {name} saw at the same time as the others: its log covers another period, or has another time zone."));
+            notes.push(format!(
+                "The log of {name} does not overlap in time with the others."
+            ));
         }
     }
     if index.clocks.is_inconsistent {
-        notes.push("The exact order of events: the timestamps contradict each other, so a clock may have jumped.".to_owned());
+        notes.push("The timestamps contradict each other, so a clock may have jumped.".to_owned());
     }
     let reference = index
         .logged
@@ -484,19 +468,19 @@ fn clock_notes(index: &Index<'_>) -> Vec<String> {
     let reference = index.names(reference.into_iter().collect());
     for member in index.logged.iter() {
         let offset_us = index.clocks.offset_us(member);
-        if offset_us.abs() >= SECOND_US / 2 {
+        if offset_us.abs() >= NOTABLE_SKEW_US {
             let (name, direction) = (
                 index.name(member),
                 if offset_us > 0 { "ahead of" } else { "behind" },
             );
             let length = duration(offset_us.abs());
-            notes.push(format!("The exact times: the clock of {name} is about {length} {direction} that of {reference}. Times are shown as logged."));
+            notes.push(format!("The clock of {name} seems to be about {length} {direction} that of {reference}. Times are shown as logged."));
         }
     }
     if index.input.system == System::Hashicorp && index.logged.len() > 1 {
         let skew = duration(ASSUMED_SKEW_US);
         notes.push(format!(
-            "Whether the clocks agree. This report holds if they differ by at most {skew}."
+            "The durations assume that the clocks differ by at most {skew}."
         ));
     }
     notes

@@ -2,18 +2,16 @@
 
 use std::fmt;
 
-use super::report::{Entry, Finding, Period, Quote, Report};
-use crate::observation::System;
+use super::report::{Entry, Finding, Period, Quote, Report, Warnings};
 
 /// Maximum number of rows in a list. The middle of a longer one is left out.
-const MAX_ROWS: usize = 12;
-/// Maximum length of a quoted message, in characters.
-const MAX_QUOTE_CHARS: usize = 150;
+const MAX_ROWS: usize = 24;
+/// Maximum number of different warnings for each member.
+const MAX_WARNINGS: usize = 20;
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}", self.headline)?;
-        section(f, "Faults", &shorten(entries(&self.faults)))?;
         let findings = (1..)
             .zip(&self.findings)
             .flat_map(|(number, finding)| finding_rows(number, finding));
@@ -21,10 +19,15 @@ impl fmt::Display for Report {
         section(f, "Events", &shorten(entries(&self.events)))?;
         section(f, "Leaders", &shorten(periods(&self.periods)))?;
         section(f, "Elections", &entries(&self.elections))?;
-        let mut suggestions = self.suggestions.clone();
-        if self.system == System::Simulator {
-            return section(f, "Suggestions", &suggestions);
+        for warnings in &self.warnings {
+            let title = format!(
+                "Warnings and errors of {} (similar lines are counted together)",
+                warnings.member
+            );
+            section(f, &title, &warning_rows(warnings))?;
         }
+
+        let mut suggestions = self.suggestions.clone();
         for (number, finding) in (1..).zip(&self.findings) {
             let Some(scenario) = finding.scenario else {
                 continue;
@@ -37,7 +40,7 @@ impl fmt::Display for Report {
             }
         }
         section(f, "Suggestions", &suggestions)?;
-        section(f, "The logs cannot tell", &self.unknown)
+        section(f, "Limits of this report", &self.limits)
     }
 }
 
@@ -93,35 +96,46 @@ fn finding_rows(number: usize, finding: &Finding) -> Vec<String> {
         .collect()
 }
 
-/// Shortens the random IDs in a message, and then the message.
+fn warning_rows(warnings: &Warnings) -> Vec<String> {
+    let shown = warnings.messages.iter().take(MAX_WARNINGS).map(|warning| {
+        let quote = &warning.source;
+        [
+            quote.time.clone().unwrap_or_default(),
+            quote.position(),
+            format!("{}\u{d7}", warning.count),
+            message(quote),
+        ]
+    });
+    let mut rows = table(&shown.collect::<Vec<_>>());
+    let omitted = warnings.messages.len() - rows.len() + warnings.omitted;
+    if omitted > 0 {
+        rows.push(format!(
+            "\u{2026} {omitted} more; see --json, or select a time range"
+        ));
+    }
+    rows
+}
+
+/// Shortens the random IDs in a message.
 fn message(quote: &Quote) -> String {
     let is_id = |c: char| c.is_ascii_hexdigit() || c == '-';
     let mut text = String::new();
     for part in quote.text.split_inclusive(|c| !is_id(c)) {
         let id = part.trim_end_matches(|c| !is_id(c));
-        if id.len() >= 14 {
+        if id.len() >= 14 && id.contains(|c: char| c.is_ascii_alphabetic()) {
             text.extend([&id[..4], "\u{2026}", &part[id.len()..]]);
         } else {
             text.push_str(part);
         }
     }
-    match text.char_indices().nth(MAX_QUOTE_CHARS) {
-        Some((end, _)) => format!("{}\u{2026}", &text[..end]),
-        None => text,
-    }
-}
-
-/// Returns the position of a line of a log. The time is enough to find an event.
-fn position(quote: Option<&Quote>) -> String {
-    let in_file = quote.filter(|quote| quote.file.is_some());
-    in_file.map(Quote::position).unwrap_or_default()
+    text
 }
 
 fn entries(entries: &[Entry]) -> Vec<String> {
     let row = |entry: &Entry| {
         [
-            entry.time.clone().unwrap_or_default(),
-            position(entry.source.as_ref()),
+            entry.source.time.clone().unwrap_or_default(),
+            entry.source.position(),
             entry.text.clone(),
         ]
     };
@@ -133,7 +147,7 @@ fn periods(periods: &[Period]) -> Vec<String> {
         let time = period.start.time.clone().unwrap_or_default();
         [
             time,
-            position(Some(&period.start)),
+            period.start.position(),
             period.text.clone(),
             period.duration.clone().unwrap_or_default(),
         ]

@@ -1,7 +1,7 @@
 //! Formats members, counts, durations and times for the report.
 
 use super::index::Index;
-use crate::logs::civil;
+use crate::logs::{civil, logged_year};
 use crate::observation::{MemberSet, Observation, Precision, SECOND_US};
 
 impl Index<'_> {
@@ -21,20 +21,8 @@ impl Index<'_> {
         format!("{} {verb}", self.names(members))
     }
 
-    /// Formats a lower bound on a duration. Those of a simulated run are exact.
-    pub(super) fn at_least(&self, us: i64) -> String {
-        if self.is_simulated() {
-            duration(us)
-        } else {
-            format!("at least {}", duration(us))
-        }
-    }
-
     /// Returns the time of a line on its writer's clock, with the date if the logs span days.
     pub(super) fn time(&self, line: &Observation) -> Option<String> {
-        if self.is_simulated() {
-            return Some(simulated_time(line.time.us));
-        }
         let time = civil(line.time.us);
         let mut text = format!(
             "{:02}:{:02}:{:02}",
@@ -58,16 +46,16 @@ impl Index<'_> {
             return Some(text);
         }
         let day = format!("{:02}-{:02} {text}", time.month(), time.day());
-        Some(if self.input.has_year {
-            format!("{}-{day}", time.year())
-        } else {
-            day
+        Some(match logged_year(time) {
+            Some(year) => format!("{year}-{day}"),
+            None => day,
         })
     }
 }
 
-pub(super) fn simulated_time(us: i64) -> String {
-    format!("{}.{:03} s", us / SECOND_US, us % SECOND_US / 1_000)
+/// Formats a lower bound on a duration, if it says anything.
+pub(super) fn at_least(us: i64) -> Option<String> {
+    (us > 0).then(|| format!("at least {}", duration(us)))
 }
 
 /// Formats a duration, rounded down.
@@ -81,17 +69,6 @@ pub(super) fn duration(us: i64) -> String {
     }
 }
 
-/// Formats a duration, rounded up.
-pub(super) fn duration_rounded_up(us: i64) -> String {
-    let unit_us = match us / SECOND_US {
-        ..=0 => 1_000,
-        1..120 => SECOND_US / 10,
-        120..7_200 => 60 * SECOND_US,
-        _ => 3_600 * SECOND_US,
-    };
-    duration((us + unit_us - 1) / unit_us * unit_us)
-}
-
 /// Formats a number of occurrences: `once`, `twice`, `3 times`.
 pub(super) fn times(count: usize) -> String {
     match count {
@@ -101,18 +78,12 @@ pub(super) fn times(count: usize) -> String {
     }
 }
 
-/// Turns a clause into a sentence.
+/// Turns a clause into a sentence. A member's name at its start is not capitalized.
 pub(super) fn sentence(clause: &str) -> String {
-    capitalize(clause) + "."
-}
-
-/// Capitalizes a sentence, unless it begins with a member's name.
-pub(super) fn capitalize(text: &str) -> String {
-    let words = ["the ", "this ", "connections ", "another "];
-    if words.iter().any(|word| text.starts_with(word)) {
-        return text[..1].to_ascii_uppercase() + &text[1..];
+    if clause.starts_with("the ") || clause.starts_with("this ") {
+        return format!("T{}.", &clause[1..]);
     }
-    text.to_owned()
+    format!("{clause}.")
 }
 
 /// Replaces the characters with which a log could control a terminal or reorder the text.
@@ -120,7 +91,7 @@ pub(super) fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
         let is_invisible = matches!(character, '\u{61c}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{fffe}' | '\u{ffff}');
-        if character == '\t' {
+        if matches!(character, '\t' | '\n') {
             escaped.push(' ');
         } else if character.is_control() || is_invisible {
             escaped.extend(character.escape_unicode());

@@ -3,21 +3,23 @@
 use std::io::{self, Write};
 
 use flate2::write::MultiGzDecoder;
-use raftworks_scenario::recording::Recording;
 
 use super::error::{LogError, Problem};
+use super::level::level;
 use super::parser::{Message, PARSER};
-use super::patterns::{SUPPORTED, UNSUPPORTED};
+use super::patterns::{SUPPORTED, TESTED_VERSIONS, UNSUPPORTED};
 use super::stream::{self, Stream, UNKNOWN};
-use super::text::{between, duration_us, field, quotation, strip_colors};
+use super::text::{between, duration_us, field, quotation, signature, strip_colors};
 use super::timestamp::Timestamp;
-use super::{LogReader, MAX_OBSERVATIONS, names};
+use super::{LogReader, memory, names};
 use crate::observation::{Kind, MAX_MEMBERS, Observation, Phase, Precision, System, Time};
 
 /// The rest of a longer line is ignored.
 const MAX_LINE_BYTES: usize = 16 << 10;
 /// Number of lines at the start of a file that are searched for the name of its system.
 const SAMPLE_LINES: u64 = 500;
+/// Maximum length of a version in the report, in characters.
+const MAX_VERSION_CHARS: usize = 20;
 /// Number of bytes that identify the format of a file.
 const MAGIC_BYTES: usize = 5;
 
@@ -43,6 +45,7 @@ impl<'a> FileReader<'a> {
                 partial: Vec::new(),
                 number: 0,
                 raft_id: None,
+                untested_version: None,
             }),
             gzip: None,
         }
@@ -122,6 +125,16 @@ impl<'a> FileReader<'a> {
     }
 }
 
+/// The relation of a line to the time range.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Position {
+    /// Before the range. Such a line tells who led when the range begins.
+    Context,
+    Inside,
+    /// After the range, or in the part that was dropped to save memory.
+    Outside,
+}
+
 /// Receives the text of a file.
 #[derive(Debug)]
 struct Lines<'a> {
@@ -133,6 +146,8 @@ struct Lines<'a> {
     number: u64,
     /// The member of the current block in slog-term's compact format.
     raft_id: Option<String>,
+    /// The latest version in the file with which the patterns were not tested.
+    untested_version: Option<String>,
 }
 
 impl Write for Lines<'_> {
@@ -171,7 +186,8 @@ impl Lines<'_> {
     }
 
     fn read_line(&mut self, line: &str) -> Result<(), Problem> {
-        if line.is_empty() || line.starts_with("# ") {
+        // journalctl adds lines such as `-- Logs begin at DATE --`.
+        if line.is_empty() || line.starts_with("# ") || line.starts_with("-- ") {
             return Ok(());
         }
         if self.number <= SAMPLE_LINES {
@@ -181,41 +197,69 @@ impl Lines<'_> {
         let (first, inner) = (Timestamp::find(line), Timestamp::find_inner(line));
         let index = self.stream_index(stream::origin(line, first.as_ref()));
         let time = self.streams[index].advance(first.as_ref(), inner.as_ref());
-        let is_in_range = self.is_in_range(time, self.streams[index].has_year);
-        if is_in_range && time.precision != Precision::Missing {
-            let line = (self.number, time);
-            self.streams[index].boundaries.get_or_insert([line; 2])[1] = line;
+        let position = self.position(time, self.streams[index].has_year);
+        if position != Position::Outside && time.precision != Precision::Missing {
+            self.streams[index].on_timed_line(self.number, time);
         }
 
-        let raft_id = self.raft_id.clone();
-        let Some(message) = PARSER.parse(line, raft_id.as_deref()) else {
+        let Some(mut observation) = self.observe(line, time)? else {
             return Ok(());
         };
-        let Some(mut observation) = self.interpret(&message, line, time)? else {
-            return Ok(());
+        let is_needed = match observation.kind {
+            // These tell who wrote the other lines.
+            Kind::TemporaryLaunch
+            | Kind::Launch
+            | Kind::Start
+            | Kind::Identity
+            | Kind::Discovery => true,
+            Kind::Warning if !observation.is_fatal() => position == Position::Inside,
+            _ => position != Position::Outside,
         };
-        // These explain the lines that follow them.
-        let is_context = matches!(
-            observation.kind,
-            Kind::TemporaryLaunch | Kind::Launch | Kind::Start | Kind::Identity | Kind::Discovery
-        );
-        if !is_in_range && !is_context {
+        if !is_needed {
             return Ok(());
         }
+
         let end = inner.or(first).map_or(0, |timestamp| timestamp.span.end);
         let stream = &mut self.streams[index];
         let is_syslog =
             line[end..].trim_start().starts_with(&stream.origin) && !stream.origin.is_empty();
         let rest = line[end..].split_once("]: ").filter(|_| is_syslog);
         observation.text = quotation(line, rest.map_or(&line[end..], |(_, message)| message));
-        observation.silence_us = stream.silence_us();
-        stream.records.push((message.system, observation));
+        observation.signature = signature(&observation.text);
+        stream.push(observation);
         self.limit_memory()
+    }
+
+    /// Returns the observation for a recognized message, or for any other warning or error.
+    fn observe(&mut self, line: &str, time: Time) -> Result<Option<Observation>, Problem> {
+        let level = level(line);
+        let raft_id = self.raft_id.clone();
+        if let Some(message) = PARSER.parse(line, raft_id.as_deref())
+            && let Some(observation) = self.interpret(&message, line, time)?
+        {
+            return Ok(Some(Observation {
+                level,
+                ..observation
+            }));
+        }
+        if level.is_none() {
+            return Ok(None);
+        }
+
+        let member = match field(line, "local-member-id") {
+            Some(id) if id != "0" => self.reader.names.intern(id)?,
+            _ => UNKNOWN,
+        };
+        let observation = Observation::new(Kind::Warning, member, time, self.number);
+        Ok(Some(Observation {
+            level,
+            ..observation
+        }))
     }
 
     /// Looks for signs of what kind of file this is.
     fn sample(&mut self, line: &str) -> Result<(), Problem> {
-        if self.number == 1 && Recording::is_recording(line) {
+        if self.number == 1 && field(line, "format") == Some("raftworks-recording") {
             return Err(Problem::Recording);
         }
         if self.number == 1 && line.contains("\0ustar") {
@@ -242,15 +286,24 @@ impl Lines<'_> {
         found.unwrap_or(self.streams.len() - 1)
     }
 
-    fn is_in_range(&mut self, time: Time, has_year: bool) -> bool {
+    fn position(&mut self, time: Time, has_year: bool) -> Position {
         let reader = &mut *self.reader;
-        let is_in_range = time.us == 0 || {
-            let first_us = *reader.first_us.get_or_insert(time.us);
-            let (since_us, until_us) = reader.range.resolve(first_us, has_year);
-            (since_us.max(reader.dropped_before_us)..=until_us).contains(&time.us)
-        };
-        reader.content.has_line_in_range |= is_in_range;
-        is_in_range
+        // No timestamp has been read yet.
+        if time.us == 0 {
+            return Position::Inside;
+        }
+
+        let first_us = *reader.first_us.get_or_insert(time.us);
+        let (since_us, until_us) = reader.range.resolve(first_us, has_year);
+        reader.since_us = since_us;
+        if !(reader.dropped_before_us..=until_us).contains(&time.us) {
+            return Position::Outside;
+        }
+        if time.us < since_us {
+            return Position::Context;
+        }
+        reader.content.has_line_in_range = true;
+        Position::Inside
     }
 
     /// Learns the facts in a message, and returns its observation.
@@ -262,11 +315,11 @@ impl Lines<'_> {
     ) -> Result<Option<Observation>, Problem> {
         self.learn_settings(message, line)?;
         let names = &mut self.reader.names;
-        let introduced = names.learn(message, line);
+        let introduced = names.learn(message, line, time.us)?;
         let voters = names::voters(message, line);
         let (mut kind, mut member) = (message.kind, message.member);
         if introduced.is_some() {
-            (kind, member) = (Some(Kind::Discovery), introduced.as_deref());
+            (kind, member) = (Some(Kind::Discovery), introduced);
         }
         let kind = match kind {
             Some(Kind::Configuration) | None if voters.is_empty() => return Ok(None),
@@ -279,18 +332,13 @@ impl Lines<'_> {
         let member = member.map_or(Ok(UNKNOWN), |id| names.intern(id))?;
 
         let mut observation = Observation::new(kind, member, time, self.number);
-        let mut peer = message
-            .peer
-            .filter(|&id| id != "0" && !is_wildcard(id))
-            .map(str::to_owned);
-        if line.contains("New leader elected") {
-            // Consul announces the leader by its name.
-            peer = peer.and_then(|name| names.address_of(&name));
-            if peer.is_none() {
-                return Ok(None);
-            }
-        }
-        observation.peer = peer.map(|id| names.intern(&id)).transpose()?;
+        observation.system = Some(message.system);
+        let peer = message.peer.filter(|&id| id != "0" && !is_wildcard(id));
+        observation.peer = match peer {
+            Some(name) if kind == Kind::Announcement => Some(names.intern_name(name)?),
+            Some(id) => Some(names.intern(id)?),
+            None => None,
+        };
         observation.voters = voters
             .iter()
             .map(|id| names.intern(id))
@@ -300,7 +348,7 @@ impl Lines<'_> {
         observation.is_pre_vote = kind == Kind::Campaign(Phase::PreVote)
             || line.contains("PreVote")
             || line.contains("pre-vote ");
-        observation.file = self.reader.files.len() as u32 - 1;
+
         Ok(Some(observation))
     }
 
@@ -310,6 +358,16 @@ impl Lines<'_> {
             let timeout = field(line, "election-timeout").or(text);
             let timeout_us = timeout.and_then(duration_us).filter(|&us| us > 0);
             self.reader.timeout_us = self.reader.timeout_us.max(timeout_us);
+
+            let text = line.split_once("Version: ").map(|(_, value)| value);
+            if let Some(version) = field(line, "etcd-version").or(text)
+                && !TESTED_VERSIONS
+                    .iter()
+                    .any(|tested| version.starts_with(tested))
+            {
+                let version = version.chars().take_while(|&c| c != ',');
+                self.untested_version = Some(version.take(MAX_VERSION_CHARS).collect());
+            }
         }
         if message.system != System::RaftRs {
             return Ok(());
@@ -332,23 +390,22 @@ impl Lines<'_> {
         Ok(())
     }
 
-    /// Drops the older half of the observations if there are too many.
     fn limit_memory(&mut self) -> Result<(), Problem> {
-        let open = self.streams.iter_mut().map(|stream| &mut stream.records);
-        let mut lists: Vec<_> = open.chain([&mut self.reader.records]).collect();
-        if lists.iter().map(|list| list.len()).sum::<usize>() <= MAX_OBSERVATIONS {
+        self.reader.total += 1;
+        if !self.reader.total.is_multiple_of(memory::CHECK_INTERVAL) {
             return Ok(());
         }
-        let records = lists.iter().flat_map(|list| list.iter());
-        let mut times: Vec<i64> = records.map(|(_, record)| record.time.us).collect();
-        let (_, &mut median_us, _) = times.select_nth_unstable(MAX_OBSERVATIONS / 2);
-        if times.iter().filter(|&&us| us < median_us).count() < MAX_OBSERVATIONS / 4 {
-            return Err(Problem::TooLong);
+
+        let open = self.streams.iter_mut().map(|stream| &mut stream.records);
+        let mut lists: Vec<_> = open.chain([&mut self.reader.records]).collect();
+        if memory::limit_warnings(&mut lists) {
+            let note =
+                "There were too many different warnings to keep and count. Select a time range.";
+            self.reader.omissions.insert(note.to_owned());
         }
-        for list in &mut lists {
-            list.retain(|(_, record)| record.time.us >= median_us);
+        if let Some(cut_us) = memory::limit_messages(&mut lists)? {
+            self.reader.dropped_before_us = cut_us;
         }
-        self.reader.dropped_before_us = median_us;
         Ok(())
     }
 
@@ -361,16 +418,22 @@ impl Lines<'_> {
             }
         }
         let path = self.reader.files.last().cloned().unwrap_or_default();
+        if let Some(version) = &self.untested_version {
+            self.reader.omissions.insert(format!(
+                "Version {version} was not tested, so its lines may be misread."
+            ));
+        }
+
         let is_shared = self
             .streams
             .iter()
-            .filter(|stream| !stream.records.is_empty())
+            .filter(|stream| !stream.records.is_empty() && !stream.origin.is_empty())
             .count()
             > 1;
         for mut stream in std::mem::take(&mut self.streams) {
             // The file may begin in the middle of an ID.
             let names = &self.reader.names;
-            stream.records.retain(|(_, record)| {
+            stream.records.retain(|record| {
                 record.line > 1 || record.member == UNKNOWN || !names.is_fragment(record.member)
             });
             let stem = if is_shared && !stream.origin.is_empty() {
@@ -381,10 +444,12 @@ impl Lines<'_> {
                     .to_owned()
             };
             stream.finish(&stem, &mut self.reader.names, &mut self.reader.omissions)?;
-            let mut records = std::mem::take(&mut stream.records);
-            records.retain(|(_, record)| self.is_in_range(record.time, stream.has_year));
-            self.reader.has_year |= stream.has_year;
-            self.reader.records.append(&mut records);
+            for mut record in stream.records {
+                record.file = self.reader.files.len() as u32 - 1;
+                if self.position(record.time, stream.has_year) != Position::Outside {
+                    self.reader.records.push(record);
+                }
+            }
         }
         Ok(())
     }
@@ -392,7 +457,7 @@ impl Lines<'_> {
     /// Drops the last line if its term is lower than the one before, since digits may be missing.
     fn drop_truncated_term(&mut self) {
         for stream in &mut self.streams {
-            let mut records = stream.records.iter().rev().map(|(_, record)| record);
+            let mut records = stream.records.iter().rev();
             let Some(last) = records.next().filter(|last| last.line == self.number) else {
                 continue;
             };

@@ -1,7 +1,7 @@
 //! Reads the ordinary logs of etcd, hashicorp/raft and raft-rs.
 //!
 //! The reader does no I/O. The caller passes each file in chunks of any size, so the input can be
-//! much larger than the memory: only the messages about Raft are kept.
+//! much larger than the memory: only the messages about Raft and the warnings are kept.
 //!
 //! ```
 //! use raftworks_diagnose::incident::diagnose;
@@ -24,11 +24,15 @@
 //! - `file`: decompresses a file, and turns each line into an observation.
 //! - `patterns` and `parser`: the messages of each system.
 //! - `stream`: the order of the lines, and the member that wrote them.
-//! - `names`: the IDs, addresses and names of the members.
-//! - `range`, `text` and `timestamp`: the parts of a line.
+//! - `names` and `aliases`: the IDs, addresses and names of the members.
+//! - `memory`: the limits on what is kept.
+//! - `level`, `range`, `text` and `timestamp`: the parts of a line.
 
+mod aliases;
 mod error;
 mod file;
+mod level;
+mod memory;
 mod names;
 mod parser;
 mod patterns;
@@ -37,18 +41,15 @@ mod stream;
 mod text;
 mod timestamp;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::error::LogError;
 use self::error::Problem;
 pub use self::file::FileReader;
 use self::names::Names;
 pub use self::range::{TimeLimit, TimeRange};
-pub(crate) use self::timestamp::civil;
-use crate::observation::{Kind, Observation, Observations, Precision, System};
-
-/// Maximum number of observations in memory. Beyond it, the older half is dropped.
-const MAX_OBSERVATIONS: usize = 120_000;
+pub(crate) use self::timestamp::{civil, logged_year};
+use crate::observation::{Kind, Observation, Observations, System};
 
 /// Reads the logs of one cluster, one file after another.
 #[derive(Debug)]
@@ -61,12 +62,15 @@ pub struct LogReader {
     names: Names,
     files: Vec<String>,
     /// The observations of the finished files.
-    records: Vec<(System, Observation)>,
-    omissions: Vec<String>,
+    records: Vec<Observation>,
+    omissions: BTreeSet<String>,
     timeout_us: Option<i64>,
     /// The Raft group, if the program runs many.
     group: Option<String>,
-    has_year: bool,
+    /// The start of `range`, once a timestamp has shown which day it refers to.
+    since_us: i64,
+    /// The number of observations so far, including those that were dropped.
+    total: u64,
     content: Content,
 }
 
@@ -80,7 +84,7 @@ struct Content {
 }
 
 impl LogReader {
-    /// Creates a reader that keeps the messages in `range`.
+    /// Creates a reader for a report on `range`. Earlier lines still tell who led at its start.
     pub fn new(range: TimeRange) -> LogReader {
         LogReader {
             range,
@@ -89,10 +93,11 @@ impl LogReader {
             names: Names::default(),
             files: Vec::new(),
             records: Vec::new(),
-            omissions: Vec::new(),
+            omissions: BTreeSet::new(),
             timeout_us: None,
             group: None,
-            has_year: false,
+            since_us: 0,
+            total: 0,
             content: Content::default(),
         }
     }
@@ -119,21 +124,33 @@ impl LogReader {
 
     fn into_observations(mut self) -> Result<Observations, Problem> {
         let system = self.system()?;
-        self.records.retain(|(other, _)| *other == system);
-        let mut list: Vec<Observation> = self.records.into_iter().map(|(_, line)| line).collect();
-        let (names, anonymous) = self.names.resolve(&mut list)?;
-        remove_duplicates(&mut list);
-        // A member that complains about itself is another one, whose lines were pasted along.
-        list.retain(|line| {
-            let may_be_own = matches!(line.kind, Kind::Leader | Kind::LostLeader);
-            line.peer != Some(line.member) || may_be_own
-        });
-        for (index, name) in self.files.iter().enumerate() {
-            if !list.is_empty() && list.iter().all(|line| line.file as usize != index) {
+        let mut list = self.records;
+        list.retain(|line| line.system.is_none_or(|other| other == system));
+        for (index, name) in (0..).zip(&self.files) {
+            if !list
+                .iter()
+                .any(|line| line.file == index && line.is_recognized())
+            {
                 self.omissions
-                    .push(format!("{name} adds no line about Raft."));
+                    .insert(format!("No line about Raft was recognized in {name}."));
             }
         }
+
+        let (names, anonymous) = self.names.resolve(&mut list)?;
+        for line in &mut list {
+            // A member that complains about itself has dialed an address that used to be another's,
+            // or the line was pasted from another log.
+            let may_be_own = matches!(
+                line.kind,
+                Kind::Leader | Kind::LostLeader | Kind::Announcement
+            );
+            if line.peer == Some(line.member) && !may_be_own {
+                keep_only_for_quoting(line);
+            }
+        }
+        remove_duplicates(&mut list);
+        list.retain(|line| line.kind != Kind::Warning || line.level.is_some());
+
         Ok(Observations {
             system,
             names,
@@ -141,21 +158,22 @@ impl LogReader {
             files: self.files,
             list,
             timeout_us: self.timeout_us,
-            faults: Vec::new(),
-            omissions: self.omissions,
-            is_truncated: self.dropped_before_us > 0,
-            has_year: self.has_year,
+            since_us: self.since_us,
+            omissions: self.omissions.into_iter().collect(),
+            is_truncated: self.dropped_before_us > self.since_us,
         })
     }
 
     /// Returns the system that wrote the logs.
     fn system(&self) -> Result<System, Problem> {
+        if self.first_us.is_some() && !self.content.has_line_in_range {
+            return Err(Problem::OutsideRange);
+        }
+
         // Any program may log that it received a signal.
         let has = |system| {
             let mut records = self.records.iter();
-            records.any(|(other, line)| {
-                *other == system && !matches!(line.kind, Kind::Stop | Kind::Boundary)
-            })
+            records.any(|line| line.system == Some(system) && line.kind != Kind::Stop)
         };
         // Lines that look like etcd's beside those of raft-rs are the application's own.
         let library = [System::RaftRs, System::Etcd]
@@ -173,34 +191,43 @@ impl LogReader {
                     unsupported: Some(name),
                     ..
                 } => Err(Problem::Unsupported(name)),
-                Content {
-                    has_line_in_range: false,
-                    ..
-                } => Err(Problem::OutsideRange),
                 Content { supported, .. } => supported.ok_or(Problem::Unrecognized),
             },
         }
     }
 }
 
+/// Hides a line from the rules. If it is a warning or an error, the report still quotes it.
+fn keep_only_for_quoting(line: &mut Observation) {
+    line.kind = Kind::Warning;
+    line.peer = None;
+    line.term = None;
+}
+
 /// Removes the lines that were read twice, as from overlapping files.
 fn remove_duplicates(list: &mut Vec<Observation>) {
-    let mut seen = BTreeSet::new();
-    let mut is_first = Vec::with_capacity(list.len());
-    for line in &*list {
+    let mut firsts = BTreeMap::new();
+    let mut duplicates = Vec::new();
+    for (position, line) in list.iter().enumerate() {
         // Without a timestamp, only a line that names a term can be told from a repeated event.
-        let time_us = line.time.latest_us();
-        let is_unique =
-            line.time.precision != Precision::Missing || (line.term.is_some() && !line.is_pre_vote);
-        let key = (
-            line.member,
-            line.peer,
-            time_us,
-            &*line.text,
-            line.voters.is_empty(),
-        );
-        is_first.push(!is_unique || seen.insert(key));
+        if !line.has_time() && (line.term.is_none() || line.is_pre_vote) {
+            continue;
+        }
+        let key = (line.member, line.peer, line.time.latest_us(), &*line.text);
+        let first = *firsts.entry(key).or_insert(position);
+        if first != position {
+            duplicates.push((position, list[first].file));
+        }
     }
-    let mut is_first = is_first.into_iter();
-    list.retain(|_| is_first.next().unwrap_or(true));
+
+    // Within one file, a warning may really have been logged twice at the same time.
+    for (position, first_file) in duplicates {
+        let line = &mut list[position];
+        if line.file == first_file {
+            keep_only_for_quoting(line);
+        } else {
+            line.count = 0;
+        }
+    }
+    list.retain(|line| line.count > 0);
 }

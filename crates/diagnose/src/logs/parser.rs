@@ -46,13 +46,10 @@ impl Parser {
             let messages = dialect.messages.iter();
             let messages = messages.map(|&(kind, text)| (Some(kind), text));
             for (kind, text) in messages.chain(dialect.facts.iter().map(|&text| (None, text))) {
-                let regex = RegexBuilder::new(&expand(text, dialect))
-                    .unicode(false)
-                    .build();
                 patterns.push(Pattern {
                     system: dialect.system,
                     kind,
-                    regex: regex.expect("the patterns are valid"),
+                    regex: compile(&expand(text, dialect)),
                 });
             }
         }
@@ -94,10 +91,16 @@ impl Parser {
             System::RaftRs => complete_raft_rs(&mut message, line, raft_id),
             System::Etcd if line.contains("raft::raft") => message.system = System::RaftRs,
             System::Etcd => message.member = message.member.or(field(line, "local-member-id")),
-            _ => {}
+            System::Hashicorp => {}
         }
         Some(message)
     }
+}
+
+/// Compiles a pattern that is part of this crate.
+pub(super) fn compile(pattern: &str) -> Regex {
+    let regex = RegexBuilder::new(pattern).unicode(false).build();
+    regex.expect("the patterns are valid")
 }
 
 /// Adds the fields of a raft-rs record, whose order depends on the logger.
@@ -149,22 +152,16 @@ fn captured<'a>(line: &'a str, regex: &Regex, found: &Captures<'_>, name: &str) 
 /// Classifies the error that Go's networking code has reported.
 fn connection_error(line: &str) -> ConnectionError {
     let has = |texts: &[&str]| texts.iter().any(|text| line.contains(text));
-    if has(&["connection refused", "actively refused"]) {
-        if has(&["prober", "health check"]) {
-            return ConnectionError::RefusedEarlier;
-        }
-        // A refusal by the name server says nothing about the peer.
-        if has(&[" lookup "]) {
-            return ConnectionError::Dns;
-        }
+    // A refusal by the name server says nothing about the peer.
+    if has(&[" lookup ", "no such host", "server misbehaving"]) {
+        ConnectionError::Dns
+    } else if has(&["connection refused", "actively refused"]) {
         ConnectionError::Refused
     } else if has(&["tls: internal error"]) {
         // Vault answers like this while it is sealed.
         ConnectionError::Other
     } else if has(&["x509", "tls: ", "bad certificate"]) {
         ConnectionError::Tls
-    } else if has(&["no such host", "server misbehaving"]) {
-        ConnectionError::Dns
     } else if has(&["ID mismatch"]) {
         ConnectionError::ClusterId
     } else if has(&[

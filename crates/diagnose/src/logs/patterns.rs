@@ -41,10 +41,11 @@ const ETCD: Dialect = Dialect {
     peer_prefix: "",
     messages: &[
         (Kind::TemporaryLaunch, r"starting an etcd server.*data-dir\W+[^,]*etcd-tmp.*force-new-cluster\W+true"),
-        (Kind::Launch, r"starting an etcd server|etcd Version: \d"),
+        (Kind::Launch, r"starting an etcd server|etcd Version: \d|(?:msg\W+|\t)Running: "),
         (Kind::ForcedCluster, r"forcing restart (?:of )?member"),
         (Kind::Start, r"(?:newRaft MEMBER|MEMBER newRaft) \[.*?\bterm: TERM"),
-        (Kind::Stop, r"received signal; shutting down|received \w+ signal, shutting down|member has been permanently removed from the cluster"),
+        (Kind::Stop, r"received signal; shutting down|received \w+ signal, shutting down"),
+        (Kind::Removed, r"(?:msg\W+server error.*|etcdserver: the )member has been permanently removed from the cluster"),
         (Kind::Configuration, r"MEMBER switched to configuration voters="),
         (Kind::Campaign(Phase::PreVote), r"MEMBER became pre-candidate at term TERM"),
         (Kind::Campaign(Phase::Vote), r"MEMBER became candidate at term TERM"),
@@ -87,16 +88,23 @@ const HASHICORP: Dialect = Dialect {
     messages: &[
         (Kind::Start, r"raft.{0,4}[Ii]nitial configuration|@message\W+initial configuration"),
         (Kind::Initialized, r"security barrier initialized"),
-        (Kind::Identity, r"Cluster Address: https://MEMBER"),
+        (Kind::Launch, r"Cluster Address: https://MEMBER|Starting (?:Consul|Nomad) agent\.\.\."),
+        (Kind::SealedLaunch, r"proxy environment\W.*http_proxy"),
+        (Kind::Identity, r"creating Raft.*LocalID:\W+MEMBER"),
+        (Kind::Sealed, r"marked as sealed"),
+        (Kind::Unsealed, r"vault is unsealed"),
+        (Kind::Recovery, r"found peers\.json file|raft recovery initiated"),
+        (Kind::Removed, r"removed ourself"),
+        (Kind::Deposed, r"cluster leadership lost|leadership lost, stopping active operation"),
         (Kind::Handover, r"stepping down from active operation to standby"),
-        (Kind::Stop, r"Caught(?: signal: |\W+signal\W+|.{0,90}\Wsignal\W+)(?:interrupt|terminated)|agent: [Rr]equesting shutdown|server starting leave|Vault shutdown triggered|marked as sealed|removed ourself"),
+        (Kind::Stop, r"Caught(?: signal: |\W+signal\W+|.{0,90}\Wsignal\W+)(?:interrupt|terminated)|agent: [Rr]equesting shutdown|server starting leave|Vault shutdown triggered"),
         (Kind::Campaign(Phase::Vote), r"Node at MEMBER \[Candidate\](?:.*\bterm\W+TERM)?"),
         (Kind::Campaign(Phase::Vote), r"entering candidate state.*\bterm\W+TERM"),
         (Kind::Campaign(Phase::Timeout), r"[Ee]lection timeout reached, restarting election"),
         (Kind::Elected, r"Node at MEMBER \[Leader\]"),
         (Kind::Elected, r"entering leader state\W+(?:@|leader\W+\{\})"),
         (Kind::Leader, r#"(?:Node at MEMBER \[Follower\]|entering follower state\W+@).*\b[Ll]eader(?:-address)?(?:="?|: "|\\?":\\?")PEER"#),
-        (Kind::Leader, r"New leader elected\W+(?:payload=|@.*payload\W+)?PEER"),
+        (Kind::Announcement, r"New leader elected\W+(?:payload=|@.*payload\W+)?PEER"),
         (Kind::Follower, r"Node at MEMBER \[Follower\]|entering follower state\W+@"),
         (Kind::LostLeader, r#"[Hh]eartbeat timeout (?:from "PEER|.*?reached, starting election(?:.*last-leader(?:-addr)?(?:="?|\\?":\\?")PEER)?)"#),
         (Kind::LostLeader, r"[Hh]eartbeat timeout reached, starting election"),
@@ -112,7 +120,7 @@ const HASHICORP: Dialect = Dialect {
         (Kind::Unreachable(Timeout), r"failed to contact\W.*server-id\W+PEER(?:.*\Wtime=DURATION)?|Failed to contact PEER in DURATION"),
         (Kind::Reachable, r"pipelining replication(?: to peer |.*\bpeer(?:=|\W\W?:)\\?.??)PEER"),
     ],
-    facts: &[r"[Aa]dding (?:LAN )?server\W", r"serf\.wan: serf: EventMemberJoin|EventMemberJoin.*serf\.wan", r"attempting to bootstrap cluster", r"updating configuration.*servers"],
+    facts: &[r"[Aa]dding (?:LAN )?server\W", r"serf\.wan: serf: EventMemberJoin|EventMemberJoin.*serf\.wan", r"expected number of peers, attempting", r"^Version: ", r"updating configuration.*servers"],
 };
 
 /// raft-rs 0.6 and later. Each record names its member in a field, `raft_id`.
@@ -168,3 +176,7 @@ pub(super) const SUPPORTED: [(&str, System); 6] = [
     ("vault", System::Hashicorp),
     ("tikv", System::RaftRs),
 ];
+
+/// The starts of the tested versions, as etcd, Consul, Nomad and Vault print them.
+pub(super) const TESTED_VERSIONS: [&str; 6] =
+    ["3.4.", "3.5.", "3.6.", "'v1.7.", "1.11.", "Vault v2.0."];

@@ -1,9 +1,12 @@
 //! Extracts fields, durations and quotations from a line. Every function takes linear time.
 
 use std::borrow::Cow;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+
+use serde_json::Value;
 
 /// Maximum length of a quotation, in characters.
-const MAX_QUOTE_CHARS: usize = 240;
+const MAX_QUOTE_CHARS: usize = 400;
 
 /// Returns the first word of the value of `key`, written as `, key: value`, `"key":"value"`,
 /// `[key=value]` or `key=value`.
@@ -70,32 +73,45 @@ pub(super) fn quotation(line: &str, after_timestamp: &str) -> Box<str> {
         None => Cow::Borrowed(after_timestamp.trim_start_matches([' ', '\t', ']', '"'])),
     };
     let text = text.strip_prefix("INFO: ").unwrap_or(&text);
-    match text.char_indices().nth(MAX_QUOTE_CHARS) {
-        Some((end, _)) => format!("{}\u{2026}", &text[..end]).into(),
-        None => text.into(),
+
+    // Go wraps errors from the outside in, so the end of a long message matters too.
+    let length = text.chars().count();
+    if length <= MAX_QUOTE_CHARS {
+        return text.into();
     }
+    let head = text.chars().take(MAX_QUOTE_CHARS / 2);
+    let tail = text.chars().skip(length - MAX_QUOTE_CHARS / 2);
+    head.chain(['\u{2026}']).chain(tail).collect()
 }
 
-/// Rewrites a JSON record as `message key=value …`, with the fields that matter to an operator.
+/// Hashes the message and the error in a quotation, without other fields, numbers, IDs and paths.
+pub(super) fn signature(text: &str) -> u64 {
+    let text = text.trim_start_matches("==> ");
+    let message = text.split('=').next().unwrap_or_default();
+    let error = text.split_once("error=").or(text.split_once("err="));
+    let error = error.map_or("", |(_, error)| error);
+
+    let mut hasher = DefaultHasher::new();
+    for word in message.split(' ').chain(error.split(' ')) {
+        if !word.contains(|c: char| c.is_ascii_digit() || c == '/') {
+            word.hash(&mut hasher);
+        }
+    }
+    hasher.finish()
+}
+
+/// Rewrites a JSON record as `message key=value …`, with the error last.
 fn flatten_json(json: &str) -> Option<String> {
-    const FIELDS: [&str; 15] = [
-        "took",
-        "exceeded-duration",
-        "peer-id",
-        "remote-peer-id",
-        "remote-member-id",
-        "signal",
-        "peer",
-        "target",
-        "from",
-        "candidate",
-        "server-id",
-        "leader-address",
-        "last-leader-addr",
-        "term",
-        "error",
+    const BOOKKEEPING: [&str; 7] = [
+        "level",
+        "ts",
+        "msg",
+        "caller",
+        "logger",
+        "stacktrace",
+        "local-member-id",
     ];
-    let record: serde_json::Value = serde_json::from_str(json).ok()?;
+    let record: Value = serde_json::from_str(json).ok()?;
     // Docker and journald wrap the program's line in a record of their own.
     if let Some(inner) = record["log"].as_str().or(record["MESSAGE"].as_str()) {
         return Some(flatten_json(inner).unwrap_or_else(|| inner.trim().to_owned()));
@@ -104,12 +120,14 @@ fn flatten_json(json: &str) -> Option<String> {
     // The module names the program, as it does in hashicorp's text format.
     let module = record["@module"].as_str();
     let mut text = module.map_or_else(|| message.to_owned(), |name| format!("{name}: {message}"));
-    for key in FIELDS {
-        let value = record[key].get("Address").unwrap_or(&record[key]);
-        match value {
-            serde_json::Value::String(value) => text.extend([" ", key, "=", value]),
-            serde_json::Value::Number(value) => text.extend([" ", key, "=", &value.to_string()]),
-            _ => {}
+
+    let mut fields: Vec<(&String, &Value)> = record.as_object()?.iter().collect();
+    fields.retain(|(key, _)| !key.starts_with('@') && !BOOKKEEPING.contains(&key.as_str()));
+    fields.sort_by_key(|&(key, _)| (key == "error", key));
+    for (key, value) in fields {
+        match value.get("Address").unwrap_or(value) {
+            Value::String(value) => text.extend([" ", key, "=", value]),
+            value => text.extend([" ", key, "=", &value.to_string()]),
         }
     }
     Some(text)

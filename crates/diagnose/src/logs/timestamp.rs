@@ -35,9 +35,10 @@ impl Timestamp {
         let bytes = line.bytes().take(MAX_PREFIX_BYTES).enumerate();
         let mut starts = bytes.filter(|(_, byte)| *byte == b'2' || byte.is_ascii_uppercase());
         let found = starts.find_map(|(at, _)| Timestamp::parse(line, at, date_time))?;
-        // The banners of Consul, Nomad and Vault say when the program was built.
+        // Banners say when the program was built, and errors when a certificate expires.
         let before = &line[..found.span.start];
-        (!before.ends_with(", built ") && !before.ends_with("Build Date: ")).then_some(found)
+        let phrases = [", built ", "Build Date: ", "current time "];
+        (!phrases.iter().any(|phrase| before.ends_with(phrase))).then_some(found)
     }
 
     /// Returns the timestamp that the program itself wrote, if it is a field of a JSON record or
@@ -80,6 +81,11 @@ impl Timestamp {
 /// Converts microseconds since 1970 to a date and time.
 pub(crate) fn civil(us: i64) -> DateTime {
     DateTime::from(EPOCH).saturating_add(SignedDuration::from_micros(us))
+}
+
+/// Returns the year of a time, unless it was filled in. A log may run into the year after that.
+pub(crate) fn logged_year(time: DateTime) -> Option<i16> {
+    (u64::from(time.year().unsigned_abs()) > DEFAULT_YEAR + 1).then_some(time.year())
 }
 
 /// Returns the time that a timestamp without a year has, if it shows the same day and time as `us`.

@@ -1,6 +1,6 @@
 ## Choosing the logs of a real cluster
 
-diagnose-hint = Find out why a cluster had no leader, from the logs of etcd, Consul, Vault, Nomad or raft-rs. Include the log of every member if you can.
+diagnose-hint = See who led, when nobody did, and what the members reported at that time, from the logs of etcd, Consul, Vault, Nomad or raft-rs. Include the log of every member if you can.
 diagnose-private = The logs are read in your browser, and nothing is uploaded.
 diagnose-help = Read the guide
 diagnose-choose = Choose files…
@@ -20,7 +20,12 @@ diagnose-example-nomad = Two of three servers are killed
 diagnose-source = Logs of { $system }, read in your browser and not uploaded
 diagnose-findings = Findings
 diagnose-suggestions = Suggestions
-diagnose-unknown = The logs cannot tell
+diagnose-limits = Limits of this report
+diagnose-files = Files read
+diagnose-add = Add logs…
+diagnose-warnings = Warnings and errors
+diagnose-similar = { $count } similar lines
+diagnose-omitted = Further messages that are not shown: { $count }
 diagnose-evidence = Evidence for finding { $number }
 diagnose-leaders = Leaders
 diagnose-elections = Elections

@@ -35,16 +35,19 @@ fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         json!(false),
     )?;
     let digest = browser.run("return raftworks.digest()")?;
-    let logs = json!([
+    let logs = [
         include_str!("../../../../docs/incidents/etcd/m1.log"),
         include_str!("../../../../docs/incidents/etcd/m2.log"),
         include_str!("../../../../docs/incidents/etcd/m3.log"),
-    ]);
+    ];
     let script = "const dataTransfer = new DataTransfer(); \
-        [...arguments].slice(0, 3).forEach((text, i) => dataTransfer.items.add(new File([text], `m${i + 1}.log`))); \
+        arguments[0].forEach((text, i) => dataTransfer.items.add(new File([text], `m${i + arguments[1]}.log`))); \
         const event = new DragEvent('drop', { bubbles: true, cancelable: true }); \
         Object.defineProperty(event, 'dataTransfer', { value: dataTransfer }); document.body.dispatchEvent(event)";
-    browser.run_with(script, &logs)?;
+    browser.run_with(script, &json!([logs[..1], 1]))?;
+    browser.wait("the report on one log", HAS_PICTURE)?;
+    browser.run_with(script, &json!([logs[1..], 2]))?;
+    browser.wait("the list of all three files", "return document.querySelector('[data-part=incident-files]')?.innerText === 'm1.log, m2.log, m3.log'")?;
     browser.wait("the picture", HAS_PICTURE)?;
     let headline = browser.text(".incident-headline")?;
     check(
@@ -103,7 +106,15 @@ fn example(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-incident=nomad]")?;
     browser.wait("the picture", HAS_PICTURE)?;
     let headline = browser.text(".incident-headline")?;
-    check(&headline, headline.ends_with("(m1 and m2 were down)."))?;
+    check(
+        &headline,
+        headline.ends_with("m3 did not hear from a majority in time."),
+    )?;
+    browser.click(".incident [role=tab]:nth-child(2)")?;
+    let script = format!(
+        "return /connection refused.*similar lines/.test(document.querySelector('{TABLE}').innerText)"
+    );
+    browser.wait("the folded errors", &script)?;
     browser.click("[data-action=other-logs]")?;
     browser
         .wait(

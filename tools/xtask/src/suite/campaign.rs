@@ -165,11 +165,6 @@ fn oracle_steps() -> Vec<Step> {
             real_logs,
         ),
         Step::new(
-            "reports",
-            "the incident reports on 5,000 fuzzer runs match the simulator's state",
-            reports,
-        ),
-        Step::new(
             "what-if",
             "10,000 fault tolerance predictions match the simulation",
             what_if,
@@ -344,15 +339,6 @@ fn real_logs() -> TaskResult {
     test.args(["real_clusters::", "--", "--ignored", "--nocapture"]);
     // A cluster that competes for the processor has incidents of its own.
     run_command(test.arg("--test-threads=1"))
-}
-
-fn reports() -> TaskResult {
-    run_extended_test(
-        "raftworks-diagnose",
-        "all",
-        "oracle::",
-        ("DIAGNOSE_RUNS", "5000"),
-    )
 }
 
 fn what_if() -> TaskResult {

@@ -1,13 +1,15 @@
 //! The rules that turn the lists of an incident into findings.
 //!
-//! The rules run in order, and each leaves alone what an earlier one has explained. For example, a
-//! member whose disk is stuck is not also reported as cut off.
+//! A finding says what its lines show, and no more: "connections to m2 were refused", not "m2 was
+//! down". The rules run in order, and a later one may leave out what an earlier one covers.
 //!
 //! - `safety`: violations of Raft's guarantees.
-//! - `process`: slow disks, stalls and outages.
+//! - `process`: fatal errors, seals, slow disks, stalls and restarts.
 //! - `quorum`: periods in which no election succeeds.
-//! - `network`: partitions and disruptive members.
+//! - `network`: members that campaign while another leads.
+//! - `connections`: errors about other members.
 
+mod connections;
 mod network;
 mod process;
 mod quorum;
@@ -18,12 +20,13 @@ use serde::Serialize;
 use super::Incident;
 use crate::observation::{MemberId, MemberSet, Observation};
 
+/// Number of failed rounds that chance does not explain.
+const MIN_ROUNDS: usize = 3;
+
 /// The kinds of finding, from the most to the least important.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FindingKind {
-    /// A simulated run has violated one of the properties that the simulator checks.
-    Violation,
     /// A member has lost entries that it had acknowledged.
     LostEntries,
     /// Two members led the same term.
@@ -32,58 +35,54 @@ pub enum FindingKind {
     DoubleVote,
     /// A member's term decreased.
     FallingTerm,
+    /// A member logged a fatal error or a panic.
+    Fatal,
+    /// A Vault server was sealed when it last logged its state.
+    Sealed,
     /// Connections failed because of TLS, DNS or a cluster ID.
     Rejected,
     /// A member campaigned although it is not in the configuration.
     NotMember,
-    /// Candidates did not hear from a majority.
-    NoQuorum,
     /// A member's higher term made a leader step down.
     Disruptive,
-    /// Votes arrived after their election had ended.
-    SlowNetwork,
-    /// A write to the disk took as long as an election timeout, or a second.
+    /// Replies to vote requests arrived after their term had ended.
+    LateVotes,
+    /// A member logged a slow write to its disk.
     SlowDisk,
-    /// A process did not run for a while, and then continued.
+    /// A leader or a candidate did not hear from a majority.
+    NoQuorum,
+    /// A leader sent a heartbeat so late that a follower could time out.
     Stalled,
-    /// A member restarted at least three times without an orderly shutdown.
-    RestartLoop,
-    /// A majority received none of a member's vote requests.
+    /// A member restarted, and no shutdown was recognized before.
+    Restart,
+    /// A member kept campaigning, and the leader logged none of its requests.
     CutOff,
-    /// A member and the leader could not reach each other.
+    /// A member kept campaigning, and a follower logged its requests, but not the leader.
     CutLink,
-    /// A member kept campaigning while there was a leader.
+    /// A member kept campaigning while a voter had a leader.
     NoHeartbeats,
-    /// A process did not run.
-    Down,
-    /// Requests to a member timed out.
+    /// Connections to a member were refused.
+    Refused,
+    /// Requests to a member timed out, or found no route.
     NoAnswer,
     /// A leader repeatedly sent its heartbeats late, by less than an election timeout.
     LateHeartbeats,
-    /// Several campaigns failed, and no other rule says why.
-    FailedElections,
-    /// A leader was lost, and no other rule says why.
-    Unexplained,
 }
 
 impl FindingKind {
-    /// Returns the key of a built-in scenario that shows the same effect and its remedy, if any.
+    /// Returns the key of a built-in scenario that shows the same effect and its remedy. There is
+    /// none for a finding that can have many causes.
     pub fn scenario(self) -> Option<&'static str> {
-        use FindingKind as Kind;
-        Some(match self {
-            // This kind covers every property that the simulator checks.
-            Kind::Violation => return None,
-            Kind::LostEntries | Kind::FallingTerm => "wiped-disk",
-            Kind::TwoLeaders | Kind::DoubleVote => "forgotten-vote",
-            Kind::NotMember => "disruptive-server",
-            Kind::NoQuorum => "majority-down",
-            Kind::Disruptive | Kind::NoHeartbeats | Kind::CutLink => "election-loop",
-            Kind::SlowNetwork | Kind::FailedElections => "slow-network",
-            Kind::SlowDisk => "slow-disk",
-            Kind::Stalled | Kind::LateHeartbeats => "stalled-leader",
-            Kind::CutOff | Kind::NoAnswer | Kind::Rejected => "pre-vote",
-            Kind::RestartLoop | Kind::Down | Kind::Unexplained => "leader-crash",
-        })
+        match self {
+            Self::LostEntries => Some("wiped-disk"),
+            Self::DoubleVote => Some("forgotten-vote"),
+            Self::NotMember => Some("disruptive-server"),
+            Self::Disruptive | Self::CutLink => Some("election-loop"),
+            Self::LateVotes => Some("slow-network"),
+            Self::SlowDisk => Some("slow-disk"),
+            Self::Stalled => Some("stalled-leader"),
+            _ => None,
+        }
     }
 
     /// Returns whether the finding is a violation of Raft's guarantees.
@@ -91,13 +90,29 @@ impl FindingKind {
         self <= FindingKind::FallingTerm
     }
 
-    /// Returns whether the advice is to examine a host. A simulated run has none to examine.
-    pub(super) fn is_fault_of_host(self) -> bool {
-        use FindingKind as Kind;
-        matches!(
-            self,
-            Kind::SlowDisk | Kind::Stalled | Kind::RestartLoop | Kind::Down | Kind::Unexplained
-        )
+    /// Returns advice on what to check, unless the quoted lines say it better.
+    pub(super) fn suggestion(self) -> Option<&'static str> {
+        Some(match self {
+            Self::LostEntries | Self::TwoLeaders | Self::DoubleVote | Self::FallingTerm => {
+                "Check whether a data directory was deleted, restored or shared, or whether these logs come from two clusters."
+            }
+            Self::Sealed => "Check each server with `vault status`.",
+            Self::NotMember => "Compare the lists of voters on all members.",
+            Self::Disruptive => "Enable PreVote on all members, if your version has it.",
+            Self::LateVotes => {
+                "Compare the round-trip time and the disk latency with the election timeout."
+            }
+            Self::SlowDisk | Self::Stalled | Self::LateHeartbeats => {
+                "Check the disk latency, and look for CPU throttling, swapping or a paused VM."
+            }
+            Self::NoQuorum => "Do not force a new cluster while a majority can still return.",
+            Self::CutOff | Self::CutLink | Self::NoHeartbeats => {
+                "Check the connection between the candidate and the leader, in both directions."
+            }
+            Self::Fatal | Self::Rejected | Self::Restart | Self::Refused | Self::NoAnswer => {
+                return None;
+            }
+        })
     }
 }
 
@@ -105,7 +120,7 @@ impl FindingKind {
 #[derive(Debug)]
 pub(super) struct Occurrence<'a> {
     pub(super) kind: FindingKind,
-    /// The members that it concerns.
+    /// The members that it concerns. Empty if it concerns the whole cluster.
     pub(super) members: MemberSet,
     /// The period that it concerns, on the common clock.
     pub(super) since_us: i64,
@@ -114,8 +129,6 @@ pub(super) struct Occurrence<'a> {
     pub(super) text: String,
     /// At least one line.
     pub(super) evidence: Vec<&'a Observation>,
-    /// Empty if there is none.
-    pub(super) suggestion: String,
 }
 
 impl<'a> Occurrence<'a> {
@@ -125,7 +138,6 @@ impl<'a> Occurrence<'a> {
         members: MemberSet,
         mut evidence: Vec<&'a Observation>,
         text: String,
-        suggestion: impl Into<String>,
     ) -> Occurrence<'a> {
         evidence.sort_by_key(|line| line.order);
         evidence.dedup_by_key(|line| line.order);
@@ -137,7 +149,6 @@ impl<'a> Occurrence<'a> {
             until_us: evidence[evidence.len() - 1].at_us,
             text,
             evidence,
-            suggestion: suggestion.into(),
         }
     }
 
@@ -166,37 +177,48 @@ impl<'a> Findings<'a> {
     fn has(&self, kinds: &[FindingKind], member: MemberId, since_us: i64, until_us: i64) -> bool {
         self.0.iter().rev().any(|found| {
             found.overlaps(since_us, until_us)
-                && found.members.contains(member)
+                && (found.members.is_empty() || found.members.contains(member))
                 && kinds.contains(&found.kind)
         })
     }
 }
 
-/// The findings that explain why a member neither sent nor handled messages.
-const NOT_RUNNING: &[FindingKind] = &[FindingKind::SlowDisk, FindingKind::Stalled];
-
-pub(super) fn find<'a>(incident: &Incident<'a>) -> Vec<Occurrence<'a>> {
+/// Returns the occurrences of each finding in the time range, the most important finding first.
+pub(super) fn find<'a>(incident: &Incident<'a>) -> Vec<Vec<Occurrence<'a>>> {
     let mut findings = Findings::default();
     for rule in [
-        safety::failed_checks,
         safety::lost_entries,
         safety::two_leaders,
         safety::double_votes,
         safety::falling_terms,
-        network::rejections,
+        process::fatal_errors,
+        process::seals,
         process::slow_disks,
         process::late_heartbeats,
-        process::silent_stalls,
-        process::outages,
+        process::restarts,
         quorum::late_votes,
         quorum::missing_majorities,
         network::partitions,
         network::refusals,
         network::disruptions,
-        quorum::failed_elections,
-        network::timeouts,
+        connections::rejections,
+        connections::failures,
     ] {
         rule(incident, &mut findings);
     }
-    findings.0
+
+    let mut occurrences = findings.0;
+    occurrences.retain(|found| found.until_us >= incident.index.input.since_us);
+    occurrences.sort_by_key(|found| (found.kind, found.since_us));
+    let mut groups: Vec<Vec<Occurrence<'a>>> = Vec::new();
+    for found in occurrences {
+        let same = groups
+            .iter_mut()
+            .rfind(|group| (group[0].kind, group[0].members) == (found.kind, found.members));
+        match same {
+            Some(group) => group.push(found),
+            None => groups.push(vec![found]),
+        }
+    }
+    groups
 }

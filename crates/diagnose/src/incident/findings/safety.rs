@@ -2,7 +2,6 @@
 //!
 //! These rules compare members only by term, so they need no common clock. They must allow for one
 //! thing: a member logs a term or a vote before it persists it, so a crash can legitimately undo it.
-//! A simulated run has the simulator's own checks instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,29 +10,13 @@ use crate::incident::Incident;
 use crate::incident::index::Index;
 use crate::observation::{Answer, Kind, MemberId, MemberSet, Observation, Phase, System};
 
-const CHECK_DATA: &str = "Find out whether a data directory was deleted, restored from a backup or \
-    shared, or whether these logs come from two different clusters.";
-
-pub(super) fn failed_checks<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) {
-    let lines = incident.index.input.list.iter();
-    for line in lines.filter(|line| line.kind == Kind::Violation) {
-        findings.push(Occurrence::new(
-            FindingKind::Violation,
-            MemberSet::default(),
-            vec![line],
-            format!("the run violated {}", line.text),
-            "",
-        ));
-    }
-}
-
 pub(super) fn lost_entries<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) {
     let index = &incident.index;
     for member in index.logged.iter() {
         if let Some(line) = index
             .own(member)
             .iter()
-            .find(|line| line.kind == Kind::LostEntries)
+            .find(|line| line.kind == Kind::LostEntries && index.is_in_range(line))
         {
             let name = index.name(member);
             findings.push(Occurrence::new(
@@ -41,10 +24,6 @@ pub(super) fn lost_entries<'a>(incident: &Incident<'a>, findings: &mut Findings<
                 MemberSet::of(member),
                 vec![line],
                 format!("{name} has lost entries that it had acknowledged"),
-                format!(
-                    "Remove {name} from the cluster and add it as a new member. Find out what \
-                     happened to its data directory."
-                ),
             ));
         }
     }
@@ -52,21 +31,16 @@ pub(super) fn lost_entries<'a>(incident: &Incident<'a>, findings: &mut Findings<
 
 pub(super) fn two_leaders<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) {
     let index = &incident.index;
-    if index.is_simulated() {
-        return;
-    }
-    let named = index
-        .input
-        .list
+    // A follower may be wrong about its leader, so each leader must have logged its own election.
+    let own = incident
+        .tenures
         .iter()
-        .filter(|line| line.kind == Kind::Leader);
-    let named = named.filter_map(|line| Some((line.term?, line.peer?, line)));
-    let own = incident.tenures.iter().filter(|tenure| tenure.is_own());
+        .filter(|tenure| tenure.is_own() && index.is_in_range(tenure.start));
     let own = own.filter_map(|tenure| Some((tenure.term?, tenure.member, tenure.start)));
     let mut leaders: BTreeMap<u64, (MemberId, &Observation)> = BTreeMap::new();
     let mut reported = BTreeSet::new();
-    for (term, leader, line) in own.chain(named) {
-        if leader == line.member && is_undone(index, line, term) {
+    for (term, leader, line) in own {
+        if is_undone(index, line, term) {
             continue;
         }
         let (first, first_line) = *leaders.entry(term).or_insert((leader, line));
@@ -79,16 +53,13 @@ pub(super) fn two_leaders<'a>(incident: &Incident<'a>, findings: &mut Findings<'
         }
         let mut text = format!("{} were both leaders of term {term}", index.names(members));
         let mut evidence = vec![first_line, line];
-        let mut suggestion = CHECK_DATA.to_owned();
+
         let forced = [first_line, line]
             .into_iter()
             .find_map(|line| forced_start(index, line));
         if let Some(forced) = forced {
             let name = index.name(forced.member);
             text = format!("{text}, after {name} was started with --force-new-cluster");
-            suggestion = format!(
-                "{name} is a separate cluster now. Keep one of the two, and add the other members to it again."
-            );
             evidence.push(forced);
         }
         findings.push(Occurrence::new(
@@ -96,7 +67,6 @@ pub(super) fn two_leaders<'a>(incident: &Incident<'a>, findings: &mut Findings<'
             members,
             evidence,
             text,
-            suggestion,
         ));
     }
 }
@@ -111,8 +81,7 @@ fn is_undone(index: &Index<'_>, line: &Observation, term: u64) -> bool {
 
 /// Returns the forced start of the process that wrote `line`.
 fn forced_start<'a>(index: &Index<'a>, line: &Observation) -> Option<&'a Observation> {
-    let own = index.own(line.member);
-    let before = own[..own.len() - index.own_after(line).len()].iter().rev();
+    let before = index.own_before(line).iter().rev();
     let mut life = before
         .take_while(|line| line.kind != Kind::Launch)
         .take(1_000);
@@ -126,9 +95,14 @@ pub(super) fn double_votes<'a>(incident: &Incident<'a>, findings: &mut Findings<
     }
     // Two votes contradict each other if both were counted, or cast without a crash in between.
     let mut votes = BTreeMap::new();
-    let mut lives = vec![0; index.members.len()];
+    let mut lives = vec![0; index.input.names.len()];
     let mut reported = BTreeSet::new();
-    for line in index.input.list.iter().filter(|line| !line.is_pre_vote) {
+    for line in index
+        .input
+        .list
+        .iter()
+        .filter(|line| !line.is_pre_vote && index.is_in_range(line))
+    {
         let life = &mut lives[line.member.index()];
         let own = Some((line.file, *life));
         let (voter, candidate, witness) = match (line.kind, line.peer) {
@@ -157,7 +131,6 @@ pub(super) fn double_votes<'a>(incident: &Incident<'a>, findings: &mut Findings<
                 members,
                 evidence,
                 text,
-                CHECK_DATA,
             ));
         }
     }
@@ -191,7 +164,6 @@ pub(super) fn falling_terms<'a>(incident: &Incident<'a>, findings: &mut Findings
                     "the term of {} fell from {from} to {to}",
                     index.name(member)
                 ),
-                CHECK_DATA,
             )),
         }
     }
@@ -206,7 +178,7 @@ fn first_fall<'a>(
         .own(member)
         .iter()
         .copied()
-        .filter(|line| line.term.is_some())
+        .filter(|line| line.term.is_some() && index.is_in_range(line))
         .collect();
     let counted: BTreeSet<_> = index
         .about(member)
