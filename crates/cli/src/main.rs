@@ -49,7 +49,7 @@ Examples:
   raftworks test --stage 1 raft.js
   raftworks go fuzz ./raft1
   raftworks diagnose m1.log m2.log m3.log
-  raftworks plan quorum --voters 1..5
+  raftworks plan quorum --voters 1,2,3,4,5
 
 Exit status:
   0  Success
@@ -132,9 +132,9 @@ enum Command {
         "bench --preset figure-16 -o figure-16.svg",
     ))]
     Bench(lab::bench::BenchArguments),
-    /// Plan quorums, election timeouts and leader placement
+    /// Plan quorums and election timeouts
     #[command(subcommand, after_help = examples!(
-        "plan quorum --voters 1..5",
+        "plan quorum --voters 1,2,3,4,5",
         "plan timeouts --round-trip 12ms",
     ))]
     Plan(Plan),
@@ -184,8 +184,8 @@ enum Go {
 enum Plan {
     /// Compute fault tolerance and availability
     #[command(after_help = examples!(
-        "plan quorum --voters 1..5",
-        "plan quorum --voters 1..3 --to 1..5",
+        "plan quorum --voters 1,2,3,4,5",
+        "plan quorum --voters 1,2,3 --to 1,2,3,4,5",
     ))]
     Quorum(lab::plan::quorum::QuorumArguments),
     /// Recommend election timeouts for a cluster
@@ -196,9 +196,6 @@ enum Plan {
         "plan timeouts cluster.raft",
     ))]
     Timeouts(lab::plan::timeouts::TimeoutArguments),
-    /// Compare commit latency for each choice of leader
-    #[command(after_help = examples!("plan leader cluster.raft"))]
-    Leader(lab::plan::leader::LeaderArguments),
 }
 
 fn main() -> ExitCode {
@@ -222,7 +219,6 @@ fn main() -> ExitCode {
         Command::Bench(arguments) => lab::bench::run(&arguments),
         Command::Plan(Plan::Quorum(arguments)) => lab::plan::quorum::run(&arguments),
         Command::Plan(Plan::Timeouts(arguments)) => lab::plan::timeouts::run(&arguments),
-        Command::Plan(Plan::Leader(arguments)) => lab::plan::leader::run(&arguments),
         Command::Render(arguments) => render::run(&arguments),
         Command::Link(arguments) => link::run(&arguments),
         Command::Mdbook(arguments) => mdbook::run(&arguments),

@@ -92,7 +92,7 @@ fn plan_timeouts_simulates_the_given_cluster() {
         result["current"]["failover_ms"]["mean"].as_f64().unwrap()
     };
     let path = file("three.raft", b"servers 3\nlatency 1ms\n");
-    assert!(mean(&[&path, "--loss", "0.1"]) > 1.05 * mean(&[&path]));
+    assert!(mean(&[&path, "--loss", "10%"]) > 1.05 * mean(&[&path]));
     let verdict = failure(&["plan", "timeouts", "--round-trip", "1ms", "--servers", "2"]);
     assert!(verdict.contains("no quorum"), "{verdict}");
     let verdict = failure(&["plan", "timeouts", "--round-trip", "1ms", "--loss", "1"]);
@@ -195,23 +195,15 @@ fn plan_timeouts_accounts_for_per_server_timers() {
 }
 
 #[test]
-fn plan_leader_fails_if_no_leader_is_elected() {
-    for text in ["servers 3; latency 200ms", "servers 3; disk 2s"] {
-        let verdict = failure(&["plan", "leader", &inline(text)]);
-        assert!(verdict.contains("leader"), "{verdict}");
-    }
-    let lossy = raftworks(&["plan", "leader", &inline("servers 3; loss 20%")]);
-    assert!(lossy.status.success() && stderr(&lossy).contains("lost messages"));
-}
-
-#[test]
 fn availability_counts_the_servers_that_are_down_and_is_never_rounded_to_certainty() {
     for (arguments, expected) in [
-        ("1..3 --down 3", "98.0100% with {3} down"),
-        ("1..3 --down 2,3", "Availability: 0.0000%"),
-        ("1..3 --to 1,2,4 --down 3", "98.0100%"),
-        ("1..9 --failure-probability 0.0001", ">99.9999999999%"),
-        ("1..9", "and 106 more"),
+        ("1,2,3 --down 3", "98.0100% with {3} down"),
+        ("1,2,3 --down 2,3", "Availability: 0.0000%"),
+        ("1,2,3 --to 1,2,4 --down 3", "98.0100%"),
+        (
+            "1,2,3,4,5,6,7,8,9 --failure-probability 0.0001",
+            ">99.9999999999%",
+        ),
     ] {
         let command = format!("plan quorum --voters {arguments}");
         let output = stdout(&raftworks(&command.split(' ').collect::<Vec<_>>()));

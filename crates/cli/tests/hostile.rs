@@ -95,7 +95,6 @@ fn no_command_passes_control_characters_to_a_terminal() {
             true,
         ),
         ("bench --metric load --seeds 0..1 \"$FILE\"", true),
-        ("plan leader \"$FILE\"", true),
         ("render \"$FILE\"", true),
         ("render \"$FILE\" -o \"$TEXT.svg\"", true),
         ("link \"$FILE\"", true),

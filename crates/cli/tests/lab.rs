@@ -5,11 +5,16 @@ use crate::common::{json, raftworks, stderr, stdout};
 #[test]
 fn plan_quorum_reports_fault_tolerance() {
     let result = json(&[
-        "plan", "quorum", "--voters", "1..5", "--down", "2", "--json",
+        "plan",
+        "quorum",
+        "--voters",
+        "1,2,3,4,5",
+        "--down",
+        "2",
+        "--json",
     ]);
     assert_eq!(result["fault_tolerance"], 2);
     assert_eq!(result["remaining_fault_tolerance"], 1);
-    assert_eq!(result["minimal_quorums"][0], serde_json::json!([1, 2, 3]));
     let (now, more) = (
         &result["availability"],
         &result["availability_with_extra_voter"],
@@ -20,20 +25,17 @@ fn plan_quorum_reports_fault_tolerance() {
 #[test]
 fn plan_quorum_rejects_invalid_arguments() {
     for (arguments, reason) in [
-        (["--voters", "1-5"].as_slice(), "such as 1,2,3 or 1..3"),
+        (["--voters", "1..5"].as_slice(), "such as 1,2,3"),
         (
-            &["--voters", "1..3", "--down", "4"],
+            &["--voters", "1,2,3", "--down", "4"],
             "server 4 is not a voter",
         ),
         (
-            &["--voters", "1..3", "--failure-probability", "1.2"],
+            &["--voters", "1,2,3", "--failure-probability", "1.2"],
             "0 to 1",
         ),
-        (&["--voters", "3"], "write 1..3 for 3 servers"),
-        (
-            &["--voters", "1..3", "--to", "5"],
-            "write 1..5 for 5 servers",
-        ),
+        (&["--voters", "3"], "not a count"),
+        (&["--voters", "1,2,3", "--to", "5"], "not a count"),
     ] {
         let output = raftworks(&[&["plan", "quorum"], arguments].concat());
         assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
@@ -198,7 +200,7 @@ fn bench_finds_the_maximum_load() {
         .map(|line| serde_json::from_str(line).unwrap())
         .collect();
     let rate = levels[0]["max_requests_per_second"].as_u64().unwrap();
-    assert!((60..=110).contains(&rate), "{rate}");
+    assert!([50, 100].contains(&rate), "{rate}");
     let highest = levels.iter().rfind(|level| level["sustained"] == true);
     assert_eq!(highest.unwrap()["requests_per_second"], rate);
     assert_eq!(levels.last().unwrap()["sustained"], false);
@@ -219,16 +221,43 @@ fn bench_names_the_bottleneck() {
     let file = file.to_str().unwrap();
     let bench = |measure| ["bench", file, "--seeds", "0..5", "--metric", measure];
     let result = json(&[&bench("latency")[..], &["--json"]].concat());
-    assert_eq!(result["bottleneck"], "disks");
-    assert!(result["bottleneck_share"].as_f64() > Some(0.5));
+    // A write crosses four links and waits for one disk.
+    assert_eq!(result["p50"], 34.0);
+    assert_eq!(result["halved_disk"], 19.0);
+    assert_eq!(result["halved_network"], 32.0);
+
     let output = stdout(&raftworks(&bench("throughput")));
     assert!(
-        output.contains("Bottleneck: Disk writes account for"),
+        output.contains("With disks twice as fast, throughput rises"),
         "{output}"
     );
-    // Only latency and throughput have a bottleneck.
-    let elections = stdout(&raftworks(&bench("elections")));
-    assert!(!elections.contains("Bottleneck"), "{elections}");
+}
+
+#[test]
+fn a_sweep_of_the_rate_replaces_the_client() {
+    let text = b"servers 3\nuntil 3s\nlatency 1ms\nclient every 10ms outstanding 50\n";
+    let file = crate::common::file("rate.raft", text);
+    let sweep = "client every 10ms,4ms outstanding 50";
+    let output = stdout(&raftworks(&[
+        "bench",
+        &file,
+        "--metric",
+        "throughput",
+        "--seeds",
+        "0..3",
+        "--json",
+        "--sweep",
+        sweep,
+    ]));
+
+    assert_eq!(output.lines().count(), 2);
+    for (line, expected) in output.lines().zip([100.0, 250.0]) {
+        let result: serde_json::Value = serde_json::from_str(line).unwrap();
+        assert!(
+            (result["mean"].as_f64().unwrap() - expected).abs() < 3.0,
+            "{line}"
+        );
+    }
 }
 
 #[test]
@@ -245,7 +274,7 @@ fn plan_quorum_finds_critical_sites() {
     let sites = ["--site", "1,2:0.001", "--site", "3,4,5:0.001"];
     let result = json(
         &[
-            &["plan", "quorum", "--voters", "1..5", "--json"],
+            &["plan", "quorum", "--voters", "1,2,3,4,5", "--json"],
             &sites[..],
         ]
         .concat(),
@@ -259,7 +288,7 @@ fn plan_quorum_finds_critical_sites() {
 #[test]
 fn plan_quorum_plans_a_membership_change() {
     let result = json(&[
-        "plan", "quorum", "--voters", "1..3", "--to", "4..6", "--json",
+        "plan", "quorum", "--voters", "1,2,3", "--to", "4,5,6", "--json",
     ]);
     let actions = |way: &str| -> Vec<String> {
         let steps = result[way].as_array().unwrap().iter();
@@ -287,37 +316,29 @@ fn plan_quorum_plans_a_membership_change() {
 
 #[test]
 fn plan_quorum_reports_disjoint_quorums() {
-    for (more, quorums, rule) in [
-        (
-            ["--quorum-sizes", "2,2"].as_slice(),
-            [[1, 2], [3, 4]],
-            "strict-majority",
-        ),
-        (
-            &["--down", "4,5", "--exclude-down"],
-            [[1, 2], [4, 5]],
-            "strict-majority",
-        ),
-    ] {
-        let arguments = [&["plan", "quorum", "--voters", "1..5", "--json"], more].concat();
-        let output = raftworks(&arguments);
-        assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
-        let result: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
-        assert_eq!(result["disjoint_quorums"], serde_json::json!(quorums));
-        assert_eq!(result["rule"], rule);
-        assert!(std::path::Path::new(&crate::common::scenario(&format!("rules/{rule}"))).exists());
-    }
-}
-
-#[test]
-fn plan_quorum_supports_weighted_votes() {
-    let voters = ["plan", "quorum", "--voters", "1..4", "--weights"];
-    let result = json(&[&voters[..], &["1=3", "--json"]].concat());
-    assert_eq!(result["voting_power"], serde_json::json!([7, 1, 1, 1]));
+    let arguments = [
+        "plan",
+        "quorum",
+        "--voters",
+        "1,2,3,4,5",
+        "--quorum-sizes",
+        "2,2",
+    ];
+    let output = raftworks(&[&arguments[..], &["--json"]].concat());
+    assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
+    let result: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
     assert_eq!(
-        result["minimal_quorums"],
-        serde_json::json!([[1, 2], [1, 3], [1, 4]])
+        result["disjoint_quorums"],
+        serde_json::json!([[1, 2], [3, 4]])
     );
-    let invalid = raftworks(&[&voters[..], &["9=3"]].concat());
-    assert!(stderr(&invalid).contains("server 9 is not a voter"));
+    assert_eq!(result["rule"], "strict-majority");
+
+    // The suggested command needs no file.
+    assert!(stdout(&raftworks(&arguments)).contains("raftworks run strict-majority\n"));
+    let example = raftworks(&["run", "strict-majority"]);
+    assert!(
+        stdout(&example).contains("Election Safety"),
+        "{}",
+        stderr(&example)
+    );
 }

@@ -24,13 +24,12 @@ fn assert_verdict(arguments: &[&str], passes: bool) {
 fn plan_quorum_ends_with_a_verdict() {
     for (options, passes) in [
         ([].as_slice(), true),
-        (&["--to", "1..3"], true),
+        (&["--to", "1,2,3"], true),
         (&["--quorum-sizes", "4,2"], true),
         (&["--quorum-sizes", "3,2"], false),
-        (&["--down", "4,5", "--exclude-down"], false),
     ] {
         assert_verdict(
-            &[&["plan", "quorum", "--voters", "1..5"], options].concat(),
+            &[&["plan", "quorum", "--voters", "1,2,3,4,5"], options].concat(),
             passes,
         );
     }

@@ -18,11 +18,11 @@ fn assert_outcome(command: &str, scenario: &str, code: i32, expected: &str) {
 
 #[test]
 fn membership_plan_counts_servers_that_are_down() {
-    let command = "plan quorum --voters 1..3 --to 1,2,4 --down 3 --json";
+    let command = "plan quorum --voters 1,2,3 --to 1,2,4 --down 3 --json";
     let plans = json(&command.split(' ').collect::<Vec<_>>());
-    let add = &plans["one_at_a_time"][1];
-    assert_eq!(add["action"], "add voter 4");
-    assert_eq!(add["fault_tolerance"], 0);
+    let first = &plans["one_at_a_time"][0];
+    assert_eq!(first["action"], "remove 3");
+    assert_eq!(first["fault_tolerance"], 0);
     assert_eq!(plans["one_at_a_time"][2]["fault_tolerance"], 1);
 }
 
@@ -39,75 +39,41 @@ fn membership_plan_requires_a_quorum_without_calling_the_change_impossible() {
 fn plan_quorum_uses_or_rejects_each_option() {
     for (options, code, expected) in [
         ("--down 1,2", 1, "FAILED: the running servers do not form"),
+        ("--down 1,2,3", 1, "FAILED: the running servers"),
         (
-            "--down 1..3 --exclude-down",
-            1,
-            "FAILED: the running servers",
-        ),
-        (
-            "--down 1,2 --to 1..5",
+            "--down 1,2 --to 1,2,3,4,5",
             1,
             "FAILED: the current voters cannot",
         ),
-        ("--down 4 --to 1..4", 1, "FAILED: server 4 cannot receive"),
+        (
+            "--down 4 --to 1,2,3,4",
+            1,
+            "FAILED: server 4 cannot receive",
+        ),
         ("--down 3 --to 2,3 --json", 1, "could not commit entries"),
         (
             "--down 3 --site 1:0.1",
             0,
             "single point of failure: 1 of 1",
         ),
-        ("--to 1..4 --failure-probability 0.5", 0, "31.2500%"),
+        ("--to 1,2,3,4 --failure-probability 0.5", 0, "31.2500%"),
         (
             "--failure-probability 0.0001",
             0,
             "Availability: 99.999997%",
         ),
-        ("--to 3..3", 0, "remove 2"),
-        ("--down 9 --exclude-down", 2, "server 9 is not a voter"),
+        ("--to 3,", 0, "remove 2"),
+        ("--down 9", 2, "server 9 is not a voter"),
         ("--quorum-sizes 1,1 --down 9", 2, "server 9 is not a voter"),
-        ("--weights 1=2,1=3", 2, "listed twice"),
+        ("--down 1,1", 2, "listed twice"),
     ] {
         assert_outcome(
-            &format!("plan quorum --voters 1..3 {options}"),
+            &format!("plan quorum --voters 1,2,3 {options}"),
             "",
             code,
             expected,
         );
     }
-    for unused in [
-        "--outgoing 2..4",
-        "--quorum-sizes 3,1",
-        "--failure-probability 0.1",
-        "--site 1:0.1",
-        "--weights 1=2",
-        "--to 1..4",
-    ] {
-        let command = format!("plan quorum --voters 1..3 --down 3 --exclude-down {unused}");
-        assert_outcome(&command, "", 2, "cannot be used with");
-    }
-}
-
-#[test]
-fn plan_leader_applies_initial_faults_and_fails_without_a_candidate() {
-    let no_quorum = "servers 3\nat 0s crash 1 2\n";
-    assert_outcome("plan leader FILE", no_quorum, 1, "FAILED: no server can");
-    assert_outcome(
-        "plan leader FILE --json",
-        no_quorum,
-        1,
-        "FAILED: no server can",
-    );
-    let later = "servers 3\nat 1s crash 1 2\n";
-    assert_outcome(
-        "plan leader FILE",
-        later,
-        0,
-        "later steps of the scenario are not",
-    );
-    let passive = file("passive.raft", b"servers 2\nserver 1 campaign off\n");
-    let leaders = json(&["plan", "leader", &passive, "--json"]);
-    assert_eq!(leaders.as_array().unwrap().len(), 1);
-    assert_eq!(leaders[0]["leader"], 2);
 }
 
 #[test]

@@ -3,14 +3,14 @@
 //!
 //! Each folder holds one lab's model, view model and messages:
 //!
-//! - [`quorum`]: fault tolerance, leader placement and membership plans.
+//! - [`quorum`]: fault tolerance, availability and membership plans.
 //! - [`failover`]: election time, timeout recommendations and Figure 16 of the Raft paper.
 //! - [`performance`]: benchmarks and load tests of the user's scenario.
 //! - [`crdt`]: Raft compared with CRDTs.
 //! - [`security`]: attacks and the protections against them.
 //!
-//! [`experiment`] has the machinery that `failover` and `performance` share. [`gallery`] lists the
-//! labs for the playground.
+//! [`experiment`] has the machinery that `failover` and `performance` share. [`form`] is the page of
+//! the first three labs, and [`gallery`] lists all of them for the playground.
 
 #![cfg_attr(
     not(test),
@@ -20,6 +20,7 @@
 pub mod crdt;
 pub mod experiment;
 pub mod failover;
+pub mod form;
 pub mod gallery;
 pub mod i18n;
 mod parameters;
@@ -48,6 +49,6 @@ fn run_of(text: &str, until_us: u64) -> raftworks_scenario::Run {
 }
 
 #[cfg(test)]
-mod chart_tests;
+mod chart_reader;
 #[cfg(test)]
 mod tests;

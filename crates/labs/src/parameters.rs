@@ -4,7 +4,6 @@
 
 use std::rc::Rc;
 
-use raftworks_scenario::ScenarioWorld;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::{AppState, LabState, Tab, UiChange};
@@ -17,9 +16,8 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
     /// Returns the names and values of the URL parameters.
     fn to_query(&self) -> Vec<(&'static str, String)>;
 
-    /// Parses the URL parameters and validates them against the cluster in `world`. Returns
-    /// `None` to leave the lab as it is.
-    fn from_query(query: &Pairs, world: &ScenarioWorld) -> Result<Option<Self>, LinkError>;
+    /// Parses the URL parameters. Missing ones have their defaults.
+    fn from_query(query: &Pairs) -> Result<Self, LinkError>;
 
     /// Returns the parameters stored in the application state, or the defaults if there are none.
     fn of(app: &AppState) -> Self {

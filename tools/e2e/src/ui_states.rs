@@ -34,7 +34,8 @@ const select = async what => {
   await there(`[data-key=${what}].chosen`);
 };
 const onTo = async selector => { for (;;) { for (let n = 0; n < 6; n++) await new Promise(requestAnimationFrame); if (document.querySelector(selector)) return; key('ArrowRight'); } };
-const lab = async (card, section) => { await press('[data-nav=labs]'); await press(`[data-lab=${card}]`); if (section) await press(`[data-section=${section}]`); };
+const lab = async card => { await press('[data-nav=labs]'); await press(`[data-lab=${card}]`); };
+const fill = async (name, value) => { const field = await there(`[name=${name}]`); field.value = value; field.dispatchEvent(new Event('change', { bubbles: true })); };
 const [code] = arguments;
 const edit = async (stage, text) => { build(stage, text); await until(() => document.querySelector('[data-part=editor] > div')?.shadowRoot.querySelector('.cm-line') && document.querySelector('.cluster .server')); };
 const test = async (stage, text, brief) => { await edit(stage, text); await press('[data-command=run-tests]'); await there(`[data-brief=${brief}]`); };
@@ -234,17 +235,12 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "failover",
         RUN,
-        "await lab('failover'); await there('.chart .curve.is-yours'); await press('[data-menu=save-chart] summary')",
-    ),
-    view(
-        "timeouts",
-        RUN,
-        "await lab('failover', 'timeout-tuning'); await there('.chart .curve.is-yours')",
+        "await lab('failover'); await there('.chart .curve.is-yours')",
     ),
     view(
         "figure-16",
         RUN,
-        "await lab('failover', 'figure-16'); await there('.published abbr')",
+        "await lab('failover'); await fill('experiment', 'figure-16'); await there('.chart .series')",
     ),
     view(
         "crdt",
@@ -363,29 +359,19 @@ pub(crate) const VIEWS: &[PageView] = &[
         "await press('[data-nav=labs]'); await there('[data-part=gallery]')",
     ),
     view(
-        "placement",
-        RUN,
-        "await lab('fault-tolerance', 'leader-placement'); await there('[data-command=transfer]')",
-    ),
-    view(
-        "lab-replay",
-        RUN,
-        "await lab('fault-tolerance', 'quorum-sizes'); await press('[data-command=watch]'); raftworks.play(); await there('[data-part=broken]')",
-    ),
-    view(
         "fault-tolerance",
         RUN,
-        "await lab('fault-tolerance'); await there('[data-part=lab]'); (await there('[data-key=server-1]')).dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('[data-key=needed]')",
+        "await lab('fault-tolerance'); await there('.lab-table')",
     ),
     view(
         "plan",
         RUN,
-        "await lab('fault-tolerance', 'membership-plan'); await there('.steps li')",
+        "await lab('fault-tolerance'); await press('[data-command=preset]')",
     ),
     view(
-        "unsafe",
+        "lab-error",
         RUN,
-        "await lab('fault-tolerance', 'quorum-sizes'); await there('.needed.is-wrong')",
+        "await lab('fault-tolerance'); await fill('voters', '5'); await there('#lab-error')",
     ),
     view("build", RUN, "await edit(1)"),
     view(

@@ -1,6 +1,5 @@
 //! Executes the commands that buttons, menus, keyboard shortcuts and the command palette emit.
 
-use raftworks_labs::quorum;
 use raftworks_view::app::commands::{BuildCommand, ImageFormat, PlaybackCommand, UiCommand};
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
 use raftworks_view::cluster::animated_svg::ImageSubject;
@@ -48,7 +47,7 @@ pub(super) fn execute_command(
         }
         UiCommand::Playback(command) => execute_playback_command(player, state, command),
         UiCommand::Ui(change) => {
-            let next = quorum::reduce(state, &change);
+            let next = state.with_change(&change);
             if state.dialog.is_some() && next.dialog.is_none() {
                 player.resume();
             }

@@ -23,7 +23,6 @@ use std::rc::Rc;
 use embedded::EmbeddedPlayer;
 use execute_command::execute_command;
 use playground::Playground;
-use raftworks_labs::quorum;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{AppState, UiChange};
 use yew::prelude::*;
@@ -58,7 +57,7 @@ impl Reducible for StateStore {
     type Action = UiChange;
 
     fn reduce(self: Rc<Self>, change: UiChange) -> Rc<Self> {
-        Rc::new(StateStore(Rc::new(quorum::reduce(&self.0, &change))))
+        Rc::new(StateStore(Rc::new(self.0.with_change(&change))))
     }
 }
 

@@ -67,10 +67,6 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let is_sandbox = state.tab == Tab::Explore && !state.is_presenting && !is_recording;
     let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
     let is_introduction = kind == RunKind::Introduction && state.tab == Tab::Learn && !shows_panels;
-    let labs = lazy.filter(|_| state.tab.belongs_to(Tab::Labs));
-    let is_replay = state.tab == Tab::LAB_REPLAY;
-    // A lab draws its own caption and stage, unless a panel or a replay takes its place.
-    let is_lab = labs.is_some() && !shows_panels && !is_replay;
     let recording = |part| lazy.map(|lazy| (lazy.recording)(ui, part));
     // A missing part is an empty node, so that its arrival does not recreate its siblings.
     let sandbox = |part: fn(LazyModule) -> fn(&UiContext) -> Html| {
@@ -78,7 +74,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         lazy.map_or_else(Html::default, |lazy| part(lazy)(ui))
     };
     let main_view = match lazy.filter(|_| is_not_ring) {
-        _ if is_lab || is_introduction => Html::default(),
+        _ if is_introduction => Html::default(),
         Some(lazy) => (lazy.sequence_view)(ui),
         None => html! {
             <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()} is_beside_logs={is_sandbox}>
@@ -115,7 +111,6 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         "page",
         state.is_presenting.then_some("is-presenting"),
         is_introduction.then_some("is-introduction"),
-        is_lab.then_some("is-lab"),
         failure.is_displayed(state.tab).then_some("is-broken"),
     );
     html! {
@@ -124,20 +119,15 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                 { header(ui) }
             }
             <div class="viewport">
-                if let Some(labs) = labs.filter(|_| !state.is_presenting) {
-                    { (labs.lab_bar)(ui) }
-                }
                 if state.tab == Tab::Build {
                     <main {class}>{ lazy_build::render(ui) }</main>
+                } else if state.tab.belongs_to(Tab::Labs) {
+                    <main class="lab-view">{ lazy.map(|lazy| (lazy.labs)(ui)) }</main>
                 } else {
                     <main {class}>
                         { view_before }
                         { sandbox(|lazy| lazy.toolbar) }
-                        if let Some(labs) = labs {
-                            { (labs.lab_page)(ui, is_lab) }
-                        }
-                        if is_lab {
-                        } else if is_recording {
+                        if is_recording {
                             { recording(Part::Caption) }
                             { recording(recording_panels(ui, lazy)) }
                         } else if is_challenge {
@@ -149,8 +139,6 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                             <Learn ui={ui.clone()} />
                         } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
                             { (lazy.break_it)(ui, failure.counterexample.clone()) }
-                        } else if is_replay && !shows_panels {
-                            <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
                         } else {
                             <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
                             { panels }

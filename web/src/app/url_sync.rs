@@ -232,7 +232,7 @@ fn write_url(
     let link = player.link();
     let run_fragment = link
         .split_once('#')
-        .filter(|_| state.tab != Tab::Build)
+        .filter(|_| !matches!(state.tab.in_header(), Tab::Build | Tab::Labs))
         .map_or("", |(_, run_fragment)| run_fragment);
     let mut fragment = match player.live() {
         Some(_) => LIVE_FRAGMENT.to_owned(),

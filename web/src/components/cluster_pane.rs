@@ -20,7 +20,7 @@ use crate::player::UpdateRate;
 pub struct ClusterPaneProps {
     /// Shared UI context.
     pub ui: UiContext,
-    /// Highlights for a property violation or a what-if analysis.
+    /// Highlights for a property violation.
     #[prop_or_default]
     pub highlights: Option<Rc<DisplayOptions>>,
     /// Whether the aligned logs are shown next to this view.
@@ -35,7 +35,7 @@ pub struct ClusterPaneProps {
 #[component]
 pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
     let (ui, state) = (&props.ui, &props.ui.state);
-    let is_guided = matches!(state.tab.in_header(), Tab::Learn | Tab::Labs);
+    let is_guided = state.tab == Tab::Learn;
     let is_sandbox = !is_guided && !state.is_presenting && !state.is_embed();
     let is_challenge = ui.player.is_challenge();
     let is_operated = (is_sandbox && state.tab != Tab::BreakIt) || is_challenge;

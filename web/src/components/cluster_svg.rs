@@ -11,8 +11,7 @@ use raftworks_scenario::{EventFlags, Run, ScenarioWorld};
 use raftworks_sim::ServerId;
 use raftworks_view::cluster::layout::LabelSide;
 use raftworks_view::cluster::{
-    AnimationFrame, ClusterLayout, DrawOptions, Painter, Picture, Viewport, WhatIfOverlay, nearest,
-    poses,
+    AnimationFrame, ClusterLayout, DrawOptions, Painter, Picture, Viewport, nearest, poses,
 };
 use raftworks_view::markup::svg::Point;
 use raftworks_view::selection::Selection;
@@ -70,8 +69,6 @@ pub struct DisplayOptions {
     pub arrows: Vec<(ServerId, ServerId, String, bool)>,
     /// Whether to draw the user's client, even if it has sent no request.
     pub has_user_client: bool,
-    /// Hypothetical state that a lab overlays on the cluster.
-    pub what_if: Option<WhatIfOverlay>,
     /// The view that draws the logs.
     pub logs: LogsPlace,
     /// The number of writes that came before a crash, after which aligned logs draw a line.
@@ -311,7 +308,6 @@ impl ClusterSurface {
             violators: &options.violation_labels,
             violation_arrows: &options.arrows,
             writes_before_crash: options.writes_before_crash,
-            what_if: options.what_if.as_ref(),
         };
         let mut parts = self
             .painter

@@ -19,11 +19,23 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
     let bare = use_memo((), |()| ui.player.link());
     let link = use_memo((), |()| match bare.split_once('#') {
         Some((base, fragment)) if ui.state.tab != Tab::Explore => {
-            let fragment = with_tab(ui.state.tab, ui.state.lab_query(), fragment);
+            let fragment = with_tab(ui.state.tab, "", fragment);
             [base, "#", &fragment].concat()
         }
         _ => (*bare).clone(),
     });
+
+    // A lab has inputs, but no run to embed.
+    if ui.state.tab.belongs_to(Tab::Labs) {
+        let link =
+            crate::platform::playground_url(&with_tab(ui.state.tab, ui.state.lab_query(), ""));
+        return html! {
+            <div class="share-form">
+                <CopiedLink {link} copied={t!("page-copied")} not_copied={t!("page-copy-this")} />
+            </div>
+        };
+    }
+
     let (url, fragment) = bare.split_once('#').unwrap_or((&bare, ""));
     let from_start = decode(fragment).map(|link| from_start(ui.state.tab, link));
     let from_start = [url, "#", &from_start.unwrap_or_default()].concat();

@@ -17,7 +17,8 @@ use raftworks_view::i18n;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use super::menu::{LabPage, menu};
+use super::menu::menu;
+use super::page::LabPage;
 use crate::components::caption::{CaptionPane, headline};
 use crate::components::{UiContext, use_size, use_view_model};
 use crate::player::UpdateRate;

@@ -1,6 +1,6 @@
 //! The first page of the Labs tab, with a card for each lab.
 
-use raftworks_labs::gallery::{LABS, Lab};
+use raftworks_labs::gallery::{Lab, labs};
 use raftworks_view::app::state::UiChange;
 use yew::prelude::*;
 
@@ -9,13 +9,13 @@ use crate::components::UiContext;
 
 /// Renders the gallery.
 pub(super) fn render(ui: &UiContext) -> Html {
-    html! { <Gallery ..ui.clone() /> }
-}
-
-#[component]
-fn Gallery(ui: &UiContext) -> Html {
     let card = |lab: &Lab| {
-        let ((title, summary), tab) = ((lab.texts)(), lab.sections[0].tab);
+        let Lab {
+            tab,
+            title,
+            summary,
+            ..
+        } = *lab;
         html! {
             <li key={tab.key()}>
                 <button
@@ -30,11 +30,11 @@ fn Gallery(ui: &UiContext) -> Html {
         }
     };
     html! {
-        <section class="lab-gallery has-no-timeline" data-part="gallery">
+        <section class="lab-gallery" data-part="gallery">
             <h1 class="headline">{ raftworks_labs::t!("labs-headline") }</h1>
             <p class="more">{ raftworks_labs::t!("labs-introduction") }</p>
             <LabNotice ..ui.clone() />
-            <ul>{ for LABS.iter().map(card) }</ul>
+            <ul>{ for labs().iter().map(card) }</ul>
         </section>
     }
 }

@@ -34,33 +34,3 @@ pub(super) fn menu<P: LabParameters>(
     let onchange = Callback::from(move |event| _ = onchange.emit(event));
     html! { <label><span>{ label }</span><select {name} {onchange}>{ options }</select></label> }
 }
-
-#[derive(Properties, PartialEq)]
-pub(super) struct LabPageProps {
-    pub(super) ui: UiContext,
-    pub(super) question: &'static str,
-    pub(super) inputs: Html,
-    pub(super) scenario: Option<raftworks_scenario::Scenario>,
-    pub(super) book_page: &'static str,
-    pub(super) children: Html,
-}
-
-/// The question and its inputs beside the answer.
-#[component]
-pub(super) fn LabPage(props: &LabPageProps) -> Html {
-    let onclick = props.scenario.clone().map(|scenario| {
-        let ui = props.ui.clone();
-        Callback::from(move |_: MouseEvent| super::open_replay(&ui, scenario.clone()))
-    });
-    html! {
-        <>
-            <section class="narration">
-                <h1 class="headline"><a href={props.book_page}>{ props.question }</a></h1>
-                <super::LabNotice ..props.ui.clone() />
-                <div class="lab-form">{ props.inputs.clone() }</div>
-                <button type="button" class="pill" {onclick}>{ raftworks_view::t!("command-open-in-explore") }</button>
-            </section>
-            <section class="stage">{ props.children.clone() }</section>
-        </>
-    }
-}

@@ -6,7 +6,8 @@ use raftworks_labs::{LabParameters, t};
 use raftworks_sim::{PROTECTIONS, Protection};
 use yew::prelude::*;
 
-use super::menu::{LabPage, menu};
+use super::menu::menu;
+use super::page::LabPage;
 use crate::components::UiContext;
 
 /// Renders the Security lab.

@@ -1,157 +1,148 @@
-//! Runs the trials of an experiment in Web Workers.
+//! Runs the trials of a lab's question in Web Workers.
 //!
-//! Workers take a moment to start, and some browsers have none. Until one has responded, trials
-//! run on the main thread, between frames.
+//! If a worker fails, or the browser has none, the remaining trials run on the main thread.
 
-use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use raftworks_labs::experiment::{BatchResults, Evaluation, MeasuringLab, Runner, TrialProgress};
+use raftworks_labs::experiment::{Runner, Trial};
+use raftworks_labs::form::{Answer, Asked, Inputs};
 use yew::prelude::*;
 
 use super::trial_worker::TrialWorker;
-use crate::platform::{TaskTimer, WorkerPool, cpu_cores, now_ms};
+use crate::platform::{TaskTimer, WorkerPool, cpu_cores};
 
 /// The limit on workers, each of which needs its own memory.
 const MAX_WORKERS: usize = 8;
-/// The time for which the main thread runs trials before it yields.
-const SLICE_MS: f64 = 10.0;
 /// The shortest interval between two renders of the progress.
-const RENDER_INTERVAL_MS: u32 = 50;
+const RENDER_INTERVAL_MS: u32 = 100;
 
-/// Runs an experiment unless `is_stopped`, and re-renders the component as results arrive.
-/// Results stay cached for as long as the component is mounted.
+/// Returns the answer to the question that `inputs` ask, or else the progress toward it in percent.
+/// Invalid inputs have neither.
 #[hook]
-pub(super) fn use_experiment<L>(lab: &Rc<L>, is_stopped: bool) -> (Rc<Evaluation<L>>, TrialProgress)
-where
-    L: MeasuringLab,
-{
+pub(super) fn use_answer(
+    inputs: &Inputs,
+    asked: &Rc<Asked>,
+) -> (Option<Rc<Answer>>, Option<usize>) {
     let render = use_force_update();
-    let scheduler = use_memo((), |()| Scheduler {
-        runner: RefCell::new(Runner::new(Rc::clone(lab))),
-        pool: RefCell::default(),
-        responsive: RefCell::default(),
-        next_slice: TaskTimer::default(),
-        next_render: TaskTimer::default(),
-        render,
+    let scheduler = use_memo((), |()| Scheduler::new(render));
+    let question = (**asked).as_ref().ok();
+
+    // Not an effect: this very render must not pair the new inputs with the old results.
+    use_memo(inputs.clone(), |_| {
+        scheduler.start(
+            question.map_or_else(Runner::default, |question| Runner::new(&question.series())),
+        );
     });
-    {
-        let scheduler = Rc::clone(&scheduler);
-        use_effect_with((Rc::clone(lab), is_stopped), move |(_, is_stopped)| {
-            if *is_stopped {
-                scheduler.stop();
-            } else {
-                scheduler.start();
-            }
-        });
-    }
-    let mut runner = scheduler.runner.borrow_mut();
-    if runner.experiment() != lab {
-        runner.set_experiment(Rc::clone(lab));
-    }
-    (runner.evaluation(), runner.progress())
+
+    let percent = scheduler.runner.borrow().percent_done();
+    let is_done = percent == 100;
+    let answer = use_memo((inputs.clone(), is_done), |_| {
+        if !is_done {
+            return None;
+        }
+        Some(Rc::new(
+            question?.answer(&scheduler.runner.take().into_results()),
+        ))
+    });
+    ((*answer).clone(), (!is_done).then_some(percent))
 }
 
-struct Scheduler<L: MeasuringLab> {
-    runner: RefCell<Runner<L>>,
-    /// `None` while the experiment is stopped. The runner keeps track of the batches.
-    pool: RefCell<Option<WorkerPool<TrialWorker, ()>>>,
-    /// The workers whose last response had results.
-    responsive: RefCell<BTreeSet<usize>>,
-    next_slice: TaskTimer,
+struct Scheduler {
+    runner: RefCell<Runner>,
+    /// The workers, each with the number of its job in `runner`.
+    pool: RefCell<WorkerPool<TrialWorker, usize>>,
+    has_failed: Cell<bool>,
+    next_job: TaskTimer,
     next_render: TaskTimer,
     render: UseForceUpdateHandle,
 }
 
-impl<L: MeasuringLab> Scheduler<L> {
-    fn start(self: &Rc<Self>) {
-        if self.pool.borrow().is_none() {
-            // One CPU core is left for the page.
-            let size = cpu_cores().saturating_sub(1).clamp(1, MAX_WORKERS);
-            self.pool.replace(Some(WorkerPool::new(size)));
+impl Scheduler {
+    fn new(render: UseForceUpdateHandle) -> Scheduler {
+        Scheduler {
+            runner: RefCell::default(),
+            pool: RefCell::new(new_pool()),
+            has_failed: Cell::new(false),
+            next_job: TaskTimer::default(),
+            next_render: TaskTimer::default(),
+            render,
+        }
+    }
+
+    fn start(self: &Rc<Self>, runner: Runner) {
+        // Workers that are busy with the previous question are terminated. Idle ones are reused.
+        let is_busy = self.runner.replace(runner).unfinished_job().is_some();
+        if self.has_failed.take() || is_busy {
+            self.next_job.cancel();
+            self.pool.replace(new_pool());
         }
         self.dispatch();
-        self.schedule_slice();
     }
 
-    fn stop(&self) {
-        self.pool.take();
-        self.responsive.take();
-        self.next_slice.cancel();
-    }
-
-    /// Sends a batch to each idle worker, while there are any.
+    /// Sends a job to each idle worker, while there are any.
     fn dispatch(self: &Rc<Self>) {
-        let Some(pool) = &mut *self.pool.borrow_mut() else {
-            return;
-        };
-        for index in pool.idle_slots() {
-            let Some(batch) = self.runner.borrow_mut().next_batch(usize::MAX) else {
+        let mut pool = self.pool.borrow_mut();
+        for slot in pool.idle_slots() {
+            let Some((number, batch)) = self.runner.borrow_mut().next_job() else {
                 return;
             };
-            if let Some(worker) = pool.assign(index, (), || self.start_worker(index)) {
-                worker.send(&batch);
+            match pool.assign(slot, number, || self.start_worker(slot)) {
+                Some(worker) => worker.send(&batch),
+                None => return self.run_on_main_thread(),
             }
         }
     }
 
-    fn start_worker(self: &Rc<Self>, index: usize) -> Option<TrialWorker> {
+    fn start_worker(self: &Rc<Self>, slot: usize) -> Option<TrialWorker> {
         let weak = Rc::downgrade(self);
         TrialWorker::start(Callback::from(move |response| {
             if let Some(scheduler) = weak.upgrade() {
-                scheduler.on_response(index, response);
+                scheduler.on_response(slot, response);
             }
         }))
     }
 
-    fn on_response(self: &Rc<Self>, index: usize, response: Option<BatchResults>) {
-        // The slot of a failed worker stays busy, and the runner hands out its batch again.
-        let Some(results) = response else {
-            self.responsive.borrow_mut().remove(&index);
-            return self.schedule_slice();
+    fn on_response(self: &Rc<Self>, slot: usize, response: Option<Vec<Trial>>) {
+        if self.has_failed.get() {
+            return;
+        }
+        let Some(trials) = response else {
+            return self.run_on_main_thread();
         };
-        self.runner.borrow_mut().record(results);
-        self.responsive.borrow_mut().insert(index);
-        if let Some(pool) = &mut *self.pool.borrow_mut() {
-            pool.finish(index);
+
+        let job = self.pool.borrow_mut().finish(slot);
+        if let Some(number) = job {
+            self.record(number, trials);
         }
         self.dispatch();
-        self.schedule_render();
     }
 
-    /// Schedules a slice of work on the main thread, which runs if no worker is responsive by then.
-    fn schedule_slice(self: &Rc<Self>) {
+    /// Runs the remaining jobs, each in a task of its own so that the page can handle input.
+    fn run_on_main_thread(self: &Rc<Self>) {
+        self.has_failed.set(true);
         let weak = Rc::downgrade(self);
-        self.next_slice.schedule(0, move || {
-            if let Some(scheduler) = weak
-                .upgrade()
-                .filter(|scheduler| scheduler.responsive.borrow().is_empty())
-            {
-                let has_more = scheduler.run_slice();
-                scheduler.schedule_render();
-                if has_more {
-                    scheduler.schedule_slice();
-                }
+        self.next_job.schedule(0, move || {
+            let Some(scheduler) = weak.upgrade() else {
+                return;
+            };
+            let job = scheduler.runner.borrow().unfinished_job();
+            if let Some((number, batch)) = job {
+                scheduler.record(number, batch.run());
+                scheduler.run_on_main_thread();
             }
         });
     }
 
-    /// Runs trials for [`SLICE_MS`], and returns whether more may remain.
-    fn run_slice(&self) -> bool {
-        let (mut runner, start_ms) = (self.runner.borrow_mut(), now_ms());
-        while now_ms() - start_ms < SLICE_MS {
-            let Some(batch) = runner.next_batch(1) else {
-                return false;
-            };
-            runner.record(batch.run());
-        }
-        true
-    }
-
-    fn schedule_render(&self) {
+    fn record(&self, number: usize, trials: Vec<Trial>) {
+        self.runner.borrow_mut().record(number, trials);
         let render = self.render.clone();
         self.next_render
             .schedule(RENDER_INTERVAL_MS, move || render.force_update());
     }
+}
+
+fn new_pool() -> WorkerPool<TrialWorker, usize> {
+    // One CPU core is left for the page.
+    WorkerPool::new(cpu_cores().saturating_sub(1).clamp(1, MAX_WORKERS))
 }

@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use raftworks_labs::LAB_TABS;
 use raftworks_scenario::{ParseError, Run, Scenario};
 use raftworks_sim::Time;
 use raftworks_view::app::branches::{BranchTree, SavedRun};
@@ -95,8 +94,8 @@ impl Player {
     pub fn open_link(&self, fragment: &str) -> Result<(), LinkError> {
         let link = share_link::decode(fragment)?;
         let is_chapter = matches!(link.source, ScenarioSource::BuiltIn(key) if scenarios::chapter(key).is_some());
-        let tab = share_link::tab(fragment, &LAB_TABS);
-        let tab = tab.filter(|tab| *tab != Tab::Build && (*tab != Tab::Learn || is_chapter));
+        let tab = share_link::tab(fragment, &[]);
+        let tab = tab.filter(|tab| *tab == Tab::BreakIt || (*tab == Tab::Learn && is_chapter));
         self.open_decoded_link(link, tab.unwrap_or(Tab::Explore))
     }
 
@@ -274,11 +273,14 @@ impl Player {
         }
     }
 
-    /// Returns a share link that reproduces the current run and position. For a recording or for
-    /// Build, the link only names it. A live cluster links to Build.
+    /// Returns a share link that reproduces the current run and position. For a recording, Labs
+    /// or Build, the link only names it. A live cluster links to Build.
     pub fn link(&self) -> String {
         if self.tab() == Tab::Build || self.live().is_some() {
             return platform::playground_url(&share_link::with_tab(Tab::Build, "", ""));
+        }
+        if self.tab() == Tab::Labs {
+            return platform::playground_url(&share_link::with_tab(Tab::Labs, "", ""));
         }
         if let Some(recorded) = self.recording() {
             let name = recorded.example.unwrap_or(share_link::RECORDING_FILE);

@@ -15,7 +15,7 @@ use raftworks_view::recording::RecordedRun;
 use raftworks_view::timeline::playback_rate::PlaybackRate;
 
 use super::next_change::NextChange;
-use super::{LiveCluster, Player, Playhead, caption_pacing, clip, prompts, undo};
+use super::{LiveCluster, Player, caption_pacing, clip, prompts, undo};
 
 /// A tab's run, with its playhead, playback settings and undo history.
 pub(super) struct TabRun {
@@ -137,8 +137,7 @@ impl Player {
         self.mark_changed();
     }
 
-    /// Returns whether the user has seen the current tab, or has changed its run from elsewhere,
-    /// as a lab can.
+    /// Returns whether the user has seen the current tab, or has changed its run from a script.
     pub fn is_visited(&self) -> bool {
         !self.0.is_unused.get() || !self.0.run.borrow().actions().is_empty()
     }
@@ -147,25 +146,6 @@ impl Player {
     /// cluster and this is the first visit.
     pub fn mark_visited(&self) -> bool {
         self.0.is_unused.replace(false)
-    }
-
-    /// Calls `f` with Explore's run and playhead, whichever tab is current.
-    pub fn with_explore_run<R>(&self, f: impl FnOnce(&Run, Playhead) -> R) -> R {
-        let playhead = self.in_explore(Player::playhead);
-        f(&self.0.tabs.get(Tab::Explore).run.borrow(), playhead)
-    }
-
-    /// Replaces the current tab's run with a copy of Explore's, paused at the same position.
-    pub fn open_copy_of_explore(&self) {
-        let (copy, time_us) = self.in_explore(|explore| {
-            (
-                explore.to_saved_run(&explore.0.run.borrow()),
-                explore.0.time_us.get(),
-            )
-        });
-        self.pause();
-        self.load(copy);
-        self.0.time_us.set(time_us);
     }
 
     /// Calls `f` while Explore's own run is current, without notifying the views of a switch.
@@ -196,14 +176,14 @@ mod tests {
         player.set_speed(0.5);
         player.play();
         let before = (digest(&player), player.playhead());
-        for tab in [Tab::Learn, Tab::BreakIt, Tab::Lab("performance")] {
+        for tab in [Tab::Learn, Tab::BreakIt] {
             player.switch_tab(tab);
             assert!(!player.playhead().playing && player.undo_step().is_none());
             player.open_scenario("leader-election");
             player.seek_time(900_000);
             player.act(parse_action("crash 2").unwrap());
             player.set_speed(0.01);
-            let explore = player.with_explore_run(|run, at| (run.world().digest(), at));
+            let explore = player.in_explore(|explore| (digest(explore), explore.playhead()));
             assert_eq!(explore, before);
         }
         player.switch_tab(Tab::Explore);
@@ -248,17 +228,6 @@ mod tests {
         assert_eq!(link(&player), own);
         player.open_link("tab=build&v=2&text=servers+7").unwrap();
         assert_eq!(player.tab(), Tab::Explore, "Build only shows test runs");
-    }
-
-    #[test]
-    fn a_change_made_from_a_lab_is_kept_even_if_explore_was_never_shown() {
-        let player = Player::new();
-        player.switch_tab(Tab::Labs);
-        player.in_explore(|explore| explore.act(parse_action("crash 1").unwrap()));
-        let changed = player.in_explore(digest);
-        player.open_text("servers 3").unwrap();
-        player.undo();
-        assert_eq!(digest(&player), changed);
     }
 
     #[test]

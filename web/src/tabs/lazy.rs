@@ -52,10 +52,8 @@ pub(crate) struct LazyModule {
     pub(crate) break_it: fn(&UiContext, Option<Rc<Counterexample>>) -> Html,
     /// Plays the known counterexample for disabling a rule.
     pub(crate) disable_rule: fn(&Player, Rule),
-    /// Renders the navigation above a lab.
-    pub(crate) lab_bar: fn(&UiContext) -> Html,
-    /// Loads the open lab's cluster, and renders the lab or the gallery if the flag is set.
-    pub(crate) lab_page: fn(&UiContext, bool) -> Html,
+    /// Renders the open lab, or else the gallery.
+    pub(crate) labs: fn(&UiContext) -> Html,
     /// Renders the Raft vs. CRDTs comparison, for embeds.
     pub(crate) crdt_embed: fn(&UiContext) -> Html,
     /// Performs a request inside a Web Worker.
@@ -84,8 +82,7 @@ fn entry_points() -> LazyModule {
         break_it: break_it::render,
         disable_rule: break_it::disable_rule,
         crdt_embed: labs::crdt::embed,
-        lab_bar: labs::bar::render,
-        lab_page: labs::page,
+        labs: labs::render,
         serve_request: crate::labs::trial_worker::serve_request,
         open_in_explore: Player::open_in_explore,
         recording: recording::render,

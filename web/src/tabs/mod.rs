@@ -19,7 +19,7 @@ use crate::platform;
 use crate::player::Player;
 
 /// Switches the player to a tab's run. On the first visit, Learn shows the first screen, Build waits
-/// for its tests, and the other tabs start their cluster.
+/// for its tests, and Explore and "Break it" start their cluster.
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
     player.set_interactive(tab == Tab::Learn);
@@ -28,7 +28,7 @@ pub fn enter(player: &Player, tab: Tab) {
     }
     if tab == Tab::Learn {
         learn::open_introduction(player);
-    } else if tab != Tab::Build {
+    } else if matches!(tab, Tab::Explore | Tab::BreakIt) {
         player.set_speed(DEFAULT_SPEED);
         player.set_playing(!platform::prefers_reduced_motion());
     }

@@ -3,9 +3,7 @@
 use std::ops::ControlFlow;
 
 use raftworks_harness::Pool;
-use raftworks_labs::experiment::{
-    Experiment, Probe, Series, SeriesResults, TrialBatch, TrialCache, TrialSource,
-};
+use raftworks_labs::experiment::{Runner, Series, Trial};
 
 use crate::diagnostic::with_help;
 use crate::progress::bar;
@@ -13,59 +11,31 @@ use crate::progress::bar;
 /// The maximum number of runs at a time. More are probably a typo.
 const MAX_RUNS: u64 = 500_000;
 
-/// Runs an experiment to its end and returns its report.
-pub(super) fn run_experiment<E: Experiment>(experiment: &E) -> Result<E::Report, String> {
-    let mut runner = ThreadRunner::default();
-    let report = experiment.evaluate(&mut runner);
-    match runner.error {
-        Some(error) => Err(error),
-        None => report.ok_or_else(|| "these settings do not give a valid scenario".to_owned()),
-    }
-}
+/// Runs an experiment, and returns the trials of each series.
+pub(super) fn run_experiment(series: &[Series]) -> Result<Vec<Vec<Trial>>, String> {
+    check_size(series)?;
+    let mut runner = Runner::new(series);
+    let jobs: Vec<_> = std::iter::from_fn(|| runner.next_job()).collect();
 
-/// A [`TrialSource`] that blocks until all requested trials have finished.
-#[derive(Default)]
-struct ThreadRunner {
-    cache: TrialCache,
-    /// The first error. After it, no more trials run and results stay incomplete.
-    error: Option<String>,
-}
-
-impl TrialSource for ThreadRunner {
-    fn results(&mut self, series: &[Series]) -> Vec<SeriesResults> {
-        if self.error.is_none() {
-            self.error = self.run(series).err();
-        }
-        self.cache.results(series)
-    }
-}
-
-impl ThreadRunner {
-    fn run(&mut self, series: &[Series]) -> Result<(), String> {
-        check_size(series)?;
-        self.cache.clear_requests();
-        for series in series {
-            self.cache.request(series);
-        }
-        let progress = self.cache.progress();
-        let bar = bar(progress.total, progress.finished);
-        let batches: Vec<TrialBatch> = std::iter::from_fn(|| self.cache.next_batch(1)).collect();
-        let perform = |batch: TrialBatch| batch.run();
-        let finished = Pool::default().run(batches, perform, |_, results| {
-            self.cache.record(results);
-            bar.inc(1);
+    let bar = bar(series.iter().map(Series::trial_count).sum(), 0);
+    let finished = Pool::default().run(
+        jobs,
+        |(number, batch): (usize, Series)| (number, batch.run()),
+        |_, (number, trials): (usize, Vec<Trial>)| {
+            bar.inc(trials.len() as u64);
+            runner.record(number, trials);
             ControlFlow::Continue(())
-        });
-        bar.finish_and_clear();
-        finished.map_err(|hang| hang.to_string())
-    }
+        },
+    );
+    bar.finish_and_clear();
+
+    finished.map_err(|hang| hang.to_string())?;
+    Ok(runner.into_results())
 }
 
 fn check_size(series: &[Series]) -> Result<(), String> {
-    // Explaining a result repeats runs that were already within the limit.
     let runs = series
         .iter()
-        .filter(|series| series.probe != Probe::Milestones)
         .map(Series::trial_count)
         .fold(0, u64::saturating_add);
     if runs > MAX_RUNS {

@@ -38,12 +38,6 @@ fn reproduce_hint() -> String {
     format!("To reproduce: {}\n", this_command())
 }
 
-fn parse_probability(text: &str) -> Result<f64, String> {
-    let number = text.parse().ok();
-    let number = number.filter(|number| (0.0..=1.0).contains(number));
-    number.ok_or_else(|| "expected a number from 0 to 1, such as 0.01".to_owned())
-}
-
 fn raw_ids(ids: &[ServerId]) -> Vec<u64> {
     ids.iter().map(|id| id.0).collect()
 }

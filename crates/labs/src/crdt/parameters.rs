@@ -80,10 +80,7 @@ impl LabParameters for CrdtParameters {
         ]
     }
 
-    fn from_query(
-        query: &Pairs,
-        _: &raftworks_scenario::ScenarioWorld,
-    ) -> Result<Option<Self>, LinkError> {
+    fn from_query(query: &Pairs) -> Result<Self, LinkError> {
         let app = parse_parameter(query, "application", |name| {
             ExampleApp::find(name).ok_or((name, ExpectedValue::OneOf("bank, likes, seats")))
         })?;
@@ -98,12 +95,12 @@ impl LabParameters for CrdtParameters {
         })?;
 
         let default = CrdtParameters::default();
-        Ok(Some(CrdtParameters {
+        Ok(CrdtParameters {
             app: app.unwrap_or(default.app),
             sides: sides.unwrap_or(default.sides),
             partition_ms: partition_ms.unwrap_or(default.partition_ms),
             latency_ms: latency_ms.unwrap_or(default.latency_ms),
-        }))
+        })
     }
 }
 

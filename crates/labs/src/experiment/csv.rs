@@ -3,7 +3,6 @@
 //! The `csv` crate would only add the commas: it does not defuse formulas, as [`escape::csv`] does.
 
 use raftworks_view::markup::escape;
-use raftworks_view::markup::number::Fixed;
 
 /// A CSV document under construction.
 #[derive(Default)]
@@ -28,24 +27,9 @@ impl CsvWriter {
         self.0.push('\n');
     }
 
-    /// Appends a row that consists of a label and numbers.
-    pub fn labeled_row(&mut self, label: &str, numbers: impl IntoIterator<Item = f64>) {
-        let numbers = numbers.into_iter().map(format_number);
-        self.row(std::iter::once(label.to_owned()).chain(numbers));
-    }
-
     /// Returns the document.
     pub fn finish(self) -> String {
         self.0
-    }
-}
-
-/// Formats a number with up to three decimal places, or as an empty field if it is not finite.
-pub fn format_number(value: f64) -> String {
-    if value.is_finite() {
-        Fixed(value, 3).to_string()
-    } else {
-        String::new()
     }
 }
 
@@ -54,9 +38,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_are_escaped_and_missing_numbers_are_empty() {
+    fn fields_are_escaped() {
         let mut csv = CsvWriter::with_header(["name", "a,b", "c"]);
-        csv.labeled_row("=1+1", [1.23456, f64::INFINITY]);
+        csv.row(["=1+1", "1.235", ""]);
         assert_eq!(csv.finish(), "name,\"a,b\",c\n\"'=1+1\",1.235,\n");
     }
 }

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{Action, ElectionReason, Note, Selector, ServerId, Time};
+use raftworks_sim::{Action, ElectionReason, Note, Selector, Time};
 
 use super::outage::{can_commit, heartbeat_phase};
 
@@ -14,20 +14,9 @@ const MAX_EVENTS: u64 = 500_000;
 /// The number of heartbeat intervals for which a leader is watched for spurious timeouts.
 const WATCHED_HEARTBEATS: u64 = 100;
 
-/// A crash of a working leader.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct LeaderCrash {
-    /// The server that crashed.
-    pub leader: ServerId,
-    /// The time of the crash.
-    pub time: Time,
-    /// The length of the resulting [outage](raftworks_check::downtime), or `None` if the run ended first.
-    pub failover_us: Option<u64>,
-}
-
-/// Crashes the first stable leader at an arbitrary point between two heartbeats. Returns `None` if
-/// the run ends before there is such a leader.
-pub fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<LeaderCrash> {
+/// Crashes the first stable leader at an arbitrary point between two heartbeats. Returns the length
+/// of the [outage](raftworks_check::downtime) in microseconds, or `None` if the run ends first.
+pub(super) fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<u64> {
     let mut run = IdleRun::new(scenario, seed);
     let cluster = &scenario.cluster;
     let (leader, time) = loop {
@@ -39,20 +28,14 @@ pub fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<LeaderCrash> 
             .div_ceil(heartbeat_us.max(1));
         let heartbeats = warm_up.min(WATCHED_HEARTBEATS) as f64 + heartbeat_phase(seed);
         let time = start.after_us((heartbeats * heartbeat_us as f64) as u64);
-        // Stop before the events at `time`, so that a scenario step can replay the crash.
+        // Stop before the events at `time`, as a scenario step would.
         while run.step_by(Time(time.0 - 1)) {}
         if let Some(leader) = run.world.leader().filter(|_| can_commit(&run.world)) {
             break (leader, time);
         }
     };
     run.world.act(time, Action::Crash(Selector::Server(leader)));
-    Some(LeaderCrash {
-        leader,
-        time,
-        failover_us: run
-            .advance_until_available()
-            .map(|end| end.0.saturating_sub(time.0)),
-    })
+    Some(run.advance_until_available()?.0.saturating_sub(time.0))
 }
 
 /// Watches the first leader until another server times out. Returns whether one did and for how

@@ -1,9 +1,9 @@
 //! Provides text for the reports of the failover and performance labs. It names each
-//! metric and its chart, and formats durations.
+//! metric and its chart, and formats measurements.
 
+use raftworks_view::describe::NO_VALUE;
 use raftworks_view::i18n::decimal;
 
-use super::charts::{AxisScale, AxisTitles};
 use super::metric::Metric;
 use crate::t;
 
@@ -22,62 +22,16 @@ pub fn metric_labels(metric: Metric) -> (&'static str, &'static str) {
             t!("experiment-measures-throughput"),
             t!("experiment-share-of-runs"),
         ),
-        Metric::Elections => (
-            t!("experiment-measures-elections"),
-            t!("experiment-share-of-runs"),
-        ),
-        Metric::Messages => (
-            t!("experiment-measures-messages"),
-            t!("experiment-share-of-runs"),
-        ),
     }
 }
 
-/// Returns the axis titles for the CDF of a metric.
-pub fn cdf_titles(metric: Metric, scale: &AxisScale) -> AxisTitles {
-    let (name, share) = metric_labels(metric);
-    AxisTitles {
-        x: scale.title(name),
-        y: share.to_owned(),
-    }
-}
-
-/// Formats a configured duration without rounding it.
-pub(crate) fn exact_duration(us: u64) -> String {
-    if us < 1_000_000 {
-        decimal(us as f64 / 1e3, 3) + " ms"
-    } else {
-        decimal(us as f64 / 1e6, 6) + " s"
-    }
-}
-
-/// Formats a configured range of durations without rounding it.
-pub(crate) fn exact_range(min_us: u64, max_us: u64) -> String {
-    if min_us == max_us {
-        return exact_duration(min_us);
-    }
-    t!(
-        "elections-from-to",
-        duration = exact_duration(min_us),
-        other_duration = exact_duration(max_us)
-    )
-}
-
-/// Formats a duration in seconds, minutes, hours or days, using the largest unit that fits.
-pub fn format_duration(seconds: f64) -> String {
-    if seconds > 0.0 && seconds < 1.0 {
-        return t!("quorum-under-a-second").to_owned();
-    }
-    let units = [1.0, 60.0, 3_600.0, 86_400.0];
-    let index = units.iter().rposition(|unit| seconds >= *unit);
-    let index = index.unwrap_or(0);
-    let value = seconds / units[index];
-    let digits = u32::from(value < 9.95 && index > 1);
-    let value = decimal(value, digits);
-    match index {
-        0 => t!("quorum-in-seconds", value),
-        1 => t!("quorum-in-minutes", value),
-        2 => t!("quorum-in-hours", value),
-        _ => t!("quorum-in-days", value),
+/// Formats a measurement without its unit, with at least two significant digits.
+pub(crate) fn number(value: f64) -> String {
+    match value {
+        _ if value.is_nan() => NO_VALUE.to_owned(),
+        f64::INFINITY => "\u{221e}".to_owned(),
+        ..1.0 => decimal(value, 3),
+        ..10.0 => decimal(value, 1),
+        _ => decimal(value, 0),
     }
 }

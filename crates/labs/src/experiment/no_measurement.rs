@@ -1,15 +1,16 @@
 //! Explains why an experiment measured nothing.
 //!
-//! The runs are repeated with a probe that records which milestones each one reached, such as
-//! electing a leader. The explanation is the first milestone that no run reached.
+//! Each run records which milestones it reached, such as electing a leader. The explanation is the
+//! first milestone that no run reached.
 
-use raftworks_scenario::{Directive, Scenario};
-use raftworks_sim::{Action, DelayDistribution, EventKind, Host, ServerId};
+use raftworks_scenario::{Directive, Scenario, ScenarioWorld};
+use raftworks_sim::{Action, DelayDistribution, EventKind, ServerId};
+use serde::{Deserialize, Serialize};
 
+use super::Trial;
 use super::metric::Metric;
-use super::outage::{is_fault, run_to_end, trial_scenario};
+use super::outage::is_fault;
 use super::statistics::Sample;
-use super::{Probe, Series, TrialSource};
 use crate::t;
 
 /// The reason why none of the runs of a scenario gave a value.
@@ -40,7 +41,7 @@ pub enum NoMeasurement {
 
 impl NoMeasurement {
     /// Returns whether a sample lacks a usable value of its metric.
-    pub fn applies_to(sample: &Sample, metric: Metric) -> bool {
+    fn applies_to(sample: &Sample, metric: Metric) -> bool {
         let mut values = sample.values().iter();
         match metric {
             Metric::Throughput => !values.any(|rate| *rate > 0.0),
@@ -48,30 +49,28 @@ impl NoMeasurement {
         }
     }
 
-    /// Explains a sample of `series`. Returns `Some(None)` if the sample has a usable value, and
-    /// `None` while the trials for the explanation are pending.
-    pub fn find(
-        series: &Series,
+    /// Explains the trials of a scenario, or returns `None` if they have a usable value.
+    pub(crate) fn find(
+        scenario: &Scenario,
         metric: Metric,
-        sample: &Sample,
-        trials: &mut dyn TrialSource,
-    ) -> Option<Option<NoMeasurement>> {
-        if !NoMeasurement::applies_to(sample, metric) {
-            return Some(None);
+        trials: &[Trial],
+    ) -> Option<NoMeasurement> {
+        let sample = Sample::of(trials);
+        if !NoMeasurement::applies_to(&sample, metric) {
+            return None;
         }
-        let milestones = Series {
-            probe: Probe::Milestones,
-            ..series.clone()
-        };
-        let results = trials.results(&[milestones]).pop()?;
-        let reached = |index: usize| results.trials().any(|(_, values)| values[index] > 0.0);
-        let [elected, committed, injected, requested] = [0, 1, 2, 3].map(reached);
-        let has_faults = has_faults(&series.scenario);
-        let reason = if metric.needs_requests() && !has_requests(&series.scenario) {
+
+        let elected = trials.iter().any(|trial| trial.reached.elected);
+        let committed = trials.iter().any(|trial| trial.reached.committed);
+        let injected = trials.iter().any(|trial| trial.reached.injected);
+        let requested = trials.iter().any(|trial| trial.reached.requested);
+
+        let has_faults = has_faults(scenario);
+        let reason = if metric.needs_requests() && !has_requests(scenario) {
             NoMeasurement::NoRequests
         } else if !elected {
             NoMeasurement::NoLeader {
-                fixed_timeout_us: fixed_timeout_us(&series.scenario),
+                fixed_timeout_us: fixed_timeout_us(scenario),
                 missed_faults: has_faults && !injected,
             }
         } else if !committed {
@@ -89,7 +88,7 @@ impl NoMeasurement {
         } else {
             NoMeasurement::NoFault
         };
-        results.is_complete().then_some(Some(reason))
+        Some(reason)
     }
 
     /// Describes the reason.
@@ -122,39 +121,31 @@ impl NoMeasurement {
 }
 
 /// Returns whether a scenario has a step that could cause a failover.
-pub(crate) fn has_faults(scenario: &Scenario) -> bool {
+fn has_faults(scenario: &Scenario) -> bool {
     actions(scenario).any(is_fault)
 }
 
-/// Runs a scenario, and returns 1 or 0 for whether a leader was elected, an entry was committed, a
-/// fault was injected, a request was sent and a leader was running at the end.
-pub(super) fn milestones(scenario: &Scenario, seed: u64) -> Vec<f64> {
-    let (mut elected, mut committed, mut injected) = (false, false, false);
-    let scenario = trial_scenario(scenario, seed);
-    let world = run_to_end(&scenario, seed, |world| {
-        elected = elected || world.leader().is_some();
-        committed = committed || world.hosts().iter().any(|host| host.committed().0 > 0);
-        injected |= matches!(
+/// Whether a run has elected a leader, committed an entry, injected a fault and sent a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+pub(super) struct Milestones {
+    elected: bool,
+    committed: bool,
+    injected: bool,
+    requested: bool,
+}
+
+impl Milestones {
+    /// Updates the milestones after an event.
+    pub(super) fn observe(&mut self, world: &ScenarioWorld) {
+        self.elected = self.elected || world.leader().is_some();
+        self.committed = self.committed || world.hosts().iter().any(|host| host.committed().0 > 0);
+        self.requested = self.requested || world.history().records().next().is_some();
+        self.injected |= matches!(
             world.last_event().map(|event| &event.kind),
             Some(EventKind::Acted { action, skipped: None, .. }) if is_fault(action)
         );
-    });
-    let requested = world.history().records().next().is_some();
-    let has_leader = world
-        .leader()
-        .and_then(|id| world.host(id))
-        .is_some_and(Host::is_running);
-    let reached = [elected, committed, injected, requested, has_leader];
-    reached
-        .map(|is_reached| f64::from(u8::from(is_reached)))
-        .into()
-}
-
-/// Runs a scenario, and returns the value of [`Probe::Progress`].
-pub(super) fn progress(scenario: &Scenario, seed: u64) -> f64 {
-    let reached = milestones(scenario, seed);
-    let [committed, injected, has_leader] = [1, 2, 4].map(|index| reached[index]);
-    committed * (1.0 + injected + has_leader)
+    }
 }
 
 fn actions(scenario: &Scenario) -> impl Iterator<Item = &Action> {

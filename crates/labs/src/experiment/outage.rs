@@ -19,40 +19,26 @@ pub enum ElectionEnd {
     AllFollowing,
 }
 
-/// The cost of the first election in a run.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct ElectionCost {
-    /// The time from the start of the run, or `None` if the scenario ended first.
-    pub(super) duration_us: Option<u64>,
-    pub(super) messages: u64,
-}
-
-/// Runs a scenario until the cluster first has a leader.
-pub(super) fn first_election(
-    scenario: &Arc<Scenario>,
-    seed: u64,
-    end: ElectionEnd,
-) -> ElectionCost {
+/// Returns the time until the cluster first has a leader, in microseconds, or `None` if the
+/// scenario ends first.
+pub(super) fn first_election(scenario: &Arc<Scenario>, seed: u64, end: ElectionEnd) -> Option<u64> {
     let mut world = new_world(scenario, seed);
-    let (mut duration_us, mut messages) = (None, 0);
-    while duration_us.is_none() && has_next_event(&world, scenario) {
-        messages += world.step().map_or(0, |event| event.sent.len() as u64);
+    while has_next_event(&world, scenario) {
+        world.step();
         let has_ended = match end {
             ElectionEnd::LeaderElected => running_leader(&world).is_some(),
             ElectionEnd::AllFollowing => all_follow_leader(&world),
         };
-        duration_us = has_ended.then_some(world.now().0);
+        if has_ended {
+            return Some(world.now().0);
+        }
     }
-    ElectionCost {
-        duration_us,
-        messages,
-    }
+    None
 }
 
 /// Returns the length of each [outage](raftworks_check::downtime) after the first election, in
 /// microseconds, or `None` for one that lasts until the scenario ends.
-pub(super) fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
-    let world = run_to_end(scenario, seed, |_| {});
+pub(super) fn outages(world: &ScenarioWorld) -> Vec<Option<u64>> {
     let outages = world.downtime().into_iter().flat_map(Downtime::outages);
     let lengths = outages
         .skip(1)
@@ -221,6 +207,10 @@ fn all_follow_leader(world: &ScenarioWorld) -> bool {
 mod tests {
     use super::*;
 
+    fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
+        super::outages(&run_to_end(scenario, seed, |_| {}))
+    }
+
     fn scenario(text: &str) -> Arc<Scenario> {
         Arc::new(Scenario::parse(text).unwrap())
     }
@@ -268,11 +258,11 @@ mod tests {
         let fresh = scenario("servers 5\nuntil 3s\n");
         let elected = first_election(&fresh, 4, ElectionEnd::LeaderElected);
         let followed = first_election(&fresh, 4, ElectionEnd::AllFollowing);
-        assert!(elected.duration_us < followed.duration_us);
-        assert!(elected.messages >= 8);
+        assert!(elected < followed);
+        assert!(elected.is_some());
         let no_quorum = scenario("servers 3\nuntil 1s\nat 0s crash 1\nat 0s crash 2\n");
         assert_eq!(
-            first_election(&no_quorum, 1, ElectionEnd::LeaderElected).duration_us,
+            first_election(&no_quorum, 1, ElectionEnd::LeaderElected),
             None
         );
     }

@@ -1,103 +1,114 @@
-//! Schedules an experiment's simulation runs without blocking. The caller takes batches of runs,
-//! executes them elsewhere (for example in Web Workers), and passes back the results, from which
-//! the experiment's report is updated.
+//! Splits an experiment into jobs, and collects their results.
 
-use std::rc::Rc;
+use super::{Series, Trial};
 
-use super::{BatchResults, Experiment, TrialBatch, TrialCache, TrialProgress};
-
-/// The state of a running experiment. It performs no work itself, so that the caller decides
-/// where and when trials run.
-pub struct Runner<E: Experiment> {
-    cache: TrialCache,
-    latest: Rc<Evaluation<E>>,
-    /// Whether trials have finished since `latest` was computed.
-    is_stale: bool,
+/// Runs an experiment on this thread, and returns the trials of each series.
+pub fn run_all(series: &[Series]) -> Vec<Vec<Trial>> {
+    series.iter().map(Series::run).collect()
 }
 
-/// An experiment and its report at one point in time.
-pub struct Evaluation<E: Experiment> {
-    /// The experiment that was evaluated.
-    pub experiment: Rc<E>,
-    /// The result of [`Experiment::evaluate`].
-    pub report: Option<E::Report>,
+/// A running experiment. It performs no work itself, so the caller decides where jobs run.
+#[derive(Default)]
+pub struct Runner {
+    jobs: Vec<Job>,
+    series_count: usize,
+    /// The number of jobs that have been handed out.
+    started: usize,
 }
 
-/// Compares by identity, because reports are large and a runner creates each evaluation once.
-impl<E: Experiment> PartialEq for Evaluation<E> {
-    fn eq(&self, other: &Self) -> bool {
-        std::ptr::eq(self, other)
-    }
+/// Consecutive trials of one series.
+struct Job {
+    series_index: usize,
+    batch: Series,
+    trials: Option<Vec<Trial>>,
 }
 
-impl<E: Experiment> Runner<E> {
-    /// Starts an experiment with an empty cache.
-    pub fn new(experiment: Rc<E>) -> Runner<E> {
-        let mut cache = TrialCache::default();
-        let report = experiment.evaluate(&mut cache);
+impl Runner {
+    /// Splits the series into jobs.
+    pub fn new(all: &[Series]) -> Runner {
+        let mut jobs = Vec::new();
+        for (series_index, series) in all.iter().enumerate() {
+            let size = series.probe.batch_size();
+            for first in series.seeds.clone().step_by(size as usize) {
+                let seeds = first..first.saturating_add(size).min(series.seeds.end);
+                let batch = Series {
+                    seeds,
+                    ..series.clone()
+                };
+                jobs.push(Job {
+                    series_index,
+                    batch,
+                    trials: None,
+                });
+            }
+        }
         Runner {
-            cache,
-            latest: Rc::new(Evaluation { experiment, report }),
-            is_stale: false,
+            jobs,
+            series_count: all.len(),
+            started: 0,
         }
     }
 
-    /// Returns the current experiment.
-    pub fn experiment(&self) -> &Rc<E> {
-        &self.latest.experiment
+    /// Hands out the next job, as its number and the trials to run.
+    pub fn next_job(&mut self) -> Option<(usize, Series)> {
+        let number = self.started;
+        let job = self.jobs.get(number)?;
+        self.started += 1;
+        Some((number, job.batch.clone()))
     }
 
-    /// Switches to another experiment, which reuses the cached results.
-    pub fn set_experiment(&mut self, experiment: Rc<E>) {
-        self.cache.evict();
-        self.evaluate(experiment);
+    /// Returns the first job without a result, even if a worker that has since died had taken it.
+    pub fn unfinished_job(&self) -> Option<(usize, Series)> {
+        let number = self.jobs.iter().position(|job| job.trials.is_none())?;
+        Some((number, self.jobs[number].batch.clone()))
     }
 
-    /// Returns up to `max_size` trials to run, or `None` if the experiment has finished.
-    ///
-    /// Once all trials have been handed out, the unfinished ones are handed out again, because the
-    /// worker that has them may have died.
-    pub fn next_batch(&mut self, max_size: usize) -> Option<TrialBatch> {
-        self.cache.next_batch(max_size).or_else(|| {
-            self.cache.requeue_unfinished();
-            self.cache.next_batch(max_size)
-        })
+    /// Stores the result of a job.
+    pub fn record(&mut self, number: usize, trials: Vec<Trial>) {
+        self.jobs[number].trials = Some(trials);
     }
 
-    /// Stores the results of a batch.
-    pub fn record(&mut self, results: BatchResults) {
-        self.is_stale = true;
-        if self.cache.record(results) {
-            // The experiment may need further series now.
-            self.evaluate(Rc::clone(self.experiment()));
+    /// Returns the share of the jobs that have finished, in percent, rounded down.
+    pub fn percent_done(&self) -> usize {
+        let finished = self.jobs.iter().filter(|job| job.trials.is_some()).count();
+        (100 * finished).checked_div(self.jobs.len()).unwrap_or(100)
+    }
+
+    /// Returns the finished trials of each series, in the order of their seeds.
+    pub fn into_results(self) -> Vec<Vec<Trial>> {
+        let mut results = vec![Vec::new(); self.series_count];
+        for job in self.jobs {
+            results[job.series_index].extend(job.trials.unwrap_or_default());
         }
+        results
     }
+}
 
-    /// Returns the progress of the series that the experiment has requested so far.
-    pub fn progress(&self) -> TrialProgress {
-        self.cache.progress()
-    }
+#[cfg(test)]
+mod tests {
+    use raftworks_scenario::Scenario;
 
-    /// Returns the current report.
-    pub fn evaluation(&mut self) -> Rc<Evaluation<E>> {
-        if E::USES_PARTIAL_SERIES && self.is_stale {
-            self.evaluate(Rc::clone(self.experiment()));
+    use super::*;
+    use crate::experiment::Probe;
+
+    #[test]
+    fn results_do_not_depend_on_the_order_of_jobs_or_on_a_lost_one() {
+        let series = [0..45, u64::MAX - 2..u64::MAX].map(|seeds| Series {
+            scenario: Scenario::parse("servers 3").unwrap().into(),
+            probe: Probe::LeaderCrash,
+            seeds,
+        });
+        let mut runner = Runner::new(&series);
+
+        let jobs: Vec<_> = std::iter::from_fn(|| runner.next_job()).collect();
+        for (number, batch) in jobs[1..].iter().rev() {
+            runner.record(*number, batch.run());
         }
-        Rc::clone(&self.latest)
-    }
+        assert_eq!(runner.percent_done(), 75);
 
-    /// Runs all remaining trials on this thread, and returns the final report.
-    pub fn run_to_completion(&mut self) -> Rc<Evaluation<E>> {
-        while let Some(batch) = self.next_batch(usize::MAX) {
-            self.record(batch.run());
-        }
-        self.evaluation()
-    }
-
-    fn evaluate(&mut self, experiment: Rc<E>) {
-        self.cache.clear_requests();
-        let report = experiment.evaluate(&mut self.cache);
-        self.latest = Rc::new(Evaluation { experiment, report });
-        self.is_stale = false;
+        let (number, batch) = runner.unfinished_job().unwrap();
+        runner.record(number, batch.run());
+        assert_eq!(runner.unfinished_job(), None);
+        assert_eq!(runner.into_results(), run_all(&series));
     }
 }

@@ -1,44 +1,28 @@
-//! The units of work in an experiment. A *trial* is one simulation run with one seed, a *series* is
-//! the trials of one scenario over a range of seeds, and a *batch* is a group of trials that is
-//! sent to a worker.
+//! The units of work in an experiment: a trial is one run, and a series is many runs of one scenario.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
-use super::critical_path::LatencyBreakdown;
 use super::idle_cluster::{crash_leader, watch_leader};
-use super::metric::{Metric, success_share, workload_seconds};
-use super::no_measurement::{milestones, progress};
+use super::metric::{Metric, to_ms};
+use super::no_measurement::Milestones;
 use super::outage::{ElectionEnd, first_election, heartbeat_phase};
-use super::statistics::Sample;
 
 /// The measurement that is taken in a trial.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Probe {
     /// The values of a metric.
     Metric(Metric),
-    /// The values of a [`LatencyBreakdown`].
-    CriticalPath,
-    /// The milestones that explain a [`NoMeasurement`](super::no_measurement::NoMeasurement).
-    Milestones,
-    /// A score from 0 to 3 for how far a run got. It is 0 if nothing was committed. Otherwise,
-    /// injecting a fault and ending with a leader each add a point.
-    Progress,
-    /// The share of requests that succeeded, among those that had enough time to.
-    SuccessShare,
-    /// The time from the end of the warm-up to the end of the run, in seconds.
-    WorkloadSeconds,
-    /// The failover time after [`crash_leader`], in milliseconds. It is infinite if the run ends
+    /// The failover time of an idle cluster, in milliseconds. It is infinite if the run ends
     /// first, or if there never was a leader to crash.
     LeaderCrash,
-    /// Two values: the number of spurious timeouts, and the seconds for which a leader was watched.
+    /// The number of spurious timeouts under a healthy leader. The first one ends the run.
     HealthyLeader,
-    /// Two values for a scenario that starts without a leader: the election time in milliseconds
-    /// (infinite if no leader is elected), and the number of messages sent.
+    /// The election time in a scenario that starts without a leader, in milliseconds. It is
+    /// infinite if no leader is elected.
     FirstElection {
         /// The event that ends the election.
         end: ElectionEnd,
@@ -48,49 +32,45 @@ pub enum Probe {
     },
 }
 
+/// The result of one run.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Trial {
+    /// The measured values. A duration that never ended is infinite.
+    pub values: Vec<f64>,
+    /// The simulated time for which requests or spurious timeouts were counted.
+    pub(crate) seconds: f64,
+    /// The progress of a run that measured a [`Metric`].
+    pub(super) reached: Milestones,
+}
+
 impl Probe {
-    /// Runs one trial and returns its values.
-    pub fn run(self, scenario: &Arc<Scenario>, seed: u64) -> Vec<f64> {
-        match self {
-            Probe::Metric(metric) => metric.measure(scenario, seed),
-            Probe::CriticalPath => LatencyBreakdown::measure(scenario, seed).to_values(),
-            Probe::Milestones => milestones(scenario, seed),
-            Probe::Progress => vec![progress(scenario, seed)],
-            Probe::SuccessShare => success_share(scenario, seed).into_iter().collect(),
-            Probe::WorkloadSeconds => vec![workload_seconds(scenario, seed)],
-            Probe::LeaderCrash => {
-                let failover_us = crash_leader(scenario, seed).and_then(|crash| crash.failover_us);
-                vec![failover_us.map_or(f64::INFINITY, |us| us as f64 / 1_000.0)]
-            }
+    fn run(self, scenario: &Arc<Scenario>, seed: u64) -> Trial {
+        let mut trial = Trial::default();
+        let value = match self {
+            Probe::Metric(metric) => return metric.measure(scenario, seed),
+            Probe::LeaderCrash => to_ms(crash_leader(scenario, seed)),
             Probe::HealthyLeader => {
                 let (timed_out, watched_us) = watch_leader(scenario, seed).unwrap_or_default();
-                vec![f64::from(u8::from(timed_out)), watched_us as f64 / 1e6]
+                trial.seconds = watched_us as f64 / 1e6;
+                f64::from(timed_out)
             }
             Probe::FirstElection {
                 end,
                 crash_window_us,
             } => {
-                let election = first_election(scenario, seed, end);
                 let crash_ms = heartbeat_phase(seed) * (crash_window_us as f64 / 1_000.0);
-                let failover_ms = election.duration_us.map_or(f64::INFINITY, |us| {
-                    (us as f64 / 1_000.0 - crash_ms).max(0.0)
-                });
-                vec![failover_ms, election.messages as f64]
+                (to_ms(first_election(scenario, seed, end)) - crash_ms).max(0.0)
             }
-        }
+        };
+        trial.values.push(value);
+        trial
     }
 
-    /// Returns the largest useful batch. Long trials go in small batches, so that all workers
-    /// finish at about the same time.
-    pub(super) fn max_batch_size(self) -> usize {
+    /// Returns the number of trials in a job. Short trials are batched to save messages.
+    pub(super) fn batch_size(self) -> u64 {
         match self {
-            Probe::Metric(_)
-            | Probe::CriticalPath
-            | Probe::Milestones
-            | Probe::Progress
-            | Probe::SuccessShare
-            | Probe::HealthyLeader => 5,
-            Probe::FirstElection { .. } | Probe::LeaderCrash | Probe::WorkloadSeconds => 20,
+            Probe::Metric(_) | Probe::HealthyLeader => 1,
+            Probe::FirstElection { .. } | Probe::LeaderCrash => 20,
         }
     }
 }
@@ -108,72 +88,18 @@ pub struct Series {
 }
 
 impl Series {
+    /// Runs the trials on this thread.
+    pub fn run(&self) -> Vec<Trial> {
+        self.seeds
+            .clone()
+            .map(|seed| self.probe.run(&self.scenario, seed))
+            .collect()
+    }
+
     /// Returns the number of trials.
     pub fn trial_count(&self) -> u64 {
         self.seeds.end.saturating_sub(self.seeds.start)
     }
-}
-
-/// The results of a series' finished trials. Cloning is cheap.
-#[derive(Clone, PartialEq, Debug)]
-pub struct SeriesResults {
-    pub(super) by_seed: Arc<BTreeMap<u64, Vec<f64>>>,
-    pub(super) trial_count: u64,
-}
-
-impl SeriesResults {
-    /// Returns whether all trials have finished.
-    pub fn is_complete(&self) -> bool {
-        self.by_seed.len() as u64 == self.trial_count
-    }
-
-    /// Returns the seed and the values of each finished trial, ordered by seed.
-    pub fn trials(&self) -> impl Iterator<Item = (u64, &[f64])> {
-        let trials = self.by_seed.iter();
-        trials.map(|(seed, values)| (*seed, values.as_slice()))
-    }
-
-    /// Pools the values of all trials, or returns `None` if some have not finished.
-    pub fn complete_sample(&self) -> Option<Sample> {
-        let runs = self.trials().map(|(_, values)| values.iter().copied());
-        self.is_complete().then(|| Sample::from_runs(runs))
-    }
-}
-
-/// Consecutive trials of a series: the unit of work for a thread or a Web Worker.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct TrialBatch {
-    /// The cache ID of the series that the trials belong to.
-    pub series_id: u64,
-    /// The series, narrowed to the seeds of this batch.
-    pub trials: Series,
-}
-
-impl TrialBatch {
-    /// Runs the trials.
-    pub fn run(&self) -> BatchResults {
-        let Series {
-            scenario,
-            probe,
-            seeds,
-        } = &self.trials;
-        BatchResults {
-            series_id: self.series_id,
-            trials: seeds
-                .clone()
-                .map(|seed| (seed, probe.run(scenario, seed)))
-                .collect(),
-        }
-    }
-}
-
-/// The results of a [`TrialBatch`].
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct BatchResults {
-    /// The [`TrialBatch::series_id`] of the batch.
-    pub series_id: u64,
-    /// The seed and the values of each trial.
-    pub trials: Vec<(u64, Vec<f64>)>,
 }
 
 /// Serializes a scenario in the scenario language.

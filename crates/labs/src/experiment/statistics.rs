@@ -8,6 +8,8 @@
 use raftworks_sim::DelayDistribution;
 use raftworks_sim::{DistributionShape, SplitMix64};
 
+use super::Trial;
+
 /// Number of seconds in an average year of 365.25 days.
 pub const SECONDS_PER_YEAR: f64 = 365.25 * 24.0 * 3_600.0;
 
@@ -69,6 +71,16 @@ impl Sample {
         }
     }
 
+    /// Pools the values of some trials.
+    pub fn of(trials: &[Trial]) -> Sample {
+        Sample::from_runs(trials.iter().map(|trial| trial.values.iter().copied()))
+    }
+
+    /// Returns the number of values that are not infinite.
+    pub(crate) fn finite_count(&self) -> usize {
+        self.values.partition_point(|value| value.is_finite())
+    }
+
     /// Returns the values in ascending order.
     pub fn values(&self) -> &[f64] {
         &self.values
@@ -112,20 +124,6 @@ impl Sample {
             Statistic::Mean => self.mean(),
             Statistic::Quantile(fraction) => self.quantile(fraction),
         }
-    }
-
-    /// Returns the index of the run that has the value closest to `value`.
-    pub fn nearest_run(&self, value: f64) -> Option<usize> {
-        let above = self.values.partition_point(|other| *other < value);
-        let neighbors = above.checked_sub(1).into_iter().chain([above]);
-        let distance = |index: &usize| {
-            let distance = (self.values[*index] - value).abs();
-            // The difference of two infinite values is NaN.
-            if distance.is_nan() { 0.0 } else { distance }
-        };
-        let neighbors = neighbors.filter(|index| *index < self.values.len());
-        let nearest = neighbors.min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
-        Some(self.runs[nearest] as usize)
     }
 
     /// Returns the 95% confidence interval of a statistic, or NaNs if fewer than [`MIN_RUNS`] runs
@@ -208,11 +206,6 @@ impl Ratio {
     /// Returns whether the confidence interval excludes 1.
     pub fn is_significant(&self) -> bool {
         !self.value.is_nan() && (self.interval.0 > 1.0 || self.interval.1 < 1.0)
-    }
-
-    /// Returns whether the change is significant and rounds to at least 1%.
-    pub fn is_noticeable(&self) -> bool {
-        self.is_significant() && percent_change(self.value) >= 0.5
     }
 
     /// Returns whether the ratio can be stated as a percentage, which it cannot if one side is zero

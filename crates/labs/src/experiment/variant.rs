@@ -27,9 +27,25 @@ pub struct OverrideError {
 
 impl ScenarioVariant {
     /// Applies overrides to a scenario's text. A statement that may occur only once replaces the
-    /// scenario's own, and any other is appended.
+    /// scenario's own, a client replaces the most similar client, and any other line is appended.
     pub fn new(text: &str, overrides: &str) -> Result<ScenarioVariant, OverrideError> {
-        let parsed = parse_with_overrides(text, &overrides.replace(';', "\n"));
+        ScenarioVariant::replacing(text, overrides, overrides)
+    }
+
+    /// Applies overrides, after removing the client that is most similar to each in `pattern`.
+    fn replacing(
+        text: &str,
+        pattern: &str,
+        overrides: &str,
+    ) -> Result<ScenarioVariant, OverrideError> {
+        let mut lines: Vec<&str> = text.lines().collect();
+        for client in pattern.split([';', '\n']).filter(|line| is_client(line)) {
+            if let Some(index) = most_similar_client(&lines, client) {
+                lines[index] = "";
+            }
+        }
+
+        let parsed = parse_with_overrides(lines, &overrides.replace(';', "\n"));
         let scenario = parsed.map_err(|error| OverrideError {
             overrides: overrides.to_owned(),
             error: Box::new(error),
@@ -47,8 +63,7 @@ pub fn sets_seed(overrides: &str) -> bool {
     lines.any(|line| first_word(line) == Some("seed"))
 }
 
-fn parse_with_overrides(text: &str, overrides: &str) -> Result<Scenario, ParseError> {
-    let mut lines: Vec<&str> = text.lines().collect();
+fn parse_with_overrides(mut lines: Vec<&str>, overrides: &str) -> Result<Scenario, ParseError> {
     loop {
         let combined = [&lines.join("\n"), "\n", overrides].concat();
         let mut errors = Scenario::check(&combined).into_iter();
@@ -64,6 +79,23 @@ fn parse_with_overrides(text: &str, overrides: &str) -> Result<Scenario, ParseEr
             None => return Scenario::parse(&combined),
         }
     }
+}
+
+/// Returns the index of the first client that shares the most parameters, such as `near 2`.
+fn most_similar_client(lines: &[&str], client: &str) -> Option<usize> {
+    let wanted: Vec<&str> = client.split_whitespace().skip(1).collect();
+    let clients = (0..lines.len()).filter(|index| is_client(lines[*index]));
+    clients.min_by_key(|index| {
+        let words: Vec<&str> = lines[*index].split_whitespace().collect();
+        let missing = wanted
+            .windows(2)
+            .filter(|pair| !words.windows(2).any(|other| other == *pair));
+        missing.count()
+    })
+}
+
+fn is_client(line: &str) -> bool {
+    first_word(line) == Some("client")
 }
 
 fn first_word(line: &str) -> Option<&str> {
@@ -116,8 +148,10 @@ impl SweepParameter {
 
     /// Returns a variant of the scenario `text` for each value.
     pub fn variants(&self, text: &str) -> Result<Vec<ScenarioVariant>, OverrideError> {
+        // Every value must replace the same client, so the line without a value selects it.
+        let name = self.name();
         self.lines()
-            .map(|line| ScenarioVariant::new(text, &line))
+            .map(|line| ScenarioVariant::replacing(text, &name, &line))
             .collect()
     }
 }
@@ -149,6 +183,16 @@ mod tests {
         assert_eq!(parameter.lines().last().unwrap(), "latency 5ms");
         for invalid in ["latency 5ms", "", "a,b c,d", "latency 1ms,", "latency ,"] {
             assert_eq!(SweepParameter::parse(invalid), None, "{invalid}");
+        }
+    }
+
+    #[test]
+    fn a_sweep_replaces_the_same_client_for_every_value() {
+        let text = "client near 1 every 4ms\nclient near 2 every 9ms\n";
+        let sweep = SweepParameter::parse("client near 2 every 4ms,9ms,1ms").unwrap();
+        for (value, variant) in sweep.values.iter().zip(sweep.variants(text).unwrap()) {
+            let expected = Scenario::parse(&text.replace("9ms", value)).unwrap();
+            assert_eq!(*variant.scenario, expected);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Describes the user's cluster for the failover labs: its members, options, links and disks, but
+//! Describes the user's cluster for the failover lab: its members, options, links and disks, but
 //! not its clients, its logs or the servers and links that have failed.
 
 use std::ops::{Range, RangeInclusive};
@@ -8,8 +8,7 @@ use raftworks_scenario::{Scenario, ScenarioStep, ScenarioWorld};
 use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
     Action, ClusterSettings, DelayDistribution, DiskFault, DistributionShape, Fault, Host,
-    LinkChange, LinkSettings, MemberSettings, Quorums, Selector, ServerId, ServerOverride, Setting,
-    Time,
+    LinkChange, LinkSettings, Quorums, Selector, ServerId, ServerOverride, Setting, Time,
 };
 
 use super::leader_crash::TimeoutRange;
@@ -41,16 +40,18 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Takes the current settings from a world. During a membership change, it takes the new
-    /// members.
-    pub fn of(world: &ScenarioWorld) -> Cluster {
-        let mut settings = ClusterSettings {
+    /// Takes the settings that a scenario has after its steps at time zero.
+    pub fn at_start(scenario: Arc<Scenario>) -> Cluster {
+        let seed = scenario.seed;
+        let mut world = ScenarioWorld::new(scenario, seed);
+        while world.next_event_by(Time(0)).is_some() {}
+
+        let settings = ClusterSettings {
             clients: Vec::new(),
             logs: Vec::new(),
             application: None,
             ..world.settings().clone()
         };
-        settings.members = current_members(world).or(settings.members);
         let is_member = |host: &&Host| {
             let members = settings.members.as_ref();
             members.is_none_or(|members| {
@@ -68,14 +69,6 @@ impl Cluster {
             disks: disks.collect(),
             settings,
         }
-    }
-
-    /// Takes the settings that a scenario has after its steps at time zero.
-    pub fn at_start(scenario: Arc<Scenario>) -> Cluster {
-        let seed = scenario.seed;
-        let mut world = ScenarioWorld::new(scenario, seed);
-        while world.next_event_by(Time(0)).is_some() {}
-        Cluster::of(&world)
     }
 
     /// Returns the IDs of the voters.
@@ -105,16 +98,6 @@ impl Cluster {
     pub fn election_timeout(&self) -> TimeoutRange {
         let timeout = self.settings.election_timeout;
         (timeout.min_us, timeout.max_us)
-    }
-
-    /// Formats the election timeout range.
-    pub(super) fn election_timeout_text(&self) -> String {
-        let (min_us, max_us) = self.election_timeout();
-        crate::t!(
-            "elections-from-to",
-            duration = raftworks_view::i18n::duration(min_us),
-            other_duration = raftworks_view::i18n::duration(max_us)
-        )
     }
 
     /// Returns the heartbeat interval of the servers that have none of their own.
@@ -230,42 +213,6 @@ impl Cluster {
         self.heartbeat_us() < self.election_timeout().0 && (1..=self.settings.servers).all(is_valid)
     }
 
-    /// Returns the actions that give a running cluster with these settings the timers of `target`.
-    pub fn switch_timers_to(&self, target: &Cluster) -> Vec<Action> {
-        // A server refuses a heartbeat interval that is not shorter than its election timeout, so
-        // shorter intervals take effect before the new timeouts, and longer ones after them.
-        let mut phases: [Vec<Setting>; 3] = Default::default();
-        let mut set_heartbeat = |old_us: u64, new_us: u64, setting| {
-            phases[if new_us < old_us { 0 } else { 2 }]
-                .extend((new_us != old_us).then_some(setting));
-        };
-        let heartbeat_us = target.heartbeat_us();
-        set_heartbeat(
-            self.heartbeat_us(),
-            heartbeat_us,
-            Setting::Heartbeat(heartbeat_us),
-        );
-        let timeout = target.settings.election_timeout;
-        let is_new = timeout != self.settings.election_timeout;
-        let mut timeouts = Vec::from_iter(is_new.then_some(Setting::ElectionTimeout(timeout)));
-        for &(id, custom) in &self.settings.options.overrides {
-            match custom {
-                _ if target.settings.options.overrides.contains(&(id, custom)) => {}
-                ServerOverride::Heartbeat(old_us) => {
-                    let custom = ServerOverride::Heartbeat(heartbeat_us);
-                    set_heartbeat(old_us, heartbeat_us, Setting::Override(id, custom));
-                }
-                ServerOverride::ElectionTimeout(old) if old != timeout => {
-                    let custom = ServerOverride::ElectionTimeout(timeout);
-                    timeouts.push(Setting::Override(id, custom));
-                }
-                _ => {}
-            }
-        }
-        phases[1] = timeouts;
-        phases.into_iter().flatten().map(Action::Switch).collect()
-    }
-
     /// Returns a scenario that sets up this cluster, and is long enough for many elections.
     pub fn scenario(&self) -> Scenario {
         let timeouts_us = self.voters().into_iter().map(|id| {
@@ -352,25 +299,6 @@ impl Cluster {
     }
 }
 
-/// Returns the members according to the leader, or else the server with the most recent log.
-fn current_members(world: &ScenarioWorld) -> Option<MemberSettings> {
-    let members_of = |host: &Host| host.node().configuration().members().cloned();
-    let informed = world
-        .hosts()
-        .iter()
-        .filter(|host| members_of(host).is_some());
-    let members = members_of(informed.max_by_key(|host| {
-        let last = host.node().log().last();
-        (world.leader() == Some(host.id()), last.term, last.index)
-    })?)?;
-    let is_majority = members.quorums() == Quorums::majority(members.voters().len());
-    Some(MemberSettings {
-        voters: members.voters().to_vec(),
-        learners: members.learners().to_vec(),
-        quorums: (!is_majority).then(|| members.quorums()),
-    })
-}
-
 /// Returns the log-normal delay with this median and geometric standard deviation.
 fn log_normal(median_us: f64, spread: f64) -> DelayDistribution {
     let [min_us, max_us] = [median_us / spread, median_us * spread]
@@ -405,14 +333,13 @@ fn latency_p99_us(link: LinkSettings) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run_of;
 
     #[test]
-    fn changes_during_a_run_are_kept_and_failures_are_not() {
-        let text = "servers 5\nmembers 1 2 3\nlatency 1ms..3ms\nclient pause 50ms\n\
-                    link 1 <-> 2 3 latency 10ms jitter 1ms\nat 1s add learner 4\n\
-                    at 1s disk 2 latency 9ms\nat 1s switch pre-vote on\nat 2s crash 3\n";
-        let cluster = Cluster::of(run_of(text, 2_500_000).world());
+    fn initial_changes_are_kept_and_failures_are_not() {
+        let text = "servers 5\nmembers 1 2 3 learners 4\nlatency 1ms..3ms\nclient pause 50ms\n\
+                    link 1 <-> 2 3 latency 10ms jitter 1ms\n\
+                    at 0s disk 2 latency 9ms\nat 0s switch pre-vote on\nat 0s crash 3\n";
+        let cluster = Cluster::at_start(Scenario::parse(text).unwrap().into());
         let times_us = [
             cluster.round_trip_us(),
             cluster.round_trip_p99_us(),
@@ -430,23 +357,5 @@ mod tests {
         assert!(!text.contains("crash") && !text.contains("client"));
         let parsed = Arc::new(Scenario::parse(&text).unwrap());
         assert_eq!(Cluster::at_start(parsed), cluster);
-    }
-
-    #[test]
-    fn timers_are_switched_in_an_order_that_servers_accept() {
-        let text = "servers 3\nserver 2 heartbeat 140ms\nserver 3 election-timeout 60ms..70ms\n";
-        for (heartbeat_us, min_us) in [(10_000, 30_000), (100_000, 120_000), (500_000, 2_000_000)] {
-            let mut world = run_of(text, 0).world().clone();
-            let cluster = Cluster::of(&world);
-            let mut target = cluster.clone().with_election_timeout((min_us, 2 * min_us));
-            target.set_heartbeat(heartbeat_us);
-            for action in cluster.switch_timers_to(&target) {
-                world.act(Time(0), action);
-            }
-            for config in world.hosts().iter().map(|host| host.node().config()) {
-                let timers = (config.heartbeat_interval_us, config.election_timeout_min_us);
-                assert_eq!(timers, (heartbeat_us, min_us));
-            }
-        }
     }
 }

@@ -7,12 +7,14 @@ use std::sync::Arc;
 
 use raftworks_scenario::{ParseError, Scenario};
 use raftworks_sim::DelayDistribution;
+use raftworks_view::describe::NO_VALUE;
 
 use super::cluster::DISK_SPREAD;
 use crate::experiment::charts::CdfCurve;
+use crate::experiment::labels::number;
 use crate::experiment::outage::ElectionEnd;
 use crate::experiment::statistics::{Sample, Statistic};
-use crate::experiment::{Probe, Series, SeriesResults, TrialSource};
+use crate::experiment::{Probe, Series};
 
 /// The number of crashes that are simulated for an [`ElectionTiming`], as in the paper.
 pub const CRASHES: u64 = 1_000;
@@ -124,17 +126,13 @@ impl FailoverCase {
     }
 }
 
-/// The results of a [`FailoverCase`] so far.
+/// The results of a [`FailoverCase`].
 #[derive(Clone, PartialEq, Debug)]
 pub struct FailoverResults {
     /// The configuration that was measured.
     pub case: FailoverCase,
     /// The election time of each finished run.
     pub times_ms: Sample,
-    /// The mean number of messages per failover.
-    pub mean_messages: f64,
-    /// Whether all runs have finished.
-    pub is_complete: bool,
 }
 
 /// The outcome of comparing results with the published ones.
@@ -153,38 +151,6 @@ pub enum Agreement {
 }
 
 impl FailoverResults {
-    /// Requests the trials of each case. Returns `None` if a case's scenario is invalid.
-    pub fn request(
-        cases: Vec<FailoverCase>,
-        seeds: Option<&Range<u64>>,
-        trials: &mut dyn TrialSource,
-    ) -> Option<Vec<FailoverResults>> {
-        let series = cases.iter().map(|case| case.series(seeds).ok());
-        let results = trials.results(&series.collect::<Option<Vec<Series>>>()?);
-        let cases = cases.into_iter().zip(&results);
-        Some(
-            cases
-                .map(|(case, results)| FailoverResults::new(case, results))
-                .collect(),
-        )
-    }
-
-    fn new(case: FailoverCase, results: &SeriesResults) -> FailoverResults {
-        let (mut times_ms, mut total_messages) = (Vec::new(), 0.0);
-        for (_, values) in results.trials() {
-            if let [time_ms, messages] = *values {
-                times_ms.push(time_ms);
-                total_messages += messages;
-            }
-        }
-        FailoverResults {
-            case,
-            mean_messages: total_messages / times_ms.len().max(1) as f64,
-            times_ms: Sample::new(times_ms),
-            is_complete: results.is_complete(),
-        }
-    }
-
     /// Compares the results with the published ones.
     pub fn agreement(&self) -> Agreement {
         let matches = |value: &PublishedValue| {
@@ -207,8 +173,26 @@ impl FailoverResults {
         }
     }
 
+    /// Formats a statistic in milliseconds, with its published value in parentheses.
+    pub fn comparison(&self, statistic: Statistic) -> String {
+        let simulated = match statistic {
+            Statistic::Quantile(0.99..) if self.times_ms.p99().is_none() => NO_VALUE.to_owned(),
+            _ => number(self.times_ms.get(statistic)),
+        };
+        match self.case.published_ms(statistic) {
+            Some(published) => format!("{simulated} ({})", number(published)),
+            None => simulated,
+        }
+    }
+
+    /// Returns the case's name without "(lower half)", and with an en dash in its range.
+    pub(super) fn short_name(&self) -> String {
+        let name = self.case.name.split(" (").next().unwrap_or_default();
+        name.replace('-', "\u{2013}")
+    }
+
     /// Returns the curve of the failover times, with the published quantiles.
-    pub(super) fn curve(&self, name: String) -> CdfCurve<'_> {
+    pub(super) fn curve(&self) -> CdfCurve<'_> {
         let published = self
             .case
             .published
@@ -218,7 +202,7 @@ impl FailoverResults {
                 Statistic::Mean => None,
             });
         CdfCurve {
-            name,
+            name: self.short_name(),
             sample: &self.times_ms,
             published: published.collect(),
         }

@@ -65,7 +65,7 @@ const FIGURE_16: [(u64, u64, [f64; 3]); 11] = [
 
 /// The number of curves in the upper half of Figure 16, which varies the amount of randomness.
 /// The lower half scales the whole range.
-pub(super) const UPPER_HALF_LEN: usize = 6;
+const UPPER_HALF_LEN: usize = 6;
 
 /// The timer jitter of real machines. Without it, servers with equal timeouts would split the vote
 /// forever.
@@ -164,11 +164,8 @@ fn quantile(fraction: f64, ms: f64, tolerance: f64) -> PublishedValue {
 
 #[cfg(test)]
 mod tests {
-    use serde::Serialize;
-    use serde::de::DeserializeOwned;
 
     use super::*;
-    use crate::experiment::TrialBatch;
     use crate::experiment::statistics::Sample;
     use crate::failover::leader_crash::{Agreement, FailoverResults};
 
@@ -176,15 +173,11 @@ mod tests {
     fn a_result_differs_only_beyond_sampling_error() {
         // About one election in ten has a split vote here, so p90 jumps between two clusters.
         let mut case = figure_16_case(4);
-        let series = case.series(None).unwrap();
-        let times_ms = (777_000..778_000).map(|seed| series.probe.run(&series.scenario, seed)[0]);
-        let times_ms = Sample::new(times_ms);
+        let times_ms = Sample::of(&case.series(Some(&(777_000..778_000))).unwrap().run());
         let agreement = |case: &FailoverCase| {
             let results = FailoverResults {
                 case: case.clone(),
                 times_ms: times_ms.clone(),
-                mean_messages: 0.0,
-                is_complete: true,
             };
             results.agreement()
         };
@@ -199,11 +192,9 @@ mod tests {
             .into_iter()
             .flat_map(FailoverPreset::cases)
         {
-            let series = case.series(None).unwrap();
             // A tenth of the runs and twice the tolerance are enough to catch a change.
             let seeds = 0..case.runs.div_ceil(10).max(50);
-            let times_ms =
-                Sample::new(seeds.map(|seed| series.probe.run(&series.scenario, seed)[0]));
+            let times_ms = Sample::of(&case.series(Some(&seeds)).unwrap().run());
             if let Some(published) = case.published.first() {
                 let ms = times_ms.get(published.statistic);
                 let deviation = (ms / published.ms - 1.0).abs();
@@ -216,11 +207,7 @@ mod tests {
         }
     }
 
-    fn round_trip<T: Serialize + DeserializeOwned>(message: &T) -> T {
-        postcard::from_bytes(&postcard::to_allocvec(message).unwrap()).unwrap()
-    }
-
-    /// A Web Worker receives its trials and sends their results in serialized form.
+    /// A Web Worker receives its trials in serialized form.
     #[test]
     fn trials_give_the_same_results_in_a_worker() {
         let cases = FailoverPreset::ALL
@@ -236,12 +223,9 @@ mod tests {
             .chain([no_time.case_with_time_limit(50_000, 1)])
         {
             let trials = case.series(Some(&(u64::MAX - 2..u64::MAX))).unwrap();
-            let batch = TrialBatch {
-                series_id: 3,
-                trials,
-            };
-            let results = round_trip(&batch).run();
-            assert_eq!(round_trip(&results), batch.run());
+            let sent = serde_json::to_string(&trials).unwrap();
+            let received: crate::experiment::Series = serde_json::from_str(&sent).unwrap();
+            assert_eq!(received.run(), trials.run());
         }
     }
 }

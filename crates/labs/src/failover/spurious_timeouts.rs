@@ -161,7 +161,8 @@ mod tests {
     fn the_bound_counts_streaks_of_lost_heartbeats() {
         let per_year = |settings: &str| {
             let text = format!("servers 2\nlatency 1ms\nelection-timeout 180ms\n{settings}\n");
-            spurious_timeouts_per_year(&Cluster::of(crate::run_of(&text, 0).world())).round() as u64
+            let scenario = raftworks_scenario::Scenario::parse(&text).unwrap();
+            spurious_timeouts_per_year(&Cluster::at_start(scenario.into())).round() as u64
         };
         assert_eq!(per_year("loss 1%"), 631);
         assert_eq!(per_year("link 1 -> 2 corrupt 1%"), 631);

@@ -3,21 +3,18 @@
 //! The shortest timeout is calculated: it must outlast enough lost or late heartbeats that there is
 //! at most one spurious timeout per year. The width of the range is found by simulation, as the
 //! candidate with the lowest mean failover time. The winner is then compared with the current range
-//! on fresh seeds, and recommended only if it is better.
+//! on fresh seeds, and recommended only if it is better. Both ends of a candidate are rounded up,
+//! because the inputs are estimates.
 
-use raftworks_sim::{Action, Setting};
+use raftworks_sim::Setting;
 use raftworks_view::i18n;
 
 use super::cluster::{Cluster, MAX_TIME_US};
 use super::etcd::{EtcdTimers, MIN_HEARTBEATS};
 use super::leader_crash::TimeoutRange;
 use super::spurious_timeouts::spurious_timeouts_per_year;
-use crate::experiment::charts::{
-    AxisScale, AxisTitles, AxisUnit, Band, Bar, Chart, ChartSize, threshold_chart, with_bars,
-};
-use crate::experiment::csv::{CsvWriter, format_number};
 use crate::experiment::statistics::{SECONDS_PER_YEAR, Sample, Statistic};
-use crate::experiment::{Experiment, ExperimentReport, Probe, Series, TrialSource};
+use crate::experiment::{Probe, Series, Trial};
 use crate::t;
 
 /// The highest acceptable number of spurious timeouts per year.
@@ -33,6 +30,9 @@ const MAX_MIN_TIMEOUT_MS: u64 = 60_000;
 const MIN_LOSS_PPM: u32 = 1_000;
 /// The number of runs in which a healthy leader is watched.
 const WATCHED_RUNS: u64 = 10;
+
+/// A function that runs series, and returns the trials of each.
+pub type RunTrials = fn(&[Series]) -> Result<Vec<Vec<Trial>>, String>;
 
 /// The experiment that looks for a better election timeout.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -122,11 +122,15 @@ impl TimeoutSearch {
                 .map(EtcdTimers::range)
                 .collect();
         }
-        let ranges = RANGE_WIDTHS.map(|width| {
-            let max_us = min_us + (width * vote_us).next_multiple_of(1_000);
-            (min_us, max_us.min(MAX_TIME_US))
-        });
-        ranges.into()
+
+        let min_us = round_up_us(min_us);
+        let mut ranges = Vec::new();
+        for width in RANGE_WIDTHS {
+            let max_us = round_up_us(min_us + width * vote_us);
+            ranges.push((min_us, max_us.min(MAX_TIME_US)));
+        }
+        ranges.dedup();
+        ranges
     }
 
     /// Finds the shortest whole number of milliseconds above `floor_us` that is safe as a timeout.
@@ -155,72 +159,64 @@ impl TimeoutSearch {
     }
 
     /// Returns the candidate with the fewest incomplete failovers, and then the lowest mean.
-    /// Returns `None` while trials are pending.
-    fn fastest(&self, ranges: &[TimeoutRange], trials: &mut dyn TrialSource) -> Option<Cluster> {
-        let with_range = |range: &TimeoutRange| self.base().with_election_timeout(*range);
+    fn fastest(&self, ranges: &[TimeoutRange], run: RunTrials) -> Result<Option<Cluster>, String> {
+        // The winner is assessed on other seeds, so that its luck here does not count.
         let seeds = self.crashes..self.crashes + self.crashes / 2;
-        let series = ranges
+        let clusters: Vec<Cluster> = ranges
             .iter()
-            .map(|range| with_range(range).series(Probe::LeaderCrash, seeds.clone()));
-        let mut costs = Vec::new();
-        for (results, range) in trials
-            .results(&series.collect::<Vec<Series>>())
+            .map(|range| self.base().with_election_timeout(*range))
+            .collect();
+        let series: Vec<Series> = clusters
             .iter()
-            .zip(ranges)
-        {
-            let sample = results.complete_sample()?;
-            let finite = sample.values().iter().filter(|ms| ms.is_finite());
-            let incomplete = sample.values().len() - finite.clone().count();
-            costs.push((incomplete, finite.sum::<f64>() as u64, range));
-        }
-        costs.into_iter().min().map(|(.., range)| with_range(range))
+            .map(|cluster| cluster.series(Probe::LeaderCrash, seeds.clone()))
+            .collect();
+
+        let best = clusters
+            .into_iter()
+            .zip(run(&series)?)
+            .min_by_key(|(_, trials)| {
+                let sample = Sample::of(trials);
+                let (complete, incomplete) = sample.values().split_at(sample.finite_count());
+                (incomplete.len(), complete.iter().sum::<f64>() as u64)
+            });
+        Ok(best.map(|(cluster, _)| cluster))
     }
 
-    fn assess(&self, cluster: Cluster, trials: &mut dyn TrialSource) -> Option<TimeoutAssessment> {
-        let results = trials.results(&[
+    fn assess(&self, cluster: Cluster, run: RunTrials) -> Result<TimeoutAssessment, String> {
+        let results = run(&[
             cluster.series(Probe::LeaderCrash, 0..self.crashes),
             cluster.series(Probe::HealthyLeader, 0..WATCHED_RUNS),
-        ]);
-        let [crashes, watched] = &results[..] else {
-            return None;
-        };
+        ])?;
+
         // The bound misses causes other than the network, such as a limit on the message rate.
-        let total = |index: usize| {
-            watched
-                .trials()
-                .map(|(_, values)| values[index])
-                .sum::<f64>()
-        };
-        let simulated_per_year = total(0) / total(1).max(1e-6) * SECONDS_PER_YEAR;
-        Some(TimeoutAssessment {
-            failover_ms: crashes
-                .complete_sample()
-                .filter(|_| watched.is_complete())?,
+        let timeouts: f64 = results[1].iter().flat_map(|trial| &trial.values).sum();
+        let seconds: f64 = results[1].iter().map(|trial| trial.seconds).sum();
+        let simulated_per_year = timeouts / seconds.max(1e-6) * SECONDS_PER_YEAR;
+
+        Ok(TimeoutAssessment {
+            failover_ms: Sample::of(&results[0]),
             spurious_per_year: spurious_timeouts_per_year(&cluster).max(simulated_per_year),
             cluster,
         })
     }
-}
 
-impl Experiment for TimeoutSearch {
-    type Report = TimeoutReport;
-
-    fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<TimeoutReport> {
+    /// Performs the search. It fails only if `run` does.
+    pub fn report(&self, run: RunTrials) -> Result<TimeoutReport, String> {
         let mut report = TimeoutReport {
             advice: TimeoutAdvice::NoQuorumAfterCrash,
             best: None,
             current: None,
         };
         if !self.cluster.has_quorum_without_leader() {
-            return Some(report);
+            return Ok(report);
         }
         if self.has_current {
-            report.current = Some(self.assess(self.cluster.clone(), trials)?);
+            report.current = Some(self.assess(self.cluster.clone(), run)?);
         }
-        let candidates = self.candidates();
+
         report.advice = TimeoutAdvice::Unreliable;
-        if !candidates.is_empty() {
-            let best = self.assess(self.fastest(&candidates, trials)?, trials)?;
+        if let Some(fastest) = self.fastest(&self.candidates(), run)? {
+            let best = self.assess(fastest, run)?;
             if !best.fails_over() {
                 report.advice = TimeoutAdvice::NoFailover;
             } else if best.is_stable() {
@@ -233,8 +229,15 @@ impl Experiment for TimeoutSearch {
         if report.best.is_none() && report.current.as_ref().is_some_and(is_fine) {
             report.advice = TimeoutAdvice::Keep;
         }
-        Some(report)
+        Ok(report)
     }
+}
+
+/// Rounds a timeout up to whole milliseconds in the series 100, 120, …, 200, 250, …, 1000, 1200.
+fn round_up_us(us: u64) -> u64 {
+    let power = 10_u64.pow(us.max(1).ilog10());
+    let step = if us < 2 * power { power / 5 } else { power / 2 };
+    us.next_multiple_of(step.max(1_000))
 }
 
 /// Chooses between a usable candidate and the current range.
@@ -279,14 +282,6 @@ impl TimeoutReport {
             .filter(|_| self.advice != TimeoutAdvice::Keep)
     }
 
-    /// Returns the actions that give `running` the recommended timers, if there are any.
-    pub fn actions(&self, running: &Cluster) -> Vec<Action> {
-        let recommended = self.recommended();
-        recommended.map_or(Vec::new(), |assessment| {
-            running.switch_timers_to(&assessment.cluster)
-        })
-    }
-
     /// Returns the per-server timers of `running` that must be removed to follow the advice.
     pub fn obsolete_overrides(&self, running: &Cluster) -> Vec<Setting> {
         let Some(chosen) = self.recommended().or(self.current.as_ref()) else {
@@ -297,44 +292,17 @@ impl TimeoutReport {
         overrides
     }
 
-    /// Says what the advice means for the per-server timers of `running`, each of which is
-    /// formatted by `name`.
-    pub fn describe_overrides(
-        &self,
-        running: &Cluster,
-        name: fn(&Setting) -> String,
-    ) -> Vec<String> {
+    /// Says what the advice means for the per-server timers of `running`.
+    pub fn describe_overrides(&self, running: &Cluster) -> Vec<String> {
         let (obsolete, mut kept) = (self.obsolete_overrides(running), running.timer_overrides());
         kept.retain(|setting| !obsolete.contains(setting));
         let list = |settings: Vec<Setting>| {
-            let lines: Vec<String> = settings.iter().map(name).collect();
+            let lines: Vec<String> = settings.iter().map(Setting::to_string).collect();
             (!lines.is_empty()).then(|| lines.join("; "))
         };
         let obsolete = list(obsolete).map(|settings| t!("timeouts-remove-overrides", settings));
         let kept = list(kept).map(|settings| t!("timeouts-keep-overrides", settings));
         obsolete.into_iter().chain(kept).collect()
-    }
-
-    /// Draws how often each timeout expires spuriously, with the assessed ranges as bands.
-    fn spurious_chart(&self, chosen: &TimeoutAssessment, size: ChartSize) -> Chart {
-        let bands = self
-            .assessments()
-            .into_iter()
-            .map(|(label, assessment)| Band {
-                label: t!("timeouts-band", label, count = assessment.spurious_text()),
-                range: assessment.range_ms(),
-                rate: assessment.spurious_bound(),
-            });
-        let bands: Vec<Band> = bands.collect();
-        let ends: Vec<f64> = bands.iter().map(|band| band.range.1).collect();
-        let scale = AxisScale::from_zero(&ends, AxisUnit::Milliseconds);
-        let titles = AxisTitles {
-            x: scale.title(t!("timeouts-axis")),
-            y: t!("timeouts-spurious-chart").to_owned(),
-        };
-        let rate = |ms| chosen.spurious_with_fixed_timeout(ms);
-        let limit = (MAX_SPURIOUS_PER_YEAR, t!("timeouts-limit"));
-        threshold_chart(&titles, &scale, rate, limit, &bands, size)
     }
 
     /// Returns the assessed ranges with their labels, starting with the one to use.
@@ -358,80 +326,6 @@ impl TimeoutReport {
     }
 }
 
-impl ExperimentReport for TimeoutReport {
-    /// Draws both sides of the trade-off: the spurious timeouts, and the failover times below them.
-    fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let assessments = self.assessments();
-        let (_, chosen) = assessments.first()?;
-        let bars = assessments.iter().map(|(label, assessment)| Bar {
-            label: (*label).to_owned(),
-            value: assessment.failover_ms.quantile(0.5),
-            text: assessment.median_failover_text(),
-        });
-        let bars: Vec<Bar> = bars.collect();
-        let spurious = |size| self.spurious_chart(chosen, size);
-        Some(with_bars(
-            t!("timeouts-failover-chart"),
-            &bars,
-            size,
-            spurious,
-        ))
-    }
-
-    fn reading(&self) -> Option<String> {
-        let numbers = |assessment: &TimeoutAssessment| {
-            (
-                assessment.spurious_text(),
-                assessment.median_failover_text(),
-            )
-        };
-        Some(match (self.recommended(), &self.current) {
-            (Some(best), Some(current)) => {
-                let ((count, median), (old_count, old_median)) = (numbers(best), numbers(current));
-                t!(
-                    "timeouts-reading-change",
-                    count,
-                    median,
-                    old_count,
-                    old_median
-                )
-            }
-            (best, current) => {
-                let chosen = best.or(current.as_ref())?;
-                let (count, median) = numbers(chosen);
-                t!(
-                    "timeouts-reading",
-                    range = chosen.range_text(),
-                    count,
-                    median
-                )
-            }
-        })
-    }
-
-    fn to_csv(&self) -> String {
-        let mut csv = CsvWriter::with_header([
-            "min_timeout_ms",
-            "max_timeout_ms",
-            "p50",
-            "p90",
-            "p99",
-            "spurious_per_year",
-        ]);
-        for (_, assessment) in self.assessments() {
-            let range_ms = <[f64; 2]>::from(assessment.range_ms());
-            let quantiles =
-                [0.5, 0.9, 0.99].map(|fraction| assessment.failover_ms.quantile(fraction));
-            let numbers = range_ms
-                .into_iter()
-                .chain(quantiles)
-                .chain([assessment.spurious_per_year]);
-            csv.row(numbers.map(format_number));
-        }
-        csv.finish()
-    }
-}
-
 impl TimeoutAssessment {
     /// Formats the spurious timeouts per year, rounded up to two significant digits.
     pub fn spurious_text(&self) -> String {
@@ -441,29 +335,6 @@ impl TimeoutAssessment {
     fn spurious_bound(&self) -> f64 {
         let unit = 10_f64.powf(self.spurious_per_year.max(1.0).log10().floor() - 1.0);
         (self.spurious_per_year / unit).ceil() * unit
-    }
-
-    /// Formats the range.
-    pub(super) fn range_text(&self) -> String {
-        self.cluster.election_timeout_text()
-    }
-
-    fn range_ms(&self) -> (f64, f64) {
-        let (min_us, max_us) = self.cluster.election_timeout();
-        (min_us as f64 / 1_000.0, max_us as f64 / 1_000.0)
-    }
-
-    fn median_failover_text(&self) -> String {
-        AxisUnit::Milliseconds.format(self.failover_ms.quantile(0.5))
-    }
-
-    /// Returns the bound on spurious timeouts per year if every timeout were `timeout_ms`, or `None`
-    /// if that is not longer than the heartbeat interval.
-    fn spurious_with_fixed_timeout(&self, timeout_ms: f64) -> Option<f64> {
-        let us = (timeout_ms * 1_000.0) as u64;
-        (us > self.cluster.longest_heartbeat_us()).then(|| {
-            spurious_timeouts_per_year(&self.cluster.clone().with_election_timeout((us, us)))
-        })
     }
 
     fn is_stable(&self) -> bool {
@@ -478,16 +349,27 @@ impl TimeoutAssessment {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::report_of;
+    use crate::experiment::run_all;
 
     fn report(text: &str) -> TimeoutReport {
         let search = TimeoutSearch {
-            cluster: Cluster::of(crate::run_of(text, 0).world()),
+            cluster: Cluster::at_start(raftworks_scenario::Scenario::parse(text).unwrap().into()),
             has_current: true,
             for_etcd: false,
             crashes: 50,
         };
-        report_of::<TimeoutSearch>(search).unwrap()
+        search.report(|series| Ok(run_all(series))).unwrap()
+    }
+
+    #[test]
+    fn the_advice_is_rounded_up() {
+        let rounded_ms =
+            [3_100, 151_000, 200_000, 401_000, 1_010_000].map(|us| round_up_us(us) / 1_000);
+        assert_eq!(rounded_ms, [4, 160, 200, 450, 1_200]);
+
+        let best = report("latency 10ms..20ms\nloss 1%").best.unwrap();
+        let (min_us, max_us) = best.cluster.election_timeout();
+        assert_eq!((min_us % 50_000, max_us % 50_000), (0, 0));
     }
 
     #[test]
@@ -507,7 +389,7 @@ mod tests {
             best.unwrap().cluster.election_timeout().0
         };
         assert!(min_us("server 2 heartbeat 140ms") > 4 * 140_000);
-        assert!(min_us("option poll-delay 30ms") >= min_us("") + 30_000);
+        assert!(min_us("option poll-delay 50ms") >= min_us("") + 50_000);
     }
 
     #[test]

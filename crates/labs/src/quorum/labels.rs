@@ -1,43 +1,27 @@
-//! Writes the text that tells the user how many servers are down and how many more can
-//! fail.
+//! Formats an availability, which is a fraction from 0 to 1.
 
-use raftworks_sim::ServerId;
-use raftworks_view::describe::{capitalize, number_word, servers};
+use raftworks_view::i18n::decimal;
 
+use crate::experiment::statistics::SECONDS_PER_YEAR;
 use crate::t;
 
-/// Says how many servers are down, or returns `None` if all are running.
-pub fn servers_down(count: usize) -> Option<String> {
-    match count {
-        0 => None,
-        1 => Some(t!("quorum-one-down").to_owned()),
-        _ => Some(capitalize(&t!(
-            "quorum-many-down",
-            off = number_word(count)
-        ))),
+/// Formats an availability as a percentage, with enough digits to tell it from 100%.
+pub fn format_availability(availability: f64) -> String {
+    let percent = availability * 100.0;
+    match (4..=10).find(|digits| 100.0 - percent >= 0.1_f64.powi(*digits)) {
+        Some(digits) => format!("{percent:.*}%", digits as usize),
+        None => ">99.9999999999%".to_owned(),
     }
 }
 
-/// Describes the fault tolerance of a cluster in which `down` of the `voters` have failed and
-/// `remaining` more failures are tolerated. If no more are, it names the `critical` servers.
-pub fn fault_tolerance(
-    voters: usize,
-    down: usize,
-    remaining: usize,
-    critical: &[ServerId],
-) -> String {
-    match (remaining, down) {
-        (1, 0) => t!("quorum-tolerates-one", voters = number_word(voters)),
-        (1.., 0) => t!(
-            "quorum-tolerates-many",
-            more = number_word(remaining),
-            voters = number_word(voters)
-        ),
-        (1, _) => t!("quorum-one-more").to_owned(),
-        (1.., _) => t!("quorum-more", more = number_word(remaining)),
-        (0, 0) if critical.len() == voters => t!("quorum-all-are-needed").to_owned(),
-        _ if critical.len() == voters - down => t!("quorum-each-is-needed").to_owned(),
-        _ if critical.len() == 1 => t!("quorum-is-needed", servers = servers(critical)),
-        _ => t!("quorum-are-needed", servers = servers(critical)),
+/// Formats the downtime per year in the largest unit that fits.
+pub fn format_downtime(availability: f64) -> String {
+    let seconds = (1.0 - availability) * SECONDS_PER_YEAR;
+    match seconds {
+        ..1.0 => t!("quorum-under-a-second").to_owned(),
+        ..60.0 => t!("quorum-in-seconds", value = decimal(seconds, 0)),
+        ..3_600.0 => t!("quorum-in-minutes", value = decimal(seconds / 60.0, 0)),
+        ..172_800.0 => t!("quorum-in-hours", value = decimal(seconds / 3_600.0, 1)),
+        _ => t!("quorum-in-days", value = decimal(seconds / 86_400.0, 1)),
     }
 }

@@ -1,8 +1,10 @@
 //! Plans a membership change and reports the fault tolerance after each step.
 //!
-//! New servers join as learners before they vote (dissertation §4.2.1). Voters are added before any
-//! are removed, so the fault tolerance never drops below the lower of its initial and final values.
-//! Servers that have already failed count against it.
+//! Voters that are down leave first, because they enlarge the quorum without helping to reach it.
+//! If one of three voters is down, adding a fourth would make all three running servers necessary.
+//!
+//! New servers then join as learners before they vote (dissertation §4.2.1). Running voters leave
+//! last, so the fault tolerance never drops below the lower of its initial and final values.
 
 use std::fmt;
 
@@ -11,8 +13,7 @@ use raftworks_sim::{
     Selector, ServerId,
 };
 
-use crate::quorum::state::ClusterState;
-use crate::quorum::tolerance::{QuorumSystem, TooManyVoters};
+use crate::quorum::tolerance::{Failures, QuorumSystem, TooManyVoters};
 
 /// The method used to change the membership.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -45,8 +46,6 @@ pub struct MembershipStep {
     pub voters: usize,
     /// Number of further voter failures that are tolerated in the worst case.
     pub fault_tolerance: usize,
-    /// The fault tolerance before the step.
-    pub fault_tolerance_before: usize,
     /// Availability, from 0 to 1, if the cluster remained in this configuration and the servers
     /// that are down stayed down.
     pub availability: f64,
@@ -100,87 +99,60 @@ impl From<TooManyVoters> for PlanError {
 
 /// Returns the steps that change the voters of `from` to `to`.
 ///
-/// Faulty servers are removed first. The leader is removed last, because that forces an election.
-/// `failure_probability` is the fraction of the time that each server is down.
-///
 /// # Errors
 ///
-/// Fails if `to` is not a valid set of voters, a single-server change would be unsafe, the faults
-/// in `state` prevent a step, or there are too many voters to analyze.
+/// Fails if `to` is not a valid set of voters, a single-server change would be unsafe, the servers
+/// that are down prevent a step, or there are too many voters to analyze.
 pub fn plan(
-    from: &Configuration,
+    from: &Members,
     to: &[ServerId],
     strategy: ChangeStrategy,
-    state: &ClusterState,
-    failure_probability: f64,
+    failures: &Failures,
 ) -> Result<Vec<MembershipStep>, PlanError> {
     let target = Members::new(to.to_vec())?;
-    let Some(current) = from.members() else {
-        return Ok(Vec::new());
-    };
-    if let Some(server) = from.locked_out().find(|id| to.contains(id)) {
-        return Err(ConfigurationError::LockedOut { server }.into());
-    }
-    if !from.is_joint() && current.voters() == target.voters() {
+    if from.voters() == target.voters() {
         return Ok(Vec::new());
     }
-    let quorums = QuorumSystem::of(from)?;
-    let tolerance = state
-        .assess(&quorums)
-        .ok()
-        .filter(|_| state.leader_commits(&quorums));
+
+    let quorums = QuorumSystem::of(&from.clone().into())?;
+    let tolerance = quorums.remaining_fault_tolerance(&failures.down);
     let mut planner = Planner {
-        members: settings_of(current),
-        fault_tolerance: tolerance.ok_or(PlanError::Unavailable)?.remaining,
-        // Each step waits for the previous one to be replicated.
-        state: state.clone().with_equal_logs(),
-        failure_probability,
+        members: settings_of(from),
+        fault_tolerance: tolerance.ok_or(PlanError::Unavailable)?,
+        failures,
         steps: Vec::new(),
     };
-    if from.is_joint() {
-        let needs_request = from.leave() == Leave::OnRequest;
-        planner.push_step(
-            needs_request.then_some(MemberChange::Leave),
-            &current.clone().into(),
-        )?;
-    }
-    let difference = |left: &Members, right: &Members| -> Vec<ServerId> {
-        let left = left.voters().iter().copied();
-        left.filter(|id| !right.voters().contains(id)).collect()
-    };
-    let (joining, mut leaving) = (difference(&target, current), difference(current, &target));
-    if let Some(&id) = joining.iter().find(|id| !state.can_replicate_to(**id)) {
+
+    let joining = voters_only_in(&target, from);
+    if let Some(&id) = joining.iter().find(|id| failures.down.contains(id)) {
         return Err(PlanError::CannotCatchUp(id));
     }
-    leaving.sort_by_key(|&id| (Some(id) == state.leader(), state.can_replicate_to(id)));
-    planner.add_learners(&joining)?;
+
     match strategy {
         ChangeStrategy::SingleServer => {
-            for id in joining {
-                planner.change_one_voter(
-                    MemberChange::AddVoter(Selector::Server(id)),
-                    |members| {
-                        members.voters.push(id);
-                        members.learners.retain(|other| *other != id);
-                    },
-                )?;
-            }
-            for id in leaving {
-                planner.change_one_voter(
-                    MemberChange::Remove(Selector::Server(id)),
-                    |members| {
-                        members.voters.retain(|other| *other != id);
-                    },
-                )?;
-            }
+            let leaving = voters_only_in(from, &target).into_iter();
+            let (dead, running): (Vec<_>, Vec<_>) =
+                leaving.partition(|id| failures.down.contains(id));
+            planner.remove_voters(&dead)?;
+            planner.add_learners(&joining)?;
+            planner.promote(&joining)?;
+            planner.remove_voters(&running)?;
         }
-        ChangeStrategy::JointConsensus if joining.is_empty() && leaving.is_empty() => {}
-        ChangeStrategy::JointConsensus => planner.change_jointly(&target)?,
+        ChangeStrategy::JointConsensus => {
+            // The dead voters are not among the new ones, so they never enlarge a quorum.
+            planner.add_learners(&joining)?;
+            planner.change_jointly(&target)?;
+        }
     }
     Ok(planner.steps)
 }
 
-pub(super) fn settings_of(members: &Members) -> MemberSettings {
+fn voters_only_in(members: &Members, other: &Members) -> Vec<ServerId> {
+    let voters = members.voters().iter().copied();
+    voters.filter(|id| !other.voters().contains(id)).collect()
+}
+
+fn settings_of(members: &Members) -> MemberSettings {
     let majority = Quorums::majority(members.voters().len());
     MemberSettings {
         voters: members.voters().to_vec(),
@@ -190,26 +162,23 @@ pub(super) fn settings_of(members: &Members) -> MemberSettings {
 }
 
 /// A plan under construction, with the membership after its last step.
-struct Planner {
+struct Planner<'a> {
     members: MemberSettings,
     fault_tolerance: usize,
-    state: ClusterState,
-    failure_probability: f64,
+    failures: &'a Failures,
     steps: Vec<MembershipStep>,
 }
 
-impl Planner {
+impl Planner<'_> {
     /// Appends a step that results in configuration `next`.
     fn push_step(
         &mut self,
         change: Option<MemberChange>,
         next: &Configuration,
     ) -> Result<(), PlanError> {
-        let quorums = QuorumSystem::of(next)?.without_candidates(self.state.cannot_lead());
-        // The leader must commit the step, even one that removes it.
-        let is_committed = self.state.leader_commits(&quorums);
-        let tolerance = self.state.assess(&quorums).ok().filter(|_| is_committed);
-        let fault_tolerance = tolerance.ok_or(PlanError::LosesQuorum)?.remaining;
+        let quorums = QuorumSystem::of(next)?;
+        let tolerance = quorums.remaining_fault_tolerance(&self.failures.down);
+        let fault_tolerance = tolerance.ok_or(PlanError::LosesQuorum)?;
         let before = std::mem::replace(&mut self.fault_tolerance, fault_tolerance);
         let voters = quorums.voters().len();
         let is_even = voters.is_multiple_of(2) && !next.is_joint();
@@ -218,20 +187,12 @@ impl Planner {
         } else {
             (is_even && fault_tolerance == before).then_some(StepWarning::Even)
         };
-        let down_probability = |id| {
-            if self.state.is_down(id) {
-                1.0
-            } else {
-                self.failure_probability
-            }
-        };
         self.steps.push(MembershipStep {
             change,
             is_joint: next.is_joint(),
             voters,
             fault_tolerance,
-            fault_tolerance_before: before,
-            availability: quorums.availability(down_probability, &[]),
+            availability: quorums.availability(self.failures),
             warning,
         });
         Ok(())
@@ -258,6 +219,25 @@ impl Planner {
         self.push_step(Some(change), &self.members.build()?.into())?;
         if let Some(step) = self.steps.last_mut() {
             step.warning = None;
+        }
+        Ok(())
+    }
+
+    fn promote(&mut self, learners: &[ServerId]) -> Result<(), PlanError> {
+        for &id in learners {
+            self.change_one_voter(MemberChange::AddVoter(Selector::Server(id)), |members| {
+                members.voters.push(id);
+                members.learners.retain(|other| *other != id);
+            })?;
+        }
+        Ok(())
+    }
+
+    fn remove_voters(&mut self, voters: &[ServerId]) -> Result<(), PlanError> {
+        for &id in voters {
+            self.change_one_voter(MemberChange::Remove(Selector::Server(id)), |members| {
+                members.voters.retain(|other| *other != id);
+            })?;
         }
         Ok(())
     }
@@ -311,9 +291,7 @@ mod tests {
         let text = format!("servers 9\nmembers {from}\n");
         let scenario = raftworks_scenario::Scenario::parse(&text).unwrap();
         let members = scenario.cluster.members.clone().unwrap().build().unwrap();
-        let run = crate::run_of(&(text + "at 1ms timeout 1\n"), 1_000_000);
-        let state = ClusterState::of(run.world());
-        let steps = plan(&members.into(), &ids(to), strategy, &state, 0.01).unwrap();
+        let steps = plan(&members, &ids(to), strategy, &Failures::independent(0.01)).unwrap();
         let format_step = |step: MembershipStep| {
             let change = step
                 .change
@@ -336,10 +314,9 @@ mod tests {
                 "add voter 5: 2",
             ]
         );
-        // The leader is removed last.
         assert_eq!(
             steps("1 2 3 learners 4", [4, 3], ChangeStrategy::SingleServer),
-            ["add voter 4: 1 Even", "remove 2: 1", "remove 1: 0 Fewer",]
+            ["add voter 4: 1 Even", "remove 1: 1", "remove 2: 0 Fewer",]
         );
         assert!(steps("1 2 3", 1..=3, ChangeStrategy::SingleServer).is_empty());
     }
@@ -383,9 +360,8 @@ mod tests {
             election: 4,
             commit: 2,
         };
-        let from: Configuration = members.with_quorums(sizes).unwrap().into();
-        let plan_with =
-            |strategy| plan(&from, &ids(1..=4), strategy, &ClusterState::default(), 0.01);
+        let from = members.with_quorums(sizes).unwrap();
+        let plan_with = |strategy| plan(&from, &ids(1..=4), strategy, &Failures::independent(0.01));
         assert!(matches!(
             plan_with(ChangeStrategy::SingleServer),
             Err(PlanError::InvalidConfiguration(
@@ -397,11 +373,14 @@ mod tests {
 
     #[test]
     fn failed_servers_count_against_the_fault_tolerance() {
-        let from = Configuration::new(ids(1..=3)).unwrap();
+        let from = Members::new(ids(1..=3)).unwrap();
         let tolerances = |to: &[u64], down: &[u64]| -> Result<Vec<usize>, PlanError> {
-            let state = ClusterState::with_down(&ids(down.iter().copied()));
+            let failures = Failures {
+                down: ids(down.iter().copied()),
+                ..Failures::independent(0.01)
+            };
             let to = ids(to.iter().copied());
-            let steps = plan(&from, &to, ChangeStrategy::SingleServer, &state, 0.01)?;
+            let steps = plan(&from, &to, ChangeStrategy::SingleServer, &failures)?;
             Ok(steps.iter().map(|step| step.fault_tolerance).collect())
         };
         assert_eq!(tolerances(&[1, 2, 4], &[3]), Ok(vec![0, 0, 1]));

@@ -52,23 +52,6 @@ pub fn disjoint_for_sizes(voters: &[ServerId], sizes: Quorums) -> Option<Disjoin
     }
 }
 
-/// Returns the disjoint quorums that arise if majorities are counted among reachable servers only,
-/// or `None` if either group is empty.
-///
-/// The unreachable servers may be partitioned rather than down, in which case they form a majority
-/// among themselves too.
-pub fn disjoint_excluding_unreachable(
-    reachable: &[ServerId],
-    unreachable: &[ServerId],
-) -> Option<DisjointPair> {
-    let majority = |side: &[ServerId]| side.iter().copied().take(side.len() / 2 + 1).collect();
-    let has_both = !reachable.is_empty() && !unreachable.is_empty();
-    has_both.then(|| DisjointPair {
-        risk: SafetyRisk::TwoLeaders,
-        quorums: [majority(reachable), majority(unreachable)],
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -89,18 +72,6 @@ mod tests {
         assert_eq!(risk(2, 2), Some((SafetyRisk::TwoLeaders, 2, 2)));
         assert_eq!(risk(2, 4), Some((SafetyRisk::TwoLeaders, 2, 2)));
         assert_eq!(risk(3, 2), Some((SafetyRisk::LostWrite, 3, 2)));
-    }
-
-    #[test]
-    fn excluding_unreachable_servers_gives_each_side_a_quorum() {
-        let sides = |reachable: u64, all: u64| {
-            let disjoint =
-                disjoint_excluding_unreachable(&ids(1..=reachable), &ids(reachable + 1..=all));
-            disjoint.map(|disjoint| disjoint.quorums)
-        };
-        assert_eq!(sides(2, 5), Some([ids([1, 2]), ids([3, 4])]));
-        assert_eq!(sides(1, 3), Some([ids([1]), ids([2, 3])]));
-        assert_eq!(sides(3, 3), None);
     }
 
     #[test]

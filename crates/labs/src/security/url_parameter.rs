@@ -1,7 +1,6 @@
 //! Reads and writes the URL parameters that select an attack and a protection level in the security
 //! lab, as in `attack=forge-votes&protection=mac`.
 
-use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::PROTECTIONS;
 use raftworks_view::app::share_link::{ExpectedValue, LinkError, Pairs};
 use raftworks_view::app::state::Tab;
@@ -23,7 +22,7 @@ impl LabParameters for AttackCase {
         ]
     }
 
-    fn from_query(query: &Pairs, _: &ScenarioWorld) -> Result<Option<Self>, LinkError> {
+    fn from_query(query: &Pairs) -> Result<Self, LinkError> {
         let threat = parse_parameter(query, ATTACK_PARAM, |name| {
             let threat = THREATS.iter().copied().find(|threat| threat.name() == name);
             threat.ok_or((
@@ -41,9 +40,9 @@ impl LabParameters for AttackCase {
             ))
         })?;
         let default = AttackCase::default();
-        Ok(Some(AttackCase {
+        Ok(AttackCase {
             threat: threat.unwrap_or(default.threat),
             protection: protection.unwrap_or(default.protection),
-        }))
+        })
     }
 }

@@ -1,14 +1,14 @@
-//! Checks the timeout lab's advice by following it: the recommended settings are applied to the
+//! Checks the advice on timeouts by following it: the recommended settings are applied to the
 //! original scenario, which is then simulated with fresh seeds and without the lab's probes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use raftworks_labs::experiment::Runner;
+use raftworks_labs::experiment::run_all;
 use raftworks_labs::failover::cluster::Cluster;
 use raftworks_labs::failover::timeout_advice::{TimeoutAdvice, TimeoutAssessment, TimeoutSearch};
 use raftworks_scenario::{Scenario, ScenarioWorld};
-use raftworks_sim::{Action, EventKind, Host, Note, Selector, Time};
+use raftworks_sim::{Action, DelayDistribution, Host, Note, Selector, Setting, Time};
 
 use crate::clusters::{Rng, cluster_seeds, random_cluster_text};
 
@@ -16,21 +16,15 @@ use crate::clusters::{Rng, cluster_seeds, random_cluster_text};
 const CRASHES: u64 = 150;
 const FRESH_SEED: u64 = 1_000_000;
 
-/// The original cluster, and the actions that change its timers.
+/// A simulation of the original cluster, or of one that follows the advice.
 struct Oracle<'a> {
     scenario: &'a Arc<Scenario>,
-    actions: Vec<Action>,
 }
 
 impl Oracle<'_> {
     /// Runs until a leader has applied an entry, or returns `None` after 60 election timeouts.
     fn settled(&self, seed: u64) -> Option<ScenarioWorld> {
         let mut world = ScenarioWorld::new(Arc::clone(self.scenario), FRESH_SEED + seed);
-        for action in &self.actions {
-            let event = world.act(Time(0), action.clone());
-            let is_accepted = matches!(event.kind, EventKind::Acted { skipped: None, .. });
-            assert!(is_accepted, "{action} was refused");
-        }
         await_new_leader(&mut world, 0).map(|_| world)
     }
 
@@ -163,18 +157,28 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
         for_etcd,
         crashes: CRASHES,
     };
-    let evaluation = Runner::new(search.into()).run_to_completion();
-    let report = evaluation.report.as_ref().ok_or("no report")?;
-    let oracle = |actions| Oracle { scenario, actions };
-    let unchanged = oracle(Vec::new());
+    let report = search.report(|series| Ok(run_all(series)))?;
+    let unchanged = Oracle { scenario };
     let before = report
         .current
         .as_ref()
         .map(|assessment| unchanged.check(assessment))
         .transpose()?;
-    let after = report
-        .recommended()
-        .map(|assessment| oracle(report.actions(&cluster)).check(assessment));
+    let after = report.recommended().map(|assessment| {
+        let mut edited = Scenario::clone(scenario);
+        let (min_us, max_us) = assessment.cluster.election_timeout();
+        edited.cluster.election_timeout = DelayDistribution::between(min_us, max_us);
+        let obsolete = report.obsolete_overrides(&cluster);
+        edited
+            .cluster
+            .options
+            .overrides
+            .retain(|&(id, own)| !obsolete.contains(&Setting::Override(id, own)));
+        Oracle {
+            scenario: &Arc::new(edited),
+        }
+        .check(assessment)
+    });
     let after = after.transpose()?;
     if let Some(best) = report.recommended().filter(|_| for_etcd) {
         let ((min_us, max_us), tick_us) = (best.cluster.election_timeout(), cluster.heartbeat_us());
@@ -243,19 +247,10 @@ fn the_oracle_rejects_numbers_from_a_different_cluster() {
         for_etcd: false,
         crashes: CRASHES,
     };
-    let evaluation = Runner::new(search.into()).run_to_completion();
-    let lossless = evaluation
-        .report
-        .as_ref()
-        .unwrap()
-        .current
-        .as_ref()
-        .unwrap();
+    let report = search.report(|series| Ok(run_all(series))).unwrap();
+    let lossless = report.current.as_ref().unwrap();
     for text in ["servers 3\nloss 20%", "servers 5\nlatency 40ms"] {
-        let (scenario, actions) = (&parse(text), Vec::new());
-        assert!(
-            Oracle { scenario, actions }.check(lossless).is_err(),
-            "{text}"
-        );
+        let scenario = &parse(text);
+        assert!(Oracle { scenario }.check(lossless).is_err(), "{text}");
     }
 }

@@ -2,16 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_check::history::OperationStatus;
 use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::no_measurement::NoMeasurement;
 use raftworks_labs::experiment::outage::{trial_scenario, workload_start_us};
+use raftworks_labs::experiment::run_all;
 use raftworks_labs::experiment::variant::ScenarioVariant;
-use raftworks_labs::experiment::{Experiment, Runner};
-use raftworks_labs::performance::benchmark::{Benchmark, BottleneckScope};
+use raftworks_labs::performance::benchmark::Benchmark;
 use raftworks_labs::performance::load_test::LoadTest;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::Note;
@@ -56,11 +55,6 @@ fn observe(scenario: &Scenario, seeds: Range<u64>) -> Observed {
     seen
 }
 
-fn report_of<E: Experiment>(experiment: E) -> E::Report {
-    let evaluation = Runner::new(experiment.into()).run_to_completion();
-    Rc::into_inner(evaluation).unwrap().report.unwrap()
-}
-
 /// Calls `check` with each cluster's seed, its text and its shortest election timeout. The runs
 /// last 15 of those timeouts.
 fn check_clusters(check: impl Fn(u64, &str, u64) -> Result<String, String>) {
@@ -86,13 +80,13 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
         let crash = format!("at {}us crash leader", 6 * timeout_us);
         let variant = ScenarioVariant::new(text, &crash).unwrap();
         let seen = observe(&variant.scenario, SEEDS);
-        let report = report_of(Benchmark {
+        let benchmark = Benchmark {
             metric,
             variants: vec![variant],
             swept: None,
             seeds: SEEDS,
-            bottlenecks: BottleneckScope::None,
-        });
+        };
+        let report = benchmark.report(&run_all(&benchmark.series()));
         let median_ms = report.samples[0].quantile(0.5);
         let holds = match report.failures[0] {
             Some(NoMeasurement::NoLeader { .. }) => !seen.had_leader,
@@ -127,15 +121,25 @@ fn a_sustained_rate_is_served_on_fresh_seeds() {
         scenario.cluster.clients.clear();
         let test = LoadTest {
             scenario: Arc::new(scenario),
-            // With fewer runs, the lab itself warns that the result depends on the seeds.
             seeds: 0..10,
-            finds_bottleneck: false,
         };
-        let report = report_of(test.clone());
+
+        // Rates far beyond the limit of the state machine only take time.
+        let apply_us = timeout_us / 15;
+        let mut series = test.series();
+        let useful = series
+            .iter()
+            .take_while(|series| {
+                series.scenario.cluster.clients[0].think_time.max_us >= apply_us / 2
+            })
+            .count();
+        series.truncate(useful.max(1));
+
+        let report = test.report(&run_all(&series));
         let Some(rate) = report.max_sustained_rate() else {
             return Ok(format!("not sustained: {:?}", report.failure));
         };
-        let seen = observe(&test.scenario_at(rate), 1_000..1_050);
+        let seen = observe(&test.series_at(rate).scenario, 1_000..1_050);
         let offered = rate as f64 * seen.workload_us as f64 / 1e6;
         let served = seen.latencies_us.len() as f64;
         // The margin allows for sampling error, and for the requests in flight at the end.
@@ -144,6 +148,6 @@ fn a_sustained_rate_is_served_on_fresh_seeds() {
                 "{served} of {offered} requests succeed at {rate} per second"
             ));
         }
-        Ok(format!("{:?}", report.saturation()))
+        Ok(format!("sustained: {rate}"))
     });
 }

@@ -15,12 +15,11 @@
 //! assert!(analysis.can_contribute(ServerId(3), ServerId(2), Contribution::Vote));
 //! ```
 
-use raftworks_core::{Mode, Rule as CoreRule, ServerId};
+use raftworks_core::{Mode, ServerId};
 
 use crate::host::{DiskState, Host};
 use crate::net::link::Link;
 use crate::rng::MILLION;
-use crate::settings::Rule;
 use crate::world::World;
 
 /// The contribution that a candidate or leader needs from a quorum member.
@@ -97,27 +96,6 @@ impl<'a> QuorumAnalysis<'a> {
         let accepts = leader.disk().state() != DiskState::Full;
         let runs = leader.is_leader() && !leader.is_paused();
         runs && accepts && leader.node().configuration().missing(stores).is_empty()
-    }
-
-    /// Returns whether `voter` would refuse `candidate` under the election restriction (§5.4.1).
-    pub fn would_refuse_vote(&self, voter: ServerId, candidate: ServerId) -> bool {
-        let last = |id| self.world.host(id).map(|host| host.node().log().last());
-        let (Some(ours), Some(theirs)) = (last(voter), last(candidate)) else {
-            return true;
-        };
-        let is_enabled = |rule| {
-            self.world
-                .settings()
-                .options
-                .rules
-                .is_enabled(Rule::Raft(rule))
-        };
-        let behind = if is_enabled(CoreRule::VoteByLastTerm) {
-            theirs < ours
-        } else {
-            theirs.index < ours.index
-        };
-        behind && is_enabled(CoreRule::VoteUpToDate)
     }
 
     /// Returns whether `server` can vote for `from` or store its entries. The two may be the same

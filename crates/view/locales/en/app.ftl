@@ -400,7 +400,6 @@ link-bad-action = error in action { $number }, { $error }
 link-too-many-actions = the link has more than { $limit } actions
 link-number-between = a number from { $min } to { $max }
 link-number-like = a number such as { $example }
-link-time-between = a time from { $min } to { $max }
 link-one-of = one of { $choices }
 link-time-after = a time after { $duration }
 link-time-or-caption = a time such as 1.2s, or the first words of a caption

@@ -150,7 +150,6 @@ legend-non-member = Non-member server
 legend-violator = Leader involved in a violation
 legend-votes = Votes for a candidate: received, in flight, missing, refused
 legend-client = Client
-legend-quorum = Servers that form a quorum
 legend-outline = Servers mentioned in the caption
 legend-second-outline = Second group mentioned in the caption
 legend-cause = Message that led to a violation

@@ -12,8 +12,8 @@ use raftworks_sim::ServerId;
 use crate::app::embedding::{EmbedControls, Embedding};
 use crate::selection::Selection;
 
-/// A tab of the playground, or one of the labs within the *Labs* tab. Each tab has its own
-/// run, which the labs share.
+/// A tab of the playground, or one of the labs within the *Labs* tab. Each tab but *Labs* shows
+/// its own run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Tab {
     /// The course.
@@ -25,7 +25,7 @@ pub enum Tab {
     BreakIt,
     /// The gallery of labs. It also represents all labs in the header.
     Labs,
-    /// A section of a lab, identified by its name in URLs.
+    /// A lab, identified by its name in URLs.
     Lab(&'static str),
     /// The editor in which the user writes their own Raft server.
     Build,
@@ -41,9 +41,6 @@ pub const HEADER_TABS: [Tab; 5] = [
 ];
 
 impl Tab {
-    /// The page on which a lab plays one of its runs, such as an attack.
-    pub const LAB_REPLAY: Tab = Tab::Lab("lab-replay");
-
     /// Returns the identifier used in links and tests.
     pub fn key(self) -> &'static str {
         match self {
@@ -73,7 +70,7 @@ impl Tab {
         if self.is_lab() { Tab::Labs } else { self }
     }
 
-    /// Returns whether this is a section of a lab.
+    /// Returns whether this is a lab.
     pub fn is_lab(self) -> bool {
         matches!(self, Tab::Lab(_))
     }
@@ -218,8 +215,6 @@ pub struct AppState {
     pub partition_side: Option<Vec<ServerId>>,
     /// The state of each lab whose parameters differ from their defaults.
     pub lab_states: Vec<LabState>,
-    /// Whether the user has asked the lab for Explore's cluster instead of its example.
-    pub lab_uses_my_cluster: bool,
     /// The tab that was active before the current one.
     pub previous_tab: Tab,
     /// Query parameters of a link to a lab or to *Build*, kept until that has parsed them.
@@ -262,8 +257,6 @@ pub enum UiChange {
     StartPartition,
     /// Stops defining a partition.
     EndPartition,
-    /// Chooses between Explore's cluster and the example in the open lab, and resets its parameters.
-    UseMyCluster(bool),
     /// Shows a lab with these parameters.
     SetLabState(LabState),
     /// Stores a link's query parameters until the lab can parse them, or clears them.
@@ -307,11 +300,6 @@ impl AppState {
         may_act && !self.is_presenting && !self.is_menu_dismissed
     }
 
-    /// Returns whether a click in the cluster view goes to the open lab instead of selecting.
-    pub fn lab_handles_clicks(&self) -> bool {
-        self.tab.belongs_to(Tab::Labs) && self.panel == Panel::default()
-    }
-
     /// Returns the state of a lab, or `None` if it has its default parameters.
     pub fn lab_state(&self, tab: Tab) -> Option<&LabState> {
         self.lab_states.iter().find(|state| state.tab == tab)
@@ -341,13 +329,8 @@ impl AppState {
         }
         match *change {
             UiChange::SwitchTab(tab) => {
-                // A lab is left as it is while one of its runs is replayed.
-                if tab != Tab::LAB_REPLAY
-                    && !(self.tab == Tab::LAB_REPLAY && tab == self.previous_tab)
-                {
-                    next.lab_states.clear();
-                    next.lab_uses_my_cluster = false;
-                }
+                // A lab keeps its inputs, so that the user can return to it from Explore.
+                next.lab_states.retain(|state| state.tab.is_lab());
                 if tab != self.tab {
                     next.previous_tab = self.tab;
                 }
@@ -391,10 +374,6 @@ impl AppState {
                 next.main_view = MainView::Ring;
             }
             UiChange::EndPartition => next.partition_side = None,
-            UiChange::UseMyCluster(is_used) => {
-                next.lab_uses_my_cluster = is_used;
-                next.lab_states.clear();
-            }
             UiChange::SetLabState(ref state) => {
                 next.tab = state.tab;
                 next.is_recording = false;
@@ -432,9 +411,6 @@ impl AppState {
         {
             return toggle_server(partition_side, id);
         }
-        if self.lab_handles_clicks() {
-            return;
-        }
         self.selection = selection;
         self.is_menu_dismissed = false;
         self.explained_event = None;
@@ -462,7 +438,7 @@ impl AppState {
 }
 
 /// Inserts `id` into the sorted list, or removes it if it is already present.
-pub fn toggle_server(ids: &mut Vec<ServerId>, id: ServerId) {
+fn toggle_server(ids: &mut Vec<ServerId>, id: ServerId) {
     match ids.binary_search(&id) {
         Ok(index) => {
             ids.remove(index);
@@ -495,18 +471,19 @@ mod tests {
     }
 
     #[test]
-    fn a_lab_keeps_its_cluster_only_during_a_replay() {
-        let lab = Tab::Lab("security");
-        let after_visiting = |other| {
-            let mine = [UiChange::SwitchTab(lab), UiChange::UseMyCluster(true)];
-            after(
-                mine.into_iter()
-                    .chain([other, lab].map(UiChange::SwitchTab)),
-            )
-            .lab_uses_my_cluster
+    fn a_lab_keeps_its_inputs_during_a_visit_to_explore() {
+        let tab = Tab::Lab("failover");
+        let inputs = LabState {
+            tab,
+            query: "servers=5".to_owned(),
+            parameters: Rc::new(()),
         };
-        assert!(after_visiting(Tab::LAB_REPLAY));
-        assert!(!after_visiting(Tab::Explore) && !after_visiting(Tab::Lab("failover")));
+        let state = after([
+            UiChange::SetLabState(inputs),
+            UiChange::SwitchTab(Tab::Explore),
+            UiChange::SwitchTab(tab),
+        ]);
+        assert_eq!(state.lab_query(), "servers=5");
     }
 
     #[test]

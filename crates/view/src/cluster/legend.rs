@@ -15,8 +15,7 @@ use super::message_groups::MessageGroup;
 use super::outlines::outlines;
 use super::partitions::draw_boundaries;
 use super::server::{ServerShape, draw_votes};
-use super::what_if_overlay::quorum_outlines;
-use super::{ClusterLayout, DrawOptions, SvgPart, Viewport, VoteStatus, WhatIfOverlay, client};
+use super::{ClusterLayout, DrawOptions, SvgPart, Viewport, VoteStatus, client};
 use crate::markup::number::tenths;
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::panels::logs::{EntryKind, EntryView, LogCell, LogWindow, SnapshotBlock};
@@ -183,19 +182,14 @@ fn servers(layout: &ClusterLayout) -> Vec<LegendEntry> {
     entries.into_iter().chain([votes]).collect()
 }
 
-/// Returns the marks that are drawn from a whole cluster: clients, quorums, outlines and causes.
+/// Returns the marks that are drawn from a whole cluster: clients, outlines and causes.
 fn overlays(layout: &ClusterLayout) -> Vec<LegendEntry> {
     let Ok(scenario) = Scenario::parse("servers 4") else {
         return Vec::new();
     };
     let world = ScenarioWorld::new(Arc::new(scenario), 0);
-    let overlay = WhatIfOverlay {
-        quorums: vec![vec![ServerId(1), RIGHT, LEFT]],
-        ..WhatIfOverlay::default()
-    };
     let arrows = [false, true].map(|breaks_rule| (LEFT, RIGHT, String::new(), breaks_rule));
     let options = DrawOptions {
-        what_if: Some(&overlay),
         violation_arrows: &arrows,
         ..DrawOptions::default()
     };
@@ -205,13 +199,11 @@ fn overlays(layout: &ClusterLayout) -> Vec<LegendEntry> {
     );
     let parts = [
         client::clients(&world, layout, &options),
-        quorum_outlines(&world, layout, &options),
         outlines(&[vec![ServerId(1), LEFT], vec![ServerId(1), RIGHT]], layout),
         violation_arrows(&world, layout, &options),
     ];
     let samples = [
         (Crop::new(layout.client(0), LARGE), t!("legend-client")),
-        (Crop::ring(layout), t!("legend-quorum")),
         (Crop::ring(layout), t!("legend-outline")),
         (Crop::ring(layout), t!("legend-second-outline")),
         (tip, t!("legend-cause")),
@@ -591,14 +583,9 @@ mod tests {
         for text in chapters.chain(SCENARIOS) {
             collect_from_run(&mut drawn, text, &plain, 500);
         }
-        let overlay = WhatIfOverlay {
-            quorums: vec![vec![ServerId(1), RIGHT]],
-            ..WhatIfOverlay::default()
-        };
         let highlights = DrawOptions {
             violators: &[(ServerId(1), "second leader".to_owned())],
             violation_arrows: &[(RIGHT, ServerId(1), String::new(), true)],
-            what_if: Some(&overlay),
             ..plain
         };
         collect_from_run(

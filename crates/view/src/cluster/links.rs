@@ -53,14 +53,13 @@ pub(super) fn links(
         return Vec::new();
     }
     let hosts = world.hosts();
-    let sides = sides(world, options);
+    let sides = sides(world);
     let mut links = Vec::new();
     for (index, a) in hosts.iter().enumerate() {
         for b in &hosts[index + 1..] {
             let link = LinkView::new(world, options, a, b);
             let crosses_partition = sides[lane_of(a.id())] != sides[lane_of(b.id())];
-            // In a lab, a click on a cut link restores it.
-            if link.is_selected || !crosses_partition || options.what_if.is_some() {
+            if link.is_selected || !crosses_partition {
                 links.push(link);
             }
         }
@@ -101,8 +100,8 @@ impl LinkView {
     fn new(world: &ScenarioWorld, options: &DrawOptions<'_>, a: &Host, b: &Host) -> LinkView {
         let ends = (a.id(), b.id());
         let is_cut = (
-            options.is_cut(world, a.id(), b.id()),
-            options.is_cut(world, b.id(), a.id()),
+            super::partitions::is_cut(world, a.id(), b.id()),
+            super::partitions::is_cut(world, b.id(), a.id()),
         );
         // The other faults of a direction do not matter while it is cut.
         let forward = world.link(a.id(), b.id()).filter(|_| !is_cut.0);

@@ -11,7 +11,7 @@
 //! - `mentions`: the indexes and servers that a caption names, which are highlighted.
 //! - `layout`, `rows`, `painter`, `motion`, `timers`: positioning, assembly and animation.
 //! - `cluster.css`: the colour palette and the styles of all drawn elements.
-//! - `legend`, `what_if_overlay`: the key to the shapes, and the overlay that labs use.
+//! - `legend`: the key to the shapes.
 //! - `animated_svg`, `thumbnail`, `export_style`: self-contained SVG files.
 
 pub mod animated_svg;
@@ -31,7 +31,6 @@ mod rows;
 mod server;
 pub mod thumbnail;
 mod timers;
-mod what_if_overlay;
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -47,7 +46,6 @@ use raftworks_scenario::{Directive, ScenarioStep, ScenarioWorld};
 use raftworks_sim::{Action, ServerId};
 pub use server::{VoteStatus, votes};
 pub use timers::ElectionTimers;
-pub use what_if_overlay::WhatIfOverlay;
 
 use crate::markup::svg::Point;
 use crate::selection::Selection;
@@ -86,8 +84,6 @@ pub struct DrawOptions<'a> {
     pub violation_arrows: &'a [(ServerId, ServerId, String, bool)],
     /// The number of writes that came before a crash, after which aligned logs draw a line.
     pub writes_before_crash: Option<u64>,
-    /// Hypothetical state that a lab shows in place of the actual one.
-    pub what_if: Option<&'a WhatIfOverlay>,
 }
 
 /// One SVG group of a drawing.

@@ -5,7 +5,7 @@ use std::f64::consts::TAU;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::ServerId;
 
-use super::{ClusterLayout, DrawOptions, SvgPart};
+use super::{ClusterLayout, SvgPart};
 use crate::markup::svg::{Drawing, Point, polyline};
 
 /// Key, CSS class and unscaled distance from the servers of the first and second outline. The
@@ -19,13 +19,10 @@ const STYLES: [(&str, &str, f64); 2] = [
 const POINTS: u32 = 60;
 
 /// Draws the outlines of the current caption.
-pub(super) fn caption_outlines(
-    world: &ScenarioWorld,
-    layout: &ClusterLayout,
-    options: &DrawOptions<'_>,
-) -> Vec<SvgPart> {
-    let caption = world.caption().filter(|_| options.what_if.is_none());
-    caption.map_or(Vec::new(), |caption| outlines(&caption.outlines, layout))
+pub(super) fn caption_outlines(world: &ScenarioWorld, layout: &ClusterLayout) -> Vec<SvgPart> {
+    world
+        .caption()
+        .map_or(Vec::new(), |caption| outlines(&caption.outlines, layout))
 }
 
 /// Draws a solid outline around the first group, and a dashed one around the second.

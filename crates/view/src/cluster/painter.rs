@@ -13,7 +13,6 @@ use super::message::{MessageMarker, messages};
 use super::message_groups::{MessageGroup, has_too_many_messages, message_groups};
 use super::outlines::caption_outlines;
 use super::partitions::partition;
-use super::what_if_overlay::quorum_outlines;
 use super::{ClusterLayout, DrawOptions, SvgPart, client, rows, server};
 
 /// Draws the cluster view and caches its links and messages between calls.
@@ -57,8 +56,7 @@ impl Painter {
         };
         parts.extend(rows::backdrop(world, layout, options).map(Rc::new));
         parts.extend(partition(world, layout, options).map(Rc::new));
-        add(&mut parts, quorum_outlines(world, layout, options));
-        add(&mut parts, caption_outlines(world, layout, options));
+        add(&mut parts, caption_outlines(world, layout));
         let links = links(world, layout, options).into_iter().map(PartKey::Link);
         self.links.redraw(links.collect(), layout, &mut parts);
         let in_flight_keys = in_flight_keys(world, layout, options);
@@ -76,7 +74,7 @@ fn in_flight_keys(
     options: &DrawOptions<'_>,
 ) -> Vec<PartKey> {
     let has_network = layout.details.contains(Details::NETWORK);
-    if !has_network || !options.violation_arrows.is_empty() || options.what_if.is_some() {
+    if !has_network || !options.violation_arrows.is_empty() {
         Vec::new()
     } else if has_too_many_messages(world) {
         message_groups(world)

@@ -16,14 +16,19 @@ const TOOTH_HEIGHT: f64 = 4.5;
 /// Width of the band behind the zigzag, at scale 1.
 const BAND_WIDTH: f64 = 26.0;
 
+/// Returns whether the link from `from` to `to` is cut.
+pub(super) fn is_cut(world: &ScenarioWorld, from: ServerId, to: ServerId) -> bool {
+    world.link(from, to).is_some_and(|link| link.cut)
+}
+
 /// Returns, for each server, the position of the first server on its side of the network. A link
 /// that works in one direction keeps its ends on the same side.
-pub(super) fn sides(world: &ScenarioWorld, options: &DrawOptions<'_>) -> Vec<usize> {
+pub(super) fn sides(world: &ScenarioWorld) -> Vec<usize> {
     let count = world.hosts().len();
     let mut sides: Vec<usize> = (0..count).collect();
     let is_connected = |a: usize, b: usize| {
         let (a, b) = (server_at(a), server_at(b));
-        !options.is_cut(world, a, b) || !options.is_cut(world, b, a)
+        !is_cut(world, a, b) || !is_cut(world, b, a)
     };
     for first in 0..count {
         let mut reached = vec![first];
@@ -46,14 +51,8 @@ pub(super) fn partition(
     layout: &ClusterLayout,
     options: &DrawOptions<'_>,
 ) -> Option<SvgPart> {
-    if options
-        .what_if
-        .is_some_and(|what_if| !what_if.quorums.is_empty())
-    {
-        return None;
-    }
     if options.partition_side.is_empty() {
-        return draw_boundaries(layout, &sides(world, options));
+        return draw_boundaries(layout, &sides(world));
     }
     let is_chosen = |position| options.partition_side.contains(&server_at(position));
     let sides = (0..world.hosts().len()).map(|position| usize::from(is_chosen(position)));

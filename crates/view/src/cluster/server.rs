@@ -249,13 +249,13 @@ impl ServerDrawer<'_> {
     fn shape(&self) -> ServerShape {
         let (id, node) = (self.host.id(), self.host.node());
         let is_timer_known = !node.is_external() || node.timer().is_some();
-        let has_timers = self.shows(Details::TIMERS) && self.options.what_if.is_none();
-        let has_ring = self.is_up() && !self.is_leader() && has_timers && is_timer_known;
+        let has_timers = self.shows(Details::TIMERS);
+        let has_ring = self.host.is_up() && !self.is_leader() && has_timers && is_timer_known;
         let is_about_timers = self.options.topic == Some(CaptionTopic::ElectionTimer);
         ServerShape {
             id,
             term: node.reports_status().then(|| node.term()),
-            role: self.is_up().then_some(self.role()),
+            role: self.host.is_up().then_some(self.role()),
             membership: effective_configuration(self.world)
                 .map_or(MemberRole::Voter, |configuration| {
                     member_role(configuration, id)
@@ -291,36 +291,20 @@ impl ServerDrawer<'_> {
         matching.next().map(|(_, label)| label.as_str())
     }
 
-    /// Returns whether the server is up, taking the what-if overlay into account.
-    fn is_up(&self) -> bool {
-        let overlay = self.options.what_if;
-        overlay.map_or(self.host.is_up(), |overlay| {
-            !overlay.down.contains(&self.host.id())
-        })
-    }
-
-    /// Returns the server's role, taking the what-if overlay into account.
+    /// Returns the server's role, unless the picture hides roles.
     fn role(&self) -> Role {
         if !self.shows(Details::ROLES) {
             return Role::Follower;
         }
-        match self
-            .options
-            .what_if
-            .and_then(|overlay| overlay.leaders.as_ref())
-        {
-            Some(leaders) if leaders.contains(&self.host.id()) => Role::Leader,
-            Some(_) => Role::Follower,
-            None => self.host.node().role(),
-        }
+        self.host.node().role()
     }
 
     fn is_leader(&self) -> bool {
-        self.is_up() && self.role() == Role::Leader
+        self.host.is_up() && self.role() == Role::Leader
     }
 
     fn is_candidate(&self) -> bool {
-        self.is_up() && matches!(self.role(), Role::Candidate | Role::PreCandidate)
+        self.host.is_up() && matches!(self.role(), Role::Candidate | Role::PreCandidate)
     }
 
     /// Returns a short label for the server's role or status.
@@ -335,12 +319,7 @@ impl ServerDrawer<'_> {
         if let Some(labels) = self.violation_label() {
             return Some(labels.to_owned());
         }
-        if let Some(overlay) = self.options.what_if {
-            let mut labels = overlay.labels.iter();
-            let labels = labels.find(|(id, _)| *id == host.id());
-            return Some(labels.map_or(String::new(), |(_, labels)| labels.clone()));
-        }
-        if !self.is_up() {
+        if !self.host.is_up() {
             return Some(t!("cluster-down").to_owned());
         }
         if host.is_paused() {
@@ -396,17 +375,15 @@ impl ServerDrawer<'_> {
         let mut label = layout.label(id);
         let size = (14.5 * layout.scale).max(13.0);
         let is_beside = matches!(side, LabelSide::Left | LabelSide::Right);
-        let overlay = self.options.what_if;
         if !self.shows(Details::LOGS) {
-            if self.shows(Details::VALUES) && self.is_up() {
+            if self.shows(Details::VALUES) && self.host.is_up() {
                 let at = Point {
                     x: label.text.x,
                     y: label.log.y + 0.8 * size,
                 };
                 drawing.text("role", at, size, label.anchor, self.value_label());
             }
-        } else if overlay.is_none_or(|overlay| overlay.shows_logs) && self.host.node().reports_log()
-        {
+        } else if self.host.node().reports_log() {
             self.draw_log(drawing, label.log);
         } else {
             label.text.y = match side {
@@ -415,11 +392,10 @@ impl ServerDrawer<'_> {
                 LabelSide::Below => at.y + layout.radius + 12.0 + size,
             };
         }
-        let votes = match self.options.what_if {
-            None if self.violation_label().is_none() && self.is_candidate() => {
-                votes(self.world, self.host)
-            }
-            _ => Vec::new(),
+        let votes = if self.violation_label().is_none() && self.is_candidate() {
+            votes(self.world, self.host)
+        } else {
+            Vec::new()
         };
         // Above and below a server there is room for only one line, which the votes take.
         let lift = if is_beside { 1.55 } else { 0.35 };
@@ -446,7 +422,7 @@ impl ServerDrawer<'_> {
             drawing.group("tail", |drawing| {
                 cell.draw_log(drawing, label.log, &self.columns.log(self.host));
             });
-        } else if self.shows(Details::VALUES) && self.is_up() {
+        } else if self.shows(Details::VALUES) && self.host.is_up() {
             let at = label.log.offset(0.0, cell.height / 2.0 + 0.5 * size);
             drawing.text("value", at, 1.5 * size, Anchor::Start, self.value_label());
         }
@@ -507,9 +483,9 @@ impl ServerDrawer<'_> {
     /// Draws the role, or the values or replication progress if the caption is about them.
     fn draw_text(&self, drawing: &mut Drawing, label: LabelPosition, size: f64) {
         let (mut at, anchor) = (label.text, label.anchor);
-        let (is_up, in_lab) = (self.is_up(), self.options.what_if.is_some());
+        let is_up = self.host.is_up();
         let has_value_line = self.shows(Details::VALUES) && !self.shows(Details::LOGS);
-        if self.options.topic == Some(CaptionTopic::Values) && is_up && !in_lab && !has_value_line {
+        if self.options.topic == Some(CaptionTopic::Values) && is_up && !has_value_line {
             let fits = |all: &String| text_width(all, size) <= self.layout.log_tail_width();
             let values = self.all_values().filter(fits);
             let values = values.unwrap_or_else(|| self.value_label());
@@ -519,14 +495,13 @@ impl ServerDrawer<'_> {
             && let Some(leader) = self.world.leader().and_then(|id| self.world.host(id))
             && let Some(progress) = leader.node().follower(self.host.id())
             && let Some(next) = leader.node().next_index(progress.id)
-            && !in_lab
         {
             let (next, matched) = (next.0, progress.match_index.0);
             return self.draw_progress(drawing, label, size, (next, matched));
         }
         let class = if self.violation_label().is_some() {
             "role is-wrong"
-        } else if (in_lab && is_up) || self.is_leader() || self.is_candidate() {
+        } else if self.is_leader() || self.is_candidate() {
             "role is-strong"
         } else {
             "role"

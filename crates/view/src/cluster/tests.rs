@@ -342,27 +342,6 @@ fn messages_on_one_link_do_not_cover_each_other() {
 }
 
 #[test]
-fn what_if_overlay_draws_no_empty_labels() {
-    let overlay = WhatIfOverlay {
-        labels: vec![(ServerId(2), "needed".to_owned())],
-        ..WhatIfOverlay::default()
-    };
-    let options = DrawOptions {
-        what_if: Some(&overlay),
-        ..DrawOptions::default()
-    };
-    let parts = draw_scenario("servers 3\n", 1_000_000, &options);
-    let servers = parts
-        .iter()
-        .filter(|part| part.class.starts_with("server "));
-    let all: String = servers.map(|part| &*part.markup).collect();
-    assert!(
-        all.contains(">needed<") && !all.contains("></text>"),
-        "{all}"
-    );
-}
-
-#[test]
 fn votes_are_received_in_flight_or_pending() {
     let mut run = run_of("servers 3\n", 0);
     let mut seen = Vec::new();
@@ -633,25 +612,6 @@ fn lost_vote_is_not_in_flight() {
         votes(world, &hosts[0]),
         [VoteStatus::Received, VoteStatus::Pending]
     );
-}
-
-#[test]
-fn what_if_overlay_draws_logs_on_request() {
-    for shows_logs in [false, true] {
-        let overlay = WhatIfOverlay {
-            shows_logs,
-            ..WhatIfOverlay::default()
-        };
-        let options = DrawOptions {
-            what_if: Some(&overlay),
-            ..DrawOptions::default()
-        };
-        let parts = draw_scenario("servers 3\n", 1_000_000, &options);
-        assert_eq!(
-            parts.iter().any(|part| part.markup.contains("cell")),
-            shows_logs
-        );
-    }
 }
 
 #[test]

@@ -135,23 +135,14 @@ fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .map(drop)
 }
 
-/// Opens the benchmark lab from a link whose settings become the label of a chart.
+/// Opens the performance lab from a link whose input is shown in a field.
 fn settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     const SCRIPT: &str = "
-        const [scenario, index] = arguments;
-        // Semicolons separate settings, and commas separate values.
-        const title = scenario.match(/\\ntitle \"([^\\n]*)/)[1].replace(/[;,]/g, '');
-        const label = `title \"${index} `;
-        const text = 'servers 1\\nuntil 30ms\\nelection-timeout 2ms..3ms\\nheartbeat 1ms\\nclient pause 5ms';
-        location.hash = new URLSearchParams({ v: 2, text, tab: 'performance', compare: label + title });
-        await until(() => [...document.querySelectorAll('svg text')].some(text => text.textContent.includes(label)));";
-    for (index, (text, scenario)) in cases()?.iter().enumerate() {
-        assert_clean(
-            browser,
-            &format!("{text:?}"),
-            SCRIPT,
-            &json!([scenario, index]),
-        )?;
+        const [text, index] = arguments;
+        location.hash = new URLSearchParams({ tab: 'performance', vary: 'disk', disks: `${index} ${text}` });
+        await until(() => document.querySelector('[name=disks]')?.value.startsWith(`${index} `));";
+    for (index, (text, _)) in cases()?.iter().enumerate() {
+        assert_clean(browser, &format!("{text:?}"), SCRIPT, &json!([text, index]))?;
     }
     Ok(())
 }

@@ -109,7 +109,7 @@ const ROUTES: &[Route] = &[
     route("Learn", &["[data-nav=learn]"], &["/", ">learn raft"], "!!document.querySelector('.player.learn')").changing_layout(),
     route("Explore", &["[data-nav=explore]"], &["/", ">explore"], "!!document.querySelector('.player.explore')").on_first_visit().changing_layout(),
     route("Break it", &["[data-nav=break-it]"], &["/", ">break it"], "!!document.querySelector('[data-part=rules] [data-rule]')").changing_layout(),
-    route("Labs", &["[data-nav=labs]", "[data-lab=fault-tolerance]"], &["/", ">fault tolerance"], "!!document.querySelector('[data-part=lab] .outages li')").changing_layout(),
+    route("Labs", &["[data-nav=labs]", "[data-lab=fault-tolerance]"], &["/", ">fault tolerance"], "!!document.querySelector('[data-part=lab] .lab-table')").changing_layout(),
     route("Build", &["[data-nav=build]"], &["/", ">write your own"], "!!document.querySelector('[data-brief=task]')").changing_layout(),
     // Build.
     route("run the tests", &["[data-command=run-tests]"], &["Ctrl+Enter"], "!!document.querySelector('[data-brief=failure]')").in_build().changing_layout(),

@@ -165,11 +165,6 @@ fn oracle_steps() -> Vec<Step> {
             real_logs,
         ),
         Step::new(
-            "what-if",
-            "10,000 fault tolerance predictions match the simulation",
-            what_if,
-        ),
-        Step::new(
             "labs",
             "the labs' statements about 200 random clusters match independent oracles",
             lab_claims,
@@ -339,10 +334,6 @@ fn real_logs() -> TaskResult {
     test.args(["real_clusters::", "--", "--ignored", "--nocapture"]);
     // A cluster that competes for the processor has incidents of its own.
     run_command(test.arg("--test-threads=1"))
-}
-
-fn what_if() -> TaskResult {
-    run_extended_test("raftworks-labs", "what_if", "", ("WHAT_IFS", "10000"))
 }
 
 fn lab_claims() -> TaskResult {

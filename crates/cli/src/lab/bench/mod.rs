@@ -8,18 +8,18 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use clap::builder::{PossibleValuesParser, TypedValueParser};
-use raftworks_labs::experiment::charts::ChartSize;
+use clap::builder::PossibleValuesParser;
+use raftworks_labs::experiment::charts::{Chart, ChartSize};
+use raftworks_labs::experiment::labels::metric_labels;
+use raftworks_labs::experiment::metric::Metric;
 use raftworks_labs::experiment::no_measurement::NoMeasurement;
 use raftworks_labs::experiment::variant::{
     OverrideError, ScenarioVariant, SweepParameter, sets_seed,
 };
-use raftworks_labs::experiment::{self, Experiment, ExperimentReport};
 use raftworks_labs::failover::presets::FailoverPreset;
-use raftworks_labs::failover::reproduction::ReproductionLab;
-use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
+use raftworks_labs::failover::reproduction::Reproduction;
+use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport};
 use raftworks_labs::performance::load_test::LoadTest;
-use raftworks_labs::performance::{self, PerformanceGoal};
 use raftworks_scenario::Scenario;
 use raftworks_sim::Setting;
 use serde_json::Value;
@@ -51,9 +51,9 @@ pub(crate) struct BenchArguments {
     /// Reproduce a published experiment, and fail if the results differ
     #[arg(long, value_parser = PossibleValuesParser::new(FailoverPreset::ALL.map(FailoverPreset::name)), conflicts_with_all = ["metric", "compared", "swept"])]
     preset: Option<String>,
-    /// Metric to measure; "load" is the highest request rate that the cluster sustains
+    /// Metric to measure; "load" is latency at a fixed series of request rates
     #[arg(long, value_parser = metric_parser(), default_value = "failover")]
-    metric: PerformanceGoal,
+    metric: String,
     /// Seed range, end exclusive; each seed is one run [default: 0..1000, 0..10 for load, or set by the preset]
     #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
@@ -74,10 +74,8 @@ pub(crate) struct BenchArguments {
     csv: bool,
 }
 
-fn metric_parser() -> impl TypedValueParser<Value = PerformanceGoal> {
-    let find = |name: String| PerformanceGoal::all().find(|goal| goal.name() == name);
-    PossibleValuesParser::new(PerformanceGoal::all().map(PerformanceGoal::name))
-        .try_map(move |name| find(name).ok_or("unknown metric"))
+fn metric_parser() -> PossibleValuesParser {
+    PossibleValuesParser::new(Metric::ALL.map(Metric::name).into_iter().chain(["load"]))
 }
 
 /// Parses a setting with a list of values.
@@ -91,22 +89,31 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
     let is_selected = |preset: &FailoverPreset| arguments.preset.as_deref() == Some(preset.name());
     if let Some(preset) = FailoverPreset::ALL.into_iter().find(is_selected) {
         let seeds = arguments.seeds.map(SeedRange::range);
-        return run_and_print(&ReproductionLab { preset, seeds }, arguments);
+        let reproduction = Reproduction { preset, seeds };
+        let report = reproduction.report(&run_experiment(&reproduction.series())?);
+        return print_and_draw(&report, |size| report.chart(size), arguments);
     }
     let Some(file) = &arguments.file else {
         return Err("expected a scenario file or --preset".to_owned());
     };
-    let PerformanceGoal::Metric(metric) = arguments.metric else {
-        return run_and_print(&load_test(file, arguments)?, arguments);
+
+    let Some(metric) = Metric::ALL
+        .into_iter()
+        .find(|metric| metric.name() == arguments.metric)
+    else {
+        let test = load_test(file, arguments)?;
+        let report = test.report(&run_experiment(&test.series())?);
+        return print_and_draw(&report, |size| report.chart(size), arguments);
     };
+
     let benchmark = Benchmark {
         metric,
         variants: variants(file, arguments)?,
         swept: arguments.swept.clone(),
         seeds: arguments.seeds.unwrap_or(DEFAULT_SEEDS).range(),
-        bottlenecks: BottleneckScope::All,
     };
-    run_and_print(&benchmark, arguments)
+    let report = benchmark.report(&run_experiment(&benchmark.series())?);
+    print_and_draw(&report, |size| report.chart(size), arguments)
 }
 
 fn load_test(file: &Path, arguments: &BenchArguments) -> Result<LoadTest, String> {
@@ -116,28 +123,30 @@ fn load_test(file: &Path, arguments: &BenchArguments) -> Result<LoadTest, String
             "change the setting in the scenario file, and run the command again",
         ));
     }
+
+    let scenario = input::scenario(file)?;
+    if scenario.cluster.clients.len() > 1 {
+        crate::output::warning("the first client generates the load, and the others are left out");
+    }
     Ok(LoadTest {
-        scenario: Arc::new(input::scenario(file)?),
+        scenario: Arc::new(scenario),
         seeds: arguments.seeds.unwrap_or(DEFAULT_LOAD_SEEDS).range(),
-        finds_bottleneck: false,
     })
 }
 
-fn run_and_print<E>(experiment: &E, arguments: &BenchArguments) -> Result<u8, String>
-where
-    E: Experiment<Report: PrintableReport + ExperimentReport>,
-{
-    let report = run_experiment(experiment)?;
+fn print_and_draw(
+    report: &impl PrintableReport,
+    chart: impl FnOnce(ChartSize) -> Chart,
+    arguments: &BenchArguments,
+) -> Result<u8, String> {
     let format = if arguments.csv {
         ReportFormat::Csv
     } else {
         ReportFormat::JsonLines.or_text_unless(arguments.json)
     };
-    let exit_code = print_report(&report, format)?;
-    if let Some(path) = &arguments.output
-        && let Some(chart) = report.chart(CHART_SIZE)
-    {
-        let svg = chart.to_svg(&this_command());
+    let exit_code = print_report(report, format)?;
+    if let Some(path) = &arguments.output {
+        let svg = chart(CHART_SIZE).to_svg(&this_command());
         std::fs::write(path, svg).map_err(|error| io_error("write", path, &error))?;
     }
     Ok(exit_code)
@@ -228,15 +237,16 @@ impl PrintableReport for BenchmarkReport {
             row.extend(self.ratio_to_baseline(index).as_ref().map(format_ratio));
             rows.push(row);
         }
-        let mut notes = Vec::new();
+
+        let mut notes: Vec<String> = self
+            .speedups
+            .iter()
+            .map(|speedup| speedup.describe(*metric))
+            .collect();
         for (index, variant) in variants.iter().enumerate() {
-            let bottleneck = self.bottlenecks[index]
-                .as_ref()
-                .map(performance::labels::bottleneck);
             // If it is the only one, the verdict gives the reason.
             let failure = self.failures[index].filter(|_| variants.len() > 1);
             let labeled = [
-                ("Bottleneck", bottleneck),
                 ("Note", self.describe_coverage(index)),
                 ("Not measured", failure.map(NoMeasurement::describe)),
             ];
@@ -247,7 +257,7 @@ impl PrintableReport for BenchmarkReport {
                 })
             }));
         }
-        let (name, _) = experiment::labels::metric_labels(*metric);
+        let (name, _) = metric_labels(*metric);
         TextReport {
             title: format!(
                 "{name}, {}",
@@ -268,15 +278,9 @@ impl PrintableReport for BenchmarkReport {
     }
 
     fn records(&self) -> Vec<Value> {
-        let has_bottlenecks = self.bottlenecks.iter().any(Option::is_some);
-        let results = self
-            .benchmark
-            .variants
-            .iter()
-            .zip(&self.samples)
-            .zip(&self.bottlenecks);
+        let results = self.benchmark.variants.iter().zip(&self.samples);
         let mut records = Vec::new();
-        for (index, ((variant, sample), bottleneck)) in results.enumerate() {
+        for (index, (variant, sample)) in results.enumerate() {
             let mut record = sample_record(sample, self.benchmark.metric.statistic());
             record["runs"] = sample.run_count().into();
             record["samples"] = sample.values().len().into();
@@ -287,10 +291,8 @@ impl PrintableReport for BenchmarkReport {
             if self.failures.iter().any(Option::is_some) {
                 record["not_measured"] = self.failures[index].map(NoMeasurement::describe).into();
             }
-            if has_bottlenecks {
-                record["bottleneck"] = bottleneck.map(|bottleneck| bottleneck.source.name()).into();
-                record["bottleneck_share"] =
-                    bottleneck.map_or(Value::Null, |bottleneck| rounded(bottleneck.share));
+            for speedup in &self.speedups {
+                record[format!("halved_{}", speedup.cost.name())] = rounded(speedup.after);
             }
             if self.benchmark.is_comparison() {
                 insert_ratio(&mut record, self.ratio_to_baseline(index));

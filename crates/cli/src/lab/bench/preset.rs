@@ -4,12 +4,9 @@
 use raftworks_labs::experiment::statistics::Statistic;
 use raftworks_labs::failover::leader_crash::{Agreement, FailoverResults};
 use raftworks_labs::failover::reproduction::ReproductionReport;
-use raftworks_view::describe::NO_VALUE;
 use serde_json::Value;
 
-use crate::lab::experiment_output::{
-    PrintableReport, TextReport, rounded, sample_record, statistic_name,
-};
+use crate::lab::experiment_output::{PrintableReport, TextReport, sample_record, statistic_name};
 
 impl PrintableReport for ReproductionReport {
     fn text(&self) -> TextReport {
@@ -64,16 +61,11 @@ impl PrintableReport for ReproductionReport {
 
 fn row(results: &FailoverResults, statistics: &[Statistic]) -> Vec<String> {
     let mut row = vec![results.case.name.clone()];
-    row.extend(statistics.iter().map(|&statistic| {
-        let simulated = match statistic {
-            Statistic::Quantile(0.99..) if results.times_ms.p99().is_none() => NO_VALUE.to_owned(),
-            _ => format!("{:.0}", results.times_ms.get(statistic)),
-        };
-        match results.case.published_ms(statistic) {
-            Some(published) => format!("{simulated} ({published:.0})"),
-            None => simulated,
-        }
-    }));
+    row.extend(
+        statistics
+            .iter()
+            .map(|statistic| results.comparison(*statistic)),
+    );
     row.push(agreement_name(results.agreement()).to_owned());
     row
 }
@@ -84,7 +76,6 @@ fn record(results: &FailoverResults) -> Value {
     let mut record = sample_record(&results.times_ms, Statistic::MEDIAN);
     record["settings"] = results.case.name.as_str().into();
     record["runs"] = results.times_ms.run_count().into();
-    record["messages"] = rounded(results.mean_messages);
     record["published"] = Value::Object(published.collect());
     record["verdict"] = agreement_name(results.agreement()).into();
     record

@@ -1,5 +1,4 @@
-//! `raftworks plan`: advice on quorums, election timeouts and leader placement.
+//! `raftworks plan`: advice on quorums and election timeouts.
 
-pub(crate) mod leader;
 pub(crate) mod quorum;
 pub(crate) mod timeouts;

@@ -33,6 +33,8 @@ const DEFAULT_SETTINGS: &str = "loss 0.1%\n";
 const ETCD_SETTINGS: &str = "heartbeat 100ms\noption pre-vote on\noption check-quorum on\n\
                              option stickiness on\n";
 const DEFAULT_DISK_US: u64 = 2_000;
+const PAUSE_WARNING: &str =
+    "Process pauses and disk stalls are not simulated. Keep the timeout above the longest one.";
 
 /// Arguments of `raftworks plan timeouts`.
 #[derive(Args)]
@@ -58,8 +60,8 @@ pub(crate) struct TimeoutArguments {
     /// Current election timeout: a range such as 150ms..300ms, or etcd's flag in ms
     #[arg(long, value_name = "MIN..MAX|MS", value_parser = parse_timeout)]
     election_timeout: Option<CurrentTimeout>,
-    /// Fraction of messages that are lost [default: 0.001]
-    #[arg(long, value_name = "FRACTION", value_parser = crate::lab::parse_probability)]
+    /// Share of messages that are lost, e.g. 1% or 0.01 [default: 0.1%]
+    #[arg(long, value_name = "FRACTION", value_parser = raftworks_labs::form::parse::fraction)]
     loss: Option<f64>,
     /// Number of voters [default: 5]
     #[arg(long, value_name = "N", conflicts_with = "file", value_parser = clap::value_parser!(u64).range(1..=25))]
@@ -114,7 +116,7 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
         for_etcd,
         crashes: CRASHES,
     };
-    let report = run_experiment(&search)?;
+    let report = search.report(run_experiment)?;
     let format = ReportFormat::JsonLines.or_text_unless(arguments.json);
     let written = written.unwrap_or_else(|| search.cluster.clone());
     print_report(
@@ -316,11 +318,9 @@ impl PrintableReport for TimeoutPlan {
                 None => format!("election-timeout {}", range_of(&chosen.cluster)),
             };
             let mut notes = vec![format!("{verb}: {setting}")];
-            notes.extend(
-                self.report
-                    .describe_overrides(&self.written, ToString::to_string),
-            );
+            notes.extend(self.report.describe_overrides(&self.written));
             notes.push(self.report.advice.reason().to_owned());
+            notes.push(PAUSE_WARNING.to_owned());
             notes
         });
         let cluster = self

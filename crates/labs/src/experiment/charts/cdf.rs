@@ -5,9 +5,11 @@ use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 
 use super::scale::tick_label;
 use super::{
-    AxisScale, AxisTitles, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, LINE_HEIGHT, TICK_FONT,
-    TITLE_POSITION, TOP_MARGIN, ellipsize, text_width,
+    AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, LINE_HEIGHT,
+    TICK_FONT, TITLE_POSITION, TOP_MARGIN, ellipsize, text_width,
 };
+use crate::experiment::labels::metric_labels;
+use crate::experiment::metric::Metric;
 use crate::experiment::statistics::Sample;
 
 const MAX_POINTS_PER_CURVE: usize = 100;
@@ -42,6 +44,18 @@ impl<'a> CdfCurve<'a> {
             published: Vec::new(),
         }
     }
+}
+
+/// Draws distributions of a metric, on an axis that fits them.
+pub fn distribution_chart(metric: Metric, curves: &[CdfCurve<'_>], size: ChartSize) -> Chart {
+    let values = curves.iter().flat_map(|curve| curve.sample.values());
+    let scale = AxisScale::fitting(values, AxisUnit::of(metric));
+    let (name, share) = metric_labels(metric);
+    let titles = AxisTitles {
+        x: scale.title(name),
+        y: share.to_owned(),
+    };
+    cdf_chart(&titles, "", curves, &scale, size)
 }
 
 /// Draws the curves and highlights the first. A single unnamed curve has its percentiles marked.
@@ -84,8 +98,8 @@ pub fn cdf_chart(
     Chart::new(&titles.name(), drawing, size)
 }
 
-/// The plot area of a CDF chart, which converts between data and pixel coordinates.
-pub struct CdfPlot<'a> {
+/// The plot area of a CDF chart, which converts data to pixel coordinates.
+struct CdfPlot<'a> {
     scale: &'a AxisScale,
     left: f64,
     right: f64,
@@ -95,7 +109,7 @@ pub struct CdfPlot<'a> {
 
 impl<'a> CdfPlot<'a> {
     /// Lays out the plot area of a chart.
-    pub fn new(scale: &'a AxisScale, (width, height): ChartSize) -> CdfPlot<'a> {
+    fn new(scale: &'a AxisScale, (width, height): ChartSize) -> CdfPlot<'a> {
         CdfPlot {
             scale,
             left: 56.0,
@@ -105,14 +119,8 @@ impl<'a> CdfPlot<'a> {
         }
     }
 
-    /// Returns the value at an x coordinate.
-    pub fn value_at(&self, x: f64) -> f64 {
-        let position = (x - self.left) / (self.right - self.left);
-        self.scale.value_at(position.clamp(0.0, 1.0))
-    }
-
     /// Returns the point for a value and a cumulative fraction.
-    pub fn point(&self, value: f64, fraction: f64) -> Point {
+    fn point(&self, value: f64, fraction: f64) -> Point {
         Point {
             x: self.left + (self.right - self.left) * self.scale.position(value),
             y: self.bottom - (self.bottom - self.top) * fraction,
@@ -292,12 +300,7 @@ impl<'a> CdfPlot<'a> {
         } else {
             (Anchor::End, -12.0, on_curve.x - self.left)
         };
-        // Half a number says nothing, so "current: 150 ms" is shortened to "current".
-        let name = match curve.name.split_once(':') {
-            Some((short, _)) if text_width(&curve.name, LABEL_FONT) > space - 12.0 => short,
-            _ => &curve.name,
-        };
-        let text = ellipsize(name, LABEL_FONT, space - 12.0);
+        let text = ellipsize(&curve.name, LABEL_FONT, space - 12.0);
         let (at, width) = (on_curve.offset(offset, 5.0), text_width(&text, LABEL_FONT));
         let left = if is_right { at.x } else { at.x - width };
         CurveLabel {

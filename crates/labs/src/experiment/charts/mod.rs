@@ -1,19 +1,15 @@
 //! SVG charts of measurements. The same markup is shown in the playground and saved to files.
 
-mod bars;
 mod cdf;
 mod scale;
 mod sweep;
-mod threshold;
 
-pub use bars::{Bar, with_bars};
-pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
+pub use cdf::{CdfCurve, cdf_chart, distribution_chart};
 use raftworks_view::cluster::export_style;
 use raftworks_view::markup::escape;
 use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 pub use scale::{AxisScale, AxisUnit};
 pub use sweep::{SweepPoint, sweep_chart};
-pub use threshold::{Band, threshold_chart};
 
 use crate::t;
 

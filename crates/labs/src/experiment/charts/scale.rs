@@ -118,15 +118,6 @@ impl AxisScale {
         }
     }
 
-    /// Returns the value at a position.
-    pub fn value_at(&self, position: f64) -> f64 {
-        if self.is_logarithmic {
-            self.min * (self.max / self.min).powf(position)
-        } else {
-            self.min + (self.max - self.min) * position
-        }
-    }
-
     /// Returns the title of an axis with this scale, such as "Latency (ms)". The name of a count
     /// already includes its unit.
     pub fn title(&self, quantity: &str) -> String {
@@ -209,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn positions_are_clamped_and_invertible() {
+    fn positions_are_clamped() {
         let linear = AxisScale::from_zero(&[180.0], AxisUnit::Count);
         let percent = |value| (linear.position(value) * 100.0) as u32;
         assert_eq!(
@@ -217,8 +208,6 @@ mod tests {
             [0, 50, 100, 100]
         );
         let logarithmic = AxisScale::logarithmic(&[10.0, 100.0], AxisUnit::Milliseconds);
-        for scale in [linear, logarithmic] {
-            assert!((scale.value_at(scale.position(50.0)) - 50.0).abs() < 1e-9);
-        }
+        assert!((logarithmic.position(50.0) - 5_f64.log10()).abs() < 1e-9);
     }
 }

@@ -8,6 +8,8 @@ use super::{
     AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, TICK_FONT,
     TOP_MARGIN, ellipsize, text_width,
 };
+use crate::experiment::metric::Metric;
+use crate::experiment::statistics::Sample;
 use crate::t;
 
 /// The width beyond which a label on the horizontal axis is truncated, in CSS pixels.
@@ -26,6 +28,23 @@ pub struct SweepPoint {
     pub interval: (f64, f64),
     /// The 99th percentile, for durations of which there are enough.
     pub p99: Option<f64>,
+}
+
+impl SweepPoint {
+    /// Summarizes the values of a metric.
+    pub fn new(label: String, x: f64, metric: Metric, sample: &Sample) -> SweepPoint {
+        SweepPoint {
+            label,
+            x,
+            value: sample.get(metric.statistic()),
+            interval: sample.confidence_interval(metric.statistic()),
+            p99: if metric.is_duration() {
+                sample.p99()
+            } else {
+                None
+            },
+        }
+    }
 }
 
 /// Draws `quantity` for each point, with a second line for the 99th percentile.

@@ -76,8 +76,10 @@ impl UiCommand {
     }
 
     /// Returns whether `tab` offers the command. *Build* shows a finished run, without panels or a
-    /// sequence diagram.
+    /// sequence diagram. The labs show no run at all.
     pub fn is_available_in(&self, tab: Tab) -> bool {
+        let is_lab = tab.belongs_to(Tab::Labs);
+        let has_own_page = is_lab || tab == Tab::Build;
         match self {
             UiCommand::Build(BuildCommand::OpenStage(_)) => true,
             UiCommand::Build(_) => tab == Tab::Build,
@@ -85,8 +87,9 @@ impl UiCommand {
             | UiCommand::Playback(PlaybackCommand::NextChange)
             | UiCommand::Ui(
                 UiChange::ShowPanel(_) | UiChange::SetMainView(_) | UiChange::AskWhy(_),
-            ) => tab != Tab::Build,
-            _ => tab != Tab::Build || self.is_available(true),
+            ) => !has_own_page,
+            UiCommand::Playback(_) if is_lab => false,
+            _ => !has_own_page || self.is_available(true),
         }
     }
 

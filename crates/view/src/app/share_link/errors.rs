@@ -42,13 +42,6 @@ fn expected_text(expected: ExpectedValue) -> String {
         ExpectedValue::NumberBetween(min, max) => {
             t!("link-number-between", min, max)
         }
-        ExpectedValue::TimeBetween(min, max) => {
-            t!(
-                "link-time-between",
-                min = duration(min),
-                max = duration(max)
-            )
-        }
         ExpectedValue::TimeAfter(time_us) => t!("link-time-after", duration = duration(time_us)),
         ExpectedValue::TimeOrCaption => t!("link-time-or-caption").to_owned(),
         ExpectedValue::OneOf(choices) => t!("link-one-of", choices),

@@ -188,8 +188,6 @@ pub enum ExpectedValue {
     NumberBetween(u64, u64),
     /// A number formatted like this example.
     NumberLike(&'static str),
-    /// A time in this inclusive range, in microseconds.
-    TimeBetween(u64, u64),
     /// A time later than this one, in microseconds.
     TimeAfter(u64),
     /// A time, or the first words of a caption.

@@ -1,14 +1,14 @@
 //! The `--to` option of `raftworks plan quorum`, which lists the steps of a membership change.
 
+use raftworks_labs::quorum::labels::format_availability;
 use raftworks_labs::quorum::membership_plan::{
     ChangeStrategy, MembershipStep, PlanError, StepWarning, plan,
 };
-use raftworks_labs::quorum::state::ClusterState;
-use raftworks_sim::{Configuration, ConfigurationError, ServerId};
+use raftworks_sim::{ConfigurationError, Members, ServerId};
 use serde::Serialize;
 use serde_json::json;
 
-use super::{QuorumArguments, format_availability};
+use super::QuorumArguments;
 use crate::lab::conclude;
 use crate::lab::table::{cells, table};
 
@@ -37,12 +37,12 @@ struct PlanStep {
 
 /// Prints both plans, or the reason that the servers that are down rule out a plan.
 pub(super) fn run(
-    from: &Configuration,
+    from: &Members,
     to: &[ServerId],
     arguments: &QuorumArguments,
 ) -> Result<u8, String> {
-    let (state, json) = (ClusterState::with_down(arguments.down()), arguments.json);
-    let steps = |strategy| plan(from, to, strategy, &state, arguments.failure_probability);
+    let json = arguments.json;
+    let steps = |strategy| plan(from, to, strategy, &arguments.failures());
     let joint_consensus = match steps(ChangeStrategy::JointConsensus) {
         Ok(steps) => steps,
         Err(error @ (PlanError::InvalidConfiguration(_) | PlanError::TooManyVoters(_))) => {

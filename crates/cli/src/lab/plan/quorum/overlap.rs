@@ -19,7 +19,7 @@ pub(super) fn run(disjoint: &DisjointPair, json: bool) -> Result<u8, String> {
         }
     };
     let rule = disjoint.risk.rule();
-    let text = format!("{risk}\nFor an example, run: raftworks run scenarios/rules/{rule}.raft\n");
+    let text = format!("{risk}\nFor an example, run: raftworks run {rule}\n");
     let report = json!({ "disjoint_quorums": quorums, "rule": rule });
     conclude(json, &report, &text, false, "two quorums do not overlap")
 }

@@ -1,0 +1,33 @@
+## The page of a lab with a form
+
+form-how = How this is calculated
+form-save-csv = Save as CSV
+form-measuring = Measuring… { $percent }%
+form-invalid = { $field }: { $problem }.
+
+field-servers = Servers
+field-round-trip = Round-trip time
+field-election-timeout = Election timeout
+field-heartbeat = Heartbeat interval
+field-disk = Disk write
+preset-etcd = Use etcd’s default timing
+
+table-measurements = Measurements
+heading-p50 = p50 (ms)
+heading-p90 = p90 (ms)
+heading-p99 = p99 (ms)
+
+## Invalid values, also of the CLI's options
+
+expected-fraction = expected a percentage or a number from 0 to 1, such as 1% or 0.01
+expected-servers = expected a list of server IDs, such as 1,2,3
+expected-ids = expected server IDs, not a count: write 1,2,3 for three servers, or "{ $id }," for only server { $id }
+expected-lower-ids = expected server IDs from 1 to { $max }
+expected-number = expected a number from { $min } to { $max }
+expected-duration = expected a duration from { $min } to { $max }
+expected-range = expected a range, such as 150ms..300ms
+expected-choice = expected one of { $choices }
+expected-shorter-heartbeat = expected less than the shortest election timeout
+expected-fewer-values = expected at most { $max } values
+listed-twice = server { $id } is listed twice
+not-a-voter = server { $id } is not a voter

@@ -1,0 +1,119 @@
+//! Reads a chart as a person would, from its shapes and axis labels, so that tests can compare it
+//! with the sentences and tables beside it.
+
+use crate::experiment::charts::{Chart, ChartSize};
+
+pub(crate) const SIZE: ChartSize = (800.0, 600.0);
+
+/// The coordinate and the value of an axis's first and last tick.
+struct Axis {
+    ends: [(f64, f64); 2],
+    is_logarithmic: bool,
+}
+
+impl Axis {
+    fn horizontal(drawing: &str) -> Axis {
+        let labels = elements(drawing, "text class=\"axis\"").into_iter();
+        let labels = labels.filter(|label| attribute_text(label, "text-anchor") == "middle");
+        let ticks: Vec<_> = labels
+            .map(|label| (attribute(label, "x"), tick_value(label)))
+            .collect();
+        Axis {
+            ends: [ticks[0], ticks[ticks.len() - 1]],
+            is_logarithmic: drawing.contains("(ms), log scale<"),
+        }
+    }
+
+    fn vertical(drawing: &str) -> Axis {
+        // The label of each grid line comes before those of the other axis.
+        let lines = elements(drawing, "line class=\"grid\"").into_iter();
+        let labeled = lines.zip(elements(drawing, "text class=\"axis\""));
+        let ticks: Vec<_> = labeled
+            .map(|(line, label)| (attribute(line, "y1"), tick_value(label)))
+            .collect();
+        Axis {
+            ends: [ticks[0], ticks[ticks.len() - 1]],
+            is_logarithmic: false,
+        }
+    }
+
+    fn value(&self, coordinate: f64) -> f64 {
+        let [(start, low), (end, high)] = self.ends;
+        let position = (coordinate - start) / (end - start);
+        if self.is_logarithmic {
+            low * (high / low).powf(position)
+        } else {
+            low + (high - low) * position
+        }
+    }
+}
+
+fn tick_value(label: &str) -> f64 {
+    content(label).parse().unwrap()
+}
+
+/// Returns the vertices of each curve in the units of the axes, in the order of drawing.
+pub(crate) fn curves(drawing: &str) -> Vec<Vec<(f64, f64)>> {
+    let (x_axis, y_axis) = (Axis::horizontal(drawing), Axis::vertical(drawing));
+    let vertex = |pair: &str| {
+        let (x, y) = pair.split_once(' ').unwrap();
+        (
+            x_axis.value(x.parse().unwrap()),
+            y_axis.value(y.parse().unwrap()),
+        )
+    };
+    let vertices = |path| {
+        attribute_text(path, "d")
+            .split(['M', 'L'])
+            .skip(1)
+            .map(vertex)
+            .collect()
+    };
+    elements(drawing, "path class=\"curve")
+        .into_iter()
+        .map(vertices)
+        .collect()
+}
+
+/// Returns the time at which a CDF reaches `percent`.
+pub(crate) fn time_at(curve: &[(f64, f64)], percent: f64) -> f64 {
+    curve
+        .iter()
+        .find(|vertex| vertex.1 > percent - 0.1)
+        .unwrap()
+        .0
+}
+
+/// Returns the heights of the dots on the median line of a sweep chart.
+pub(crate) fn plotted_medians(chart: &Chart) -> Vec<f64> {
+    let axis = Axis {
+        is_logarithmic: chart.name.contains("log scale by"),
+        ..Axis::vertical(&chart.drawing)
+    };
+    let (_, line) = chart.drawing.split_once("curve is-yours").unwrap();
+    elements(line, "circle")
+        .iter()
+        .map(|dot| axis.value(attribute(dot, "cy")))
+        .collect()
+}
+
+/// Returns the SVG elements whose markup starts with `start`, such as `line class="grid"`.
+fn elements<'a>(drawing: &'a str, start: &str) -> Vec<&'a str> {
+    let all = drawing.split('<');
+    all.filter(|element| element.starts_with(start)).collect()
+}
+
+/// Returns the text of an SVG element.
+fn content(element: &str) -> &str {
+    element.split_once('>').unwrap().1
+}
+
+fn attribute_text<'a>(element: &'a str, name: &str) -> &'a str {
+    let (_, rest) = element.split_once(&format!(" {name}=\"")).unwrap();
+    rest.split('"').next().unwrap()
+}
+
+/// Returns the number in an attribute of an SVG element.
+fn attribute(element: &str, name: &str) -> f64 {
+    attribute_text(element, name).parse().unwrap()
+}

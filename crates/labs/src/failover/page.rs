@@ -1,0 +1,199 @@
+//! The page of the failover lab. It crashes the leader of the user's cluster many times, or repeats
+//! the experiment behind Figure 16 of the Raft paper.
+
+use std::sync::Arc;
+
+use raftworks_scenario::Scenario;
+use raftworks_sim::ServerId;
+use raftworks_view::app::state::Tab;
+
+use super::cluster::Cluster;
+use super::leader_crash::CRASHES;
+use super::presets::{FIGURE_16_QUANTILES, FailoverPreset};
+use super::reproduction::Reproduction;
+use crate::experiment::charts::{AxisUnit, CdfCurve, distribution_chart};
+use crate::experiment::labels::number;
+use crate::experiment::metric::Metric;
+use crate::experiment::statistics::{Sample, Statistic};
+use crate::experiment::{Probe, Series, Trial};
+use crate::form::{Answer, Asked, Field, Form, Inputs, Question, Table, cluster, parse};
+use crate::t;
+
+/// The lab's tab.
+pub const TAB: Tab = Tab::Lab("failover");
+
+/// Crashes of the leader of the user's cluster.
+struct FailoverQuestion(Cluster);
+
+/// The paper's experiment.
+struct Figure16Question(Reproduction);
+
+/// Describes the lab's page.
+pub fn form() -> Form {
+    let mut settings = cluster::fields();
+    settings.push(Field::text("loss", t!("field-loss"), "0%"));
+    settings.push(Field::menu(
+        "pre-vote",
+        t!("field-pre-vote"),
+        vec![("off", t!("choice-off")), ("on", t!("choice-on"))],
+    ));
+
+    let experiments = vec![
+        ("settings", t!("choice-settings")),
+        ("figure-16", t!("choice-figure-16")),
+    ];
+    let mut fields = vec![Field::menu(
+        "experiment",
+        t!("field-experiment"),
+        experiments,
+    )];
+    fields.extend(
+        settings
+            .into_iter()
+            .map(|field| field.only_for("experiment", "settings")),
+    );
+
+    Form {
+        tab: TAB,
+        title: t!("failover-question"),
+        book_page: "book/failover.html",
+        fields,
+        preset: cluster::etcd_preset(),
+        ask,
+    }
+}
+
+fn ask(inputs: &Inputs) -> Asked {
+    let experiment = inputs.parse("experiment", |text| {
+        parse::choice(text, &["settings", "figure-16"])
+    })?;
+    if experiment == "figure-16" {
+        let preset = FailoverPreset::Figure16;
+        return Ok(Box::new(Figure16Question(Reproduction {
+            preset,
+            seeds: None,
+        })));
+    }
+
+    // Fewer than three servers have no quorum without their leader.
+    let mut scenario = cluster::scenario(inputs, 3)?;
+    let loss = inputs.parse("loss", parse::fraction)?;
+    let pre_vote = inputs.parse("pre-vote", |text| parse::choice(text, &["off", "on"]))?;
+    scenario.cluster.link.loss_ppm = (loss * 1e6).round() as u32;
+    scenario.cluster.options.pre_vote = pre_vote == "on";
+
+    Ok(Box::new(FailoverQuestion(Cluster::at_start(Arc::new(
+        scenario,
+    )))))
+}
+
+impl Question for FailoverQuestion {
+    fn series(&self) -> Vec<Series> {
+        vec![self.0.series(Probe::LeaderCrash, 0..CRASHES)]
+    }
+
+    fn answer(&self, results: &[Vec<Trial>]) -> Answer {
+        let times_ms = Sample::of(&results[0]);
+        let completed = times_ms.finite_count();
+        let total = times_ms.run_count();
+        let mut answer = Answer {
+            headline: t!("failover-incomplete", completed, total),
+            method: t!("failover-method"),
+            ..Answer::default()
+        };
+        if completed == 0 {
+            return answer;
+        }
+
+        if completed == total {
+            let [p50, p99] = [0.5, 0.99]
+                .map(|fraction| AxisUnit::Milliseconds.format(times_ms.quantile(fraction)));
+            answer.headline = t!("failover-times", p50, p99);
+        }
+
+        let mut row = vec![total.to_string()];
+        row.extend([0.5, 0.9, 0.99, 1.0].map(|fraction| number(times_ms.quantile(fraction))));
+        answer.tables.push(Table {
+            caption: t!("table-measurements"),
+            headings: vec![
+                t!("heading-runs"),
+                t!("heading-p50"),
+                t!("heading-p90"),
+                t!("heading-p99"),
+                t!("heading-max"),
+            ],
+            rows: vec![row],
+        });
+
+        answer.chart = Some(Box::new(move |size| {
+            distribution_chart(
+                Metric::Failover,
+                &[CdfCurve::new(String::new(), &times_ms)],
+                size,
+            )
+        }));
+        answer
+    }
+
+    fn scenario(&self) -> Option<Scenario> {
+        let mut scenario = self.0.scenario();
+        scenario.steps.push(cluster::start_election(ServerId(1)));
+
+        // By then, the first leader has committed an entry and sent a heartbeat.
+        let delay_us = 2 * (self.0.round_trip_us() + self.0.disk_us()) + self.0.heartbeat_us();
+        Scenario::parse(&format!(
+            "{scenario}\nwhen leader after {delay_us}us crash leader\n"
+        ))
+        .ok()
+    }
+}
+
+impl Question for Figure16Question {
+    fn series(&self) -> Vec<Series> {
+        self.0.series()
+    }
+
+    fn answer(&self, results: &[Vec<Trial>]) -> Answer {
+        let report = self.0.report(results);
+
+        let mut rows = Vec::new();
+        let mut largest_deviation = 0.0_f64;
+        for result in report.distinct() {
+            let mut row = vec![result.short_name()];
+            for fraction in FIGURE_16_QUANTILES {
+                row.push(result.comparison(Statistic::Quantile(fraction)));
+            }
+            rows.push(row);
+
+            if let Some(published_ms) = result.case.published_ms(Statistic::MEDIAN) {
+                let deviation = result.times_ms.quantile(0.5) / published_ms - 1.0;
+                largest_deviation = largest_deviation.max(deviation.abs());
+            }
+        }
+
+        Answer {
+            headline: t!(
+                "figure-16-deviation",
+                percent = number((100.0 * largest_deviation).ceil())
+            ),
+            details: Vec::new(),
+            tables: vec![Table {
+                caption: t!("figure-16-table"),
+                headings: vec![
+                    t!("field-election-timeout"),
+                    t!("heading-p50"),
+                    t!("heading-p90"),
+                    t!("heading-p99"),
+                ],
+                rows,
+            }],
+            chart: Some(Box::new(move |size| report.chart(size))),
+            method: t!("figure-16-method"),
+        }
+    }
+
+    /// Returns the last case, which has the timeouts that the paper recommends.
+    fn scenario(&self) -> Option<Scenario> {
+        Some(Arc::unwrap_or_clone(self.0.series().pop()?.scenario))
+    }
+}

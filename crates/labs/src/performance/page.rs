@@ -1,0 +1,295 @@
+//! The page of the performance lab. It measures the user's settings, repeats that with each cost
+//! halved, and charts the latency against the load or against one setting.
+
+use raftworks_scenario::Scenario;
+use raftworks_sim::{ClientSettings, ServerId, Time};
+use raftworks_view::app::state::Tab;
+
+use super::benchmark::Benchmark;
+use super::load_test::{LoadTest, RATES, keeps_up, throughput};
+use crate::experiment::charts::{AxisUnit, SweepPoint, sweep_chart};
+use crate::experiment::labels::number;
+use crate::experiment::metric::Metric;
+use crate::experiment::statistics::Sample;
+use crate::experiment::variant::ScenarioVariant;
+use crate::experiment::{Series, Trial};
+use crate::form::{
+    Answer, Asked, Field, Form, InputError, Inputs, Question, Table, cluster, parse,
+};
+use crate::t;
+
+/// The lab's tab.
+pub const TAB: Tab = Tab::Lab("performance");
+
+const MAX_SWEEP_VALUES: usize = 8;
+const MAX_APPLY_US: u64 = 100_000;
+/// The shortest run. In this time, an overloaded cluster builds up a clear backlog.
+const MIN_RUN_US: u64 = 1_000_000;
+/// The length of a run on a slow cluster, as a multiple of the time that one write takes.
+const RUN_WRITES: u64 = 20;
+
+/// A field whose value the chart can vary.
+struct SweptField {
+    key: &'static str,
+    label: &'static str,
+    /// The key of the field that lists the values.
+    list_key: &'static str,
+    default_list: &'static str,
+}
+
+struct PerformanceQuestion {
+    rate: u64,
+    /// The user's settings at `rate`.
+    baseline: Benchmark,
+    curve: Curve,
+}
+
+/// The experiment behind the chart.
+enum Curve {
+    Load(LoadTest),
+    Sweep {
+        label: &'static str,
+        values: Vec<(String, Series)>,
+    },
+}
+
+/// Describes the lab's page.
+pub fn form() -> Form {
+    let mut choices = vec![("load", t!("choice-load"))];
+    choices.extend(swept_fields().map(|field| (field.key, field.label)));
+
+    let mut fields = cluster::fields();
+    fields.push(Field::text("apply", t!("field-apply"), "700us"));
+    fields.push(Field::text("load", t!("field-load"), "200"));
+    fields.push(Field::menu("vary", t!("field-vary"), choices));
+    for swept in swept_fields() {
+        let list = Field::text(swept.list_key, t!("field-values"), swept.default_list);
+        fields.push(list.only_for("vary", swept.key));
+    }
+
+    Form {
+        tab: TAB,
+        title: t!("performance-question"),
+        book_page: "book/measure.html",
+        fields,
+        preset: cluster::etcd_preset(),
+        ask,
+    }
+}
+
+fn swept_fields() -> [SweptField; 4] {
+    [
+        ("servers", t!("field-servers"), "sizes", "1,3,5,7,9"),
+        (
+            "round-trip",
+            t!("field-round-trip"),
+            "round-trips",
+            "1ms,10ms,50ms",
+        ),
+        ("disk", t!("field-disk"), "disks", "1ms,5ms,20ms"),
+        ("apply", t!("field-apply"), "applies", "100us,1ms,4ms"),
+    ]
+    .map(|(key, label, list_key, default_list)| SweptField {
+        key,
+        label,
+        list_key,
+        default_list,
+    })
+}
+
+fn ask(inputs: &Inputs) -> Asked {
+    let test = load_test(inputs)?;
+    let rate = inputs.parse("load", |text| {
+        parse::number(text, RATES[0]..=RATES[RATES.len() - 1])
+    })?;
+    let Series {
+        scenario, seeds, ..
+    } = test.series_at(rate);
+    let baseline = Benchmark {
+        metric: Metric::Latency,
+        variants: vec![ScenarioVariant {
+            name: String::new(),
+            scenario,
+        }],
+        swept: None,
+        seeds,
+    };
+
+    let mut choices = vec!["load"];
+    choices.extend(swept_fields().map(|field| field.key));
+    let varied = inputs.parse("vary", |text| parse::choice(text, &choices))?;
+    let curve = match swept_fields().iter().find(|field| field.key == varied) {
+        Some(field) => inputs.parse(field.list_key, |list| sweep(inputs, field, list, rate))?,
+        None => Curve::Load(test),
+    };
+
+    Ok(Box::new(PerformanceQuestion {
+        rate,
+        baseline,
+        curve,
+    }))
+}
+
+fn load_test(inputs: &Inputs) -> Result<LoadTest, InputError> {
+    let mut scenario = cluster::scenario(inputs, 1)?;
+    scenario.steps.push(cluster::start_election(ServerId(1)));
+
+    let settings = &mut scenario.cluster;
+    let apply_us = inputs.parse("apply", |text| parse::duration_us(text, 0..=MAX_APPLY_US))?;
+    settings.options.apply_latency.apply_us = apply_us;
+
+    // A write crosses four links: to the leader, to a follower, and back.
+    let write_us = 4 * settings.link.latency.max_us + settings.disk.max_us + apply_us;
+    let run_us = MIN_RUN_US.max(RUN_WRITES * write_us);
+    scenario.until = Time(run_us);
+
+    // The client never times out, because retries would add to the load.
+    settings.clients = vec![ClientSettings {
+        timeout_us: run_us,
+        ..ClientSettings::default()
+    }];
+
+    Ok(LoadTest {
+        scenario: scenario.into(),
+        seeds: 0..1,
+    })
+}
+
+/// Sets up a series for each item of `list`, as if the user had typed it into `field`.
+fn sweep(inputs: &Inputs, field: &SweptField, list: &str, rate: u64) -> Result<Curve, String> {
+    if list.split(',').count() > MAX_SWEEP_VALUES {
+        return Err(t!("expected-fewer-values", max = MAX_SWEEP_VALUES));
+    }
+
+    let mut values = Vec::new();
+    for value in list.split(',').map(str::trim) {
+        let test = load_test(&inputs.with(&[(field.key, value)])).map_err(|error| error.message)?;
+        values.push((value.to_owned(), test.series_at(rate)));
+    }
+    Ok(Curve::Sweep {
+        label: field.label,
+        values,
+    })
+}
+
+impl Question for PerformanceQuestion {
+    fn series(&self) -> Vec<Series> {
+        let mut all = self.baseline.series();
+        match &self.curve {
+            Curve::Load(test) => all.extend(test.series()),
+            Curve::Sweep { values, .. } => {
+                all.extend(values.iter().map(|(_, series)| series.clone()));
+            }
+        }
+        all
+    }
+
+    fn answer(&self, results: &[Vec<Trial>]) -> Answer {
+        let (baseline, curve) = results.split_at(self.baseline.series().len());
+        let mut answer = match &self.curve {
+            Curve::Load(test) => load_answer(test, curve),
+            Curve::Sweep { label, values } => sweep_answer(label, values, curve),
+        };
+        answer.method = t!("performance-method");
+
+        let report = self.baseline.report(baseline);
+        let completed = throughput(&baseline[0]);
+        let median = AxisUnit::Milliseconds.format(report.samples[0].quantile(0.5));
+        answer.headline = match report.failures[0] {
+            Some(failure) => failure.describe(),
+            // A backlog grows for as long as the run lasts, so its latency is no answer.
+            None if !keeps_up(self.rate, completed) => {
+                t!(
+                    "performance-overloaded",
+                    rate = self.rate,
+                    completed = number(completed)
+                )
+            }
+            None => t!("performance-median", rate = self.rate, median),
+        };
+
+        let speedups = report.speedups.iter();
+        answer.details.splice(
+            0..0,
+            speedups.map(|speedup| speedup.describe(Metric::Latency)),
+        );
+        answer
+    }
+
+    fn scenario(&self) -> Option<Scenario> {
+        Some(Scenario::clone(&self.baseline.variants[0].scenario))
+    }
+}
+
+fn load_answer(test: &LoadTest, results: &[Vec<Trial>]) -> Answer {
+    let report = test.report(results);
+    if report.failure.is_some() {
+        return Answer::default();
+    }
+
+    let levels = report.levels.iter();
+    let rows = levels.map(|level| row(level.rate.to_string(), level.throughput, &level.latency_ms));
+    Answer {
+        details: vec![report.describe()],
+        tables: vec![table(t!("field-load"), rows.collect())],
+        chart: Some(Box::new(move |size| report.chart(size))),
+        ..Answer::default()
+    }
+}
+
+fn sweep_answer(
+    label: &'static str,
+    values: &[(String, Series)],
+    results: &[Vec<Trial>],
+) -> Answer {
+    let mut rows = Vec::new();
+    let mut points = Vec::new();
+    for ((value, _), trials) in values.iter().zip(results) {
+        let latency_ms = Sample::of(trials);
+        rows.push(row(value.clone(), throughput(trials), &latency_ms));
+        points.push(SweepPoint::new(
+            value.clone(),
+            points.len() as f64,
+            Metric::Latency,
+            &latency_ms,
+        ));
+    }
+
+    let quantity = t!("experiment-measures-latency");
+    Answer {
+        tables: vec![table(label, rows)],
+        chart: Some(Box::new(move |size| {
+            sweep_chart(
+                label.to_owned(),
+                quantity,
+                &points,
+                AxisUnit::Milliseconds,
+                size,
+            )
+        })),
+        ..Answer::default()
+    }
+}
+
+fn table(first_heading: &'static str, rows: Vec<Vec<String>>) -> Table {
+    Table {
+        caption: t!("table-measurements"),
+        headings: vec![
+            first_heading,
+            t!("experiment-measures-throughput"),
+            t!("heading-p50"),
+            t!("heading-p99"),
+        ],
+        rows,
+    }
+}
+
+fn row(name: String, throughput: f64, latency_ms: &Sample) -> Vec<String> {
+    let p99_ms = latency_ms.p99().unwrap_or(f64::NAN);
+    vec![
+        name,
+        number(throughput),
+        number(latency_ms.quantile(0.5)),
+        number(p99_ms),
+    ]
+}

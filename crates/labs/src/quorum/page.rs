@@ -1,0 +1,304 @@
+//! The page of the fault tolerance lab.
+
+use raftworks_scenario::Scenario;
+use raftworks_sim::{MemberChange, Members, ServerId};
+use raftworks_view::app::state::Tab;
+use raftworks_view::describe;
+use raftworks_view::i18n::join;
+
+use super::labels::{format_availability, format_downtime};
+use super::membership_plan::{ChangeStrategy, MembershipStep, PlanError, plan};
+use super::tolerance::{Failures, QuorumSystem};
+use crate::experiment::{Series, Trial};
+use crate::form::{Answer, Asked, Field, Form, Inputs, Preset, Question, Table, parse};
+use crate::t;
+
+/// The lab's tab.
+pub const TAB: Tab = Tab::Lab("fault-tolerance");
+
+/// The highest server ID. The calculation is exponential in the number of voters, and runs on the
+/// page's main thread.
+const MAX_ID: u64 = 12;
+/// The numbers of voters that the last table compares.
+const COMPARED_SIZES: [u64; 5] = [1, 3, 4, 5, 7];
+/// The time between two steps of the scenario, which is ample for committing one.
+const STEP_INTERVAL_MS: usize = 200;
+
+struct ToleranceQuestion {
+    members: Members,
+    quorums: QuorumSystem,
+    failures: Failures,
+    /// The voters after the membership change. Without a change, they are the current ones.
+    target: Vec<ServerId>,
+}
+
+/// Describes the lab's page.
+pub fn form() -> Form {
+    Form {
+        tab: TAB,
+        title: t!("quorum-question"),
+        book_page: "book/size-a-cluster.html",
+        fields: vec![
+            Field::text("voters", t!("field-voters"), "1,2,3,4,5"),
+            Field::text("sites", t!("field-sites"), "1,2 | 3,4 | 5"),
+            Field::text("server-downtime", t!("field-server-downtime"), "1%"),
+            Field::text("site-downtime", t!("field-site-downtime"), "0.1%"),
+            Field::text("down", t!("field-down"), ""),
+            Field::text("to", t!("field-to"), ""),
+        ],
+        preset: Preset {
+            label: t!("preset-replace"),
+            values: &[
+                ("voters", "1,2,3"),
+                ("sites", ""),
+                ("down", "3"),
+                ("to", "1,2,4"),
+            ],
+        },
+        ask,
+    }
+}
+
+fn ask(inputs: &Inputs) -> Asked {
+    let (members, quorums) =
+        inputs.parse("voters", |text| majorities(bounded(parse::voters(text)?)?))?;
+    let target = inputs.parse("to", |text| match text {
+        "" => Ok(members.voters().to_vec()),
+        _ => bounded(parse::voters(text)?),
+    })?;
+
+    let down = inputs.parse("down", |text| {
+        let down = parse::servers(text)?;
+        match down.iter().find(|id| !members.voters().contains(id)) {
+            Some(id) => Err(t!("not-a-voter", id)),
+            None => Ok(down),
+        }
+    })?;
+    let sites = inputs.parse("sites", parse_sites)?;
+    let site_downtime = inputs.parse("site-downtime", parse::fraction)?;
+    let failures = Failures {
+        down,
+        server_downtime: inputs.parse("server-downtime", parse::fraction)?,
+        sites: sites
+            .into_iter()
+            .map(|site| (site, site_downtime))
+            .collect(),
+    };
+
+    Ok(Box::new(ToleranceQuestion {
+        members,
+        quorums,
+        failures,
+        target,
+    }))
+}
+
+fn majorities(voters: Vec<ServerId>) -> Result<(Members, QuorumSystem), String> {
+    let members = Members::new(voters).map_err(|error| error.to_string())?;
+    let quorums = QuorumSystem::of(&members.clone().into()).map_err(|error| error.to_string())?;
+    Ok((members, quorums))
+}
+
+fn bounded(ids: Vec<ServerId>) -> Result<Vec<ServerId>, String> {
+    if ids.iter().any(|id| id.0 > MAX_ID) {
+        return Err(t!("expected-lower-ids", max = MAX_ID));
+    }
+    Ok(ids)
+}
+
+/// Parses groups of servers, such as `1,2 | 3`. They may include servers that do not vote.
+fn parse_sites(text: &str) -> Result<Vec<Vec<ServerId>>, String> {
+    // Reading all groups as one list finds a server that is in two sites.
+    bounded(parse::servers(&text.replace('|', ","))?)?;
+
+    let mut sites = text
+        .split('|')
+        .map(parse::servers)
+        .collect::<Result<Vec<_>, _>>()?;
+    sites.retain(|site| !site.is_empty());
+    Ok(sites)
+}
+
+impl Question for ToleranceQuestion {
+    fn series(&self) -> Vec<Series> {
+        Vec::new()
+    }
+
+    fn answer(&self, _: &[Vec<Trial>]) -> Answer {
+        let mut answer = Answer {
+            headline: self.headline(),
+            method: t!("quorum-method"),
+            ..Answer::default()
+        };
+
+        let needed = self.members.quorums().election;
+        let voters = self.members.voters().len();
+        answer.details.push(t!("quorum-size", needed, voters));
+        if self
+            .quorums
+            .remaining_fault_tolerance(&self.failures.down)
+            .is_some()
+        {
+            let availability = self.quorums.availability(&self.failures);
+            let percent = format_availability(availability);
+            answer.details.push(t!(
+                "quorum-availability",
+                percent,
+                downtime = format_downtime(availability)
+            ));
+        }
+
+        match self.plan() {
+            Ok(steps) => answer.tables.push(plan_table(&steps)),
+            Err(reason) => answer.details.push(t!("quorum-no-plan", reason)),
+        }
+        answer.tables.extend([self.site_table(), self.size_table()]);
+        answer.tables.retain(|table| !table.rows.is_empty());
+        answer
+    }
+
+    fn scenario(&self) -> Option<Scenario> {
+        let voters = self.members.voters();
+        let down = &self.failures.down;
+        let mut lines = vec![
+            format!("servers {}", voters.iter().chain(&self.target).max()?),
+            format!("members {}", join(voters, " ")),
+            // Otherwise a server that has not learned of its removal would depose the leader.
+            "option pre-vote on".to_owned(),
+        ];
+        if !down.is_empty() {
+            lines.push(format!("at 0s crash {}", join(down, " ")));
+        }
+
+        // Elect a server that stays, or else the last one to leave, so that every step has a leader.
+        let running = voters.iter().filter(|id| !down.contains(id));
+        if let Some(leader) = running.max_by_key(|id| self.target.contains(id)) {
+            lines.push(format!("at 1ms campaign {leader}"));
+        }
+
+        for (index, step) in self.plan().unwrap_or_default().into_iter().enumerate() {
+            lines.push(format!(
+                "at {}ms {}",
+                (index + 1) * STEP_INTERVAL_MS,
+                step.change?
+            ));
+        }
+        Scenario::parse(&lines.join("\n")).ok()
+    }
+}
+
+impl ToleranceQuestion {
+    fn headline(&self) -> String {
+        let down = &self.failures.down;
+        let servers = describe::servers(down);
+        match self.quorums.remaining_fault_tolerance(down) {
+            None => t!("quorum-lost", servers),
+            Some(count) if down.is_empty() => t!("quorum-tolerates", count),
+            Some(count) => t!("quorum-tolerates-more", servers, count),
+        }
+    }
+
+    fn plan(&self) -> Result<Vec<MembershipStep>, PlanError> {
+        plan(
+            &self.members,
+            &self.target,
+            ChangeStrategy::SingleServer,
+            &self.failures,
+        )
+    }
+
+    /// Lists what remains of the cluster without each site.
+    fn site_table(&self) -> Table {
+        let voters = self.members.voters();
+        let mut rows = Vec::new();
+        for (site, _) in &self.failures.sites {
+            let mut lost = site.clone();
+            lost.retain(|id| voters.contains(id));
+            if lost.is_empty() {
+                continue;
+            }
+
+            let down = [&lost[..], &self.failures.down].concat();
+            let running = voters.iter().filter(|id| !down.contains(id)).count();
+            let tolerance = match self.quorums.remaining_fault_tolerance(&down) {
+                Some(count) => count.to_string(),
+                None => t!("quorum-none").to_owned(),
+            };
+            rows.push(vec![
+                describe::servers(&lost),
+                running.to_string(),
+                tolerance,
+            ]);
+        }
+
+        Table {
+            caption: t!("quorum-sites"),
+            headings: vec![
+                t!("heading-site"),
+                t!("heading-running"),
+                t!("heading-tolerance"),
+            ],
+            rows,
+        }
+    }
+
+    /// Compares clusters of several sizes whose servers fail independently.
+    fn size_table(&self) -> Table {
+        let failures = Failures::independent(self.failures.server_downtime);
+        let mut rows = Vec::new();
+        for size in COMPARED_SIZES {
+            if let Ok((_, quorums)) = majorities((1..=size).map(ServerId).collect()) {
+                let downtime = format_downtime(quorums.availability(&failures));
+                rows.push(vec![
+                    size.to_string(),
+                    quorums.fault_tolerance().to_string(),
+                    downtime,
+                ]);
+            }
+        }
+
+        Table {
+            caption: t!("quorum-sizes"),
+            headings: vec![
+                t!("heading-voters"),
+                t!("heading-tolerance"),
+                t!("heading-downtime"),
+            ],
+            rows,
+        }
+    }
+}
+
+fn plan_table(steps: &[MembershipStep]) -> Table {
+    let mut rows = Vec::new();
+    for (index, step) in steps.iter().enumerate() {
+        let number = index + 1;
+        let action = match &step.change {
+            Some(MemberChange::Remove(id)) => t!("step-remove", number, id),
+            Some(MemberChange::AddVoter(id)) => t!("step-promote", number, id),
+            Some(MemberChange::AddLearner(id)) => t!("step-learner", number, id),
+            Some(MemberChange::Replace { members, .. }) => t!(
+                "step-learners",
+                number,
+                servers = describe::servers(&members.learners)
+            ),
+            // A plan of single-server changes has no other steps.
+            _ => continue,
+        };
+        rows.push(vec![
+            action,
+            step.fault_tolerance.to_string(),
+            format_availability(step.availability),
+        ]);
+    }
+
+    Table {
+        caption: t!("quorum-plan"),
+        headings: vec![
+            t!("heading-step"),
+            t!("heading-tolerance"),
+            t!("heading-availability"),
+        ],
+        rows,
+    }
+}

@@ -1,0 +1,106 @@
+//! Checks the answers of the fault tolerance lab against formulas and against the simulator.
+
+use super::form;
+use crate::{ids, run_of};
+
+#[test]
+fn the_headline_counts_the_failures_that_leave_a_majority() {
+    for (query, headline) in [
+        ("", "The cluster tolerates 2 server failures."),
+        ("voters=1,2,3,4", "The cluster tolerates 1 server failure."),
+        ("voters=1,2", "The cluster tolerates no server failure."),
+        (
+            "voters=1,2,3,4,5,6,7&down=4",
+            "With S4 down, the cluster tolerates 2 more failures.",
+        ),
+        (
+            "down=4",
+            "With S4 down, the cluster tolerates 1 more failure.",
+        ),
+        (
+            "down=4,5",
+            "With S4 and S5 down, the cluster tolerates no further failure.",
+        ),
+        (
+            "down=3,4,5",
+            "With S3, S4 and S5 down, the cluster has no quorum.",
+        ),
+    ] {
+        assert_eq!(form().answer(query).headline, headline);
+    }
+}
+
+#[test]
+fn the_larger_of_two_sites_is_a_single_point_of_failure() {
+    let answer = form().answer("voters=1,2,3&sites=1,2|3|4");
+
+    // The first site must be up, with both of its servers, or with one of them and the third.
+    let percent = 100.0 * 0.999 * (0.99 * 0.99 + 2.0 * 0.99 * 0.01 * 0.999 * 0.99);
+    let hours = (1.0 - percent / 100.0) * 8_766.0;
+    let availability =
+        format!("Availability is {percent:.4}%, which is {hours:.1} h of downtime per year.");
+    assert_eq!(answer.details, ["A quorum is 2 of 3.", &availability]);
+
+    assert_eq!(
+        answer.tables[0].rows,
+        [["S1 and S2", "1", "No quorum"], ["S3", "2", "0"]]
+    );
+    assert_eq!(
+        answer.tables[1].rows,
+        [
+            ["1", "0", "3.7 days"],
+            ["3", "1", "2.6 h"],
+            ["4", "1", "5.2 h"],
+            ["5", "2", "5 min"],
+            ["7", "3", "11 s"]
+        ]
+    );
+}
+
+#[test]
+fn a_dead_voter_is_removed_first() {
+    // Two servers must be up until the end, which they are 0.99² of the time.
+    assert_eq!(
+        form().answer("voters=1,2,3&sites=&down=3&to=1,2,4").tables[0].rows,
+        [
+            ["1. Remove S3", "0", "98.0100%"],
+            ["2. Add S4 as a learner", "0", "98.0100%"],
+            ["3. Promote S4 to voter", "1", "99.9702%"],
+        ]
+    );
+
+    let growth = form().answer("voters=1,2,3&to=1,2,3,4,5");
+    assert_eq!(growth.tables[0].rows[0][0], "1. Add S4 and S5 as learners");
+    let stuck = form().answer("voters=1,2,3&down=3&to=2,3");
+    assert_eq!(
+        stuck.details[2],
+        "There is no membership plan: the new voters could not commit entries."
+    );
+}
+
+#[test]
+fn the_scenario_for_explore_completes_the_plan() {
+    for (query, target) in [
+        ("voters=1,2,3&down=3&to=1,2,4", ids([1, 2, 4])),
+        ("voters=1,2,3&to=4,5,6", ids(4..=6)),
+        ("down=1,5&to=2,6,7", ids([2, 6, 7])),
+        ("to=1", ids([1])),
+    ] {
+        let text = form()
+            .question(query)
+            .unwrap()
+            .scenario()
+            .unwrap()
+            .to_string();
+        let run = run_of(&text, 4_000_000);
+        let leader = run
+            .world()
+            .host(run.world().leader().expect(&text))
+            .unwrap();
+        assert_eq!(
+            leader.node().configuration().members().unwrap().voters(),
+            target,
+            "{text}"
+        );
+    }
+}

@@ -1,0 +1,222 @@
+//! Renders a lab that consists of a [`Form`] and its answer: fault tolerance, failover or performance.
+
+use std::rc::Rc;
+
+use raftworks_labs::form::{Answer, Field, Form, InputError, Inputs, MAX_INPUT_CHARS};
+use raftworks_view::app::commands::UiCommand;
+use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::page::{LabPage, table};
+use super::trial_scheduler::use_answer;
+use crate::components::caption::prose;
+use crate::components::{UiContext, use_size};
+use crate::platform;
+
+/// The ID of the message about an invalid input.
+const ERROR_ID: &str = "lab-error";
+
+/// Renders the lab.
+pub(super) fn render(ui: &UiContext, form: Form) -> Html {
+    // The key keeps one lab from showing the last answer of another.
+    let key = form.tab.key();
+    html! { <FormLab {key} ui={ui.clone()} form={Rc::new(form)} /> }
+}
+
+#[derive(Properties)]
+struct FormLabProps {
+    ui: UiContext,
+    form: Rc<Form>,
+}
+
+impl PartialEq for FormLabProps {
+    fn eq(&self, other: &Self) -> bool {
+        self.ui == other.ui && self.form.tab == other.form.tab
+    }
+}
+
+#[component]
+fn FormLab(props: &FormLabProps) -> Html {
+    let FormLabProps { ui, form } = props;
+    let inputs = Inputs::of(form, &ui.state);
+    let asked = use_memo(inputs.clone(), form.ask);
+    let scenario = use_memo(inputs.clone(), |_| (*asked).as_ref().ok()?.scenario());
+    let (answer, percent_done) = use_answer(&inputs, &asked);
+
+    let error = (*asked).as_ref().err();
+    let fields = form.fields.iter().filter(|field| field.applies(&inputs));
+    let use_preset = ui.change_on_click(inputs.with(form.preset.values).into_change(form));
+    let controls = html! {
+        <>
+            { for fields.map(|field| control(props, &inputs, field, error)) }
+            <button type="button" class="button" data-command="preset" onclick={use_preset}>
+                { form.preset.label }
+            </button>
+        </>
+    };
+
+    html! {
+        <LabPage
+            ui={ui.clone()}
+            question={form.title}
+            inputs={controls}
+            scenario={(*scenario).clone()}
+            book_page={form.book_page}
+        >
+            <div data-part="answer" aria-live="polite" aria-busy={percent_done.is_some().to_string()}>
+                if let Some(error) = error {
+                    <p id={ERROR_ID} class="lab-result">{ error_message(form, error) }</p>
+                } else if let Some(percent) = percent_done {
+                    <p class="lab-result quiet">{ raftworks_labs::t!("form-measuring", percent) }</p>
+                } else if let Some(answer) = &answer {
+                    <h2 class="lab-result">{ prose(&answer.headline) }</h2>
+                    { for answer.details.iter().map(|detail| html! { <p>{ prose(detail) }</p> }) }
+                }
+            </div>
+            if let Some(answer) = &answer {
+                { evidence(form, answer) }
+            }
+        </LabPage>
+    }
+}
+
+/// Renders a field with its label.
+fn control(
+    props: &FormLabProps,
+    inputs: &Inputs,
+    field: &Field,
+    error: Option<&InputError>,
+) -> Html {
+    let key = field.key;
+    let on_change = {
+        let (run, form, inputs) = (props.ui.run.clone(), Rc::clone(&props.form), inputs.clone());
+        Callback::from(move |text: String| {
+            run.emit(UiCommand::Ui(
+                inputs.with(&[(key, &text)]).into_change(&form),
+            ));
+        })
+    };
+
+    html! {
+        <label {key}>
+            <span>{ field.label }</span>
+            <Control
+                name={key}
+                value={inputs.get(key).to_owned()}
+                choices={field.choices.clone()}
+                is_invalid={error.is_some_and(|error| error.key == key)}
+                {on_change}
+            />
+        </label>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ControlProps {
+    name: &'static str,
+    value: String,
+    choices: Vec<(&'static str, &'static str)>,
+    is_invalid: bool,
+    on_change: Callback<String>,
+}
+
+/// A text box, or a menu if there are choices.
+#[component]
+fn Control(props: &ControlProps) -> Html {
+    // Yew would set a `value` attribute on every render, so progress would erase what is being typed.
+    let node = use_node_ref();
+    use_effect_with((node.clone(), props.value.clone()), |(node, value)| {
+        if let Some(element) = node.get() {
+            let _ = js_sys::Reflect::set(&element, &"value".into(), &value.into());
+        }
+    });
+
+    if !props.choices.is_empty() {
+        let onchange = props
+            .on_change
+            .reform(|event: Event| event.target_unchecked_into::<HtmlSelectElement>().value());
+        let options = props
+            .choices
+            .iter()
+            .map(|&(value, label)| html! { <option {value}>{ label }</option> });
+        return html! { <select ref={node} name={props.name} {onchange}>{ for options }</select> };
+    }
+
+    let onchange = props
+        .on_change
+        .reform(|event: Event| event.target_unchecked_into::<HtmlInputElement>().value());
+    html! {
+        <input
+            ref={node}
+            type="text"
+            name={props.name}
+            maxlength={MAX_INPUT_CHARS.to_string()}
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck="false"
+            aria-invalid={props.is_invalid.to_string()}
+            aria-describedby={props.is_invalid.then_some(ERROR_ID)}
+            {onchange}
+        />
+    }
+}
+
+fn error_message(form: &Form, error: &InputError) -> String {
+    let field = form.fields.iter().find(|field| field.key == error.key);
+    let field = field.map_or(error.key, |field| field.label);
+    raftworks_labs::t!("form-invalid", field, problem = error.message)
+}
+
+/// Renders the chart, the tables and the assumptions.
+fn evidence(form: &Form, answer: &Rc<Answer>) -> Html {
+    html! {
+        <>
+            if answer.chart.is_some() {
+                <AnswerChart answer={Rc::clone(answer)} />
+            }
+            { for answer.tables.iter().map(table) }
+            if let (Some(_), [data]) = (&answer.chart, &answer.tables[..]) {
+                { save_button(format!("{}.csv", form.tab.key()), data.to_csv()) }
+            }
+            <p class="lab-method">{ answer.method }</p>
+        </>
+    }
+}
+
+fn save_button(file_name: String, csv: String) -> Html {
+    let onclick = Callback::from(move |_: MouseEvent| {
+        platform::save_text(&file_name, "text/csv", &csv);
+    });
+    html! {
+        <button type="button" class="plain" data-command="save-csv" {onclick}>
+            { raftworks_labs::t!("form-save-csv") }
+        </button>
+    }
+}
+
+#[derive(Properties)]
+struct AnswerChartProps {
+    answer: Rc<Answer>,
+}
+
+impl PartialEq for AnswerChartProps {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.answer, &other.answer)
+    }
+}
+
+/// Draws the chart at the size of its element.
+#[component]
+fn AnswerChart(props: &AnswerChartProps) -> Html {
+    let node = use_node_ref();
+    let size = use_size(&node);
+    let chart = props.answer.chart.as_ref().map(|draw| draw(size));
+    let name = chart.as_ref().map(|chart| chart.name.clone());
+
+    use_effect_with((node.clone(), chart), |(node, chart)| {
+        if let (Some(svg), Some(chart)) = (node.cast::<Element>(), chart) {
+            svg.set_inner_html(&chart.drawing);
+        }
+    });
+    html! { <svg class="chart lab-chart" ref={node} role="img" aria-label={name} /> }
+}

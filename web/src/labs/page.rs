@@ -1,0 +1,78 @@
+//! The layout that all labs share: the question and its inputs on one side, the answer on the other.
+
+use raftworks_labs::form::Table;
+use raftworks_scenario::Scenario;
+use raftworks_view::t;
+use yew::prelude::*;
+
+use super::{LabNotice, open_in_explore};
+use crate::components::UiContext;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct LabPageProps {
+    pub(super) ui: UiContext,
+    pub(super) question: &'static str,
+    /// The fields, each as a `<label>` around its control.
+    pub(super) inputs: Html,
+    /// The scenario for "Open in Explore", which is disabled without one.
+    pub(super) scenario: Option<Scenario>,
+    /// The URL of the page in the book that explains the lab.
+    pub(super) book_page: &'static str,
+    /// The answer.
+    pub(super) children: Html,
+}
+
+#[component]
+pub(super) fn LabPage(props: &LabPageProps) -> Html {
+    let onclick = props.scenario.clone().map(|scenario| {
+        let ui = props.ui.clone();
+        Callback::from(move |_: MouseEvent| open_in_explore(&ui, scenario.clone()))
+    });
+
+    html! {
+        <div class="lab-page" data-part="lab">
+            <section class="lab-question">
+                <h1 class="headline">{ props.question }</h1>
+                <LabNotice ..props.ui.clone() />
+                <div class="lab-inputs">{ props.inputs.clone() }</div>
+                <div class="button-row">
+                    <button
+                        type="button"
+                        class="pill"
+                        data-command="open-in-explore"
+                        disabled={props.scenario.is_none()}
+                        {onclick}
+                    >
+                        { t!("command-open-in-explore") }
+                    </button>
+                    <a class="plain" href={props.book_page} target="_blank" rel="noopener">
+                        { raftworks_labs::t!("form-how") }
+                    </a>
+                </div>
+            </section>
+            <section class="lab-answer">{ props.children.clone() }</section>
+        </div>
+    }
+}
+
+/// Renders a table of results.
+pub(super) fn table(table: &Table) -> Html {
+    html! {
+        <table class="lab-table">
+            <caption>{ table.caption }</caption>
+            <thead>
+                <tr>{ for table.headings.iter().map(|text| html! { <th scope="col">{ *text }</th> }) }</tr>
+            </thead>
+            <tbody>{ for table.rows.iter().map(|cells| table_row(cells)) }</tbody>
+        </table>
+    }
+}
+
+fn table_row(cells: &[String]) -> Html {
+    html! {
+        <tr>
+            <th scope="row">{ cells.first().cloned() }</th>
+            { for cells.iter().skip(1).map(|cell| html! { <td>{ cell }</td> }) }
+        </tr>
+    }
+}
