@@ -65,6 +65,7 @@ pub(super) fn streaks<'a>(index: &Index<'a>, member: MemberId) -> Vec<Streak<'a>
             Kind::Request | Kind::Reply { .. } | Kind::LateReply => builder.on_message(line),
             Kind::Elected | Kind::Leader => builder.on_leader(line),
             Kind::Start => builder.close(),
+            Kind::Announcement if builder.is_following => builder.close(),
             Kind::Unreachable(_) if line.text.contains("Vote RPC") => builder.on_message(line),
             _ => {}
         }

@@ -694,7 +694,6 @@ fn label(kind: FindingKind) -> &'static str {
         FindingKind::Sealed => "sealed",
         FindingKind::LostEntries => "entries lost",
         FindingKind::TwoLeaders => "two leaders",
-        FindingKind::DoubleVote => "double vote",
         FindingKind::FallingTerm => "term falls",
         FindingKind::Rejected => "connections fail",
         FindingKind::NotMember => "not a voter",

@@ -174,7 +174,9 @@ impl Stream {
                     continue;
                 }
                 _ => {
-                    is_ambiguous |= attribute_interleaved(part);
+                    is_ambiguous |= part
+                        .iter()
+                        .any(|line| line.member == UNKNOWN && line.kind != Kind::Boundary);
                     continue;
                 }
             };
@@ -416,27 +418,6 @@ fn attribute_consecutive(records: &mut [Observation]) -> bool {
         };
         for (index, record) in (start..).zip(&mut records[start..end]) {
             record.member = if index < split { earlier } else { later };
-        }
-    }
-    is_ambiguous
-}
-
-/// Finds writers in a log that mixes several members. Returns whether a message is left without.
-///
-/// Only a few messages are always directly followed by one that names the same writer.
-fn attribute_interleaved(records: &mut [Observation]) -> bool {
-    let mut is_ambiguous = false;
-    for index in 0..records.len() {
-        let record = &records[index];
-        if record.member != UNKNOWN || record.kind == Kind::Boundary {
-            continue;
-        }
-        let next = records.get(index + 1).map(|next| (next.kind, next.member));
-        match (record.kind, next) {
-            (Kind::LostLeader, Some((Kind::Campaign(_), writer))) if writer != UNKNOWN => {
-                records[index].member = writer;
-            }
-            _ => is_ambiguous = true,
         }
     }
     is_ambiguous

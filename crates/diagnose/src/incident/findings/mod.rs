@@ -31,8 +31,6 @@ pub enum FindingKind {
     LostEntries,
     /// Two members led the same term.
     TwoLeaders,
-    /// A member voted for two candidates in one term.
-    DoubleVote,
     /// A member's term decreased.
     FallingTerm,
     /// A member logged a fatal error or a panic.
@@ -75,7 +73,6 @@ impl FindingKind {
     pub fn scenario(self) -> Option<&'static str> {
         match self {
             Self::LostEntries => Some("wiped-disk"),
-            Self::DoubleVote => Some("forgotten-vote"),
             Self::NotMember => Some("disruptive-server"),
             Self::Disruptive | Self::CutLink => Some("election-loop"),
             Self::LateVotes => Some("slow-network"),
@@ -93,7 +90,7 @@ impl FindingKind {
     /// Returns advice on what to check, unless the quoted lines say it better.
     pub(super) fn suggestion(self) -> Option<&'static str> {
         Some(match self {
-            Self::LostEntries | Self::TwoLeaders | Self::DoubleVote | Self::FallingTerm => {
+            Self::LostEntries | Self::TwoLeaders | Self::FallingTerm => {
                 "Check whether a data directory was deleted, restored or shared, or whether these logs come from two clusters."
             }
             Self::Sealed => "Check each server with `vault status`.",
@@ -189,7 +186,6 @@ pub(super) fn find<'a>(incident: &Incident<'a>) -> Vec<Vec<Occurrence<'a>>> {
     for rule in [
         safety::lost_entries,
         safety::two_leaders,
-        safety::double_votes,
         safety::falling_terms,
         process::fatal_errors,
         process::seals,

@@ -1,14 +1,14 @@
 //! Finds violations of Raft's guarantees.
 //!
 //! These rules compare members only by term, so they need no common clock. They must allow for one
-//! thing: a member logs a term or a vote before it persists it, so a crash can legitimately undo it.
+//! thing: a member logs a term before it persists it, so a crash can legitimately undo it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{FindingKind, Findings, Occurrence};
 use crate::incident::Incident;
 use crate::incident::index::Index;
-use crate::observation::{Answer, Kind, MemberId, MemberSet, Observation, Phase, System};
+use crate::observation::{Kind, MemberId, MemberSet, Observation, System};
 
 pub(super) fn lost_entries<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) {
     let index = &incident.index;
@@ -88,54 +88,6 @@ fn forced_start<'a>(index: &Index<'a>, line: &Observation) -> Option<&'a Observa
     life.find(|line| line.kind == Kind::ForcedCluster).copied()
 }
 
-pub(super) fn double_votes<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) {
-    let index = &incident.index;
-    if !matches!(index.input.system, System::Etcd | System::RaftRs) {
-        return;
-    }
-    // Two votes contradict each other if both were counted, or cast without a crash in between.
-    let mut votes = BTreeMap::new();
-    let mut lives = vec![0; index.input.names.len()];
-    let mut reported = BTreeSet::new();
-    for line in index
-        .input
-        .list
-        .iter()
-        .filter(|line| !line.is_pre_vote && index.is_in_range(line))
-    {
-        let life = &mut lives[line.member.index()];
-        let own = Some((line.file, *life));
-        let (voter, candidate, witness) = match (line.kind, line.peer) {
-            (Kind::Vote(Answer::Granted), Some(candidate)) => (line.member, candidate, own),
-            (Kind::Campaign(Phase::Vote), _) => (line.member, line.member, own),
-            (Kind::Reply { is_granted: true }, Some(voter)) => (voter, line.member, None),
-            (Kind::Launch | Kind::Start, _) => {
-                *life += 1;
-                continue;
-            }
-            _ => continue,
-        };
-        let Some(term) = line.term else { continue };
-        let (first, first_line) = *votes
-            .entry((voter, term, witness))
-            .or_insert((candidate, line));
-        if first != candidate && reported.insert((voter, term)) {
-            let candidates = index.names([first, candidate].into_iter().collect());
-            let text = format!(
-                "{} voted for both {candidates} in term {term}",
-                index.name(voter)
-            );
-            let (members, evidence) = (MemberSet::of(voter), vec![first_line, line]);
-            findings.push(Occurrence::new(
-                FindingKind::DoubleVote,
-                members,
-                evidence,
-                text,
-            ));
-        }
-    }
-}
-
 pub(super) fn falling_terms<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>) {
     let index = &incident.index;
     if !matches!(index.input.system, System::Etcd | System::RaftRs) {
@@ -180,19 +132,6 @@ fn first_fall<'a>(
         .copied()
         .filter(|line| line.term.is_some() && index.is_in_range(line))
         .collect();
-    let counted: BTreeSet<_> = index
-        .about(member)
-        .iter()
-        .filter(|line| line.kind == Kind::Reply { is_granted: true } && !line.is_pre_vote)
-        .map(|line| (line.term, Some(line.member)))
-        .collect();
-    // If a vote was repeated after a crash, only the last one is certain to have been sent.
-    let votes = lines
-        .iter()
-        .filter(|line| line.kind == Kind::Vote(Answer::Granted) && !line.is_pre_vote);
-    let votes: BTreeMap<_, u32> = votes
-        .map(|line| ((line.term, line.peer), line.order))
-        .collect();
     // The highest term that the member is known to have persisted.
     let mut persisted = None;
     for (position, &line) in lines.iter().enumerate() {
@@ -213,9 +152,7 @@ fn first_fall<'a>(
         let has_sent = matches!(line.kind, Kind::Reply { .. })
             && !line.is_pre_vote
             && line.peer != Some(member);
-        let vote = (line.term, line.peer);
-        let is_counted = counted.contains(&vote) && votes.get(&vote) == Some(&line.order);
-        if line.kind == Kind::Start || has_sent || is_counted {
+        if line.kind == Kind::Start || has_sent {
             persisted = line.term;
         }
     }
