@@ -1,8 +1,7 @@
 //! Executes the commands that buttons, menus, keyboard shortcuts and the command palette emit.
 
-use raftworks_view::app::commands::{BuildCommand, ImageFormat, PlaybackCommand, UiCommand};
+use raftworks_view::app::commands::{BuildCommand, PlaybackCommand, UiCommand};
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
-use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::selection;
 use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
 use yew::prelude::*;
@@ -91,7 +90,6 @@ pub(super) fn execute_command(
         UiCommand::SwitchBranch(id) => player.switch_branch(id),
         UiCommand::OpenDocs => platform::open_tab(platform::BOOK_URL),
         UiCommand::CycleTheme => platform::cycle_theme(),
-        UiCommand::SaveImage(subject, format) => save_image(player, subject, format),
         UiCommand::CloseRecording => {
             let tab = player.close_recording();
             tabs::enter(player, tab);
@@ -163,11 +161,4 @@ fn next_step(player: &Player) {
     } else {
         player.skip_prompt();
     }
-}
-
-/// Exports the current state as an image file.
-fn save_image(player: &Player, subject: ImageSubject, format: ImageFormat) {
-    let handle = player.clone();
-    let export = move |lazy: LazyModule| (lazy.export_image)(&handle, subject, format);
-    lazy::when_loaded(player, export, Callback::noop());
 }

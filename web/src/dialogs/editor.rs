@@ -7,10 +7,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use raftworks_fuzz::Verdict;
 use raftworks_scenario::replay::export::{as_scenario, as_test};
-use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario, format};
-use raftworks_view::editor::seed_check::{SeedCheckResult, check_with_seeds};
+use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, format};
 use raftworks_view::editor::{
     EditorView, completion_suffix, completions, editor, error_range_utf16, labels,
 };
@@ -81,8 +79,6 @@ struct EditorState {
     area: NodeRef,
     /// Text and cursor position as of the last sync.
     contents: UseStateHandle<(Rc<str>, u32)>,
-    /// Results of the last trial run of the text.
-    trial_results: UseStateHandle<Vec<SeedCheckResult>>,
     error_message: UseStateHandle<Option<String>>,
 }
 
@@ -102,7 +98,6 @@ impl EditorState {
             let text = area.value();
             if *text != *self.contents.0 {
                 self.error_message.set(None);
-                self.trial_results.set(Vec::new());
             }
             self.contents.set((text.into(), cursor));
         }
@@ -148,7 +143,6 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     let state = EditorState {
         area: use_node_ref(),
         contents: use_state_eq(|| (Rc::from(""), 0)),
-        trial_results: use_state_eq(Vec::new),
         error_message: use_state_eq(|| None),
     };
     {
@@ -234,23 +228,8 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 }
             </div>
             { actions(&state, &view, run) }
-            <ul class="seed-results" aria-live="polite" data-part="tried">
-                { for state.trial_results.iter().enumerate().map(|(index, result)| html! {
-                    <li key={index} class={if result.verdict == Verdict::Passed { "holds" } else { "fails" }}>
-                        { verdict_mark(result.verdict) }{ &result.text }
-                    </li>
-                }) }
-            </ul>
             { export_buttons(&state, props) }
         </div>
-    }
-}
-
-fn verdict_mark(verdict: Verdict) -> &'static str {
-    match verdict {
-        Verdict::Passed => "\u{2713} ",
-        Verdict::Failed => "\u{2717} ",
-        Verdict::Inconclusive => "? ",
     }
 }
 
@@ -354,13 +333,6 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
             Err(error) => state.select_error(&error),
         })
     };
-    let try_seeds = {
-        let state = state.clone();
-        Callback::from(move |()| match Scenario::parse(&state.text()) {
-            Ok(scenario) => state.trial_results.set(check_with_seeds(scenario)),
-            Err(error) => state.select_error(&error),
-        })
-    };
     let save = {
         let state = state.clone();
         Callback::from(move |()| {
@@ -371,7 +343,6 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
         <div class="actions">
             { button(t!("editor-run"), "run-text", t!("editor-run-title"), run) }
             { button_if(view.errors.is_empty(), t!("editor-format"), "format-text", t!("editor-format-title"), tidy) }
-            { button_if(view.errors.is_empty(), t!("editor-check"), "try-text", t!("editor-check-title"), try_seeds) }
             { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
             <label class="button file"><span>{ t!("editor-load") }</span>
                 <input

@@ -3,7 +3,6 @@
 
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, UiChange};
-use raftworks_view::cluster::thumbnail::{SIZE, thumbnail};
 use raftworks_view::scenarios::{
     SCENARIO_CATEGORIES, ScenarioCategory, ScenarioFile, chapter, in_category,
 };
@@ -29,7 +28,6 @@ pub(crate) fn Contents(ui: &UiContext) -> Html {
         let is_read = chapter(file.key) < reached && file.category == ScenarioCategory::Course;
         html! {
             <li key={file.key}><button type="button" data-scenario={file.key} aria-current={current} {onclick}>
-                { chapter(file.key).and_then(thumbnail).map(render_thumbnail) }
                 <span>{ file.title() }</span>
                 if is_read {
                     <span class="read">{ icon(Icon::Check) }<span class="hidden">{ t!("page-read") }</span></span>
@@ -61,13 +59,4 @@ pub(crate) fn Contents(ui: &UiContext) -> Html {
             }) }
         </div>
     }
-}
-
-/// Renders a chapter thumbnail. It only illustrates the title, so it is hidden from screen readers.
-fn render_thumbnail(markup: String) -> Html {
-    let (width, height) = SIZE;
-    let text = format!(
-        "<svg class=\"sketch\" viewBox=\"0 0 {width} {height}\" aria-hidden=\"true\">{markup}</svg>"
-    );
-    Html::from_html_unchecked(text.into())
 }

@@ -1,12 +1,10 @@
-//! Panel that shows whether each correctness property of Raft has held so far, followed by checks
-//! of the run as a whole, such as linearizability.
+//! Panel that shows whether each correctness property of Raft has held so far.
 
 use raftworks_view::panels::properties;
 use raftworks_view::panels::properties::PropertyView;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::run_checks::RunChecks;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_view_model};
 use crate::player::{Player, UpdateRate};
@@ -22,7 +20,6 @@ pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
         <>
             <p class="quiet">{ t!("label-properties-note") }</p>
             <ul class="properties">{ for views.iter().map(|view| property_row(player, view)) }</ul>
-            <RunChecks player={player.clone()} />
         </>
     }
 }

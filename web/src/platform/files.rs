@@ -1,9 +1,8 @@
-//! Saves text and images as downloads, and reads files that the user opens.
+//! Saves text as a download, and reads files that the user opens.
 
 use js_sys::Array;
-use wasm_bindgen::closure::Closure;
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Blob, BlobPropertyBag, HtmlCanvasElement, HtmlElement, Url};
+use wasm_bindgen::JsCast;
+use web_sys::{Blob, BlobPropertyBag, HtmlElement, Url};
 
 use super::document;
 
@@ -15,16 +14,6 @@ pub fn save_text(name: &str, mime_type: &str, text: &str) {
     if let Ok(blob) = Blob::new_with_str_sequence_and_options(&parts, &options) {
         save(name, &blob);
     }
-}
-
-/// Downloads the contents of a canvas as a PNG file.
-pub fn save_png(name: &'static str, canvas: &HtmlCanvasElement) {
-    let done = Closure::once_into_js(move |blob: JsValue| {
-        if let Ok(blob) = blob.dyn_into::<Blob>() {
-            save(name, &blob);
-        }
-    });
-    let _ = canvas.to_blob(done.unchecked_ref());
 }
 
 fn save(name: &str, blob: &Blob) {

@@ -7,12 +7,11 @@
 use std::sync::Arc;
 
 use raftworks_scenario::{ParseError, Run, Scenario};
-use raftworks_sim::{Action, Time};
+use raftworks_sim::Time;
 use raftworks_view::app::branches::{Branch, BranchTree, SavedRun};
 use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
 use raftworks_view::controls::SetupChange;
-use raftworks_view::panels::run_checks::{RecoveryOutcome, RecoveryView, check_recovery};
-use raftworks_view::{markup, t};
+use raftworks_view::markup;
 
 use super::Player;
 
@@ -141,27 +140,6 @@ impl Player {
         self.0.tree.borrow_mut().fork(name, 0, stored);
         self.replace_run(SavedRun::new(rerun, source));
         self.seek_time(now);
-    }
-
-    /// Starts the recovery phase on a new branch, permanently healing a quorum, and returns whether
-    /// the cluster will recover.
-    ///
-    /// No branch is created if no quorum can be healed.
-    pub fn start_recovery(&self) -> RecoveryView {
-        let at = Time(self.playhead().time_us);
-        let run = self.0.run.borrow();
-        let (recovery, moment, stored) = (
-            check_recovery(run.world(), at),
-            run.moment(),
-            self.to_saved_run(&run),
-        );
-        drop(run);
-        if recovery.outcome != RecoveryOutcome::NoQuorum {
-            let name = t!("branch-healed").to_owned();
-            self.0.tree.borrow_mut().fork(name, moment, stored);
-            self.apply_action(Action::Settle);
-        }
-        recovery
     }
 
     /// Replaces the current run, its source and its redo stack.

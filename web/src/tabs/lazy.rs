@@ -8,9 +8,8 @@
 use std::rc::Rc;
 
 use raftworks_sim::Rule;
-use raftworks_view::app::commands::{ImageFormat, UiCommand};
+use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::UiChange;
-use raftworks_view::cluster::animated_svg::ImageSubject;
 use raftworks_view::explain::counterexample::Counterexample;
 use yew::prelude::*;
 
@@ -62,8 +61,6 @@ pub(crate) struct LazyModule {
     pub(crate) open_in_explore: fn(&Player),
     /// Renders a part of the open recording.
     pub(crate) recording: fn(&UiContext, recording::Part) -> Html,
-    /// Exports an image.
-    pub(crate) export_image: fn(&Player, ImageSubject, ImageFormat),
 }
 
 fn entry_points() -> LazyModule {
@@ -86,7 +83,6 @@ fn entry_points() -> LazyModule {
         serve_request: crate::labs::trial_worker::serve_request,
         open_in_explore: Player::open_in_explore,
         recording: recording::render,
-        export_image: panels::export_image,
     }
 }
 

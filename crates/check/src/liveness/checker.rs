@@ -84,11 +84,6 @@ impl LivenessChecker {
         self.guarantee.healthy.since
     }
 
-    /// Returns the time limits for recovery, or `None` if recovery is not guaranteed.
-    pub fn bounds(&self) -> Option<LivenessBounds> {
-        self.bounds
-    }
-
     /// Returns the verdict, or `None` if it is still undecided.
     pub fn verdict(&self) -> Option<&LivenessVerdict> {
         self.verdict.as_ref()

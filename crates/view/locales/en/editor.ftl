@@ -15,16 +15,10 @@ editor-no-errors = No errors.
 editor-more-errors = and { $count } more
 editor-file-too-large = This file is too large ({ $bytes } bytes). The limit for a scenario is { $limit } bytes.
 editor-file-unreadable = This file cannot be read as text.
-editor-at-line = line { $line }: { $expectation }
-editor-properties-hold = no unexpected property violations
-editor-failed = { $expectation }: failed with seed { $seed } ({ $count } of { $seeds } seeds failed): { $actual }
-editor-inconclusive = { $expectation }: inconclusive ({ $count } of { $seeds } runs ended too early)
 editor-run = Play scenario
 editor-run-title = Close the editor and play this scenario in the playground (Ctrl + Enter)
 editor-format = Format
 editor-format-title = Format the scenario source
-editor-check = Check expectations
-editor-check-title = Check the expectations with this seed and up to 20 other seeds, without leaving the editor
 editor-save = Save file
 editor-save-title = Download this scenario as a file
 editor-load = Open file…
@@ -32,11 +26,6 @@ editor-as-scenario = As a scenario
 editor-as-scenario-title = Replace the editor's contents with the current run, including its seed and your actions
 editor-as-test = As a Rust test
 editor-as-test-title = Save a test that replays this run and compares its digest
-editor-passed =
-    { $count ->
-        [one] { $expectation }: passed with the scenario's own seed
-       *[other] { $expectation }: passed with all { $count } seeds
-    }
 editor-errors =
     { $count ->
         [one] One error: { $error }.

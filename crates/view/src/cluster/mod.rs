@@ -12,7 +12,7 @@
 //! - `layout`, `rows`, `painter`, `motion`, `timers`: positioning, assembly and animation.
 //! - `cluster.css`: the colour palette and the styles of all drawn elements.
 //! - `legend`: the key to the shapes.
-//! - `animated_svg`, `thumbnail`, `export_style`: self-contained SVG files.
+//! - `animated_svg`, `export_style`: self-contained SVG files.
 
 pub mod animated_svg;
 mod cells;
@@ -29,7 +29,6 @@ mod painter;
 mod partitions;
 mod rows;
 mod server;
-pub mod thumbnail;
 mod timers;
 
 use std::ops::Range;

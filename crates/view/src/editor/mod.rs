@@ -3,11 +3,9 @@
 //! The parser reports positions as lines and characters, whereas browsers count UTF-16 code units.
 //! This module converts between the two.
 //!
-//! - `seed_check`: runs a scenario's expectations with several seeds.
 //! - `labels`: status messages and help text.
 
 pub mod labels;
-pub mod seed_check;
 
 use raftworks_scenario::{Completion, ParseError, Scenario, complete};
 

@@ -8,7 +8,7 @@
 //! - `operations`: the client history.
 //! - `inspector`: the fields of the selected server, message or client.
 //! - `members`: the cluster's membership.
-//! - `properties`, `run_checks`: safety properties, and checks of the whole run.
+//! - `properties`: safety properties.
 //! - `virtual_list`: scrolling of long lists.
 
 pub mod entry_replication;
@@ -18,7 +18,6 @@ pub mod logs;
 pub mod members;
 pub mod operations;
 pub mod properties;
-pub mod run_checks;
 pub mod state;
 pub mod upcoming;
 pub mod virtual_list;

@@ -41,11 +41,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         EXPLORE,
         export_run,
     )),
-    chromium_only(test(
-        "a_scenario_can_be_run_with_many_seeds",
-        EXPLORE,
-        multi_seed_check,
-    )),
 ];
 
 pub(super) const FIELD: &str = "document.querySelector('[data-part=scenario-text]')";
@@ -247,26 +242,6 @@ fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(&format!("return {FIELD}.value"))?,
         "servers 4\n".into(),
     )
-}
-
-fn multi_seed_check(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    edit(
-        browser,
-        "servers 3\nuntil 1s\nexpect leader by 1s\nexpect term 9 by 1s\n",
-    )?;
-    let digest = browser.run("return raftworks.digest()")?;
-    browser.click("[data-action=try-text]")?;
-    browser.wait("the results for all seeds", "const t = document.querySelector('[data-part=tried]'); const l = [...t.children].map(c => c.innerText); return t.getAttribute('aria-live') === 'polite' && l.length === 3 && l[0].includes('line 3') && l[0].endsWith('passed with all 21 seeds') && l[1].includes('line 4: expect term 9 by 1s: failed with seed 1 (21 of 21 seeds failed)') && l[2].includes('no unexpected property')")?;
-    check_eq("digest", browser.run("return raftworks.digest()")?, digest)?;
-    // Editing the text clears the previous results.
-    browser.run(&format!("{FIELD}.focus()"))?;
-    browser.type_text("#")?;
-    browser
-        .wait(
-            "the results to be cleared",
-            "return document.querySelector('[data-part=tried]').children.length === 0",
-        )
-        .map(drop)
 }
 
 fn export_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {

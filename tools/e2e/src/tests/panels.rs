@@ -1,6 +1,6 @@
 //! Tests the side panels: event list and filter, upcoming events, sequence diagram and forms.
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::reachability::run_command;
 use super::{BrowserTest, chromium_only, journey, test};
@@ -86,11 +86,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "a_run_fails_only_while_a_rule_is_disabled",
         "index.html",
         disable_rule,
-    )),
-    chromium_only(test(
-        "linearizability_and_recovery_can_be_checked",
-        RUN,
-        verdicts,
     )),
 ];
 
@@ -319,7 +314,6 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=values]")?;
     wait_for_text(browser, "[data-part=about]", "S2")?;
     browser.run("window.saved = []; const make = URL.createObjectURL; URL.createObjectURL = blob => { window.saved.push(blob); return make.call(URL, blob); }")?;
-    browser.click("[data-action=diagram-save]")?;
     browser.click("[data-action=save-svg]")?;
     browser.wait("the export", "return window.saved.length > 0")?;
     let text = browser.run("return window.saved[0].text()")?;
@@ -484,20 +478,6 @@ fn requests(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         &browser.state()?["clients"][0]["completed"],
         &json!(2),
     )
-}
-
-fn verdicts(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-menu=title] summary")?;
-    browser.click("[data-command=Properties]")?;
-    wait_for_text(
-        browser,
-        "[data-part=linearizability]",
-        "the log order is a valid linearization",
-    )?;
-    browser.click("[data-action=settle]")?;
-    wait_for_text(browser, "[data-part=recovery]", "The cluster recovers")?;
-    let kept = browser.run("return raftworks.state().playing")?;
-    check_eq("playing", kept, Value::Bool(false))
 }
 
 /// On a slow machine, Yew yields between rendering the menu and the effect that positions it.

@@ -128,9 +128,6 @@ const ROUTES: &[Route] = &[
     route("the help and legend", &[MORE, "[data-command='Shortcuts and legend']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
     route("presentation mode", &[MORE, "[data-command='Presentation mode']"], &["f"], "!!document.querySelector('.player.presenting')").changing_layout(),
     route("the recordings dialog", &[MORE, "[data-command='Open a recording']"], &["/", ">open a recording"], "!!document.querySelector('dialog[open] [data-recording]')"),
-    route("export the cluster view as SVG", &[MORE, "[data-command='Save cluster view as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
-    route("export the cluster view as PNG", &[MORE, "[data-command='Save cluster view as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
-    route("export the logs as SVG", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')").on_a_phone(&[MORE, FIND_IN_MENU, ">logs as svg"]),
     route("share a link to the current state", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[MORE, "[data-command='Share this run']"]),
     // Views of the run.
     route("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[MORE, "[data-command='Show sequence diagram']"]).changing_layout(),
@@ -139,7 +136,7 @@ const ROUTES: &[Route] = &[
     route("values", &["[data-tab=values]"], &["/", ">state machine"], "!!document.querySelector('[data-part=state]')").on_a_phone(&[PANELS, "[data-tab=values]"]),
     route("requests", &[EVENTS, "[data-events=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, EVENTS, "[data-events=requests]"]),
     route("pending events", &[EVENTS, "[data-events=next]"], &["/", ">pending events"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, EVENTS, "[data-events=next]"]),
-    route("properties and check results", &[TITLE, "[data-command=Properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')"),
+    route("properties", &[TITLE, "[data-command=Properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds')"),
     route("explain an event", &["[data-part=why] > button"], &["/", ">why did event"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-part=why] > button"]),
     // Client requests.
     route("send a write", &["[data-command=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),

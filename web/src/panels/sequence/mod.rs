@@ -65,8 +65,6 @@ pub(crate) enum DiagramMsg {
     PointerLeave,
     /// Exports the visible range as SVG.
     SaveSvg,
-    /// Exports the visible range as PNG.
-    SavePng,
     /// The run has changed, and with it possibly the number of lanes.
     RunChanged,
 }
@@ -155,13 +153,6 @@ impl Component for SequenceDiagram {
             DiagramMsg::SaveSvg => {
                 let svg = player.with(|run, playhead| surface.svg(run, playhead.time_us));
                 platform::save_text("raftworks.svg", "image/svg+xml", &svg);
-            }
-            DiagramMsg::SavePng => {
-                if let Some(canvas) =
-                    player.with(|run, playhead| surface.export_canvas(run, playhead.time_us))
-                {
-                    platform::save_png("raftworks.png", &canvas);
-                }
             }
             DiagramMsg::RunChanged => {
                 let lanes = player.with(|run, _| lane_counts(run));

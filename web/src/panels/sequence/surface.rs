@@ -17,7 +17,6 @@ use raftworks_view::sequence::{
     DiagramFilter, DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot,
     axis_end, draw,
 };
-use wasm_bindgen::JsCast;
 use web_sys::HtmlCanvasElement;
 use yew::NodeRef;
 
@@ -157,15 +156,6 @@ impl DiagramSurface {
     pub(super) fn svg(&self, run: &Run, now_us: u64) -> String {
         let list = self.labeled_display_list(run, now_us).unwrap_or_default();
         list.to_svg(&self.palette.borrow().1)
-    }
-
-    /// Renders the visible range to a new canvas, at twice the resolution.
-    pub(super) fn export_canvas(&self, run: &Run, now_us: u64) -> Option<HtmlCanvasElement> {
-        let canvas = platform::document()?.create_element("canvas").ok()?;
-        let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
-        let list = self.labeled_display_list(run, now_us)?;
-        canvas::paint(&canvas, &list, &self.palette.borrow().1, 2.0)?;
-        Some(canvas)
     }
 
     /// Returns the index of the nearest event within `radius` pixels of a point.

@@ -83,13 +83,7 @@ pub(super) fn toolbar(diagram: &SequenceDiagram, link: &Scope<SequenceDiagram>) 
                 )
             }
             { filter_menu(diagram, link) }
-            <details class="menu">
-                <summary class="button" data-action="diagram-save">{ t!("sequence-save") }</summary>
-                <div class="menu-body">
-                    { send(t!("sequence-save-svg"), "save-svg", "", || DiagramMsg::SaveSvg) }
-                    { send(t!("sequence-save-png"), "save-png", "", || DiagramMsg::SavePng) }
-                </div>
-            </details>
+            { send(t!("sequence-save"), "save-svg", t!("sequence-save-svg"), || DiagramMsg::SaveSvg) }
         </div>
     }
 }

@@ -3,10 +3,9 @@
 
 use raftworks_sim::Action;
 
-use super::{CommandCategory, CommandItem, ImageFormat, PlaybackCommand, UiCommand};
+use super::{CommandCategory, CommandItem, PlaybackCommand, UiCommand};
 use crate::app::sandbox::DEFAULT_SERVERS;
 use crate::app::state::{Dialog, MainView, Panel, Tab, UiChange};
-use crate::cluster::animated_svg::ImageSubject;
 use crate::command_name;
 use crate::describe::CommandName;
 use crate::selection::Selection;
@@ -235,26 +234,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             &command_name!("command-close-recording"),
             "",
             UiCommand::CloseRecording,
-        ),
-        view_item(
-            &command_name!("command-save-svg"),
-            "",
-            UiCommand::SaveImage(ImageSubject::Cluster, ImageFormat::Svg),
-        ),
-        view_item(
-            &command_name!("command-save-png"),
-            "",
-            UiCommand::SaveImage(ImageSubject::Cluster, ImageFormat::Png),
-        ),
-        view_item(
-            &command_name!("command-save-logs-svg"),
-            "",
-            UiCommand::SaveImage(ImageSubject::Logs, ImageFormat::Svg),
-        ),
-        view_item(
-            &command_name!("command-save-logs-png"),
-            "",
-            UiCommand::SaveImage(ImageSubject::Logs, ImageFormat::Png),
         ),
         view_item(&command_name!("command-theme"), "", UiCommand::CycleTheme),
         view_item(&command_name!("command-docs"), "", UiCommand::OpenDocs),

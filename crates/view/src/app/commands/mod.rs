@@ -23,7 +23,6 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, InFlightPolicy, Rule};
 
 use crate::app::state::{Dialog, Panel, RECORDING_PANELS, Tab, UiChange};
-use crate::cluster::animated_svg::ImageSubject;
 use crate::describe::CommandName;
 use crate::explain::health_check::health_note;
 
@@ -56,8 +55,6 @@ pub enum UiCommand {
     CycleTheme,
     /// Opens the book.
     OpenDocs,
-    /// Saves a view as an image file.
-    SaveImage(ImageSubject, ImageFormat),
     /// Opens the form for submitting a client write.
     OpenWriteForm,
     /// Closes the recording and returns to the user's own run.
@@ -173,15 +170,6 @@ pub enum BuildCommand {
     NextStep,
     /// Seeks to the previous numbered step of a failure.
     PreviousStep,
-}
-
-/// File format of a saved image.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ImageFormat {
-    /// SVG vector image.
-    Svg,
-    /// PNG raster image.
-    Png,
 }
 
 /// A command that moves the playhead, changes the playback speed, or undoes or redoes an action.
