@@ -403,7 +403,7 @@ impl fmt::Display for ConfigError {
             }
             ConfigError::LeaseWithoutStickiness => "lease reads require leader stickiness",
             ConfigError::LimitIsZero => "limits must not be zero",
-            ConfigError::IdChanges => "a server keeps its name",
+            ConfigError::IdChanges => "a server's ID cannot change",
         })
     }
 }

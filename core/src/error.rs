@@ -62,20 +62,21 @@ impl fmt::Display for ProposeRefusal {
             }
             ProposeRefusal::NotLeader {
                 leader: Some(leader),
-            } => write!(
-                f,
-                "this server is not the leader; the leader is server {leader}"
-            ),
+            } => write!(f, "this server is not the leader; the leader is S{leader}"),
             ProposeRefusal::TooLarge { size_bytes } => {
                 write!(f, "a command of {size_bytes} bytes is too large")
             }
-            ProposeRefusal::TooManyUncommitted => f.write_str("too many uncommitted entries"),
-            ProposeRefusal::TooManyUncommittedBytes => f.write_str("too many uncommitted bytes"),
+            ProposeRefusal::TooManyUncommitted => {
+                f.write_str("there are too many uncommitted entries")
+            }
+            ProposeRefusal::TooManyUncommittedBytes => {
+                f.write_str("the uncommitted entries exceed the size limit")
+            }
             ProposeRefusal::LogFull => {
                 f.write_str("the log is full; take a snapshot to compact it")
             }
             ProposeRefusal::TransferUnderWay { target } => {
-                write!(f, "a leadership transfer to server {target} is in progress")
+                write!(f, "a leadership transfer to S{target} is in progress")
             }
         }
     }
@@ -135,10 +136,7 @@ impl fmt::Display for ChangeRefusal {
             }
             ChangeRefusal::NotLeader {
                 leader: Some(leader),
-            } => write!(
-                f,
-                "this server is not the leader; the leader is server {leader}"
-            ),
+            } => write!(f, "this server is not the leader; the leader is S{leader}"),
             ChangeRefusal::NothingCommittedYet { first } => {
                 write!(
                     f,
@@ -155,16 +153,16 @@ impl fmt::Display for ChangeRefusal {
             ChangeRefusal::NotCaughtUp {
                 server,
                 round: None,
-            } => write!(f, "server {server} must first catch up as a learner"),
+            } => write!(f, "S{server} must first catch up as a learner"),
             ChangeRefusal::NotCaughtUp {
                 server,
                 round: Some(round),
-            } => write!(f, "server {server} has not caught up yet (round {round})"),
+            } => write!(f, "S{server} has not caught up yet (round {round})"),
             ChangeRefusal::NoEffect => f.write_str("the change would have no effect"),
             ChangeRefusal::Joint => f.write_str("the cluster must leave joint consensus first"),
             ChangeRefusal::NotJoint => f.write_str("the cluster is not in joint consensus"),
             ChangeRefusal::Disjoint(pair) => {
-                write!(f, "{pair}: use joint consensus")
+                write!(f, "{pair}, so this change requires joint consensus")
             }
             ChangeRefusal::Configuration(error) => error.fmt(f),
         }
@@ -204,7 +202,7 @@ impl fmt::Display for ConfigurationError {
                 "a quorum size must be between 1 and the number of voters"
             }
             ConfigurationError::LockedOut { server } => {
-                return write!(f, "server {server} was locked out and cannot rejoin");
+                return write!(f, "S{server} was locked out and cannot rejoin");
             }
             ConfigurationError::Disjoint(pair) => return pair.fmt(f),
         })

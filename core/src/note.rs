@@ -481,230 +481,179 @@ pub enum TimerReason {
 impl Display for Note {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            Note::ElectionStarted { .. }
-            | Note::PreElectionStarted { .. }
-            | Note::PreVoteGranted { .. }
-            | Note::PreVoteRefused { .. }
-            | Note::PreVoteCounted { .. }
-            | Note::VoteGranted { .. }
-            | Note::VoteRefused { .. }
-            | Note::VoteCounted { .. }
-            | Note::LeaderElected { .. }
-            | Note::LeaderRecognized { .. }
-            | Note::TermAdopted { .. }
-            | Note::SteppedDown { .. }
-            | Note::TimerReset { .. } => fmt_election(self, f),
-            Note::EntriesAppended { .. }
-            | Note::EntriesRemoved { .. }
-            | Note::AppendRefused { .. }
-            | Note::MatchAdvanced { .. }
-            | Note::NextMovedBack { .. }
-            | Note::CommitAdvanced { .. }
-            | Note::CommitWithheld { .. }
-            | Note::FollowerRegressed { .. } => fmt_replication(self, f),
-            Note::ConfigurationAppended { .. }
-            | Note::ConfigurationFellBack { .. }
-            | Note::ConfigurationCommitted { .. }
-            | Note::CaughtUp { .. }
-            | Note::TransferStarted { .. }
-            | Note::TransferAsked { .. }
-            | Note::TransferEnded { .. }
-            | Note::SnapshotTaken { .. }
-            | Note::SnapshotStarted { .. }
-            | Note::SnapshotSent { .. }
-            | Note::SnapshotInstalled { .. }
-            | Note::ReadWaits { .. }
-            | Note::ReadConfirmed { .. }
-            | Note::ReadRefused { .. } => fmt_other(self, f),
-        }
-    }
-}
+            // Elections, terms and roles.
+            Note::ElectionStarted { term, reason } => {
+                write!(f, "starts an election in term {term}: {reason}")
+            }
+            Note::PreElectionStarted { term, reason } => {
+                write!(f, "starts a pre-vote for term {term}: {reason}")
+            }
+            Note::PreVoteGranted { candidate, term } => {
+                write!(f, "grants a pre-vote to server {candidate} for term {term}")
+            }
+            Note::PreVoteRefused {
+                candidate,
+                term,
+                reason,
+            } => write!(
+                f,
+                "refuses a pre-vote to server {candidate} for term {term}: {reason}"
+            ),
+            Note::VoteGranted { candidate, term } => {
+                write!(f, "votes for server {candidate} in term {term}")
+            }
+            Note::VoteRefused {
+                candidate,
+                term,
+                reason,
+            } => write!(
+                f,
+                "refuses to vote for server {candidate} in term {term}: {reason}"
+            ),
+            Note::PreVoteCounted {
+                voter,
+                granted,
+                votes,
+                needed,
+            }
+            | Note::VoteCounted {
+                voter,
+                granted,
+                votes,
+                needed,
+            } => {
+                let answer = if *granted { "yes" } else { "no" };
+                write!(
+                    f,
+                    "receives \"{answer}\" from server {voter}: {votes} of {needed} required votes"
+                )
+            }
+            Note::LeaderElected { term, last } => {
+                write!(
+                    f,
+                    "becomes leader of term {term}; its log ends at {}",
+                    DisplayPosition(*last)
+                )
+            }
+            Note::LeaderRecognized { leader, term } => {
+                write!(f, "follows server {leader} in term {term}")
+            }
+            Note::TermAdopted { from, old, new } => {
+                write!(
+                    f,
+                    "advances from term {old} to term {new} after a message from server {from}"
+                )
+            }
+            Note::SteppedDown { was, reason } => write!(f, "steps down as {was}: {reason}"),
+            Note::TimerReset { deadline, reason } => {
+                write!(
+                    f,
+                    "sets its election timer to expire at {} us: {reason}",
+                    deadline.0
+                )
+            }
 
-/// Formats notes about elections, terms and roles.
-fn fmt_election(note: &Note, f: &mut Formatter<'_>) -> Result {
-    match note {
-        Note::ElectionStarted { term, reason } => {
-            write!(f, "starts an election in term {term}: {reason}")
-        }
-        Note::PreElectionStarted { term, reason } => {
-            write!(f, "starts a pre-vote for term {term}: {reason}")
-        }
-        Note::PreVoteGranted { candidate, term } => {
-            write!(f, "grants a pre-vote to server {candidate} for term {term}")
-        }
-        Note::PreVoteRefused {
-            candidate,
-            term,
-            reason,
-        } => write!(
-            f,
-            "refuses a pre-vote to server {candidate} for term {term}: {reason}"
-        ),
-        Note::VoteGranted { candidate, term } => {
-            write!(f, "votes for server {candidate} in term {term}")
-        }
-        Note::VoteRefused {
-            candidate,
-            term,
-            reason,
-        } => write!(
-            f,
-            "refuses to vote for server {candidate} in term {term}: {reason}"
-        ),
-        Note::PreVoteCounted {
-            voter,
-            granted,
-            votes,
-            needed,
-        }
-        | Note::VoteCounted {
-            voter,
-            granted,
-            votes,
-            needed,
-        } => {
-            let answer = if *granted { "yes" } else { "no" };
-            write!(
+            // Replication and commitment.
+            Note::EntriesAppended { first, last } => write!(f, "appends entries {first} to {last}"),
+            Note::EntriesRemoved { first, last } => write!(
                 f,
-                "receives \"{answer}\" from server {voter}: {votes} of {needed} required votes"
-            )
-        }
-        Note::LeaderElected { term, last } => {
-            write!(
+                "removes entries {first} to {last}: they conflict with the leader's log"
+            ),
+            Note::AppendRefused { leader, reason } => {
+                write!(f, "refuses entries from server {leader}: {reason}")
+            }
+            Note::MatchAdvanced {
+                follower,
+                match_index,
+            } => write!(
                 f,
-                "becomes leader of term {term}; its log ends at {}",
-                DisplayPosition(*last)
-            )
-        }
-        Note::LeaderRecognized { leader, term } => {
-            write!(f, "follows server {leader} in term {term}")
-        }
-        Note::TermAdopted { from, old, new } => {
-            write!(
+                "advances matchIndex for server {follower} to {match_index}"
+            ),
+            Note::NextMovedBack {
+                follower,
+                next_index,
+            } => write!(f, "lowers nextIndex for server {follower} to {next_index}"),
+            Note::CommitAdvanced { index, reason } => {
+                write!(f, "advances its commit index to {index}: {reason}")
+            }
+            Note::CommitWithheld { index, term } => write!(
                 f,
-                "advances from term {old} to term {new} after a message from server {from}"
-            )
-        }
-        Note::SteppedDown { was, reason } => write!(f, "steps down as {was}: {reason}"),
-        Note::TimerReset { deadline, reason } => {
-            write!(
+                "does not commit entry {index} by counting replicas: it is from an earlier term \
+                 ({term})"
+            ),
+            Note::FollowerRegressed {
+                follower,
+                match_index,
+                hint,
+            } => write!(
                 f,
-                "sets its election timer to expire at {} us: {reason}",
-                deadline.0
-            )
-        }
-        _ => Ok(()),
-    }
-}
+                "stops counting server {follower} as a replica: it acknowledged entry {match_index}, \
+                 but its log now ends at {}",
+                DisplayPosition(*hint)
+            ),
 
-/// Formats notes about replication and commitment.
-fn fmt_replication(note: &Note, f: &mut Formatter<'_>) -> Result {
-    match note {
-        Note::EntriesAppended { first, last } => write!(f, "appends entries {first} to {last}"),
-        Note::EntriesRemoved { first, last } => write!(
-            f,
-            "removes entries {first} to {last}: they conflict with the leader's log"
-        ),
-        Note::AppendRefused { leader, reason } => {
-            write!(f, "refuses entries from server {leader}: {reason}")
-        }
-        Note::MatchAdvanced {
-            follower,
-            match_index,
-        } => write!(
-            f,
-            "advances matchIndex for server {follower} to {match_index}"
-        ),
-        Note::NextMovedBack {
-            follower,
-            next_index,
-        } => write!(f, "lowers nextIndex for server {follower} to {next_index}"),
-        Note::CommitAdvanced { index, reason } => {
-            write!(f, "advances its commit index to {index}: {reason}")
-        }
-        Note::CommitWithheld { index, term } => write!(
-            f,
-            "does not commit entry {index} by counting replicas: it is from an earlier term \
-             ({term})"
-        ),
-        Note::FollowerRegressed {
-            follower,
-            match_index,
-            hint,
-        } => write!(
-            f,
-            "stops counting server {follower} as a replica: it acknowledged entry {match_index}, \
-             but its log now ends at {}",
-            DisplayPosition(*hint)
-        ),
-        _ => Ok(()),
-    }
-}
-
-/// Formats notes about membership, leadership transfers, snapshots and reads.
-fn fmt_other(note: &Note, f: &mut Formatter<'_>) -> Result {
-    match note {
-        Note::ConfigurationAppended { index } => {
-            write!(f, "uses the configuration in entry {index}")
-        }
-        Note::ConfigurationFellBack { index } => {
-            write!(f, "reverts to the configuration in entry {index}")
-        }
-        Note::ConfigurationCommitted { index } => {
-            write!(f, "marks the configuration in entry {index} as committed")
-        }
-        Note::CaughtUp { follower, rounds } => {
-            write!(
+            // Membership, leadership transfers, snapshots and reads.
+            Note::ConfigurationAppended { index } => {
+                write!(f, "uses the configuration in entry {index}")
+            }
+            Note::ConfigurationFellBack { index } => {
+                write!(f, "reverts to the configuration in entry {index}")
+            }
+            Note::ConfigurationCommitted { index } => {
+                write!(f, "marks the configuration in entry {index} as committed")
+            }
+            Note::CaughtUp { follower, rounds } => {
+                write!(
+                    f,
+                    "finds that server {follower} has caught up in round {rounds}"
+                )
+            }
+            Note::TransferStarted { target } => {
+                write!(f, "starts a leadership transfer to server {target}")
+            }
+            Note::TransferAsked { target } => write!(f, "sends TimeoutNow to server {target}"),
+            Note::TransferEnded { target, end } => {
+                write!(
+                    f,
+                    "aborts the leadership transfer to server {target}: {end}"
+                )
+            }
+            Note::SnapshotTaken { last, compacted_to } => write!(
                 f,
-                "finds that server {follower} has caught up in round {rounds}"
-            )
-        }
-        Note::TransferStarted { target } => {
-            write!(f, "starts a leadership transfer to server {target}")
-        }
-        Note::TransferAsked { target } => write!(f, "sends TimeoutNow to server {target}"),
-        Note::TransferEnded { target, end } => {
-            write!(
-                f,
-                "aborts the leadership transfer to server {target}: {end}"
-            )
-        }
-        Note::SnapshotTaken { last, compacted_to } => write!(
-            f,
-            "takes a snapshot up to {} and compacts its log up to entry {compacted_to}",
-            DisplayPosition(*last)
-        ),
-        Note::SnapshotStarted { follower, last } => {
-            write!(
-                f,
-                "starts sending server {follower} the snapshot up to {}",
+                "takes a snapshot up to {} and compacts its log up to entry {compacted_to}",
                 DisplayPosition(*last)
-            )
-        }
-        Note::SnapshotSent { follower, last } => {
-            write!(
+            ),
+            Note::SnapshotStarted { follower, last } => {
+                write!(
+                    f,
+                    "starts sending server {follower} the snapshot up to {}",
+                    DisplayPosition(*last)
+                )
+            }
+            Note::SnapshotSent { follower, last } => {
+                write!(
+                    f,
+                    "learns that server {follower} has the snapshot up to {}",
+                    DisplayPosition(*last)
+                )
+            }
+            Note::SnapshotInstalled { last, kept_log } => {
+                let log = if *kept_log { "is kept" } else { "is discarded" };
+                write!(
+                    f,
+                    "installs the snapshot up to {}; its log {log}",
+                    DisplayPosition(*last)
+                )
+            }
+            Note::ReadWaits { index, .. } => write!(
                 f,
-                "learns that server {follower} has the snapshot up to {}",
-                DisplayPosition(*last)
-            )
+                "starts confirming its leadership for a read at index {index}"
+            ),
+            Note::ReadConfirmed { read, index } => {
+                write!(f, "can serve read {} once entry {index} is applied", read.0)
+            }
+            Note::ReadRefused { read, reason } => write!(f, "refuses read {}: {reason}", read.0),
         }
-        Note::SnapshotInstalled { last, kept_log } => {
-            let log = if *kept_log { "is kept" } else { "is discarded" };
-            write!(
-                f,
-                "installs the snapshot up to {}; its log {log}",
-                DisplayPosition(*last)
-            )
-        }
-        Note::ReadWaits { index, .. } => write!(
-            f,
-            "starts confirming its leadership for a read at index {index}"
-        ),
-        Note::ReadConfirmed { read, index } => {
-            write!(f, "can serve read {} once entry {index} is applied", read.0)
-        }
-        Note::ReadRefused { read, reason } => write!(f, "refuses read {}: {reason}", read.0),
-        _ => Ok(()),
     }
 }
 

@@ -386,19 +386,16 @@ impl fmt::Display for ReadRefusal {
             }
             ReadRefusal::NotLeader {
                 leader: Some(leader),
-            } => write!(
-                f,
-                "this server is not the leader; the leader is server {leader}"
-            ),
-            ReadRefusal::TooManyReads => f.write_str("too many pending reads"),
+            } => write!(f, "this server is not the leader; the leader is S{leader}"),
+            ReadRefusal::TooManyReads => f.write_str("too many reads are pending"),
             ReadRefusal::LeaseDisabled => f.write_str("lease reads are disabled"),
             ReadRefusal::LeaseExpired => f.write_str("the leader has no valid lease from a quorum"),
             ReadRefusal::LeadershipTransferred => {
-                f.write_str("the lease is invalid because of a leadership transfer")
+                f.write_str("the leader gave up its lease for a leadership transfer")
             }
             ReadRefusal::LeadershipLost => f.write_str("leadership was lost"),
             ReadRefusal::LeaderRefused { leader } => {
-                write!(f, "server {leader} refused the forwarded read")
+                write!(f, "S{leader} refused the forwarded read")
             }
             ReadRefusal::TimedOut => f.write_str("the read timed out"),
         }

@@ -156,10 +156,7 @@ impl fmt::Display for TransferRefusal {
             }
             TransferRefusal::NotLeader {
                 leader: Some(leader),
-            } => write!(
-                f,
-                "this server is not the leader; the leader is server {leader}"
-            ),
+            } => write!(f, "this server is not the leader; the leader is S{leader}"),
             TransferRefusal::LeadsAlready => f.write_str("this server is already the leader"),
             TransferRefusal::CannotLead => f.write_str("the target is not a voter"),
         }

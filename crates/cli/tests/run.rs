@@ -57,7 +57,7 @@ fn reports_skipped_and_untriggered_steps() {
     let expected = [
         "\nINCONCLUSIVE: ",
         "a step of the scenario was never reached",
-        "skipped at 1.000 s, line 5: add voter 4\n    reason: server 4 must first catch up as a learner",
+        "skipped at 1.000 s, line 5: add voter 4\n    reason: S4 must first catch up as a learner",
         "skipped at 2.500 s, one of lines 8, 9: crash 3\n    reason: the action would change nothing\n",
         "\nline 6 never triggered\n",
         "\nline 10 never triggered\n",
@@ -99,7 +99,7 @@ fn failed_expectation_exits_with_1() {
         text.contains("\u{2717} line 2: expect term 9 by 1s"),
         "{text}"
     );
-    assert!(text.contains(": server 1: term "), "{text}");
+    assert!(text.contains(": S1: term "), "{text}");
 }
 
 /// Two logs share an entry but differ in the preceding one, which violates Log Matching.

@@ -85,7 +85,7 @@ fn an_unjustified_commit_is_explained() {
     });
     assert_contains(
         &commits_on_refusal,
-        "Entry 1 of server 1 conflicts with the committed log.",
+        "Entry 1 of S1 conflicts with the committed log.",
     );
 }
 

@@ -69,7 +69,7 @@ fn a_write_must_complete_and_members_must_catch_up() {
         ..Tampered::new::<CoreNode>()
     };
     let report = run(&harness(is_deaf), RESTART_ALL);
-    assert_contains(&report, "server 3 applied 0");
+    assert_contains(&report, "S3 applied 0");
     assert!(!report.to_string().contains("differ"), "{report}");
 }
 
@@ -147,7 +147,7 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
         .seeds(0..200)
         .fuzz();
     assert_contains(&report, "expected responses to clients: a write on server");
-    assert_contains(&report, r#"("a write on server N did not complete")"#);
+    assert_contains(&report, r#"("a write on SN did not complete")"#);
 
     let loses_some_reads = Tampered {
         drops: |_, input| matches!(input, Input::Read(number) if number % 3 == 0),
@@ -158,5 +158,5 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
         .seeds(0..200)
         .fuzz();
     assert_contains(&report, "expected responses to clients: a read on server");
-    assert_contains(&report, r#"("a read on server N did not complete")"#);
+    assert_contains(&report, r#"("a read on SN did not complete")"#);
 }

@@ -523,7 +523,7 @@ fn the_suggested_pattern_sets_aside_only_that_way_to_fail() {
     let (_, rest) = report.split_once(".set_aside(\"").unwrap();
     let (pattern, _) = rest.split_once('"').unwrap();
     assert!(
-        pattern.starts_with("server N, whose log ends with entry N of term N"),
+        pattern.starts_with("SN, whose log ends with entry N of term N"),
         "{pattern}"
     );
     harness.set_aside(pattern).fuzz().assert_passed();

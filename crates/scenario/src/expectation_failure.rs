@@ -1,7 +1,4 @@
 //! Error types that record why an assertion in a scenario, such as `expect leader by 2s`, failed.
-//!
-//! The details are structured data so that front ends can present them in their own words. The
-//! `Display` implementations provide the text for the command line.
 
 use std::fmt;
 
@@ -85,7 +82,7 @@ impl fmt::Display for ExpectationFailure {
 impl fmt::Display for ActualState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ActualState::Leader(Some(leader)) => write!(f, "server {leader} is the leader"),
+            ActualState::Leader(Some(leader)) => write!(f, "S{leader} is the leader"),
             ActualState::Leader(None) => f.write_str("there is no leader"),
             ActualState::Servers(servers) => write_list(f, servers, write_server),
             ActualState::Leaderless(servers) => {
@@ -114,8 +111,8 @@ fn write_server(
     (id, state): &(ServerId, Option<ActualServerState>),
 ) -> fmt::Result {
     match state {
-        Some(state) => write!(f, "server {id}: {state}"),
-        None => write!(f, "server {id}: down"),
+        Some(state) => write!(f, "S{id}: {state}"),
+        None => write!(f, "S{id}: down"),
     }
 }
 
@@ -156,6 +153,68 @@ impl fmt::Display for ActualServerState {
                     ConfigurationStatus::Joint => ", joint",
                 })
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns a failure in which server 1 has `state` and server 2 is down.
+    fn with_states(state: ActualServerState) -> ExpectationFailure {
+        let servers = vec![(ServerId(1), Some(state)), (ServerId(2), None)];
+        ExpectationFailure::AtEnd(ActualState::Servers(servers))
+    }
+
+    #[test]
+    fn expectation_failures_are_described() {
+        let position = Position {
+            index: Index(7),
+            term: Term(3),
+        };
+        for (failure, expected) in [
+            (
+                ExpectationFailure::At(Time(1_500_000), ActualState::Leader(None)),
+                "at 1500ms: there is no leader",
+            ),
+            (
+                ExpectationFailure::RunTooShort(Time(1_500_000)),
+                "the run ended at 1500ms, before the result was known",
+            ),
+            (
+                ExpectationFailure::AtEnd(ActualState::EventCount(1)),
+                "at the end: it happened once",
+            ),
+            (
+                ExpectationFailure::AtEnd(ActualState::Violations(Vec::new())),
+                "at the end: no violation",
+            ),
+            (
+                ExpectationFailure::AtEnd(ActualState::Read(None)),
+                "at the end: no response",
+            ),
+            (
+                with_states(ActualServerState::Committed(Index(4))),
+                "at the end: S1: committed 4; S2: down",
+            ),
+            (
+                with_states(ActualServerState::Log(position, Index(6))),
+                "at the end: S1: log ends at entry 7 of term 3, applied 6; S2: down",
+            ),
+            (
+                with_states(ActualServerState::Terms(vec![Term(1), Term(3)])),
+                "at the end: S1: log 1 3; S2: down",
+            ),
+            (
+                with_states(ActualServerState::Voters(
+                    vec![ServerId(1), ServerId(3)],
+                    ConfigurationStatus::Joint,
+                )),
+                "at the end: S1: voters 1 3, joint; S2: down",
+            ),
+        ] {
+            assert_eq!(failure.to_string(), expected);
         }
     }
 }

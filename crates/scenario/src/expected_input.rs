@@ -1,8 +1,5 @@
 //! Describes what the scenario parser expected to find where it reported an error, such as a
 //! keyword or a number within a limit.
-//!
-//! It is structured data so that front ends can present it in their own words. The `Display`
-//! implementation provides the text for the command line.
 
 use std::fmt;
 
@@ -34,9 +31,6 @@ macro_rules! syntax_elements {
         pub enum SyntaxElement { $(#[doc = $description] $variant,)* }
 
         impl SyntaxElement {
-            /// All variants.
-            pub const ALL: &[SyntaxElement] = &[$(SyntaxElement::$variant,)*];
-
             fn description(self) -> &'static str {
                 match self { $(SyntaxElement::$variant => $description,)* }
             }
@@ -133,9 +127,6 @@ macro_rules! limits {
         pub enum InputLimit { $(#[doc = concat!($before, "…", $after)] $variant,)* }
 
         impl InputLimit {
-            /// All variants.
-            pub const ALL: &[InputLimit] = &[$(InputLimit::$variant,)*];
-
             fn description(self) -> (&'static str, &'static str) {
                 match self { $(InputLimit::$variant => ($before, $after),)* }
             }

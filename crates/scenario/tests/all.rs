@@ -4,6 +4,7 @@ mod causes;
 mod chapters;
 mod document;
 mod editor_support;
+mod error_messages;
 mod event_index;
 mod expectations;
 mod export;

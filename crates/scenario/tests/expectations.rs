@@ -74,12 +74,9 @@ fn met_expectations_pass() {
 #[test]
 fn unmet_expectations_report_the_observed_state() {
     for (expectation, seen) in [
-        ("expect leader 2 by 1s", "server 1 is the leader"),
+        ("expect leader 2 by 1s", "S1 is the leader"),
         ("expect leader by 15ms", "there is no leader"),
-        (
-            "expect never leader from 0s to 1s",
-            "server 1 is the leader",
-        ),
+        ("expect never leader from 0s to 1s", "S1 is the leader"),
         (
             "expect always leader from 0s to 1s",
             "at 0s: there is no leader",
@@ -90,18 +87,15 @@ fn unmet_expectations_report_the_observed_state() {
         ),
         (
             "expect x=6 on all at 1s",
-            "at 1s: server 1: x=5; server 2: x=5; server 3: x=5",
+            "at 1s: S1: x=5; S2: x=5; S3: x=5",
         ),
-        (
-            "expect x=5 on all at 2100ms",
-            "server 1: down; server 2: x=5",
-        ),
-        ("expect x=5 on 1 at 2100ms", "server 1: down"),
-        ("expect commit 9 by 1s", "server 1: committed 2"),
-        ("expect log 1: 1 1 1 at 1s", "server 1: log 1 1"),
-        ("expect converged at 515ms", "server 2: log ends at entry 1"),
-        ("expect term 2 at 1s", "server 1: term 1"),
-        ("expect x=5 on exactly 2 of all at 1s", "server 3: x=5"),
+        ("expect x=5 on all at 2100ms", "S1: down; S2: x=5"),
+        ("expect x=5 on 1 at 2100ms", "S1: down"),
+        ("expect commit 9 by 1s", "S1: committed 2"),
+        ("expect log 1: 1 1 1 at 1s", "S1: log 1 1"),
+        ("expect converged at 515ms", "S2: log ends at entry 1"),
+        ("expect term 2 at 1s", "S1: term 1"),
+        ("expect x=5 on exactly 2 of all at 1s", "S3: x=5"),
         ("expect exactly 2 leaders from 0s to 1s", "it happened once"),
         ("expect exactly 0 leaders from 0s to 1s", "it happened once"),
         (

@@ -68,7 +68,7 @@ fn failure_details_explain_the_mismatch() {
         ),
         (
             include_str!("reported/voters-without-a-leader.raft"),
-            "at 1100ms: there is no leader; server 1: voters 2 3",
+            "at 1100ms: there is no leader; S1: voters 2 3",
         ),
     ];
     for (text, expected) in cases {
@@ -83,11 +83,11 @@ fn skipped_actions_report_the_correct_reason() {
     assert_eq!(
         skipped,
         [
-            "server 1 is the leader and has no election timer",
-            "there is no backup of server 2's disk",
-            "server 4 is not eligible to be leader, so it cannot start an election",
-            "server 3 is down",
-            "server 3 is down",
+            "S1 is the leader and has no election timer",
+            "there is no backup of S2's disk",
+            "S4 is not eligible to be leader, so it cannot start an election",
+            "S3 is down",
+            "S3 is down",
             "your client has no pending request",
         ]
     );

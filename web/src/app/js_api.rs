@@ -208,7 +208,7 @@ fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
         return to_js(&ApiError {
             line: 1,
             column: 1,
-            message: raftworks_view::describe::skip_reason(&reason),
+            message: reason.to_string(),
         });
     }
     player.act(action);

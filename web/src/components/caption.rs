@@ -14,7 +14,7 @@ use raftworks_view::explain::narration::{
 };
 use raftworks_view::markup::emphasis;
 use raftworks_view::markup::line_breaks::split_at_phrases;
-use raftworks_view::{command_name, describe, i18n, scenarios, t};
+use raftworks_view::{command_name, i18n, scenarios, t};
 use yew::prelude::*;
 
 use super::cluster_menu::cluster_menu;
@@ -64,7 +64,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
         |(player, audience), run, playhead| {
             let messages = (
                 player.notice(),
-                run.world().abort_reason().map(describe::abort_reason),
+                run.world().abort_reason().map(ToString::to_string),
             );
             let header = header::header(run);
             let replayed = player.replayed_run();

@@ -12,7 +12,7 @@ use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, format};
 use raftworks_view::editor::{
     EditorView, completion_suffix, completions, editor, error_range_utf16, labels,
 };
-use raftworks_view::{describe, t};
+use raftworks_view::t;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -176,7 +176,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
             }
             Err(error) => {
                 state.select_error(&error);
-                state.error_message.set(Some(describe::parse_error(&error)));
+                state.error_message.set(Some(error.to_string()));
             }
         })
     };
@@ -313,7 +313,7 @@ fn errors(state: &EditorState, view: &EditorView) -> Html {
                 html! {
                     <li key={error.line}>
                         <button type="button" class="bare" {onclick}>
-                            { describe::parse_error(error) }
+                            { error.to_string() }
                         </button>
                     </li>
                 }

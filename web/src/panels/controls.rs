@@ -6,7 +6,7 @@
 use raftworks_view::controls::{
     Control, ControlChoice, ControlEffect, ControlGroup, ControlInput, SetupChange, slider_values,
 };
-use raftworks_view::{controls, describe, t};
+use raftworks_view::{controls, t};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -146,7 +146,7 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
 /// actions succeeded.
 fn apply_value(ui: &UiContext, control: &Control, value: &str, reruns: bool) -> Result<(), String> {
     let effect = control.effect_of(value);
-    let effect = effect.map_err(|error| describe::parse_problem(&error))?;
+    let effect = effect.map_err(|error| error.message())?;
     let change = match &effect {
         ControlEffect::Act(_) if !reruns => None,
         effect => effect.as_setup_change(),
@@ -158,7 +158,7 @@ fn apply_value(ui: &UiContext, control: &Control, value: &str, reruns: bool) -> 
                 _ => format!("{} {value}", control.label),
             };
             let result = ui.player.rerun_with(change, name);
-            result.map_err(|error| describe::parse_problem(&error))
+            result.map_err(|error| error.message())
         }
         (None, ControlEffect::Act(actions)) => {
             let results = actions
@@ -168,7 +168,7 @@ fn apply_value(ui: &UiContext, control: &Control, value: &str, reruns: bool) -> 
             let done = results.iter().any(Result::is_ok);
             let error = results.into_iter().find_map(Result::err);
             match error {
-                Some(error) if !done => Err(describe::skip_reason(&error)),
+                Some(error) if !done => Err(error.to_string()),
                 _ => Ok(()),
             }
         }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use raftworks_sim::{Action, MemberChange, MemberSettings, ServerId};
 use raftworks_view::explain::health_check::health_note;
 use raftworks_view::panels::members::{MEMBER_ROLES, MemberRole, members, parse_members};
-use raftworks_view::{describe, panels, t};
+use raftworks_view::{panels, t};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -61,7 +61,7 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
         Callback::from(move |change: Result<MemberChange, String>| {
             let done = change.and_then(|change| {
                 let outcome = player.try_action(Action::Change { change, by: None });
-                outcome.map_err(|reason| describe::skip_reason(&reason))
+                outcome.map_err(|reason| reason.to_string())
             });
             result.set(Some(done));
         })

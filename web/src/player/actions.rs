@@ -2,7 +2,7 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, EventKind, SkipReason, Time};
-use raftworks_view::{describe, t};
+use raftworks_view::t;
 
 use super::Player;
 
@@ -63,7 +63,7 @@ impl Player {
         }
         self.group_actions_since(before);
         if let Some(reason) = skip_reason.filter(|_| count > 0 && done == 0) {
-            self.notify(describe::skip_reason(&reason));
+            self.notify(reason.to_string());
         }
         // A user who acts has finished reading the caption.
         self.0.pacer.start_watching();

@@ -107,14 +107,14 @@ pub enum Operation {
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Operation::CatchUp(id) => write!(f, "replication to server {id}"),
-            Operation::Write(id) => write!(f, "a write on server {id}"),
-            Operation::Read(id) => write!(f, "a read on server {id}"),
-            Operation::ChangeMembers(id) => write!(f, "a membership change on server {id}"),
+            Operation::CatchUp(id) => write!(f, "replication to S{id}"),
+            Operation::Write(id) => write!(f, "a write on S{id}"),
+            Operation::Read(id) => write!(f, "a read on S{id}"),
+            Operation::ChangeMembers(id) => write!(f, "a membership change on S{id}"),
             Operation::AbortTransfer(id) => {
-                write!(f, "aborting a leadership transfer to server {id}")
+                write!(f, "aborting a leadership transfer to S{id}")
             }
-            Operation::Transfer(id) => write!(f, "a leadership transfer to server {id}"),
+            Operation::Transfer(id) => write!(f, "a leadership transfer to S{id}"),
         }
     }
 }
@@ -137,14 +137,14 @@ impl fmt::Display for LivenessFailure {
                 }
                 let mut separator = "; ";
                 for (id, role, term) in roles {
-                    write!(f, "{separator}server {id} is {role} in term {term}")?;
+                    write!(f, "{separator}S{id} is {role} in term {term}")?;
                     separator = ", ";
                 }
                 if let Some((removed, behind)) = removed_voter {
                     write!(
                         f,
-                        "; server {removed} no longer counts itself as a voter, but server \
-                         {behind}, whose log is older, still counts it"
+                        "; S{removed} no longer counts itself as a voter, but \
+                         S{behind}, whose log is older, still counts it"
                     )?;
                 }
                 Ok(())
@@ -164,17 +164,17 @@ impl fmt::Display for LivenessFailure {
                 }
                 let mut separator = ": ";
                 for (id, index) in applied {
-                    write!(f, "{separator}server {id} applied {index}")?;
+                    write!(f, "{separator}S{id} applied {index}")?;
                     separator = ", ";
                 }
                 Ok(())
             }
             LivenessFailure::LeavesJoint(leader) => {
-                write!(f, "server {leader} is still in joint consensus")
+                write!(f, "S{leader} is still in joint consensus")
             }
             LivenessFailure::Disrupted(leader) => write!(
                 f,
-                "leader {leader} stepped down or lost a follower even though no new fault occurred"
+                "leader S{leader} stepped down or lost a follower even though no new fault occurred"
             ),
             LivenessFailure::Operation(operation) => write!(f, "{operation} did not complete"),
         }
@@ -235,6 +235,39 @@ impl fmt::Display for LivenessVerdict {
                 write!(f, "expected {}: ", failed.requirement)?;
                 failed.failure.iter().try_for_each(|failure| failure.fmt(f))
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn liveness_failures_are_described() {
+        for (failure, expected) in [
+            (
+                LivenessFailure::Leader {
+                    within_us: 500_000,
+                    returns: Some(4),
+                    roles: vec![(ServerId(2), Role::Candidate, Term(9))],
+                    removed_voter: None,
+                },
+                "no leader within 500ms (livelock: the cluster returned to the same state 4 times); S2 is candidate in term 9",
+            ),
+            (
+                LivenessFailure::Convergence {
+                    last: Index(8),
+                    applied: vec![(ServerId(1), Index(8)), (ServerId(2), Index(5))],
+                },
+                "not every server has applied entry 8: S1 applied 8, S2 applied 5",
+            ),
+            (
+                LivenessFailure::LeavesJoint(ServerId(3)),
+                "S3 is still in joint consensus",
+            ),
+        ] {
+            assert_eq!(failure.to_string(), expected);
         }
     }
 }

@@ -495,11 +495,11 @@ impl Checker {
         let commit = node.commit;
         let record = self.record(server);
         let Some(entry) = record.memory.get(commit) else {
-            return format!("The log of server {server} has no entry {commit}.");
+            return format!("The log of S{server} has no entry {commit}.");
         };
         let shared = commit.min(self.committed.last());
         if !self.is_committed_up_to(server, shared) {
-            return format!("Entry {shared} of server {server} conflicts with the committed log.");
+            return format!("Entry {shared} of S{server} conflicts with the committed log.");
         }
         let holders = self.holders(commit, entry);
         let stored = format!("Entry {commit} has been stored by {}", list(holders));
@@ -509,7 +509,7 @@ impl Checker {
             .any(|quorums| quorums.is_commit_quorum(holders))
         {
             return format!(
-                "{stored}, which is a quorum. But it is from term {}, and server {server} is in \
+                "{stored}, which is a quorum. But it is from term {}, and S{server} is in \
                  term {}. A leader may count replicas only for entries from its own term (§5.4.2, \
                  Figure 8).",
                 entry.term, node.term

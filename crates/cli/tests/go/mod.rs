@@ -257,10 +257,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             until 1s";
         std::fs::write(lab.package.join("race.raft"), scenario).expect("a file");
         let report = lab.expect(1, "raftworks go fuzz . --scenario race.raft --seeds 5..6");
-        assert_says(
-            &report,
-            &["Input of server 2", "a thread of server 1 paused"],
-        );
+        assert_says(&report, &["Input of S2", "a thread of S1 paused"]);
     }
 
     #[test]

@@ -15,8 +15,8 @@ const LIVENESS_PATTERNS: [&str; 6] = [
     "no leader within",
     "a client received no response",
     "not every server has applied",
-    "a write on server N did not complete",
-    "a read on server N did not complete",
+    "a write on SN did not complete",
+    "a read on SN did not complete",
 ];
 
 /// A failure in one run.

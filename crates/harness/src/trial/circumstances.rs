@@ -48,8 +48,7 @@ fn last_step(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -> Vec<St
         if inputs.len() > MAX_INPUTS {
             texts.push(format!("{} more", inputs.len() - MAX_INPUTS));
         }
-        (!texts.is_empty())
-            .then(|| format!("Input of server {}: {}", host.id(), texts.join(", then ")))
+        (!texts.is_empty()).then(|| format!("Input of S{}: {}", host.id(), texts.join(", then ")))
     });
     let conflict = world
         .violations()
@@ -98,7 +97,7 @@ fn overlapping_writes(life: &Life) -> Option<String> {
         .as_ref()?
         .map_message(|_| MessageInfo::Other);
     Some(format!(
-        "Server {} began a disk write while the one for an earlier input ({}) was in progress.",
+        "S{} began a disk write while the one for an earlier input ({}) was in progress.",
         life.setup.id,
         input_text(&cause)
     ))
@@ -109,8 +108,8 @@ fn input_text(input: &Input<MessageInfo>) -> String {
         Input::Message {
             from,
             message: MessageInfo::Other,
-        } => format!("a message from server {from}"),
-        Input::Message { from, message } => format!("{message:?} from server {from}"),
+        } => format!("a message from S{from}"),
+        Input::Message { from, message } => format!("{message:?} from S{from}"),
         Input::Stall(stall) if stall.duration_us == 0 => "the end of all pauses".to_owned(),
         _ => format!("{input:?}"),
     }
@@ -137,7 +136,7 @@ fn applied_commands(lives: &[Life], server: u64, index: u64) -> Option<String> {
     };
     // A node need not pass on an entry without a command.
     let expected = match applied.iter().find(|(_, command)| *command != actual) {
-        Some(&(other, command)) => format!("{}, as on server {other}", name(command)),
+        Some(&(other, command)) => format!("{}, as on S{other}", name(command)),
         None => actual.map(|_| name(None))?,
     };
     Some(format!("Expected {expected}, but got {}.", name(actual)))

@@ -65,9 +65,9 @@ impl fmt::Display for AbortReason {
             AbortReason::LinkFlooded { from, to, messages } => {
                 write!(f, "{messages} messages are in flight from {from} to {to}")
             }
-            AbortReason::Panicked { server } => write!(f, "server {server} panicked"),
+            AbortReason::Panicked { server } => write!(f, "S{server} panicked"),
             AbortReason::AdapterFailed { server } => {
-                write!(f, "the adapter of server {server} failed")
+                write!(f, "the adapter of S{server} failed")
             }
             AbortReason::EndOfRecording => f.write_str("the recording ends here"),
         }

@@ -44,7 +44,7 @@ impl fmt::Display for StalledThread {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let ms = self.duration_us.saturating_add(500) / 1_000;
         let (server, place) = (self.server, &self.place);
-        write!(f, "a thread of server {server} paused for {ms} ms {place}")
+        write!(f, "a thread of S{server} paused for {ms} ms {place}")
     }
 }
 

@@ -220,7 +220,7 @@ impl Display for SkipReason {
             SkipReason::NotPossible(reason) => reason.fmt(f),
             SkipReason::CorruptDisk(id) => write!(
                 f,
-                "server {id} cannot start, because a record on its disk fails its checksum"
+                "S{id} cannot start, because a record on its disk fails its checksum"
             ),
             SkipReason::ClientBusy => f.write_str("too many requests are pending"),
             SkipReason::Refused(refusal) => refusal.fmt(f),
@@ -231,18 +231,18 @@ impl Display for SkipReason {
 impl Display for FailedPrecondition {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            FailedPrecondition::Down(id) => write!(f, "server {id} is down"),
-            FailedPrecondition::Paused(id) => write!(f, "server {id} is paused"),
+            FailedPrecondition::Down(id) => write!(f, "S{id} is down"),
+            FailedPrecondition::Paused(id) => write!(f, "S{id} is paused"),
             FailedPrecondition::IsLeader(id) => {
-                write!(f, "server {id} is the leader and has no election timer")
+                write!(f, "S{id} is the leader and has no election timer")
             }
             FailedPrecondition::LeaseActive(id) => write!(
                 f,
-                "server {id} cannot start an election while its leader’s lease may be valid"
+                "S{id} cannot start an election while its leader’s lease may be valid"
             ),
             FailedPrecondition::NothingApplied(id) => write!(
                 f,
-                "server {id} has no newly applied entries to snapshot, or no configuration yet"
+                "S{id} has no newly applied entries to snapshot, or no configuration yet"
             ),
             FailedPrecondition::ServerLimit(max) => {
                 write!(f, "the simulator supports at most {max} servers")
@@ -250,7 +250,7 @@ impl Display for FailedPrecondition {
             FailedPrecondition::Unsupported => {
                 f.write_str("the implementation does not support this")
             }
-            FailedPrecondition::SelfLink(id) => write!(f, "server {id} has no link to itself"),
+            FailedPrecondition::SelfLink(id) => write!(f, "S{id} has no link to itself"),
             FailedPrecondition::NoViableQuorum => write!(
                 f,
                 "the servers eligible to be leader do not form a quorum, so recovery is not \
@@ -259,11 +259,11 @@ impl Display for FailedPrecondition {
             FailedPrecondition::MayNotLead(id) => {
                 write!(
                     f,
-                    "server {id} is not eligible to be leader, so it cannot start an election"
+                    "S{id} is not eligible to be leader, so it cannot start an election"
                 )
             }
             FailedPrecondition::NoBackup(id) => {
-                write!(f, "there is no backup of server {id}'s disk")
+                write!(f, "there is no backup of S{id}'s disk")
             }
             FailedPrecondition::NoRequest => f.write_str("your client has no pending request"),
             FailedPrecondition::ClientUnavailable(client) => {

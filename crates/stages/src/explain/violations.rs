@@ -47,7 +47,7 @@ pub fn related_rules(property: Property) -> Vec<&'static str> {
 
 /// Reports what the checker saw. The rules of Figure 2 catch nearly all of these cases earlier.
 fn observation(call: Option<&Record>, violation: &Violation) -> Story {
-    let details = capitalize(&describe::detail(&violation.detail)) + ".";
+    let details = capitalize(&violation.detail.to_string()) + ".";
     Story {
         call: call.map(|call| call.position),
         headline: t!("violation").to_owned(),

@@ -162,10 +162,7 @@ impl Ending {
             Ending::FailedCall(call, error) => Notice::failed_call(call, error),
             Ending::Aborted(_, Some(message)) => Notice::new(t!("play-invalid"), "", Some(message)),
             Ending::Aborted(reason, None) => {
-                let details = t!(
-                    "play-endless.details",
-                    reason = describe::abort_reason(reason)
-                );
+                let details = t!("play-endless.details", reason);
                 Notice::new(t!("play-endless"), &details, None)
             }
             Ending::TooLong => {

@@ -9,7 +9,6 @@ use raftworks_sim::{
 
 use super::faults::{fault_targets, link_action_text, link_change, server_fault_text};
 use super::names::{message, value_or_nothing};
-use super::refusals::skip_reason;
 use super::sentence::sentence;
 use super::{Sentence, servers};
 use crate::t;
@@ -20,7 +19,7 @@ pub(crate) fn action_sentence(
     skipped: Option<&SkipReason>,
 ) -> Sentence {
     if let Some(skipped) = skipped {
-        return sentence!("action-skipped", action, reason = skip_reason(skipped));
+        return sentence!("action-skipped", action, reason = skipped);
     }
     let [first, second] = targets(action);
     let target_name =

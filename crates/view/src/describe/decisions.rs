@@ -9,7 +9,6 @@ use raftworks_sim::{
 
 use super::Sentence;
 use super::names::role_name;
-use super::refusals::read_refusal;
 use super::sentence::sentence;
 use crate::t;
 
@@ -360,11 +359,7 @@ fn transfer_snapshot_or_read(server: ServerId, note: &Note) -> Sentence {
         Note::ReadWaits { index, .. } => sentence!("extension-read-waits", server, index),
         Note::ReadConfirmed { index, .. } => sentence!("extension-read-confirmed", server, index),
         Note::ReadRefused { reason, .. } => {
-            sentence!(
-                "extension-read-refused",
-                server,
-                reason = read_refusal(reason)
-            )
+            sentence!("extension-read-refused", server, reason)
         }
         _ => sentence!("extension-decides", server),
     }

@@ -12,7 +12,6 @@ use super::actions::action_sentence;
 use super::decisions::{log_decision, note_sentence, weight};
 use super::external::{observed_delivery, observed_event, observed_note};
 use super::names::{command, message_name, read_of, value_or_nothing};
-use super::refusals::request_refusal;
 use super::sentence::sentence;
 use crate::t;
 
@@ -204,12 +203,7 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
                 _ => None,
             });
             if let Some((by, reason)) = refused {
-                return sentence!(
-                    "event-refuses",
-                    server = by,
-                    request = operation,
-                    reason = request_refusal(reason)
-                );
+                return sentence!("event-refuses", server = by, request = operation, reason);
             }
             let redirected = event.effects.iter().find_map(|effect| match effect {
                 Effect::Redirected { by, leader, .. } => Some((by, *leader)),

@@ -2,33 +2,29 @@
 //! shared by all parts of the UI.
 //!
 //! Each function chooses a message from the catalogs (see [`crate::i18n`]) and supplies its
-//! arguments. Text that only one feature needs lives with that feature.
+//! arguments. Text that only one feature needs lives with that feature. Errors, such as violations
+//! and refusals, are worded by their own `Display` implementations.
 //!
-//! - `events`, `decisions`, `actions`, `refusals`: what happened in an event, and why.
+//! - `events`, `decisions`, `actions`: what happened in an event, and why.
 //! - `external`: what was observed in an event of another implementation.
 //! - `planned_actions`, `commands`: actions that are yet to happen, and their button labels.
 //! - `names`: roles, messages, log entries and lanes.
-//! - `properties`, `violations`, `expectations`: what is checked, and how a check failed.
+//! - `properties`: what is checked.
 //! - `rules`: the Raft rules that can be disabled.
-//! - `parse_errors`: errors in a scenario file.
 //! - `sentence`, `phrases`: building blocks.
 
 mod actions;
 mod commands;
 mod decisions;
 mod events;
-mod expectations;
 mod external;
 mod faults;
 mod names;
-mod parse_errors;
 mod phrases;
 mod planned_actions;
 mod properties;
-mod refusals;
 mod rules;
 mod sentence;
-mod violations;
 
 pub(crate) use actions::action_sentence;
 pub use commands::{CommandName, action_label, read_label, write_label};
@@ -37,22 +33,18 @@ pub use events::{
     address, client_name, event_sentence, event_with_terms, initial_sentence, last_event_sentence,
     last_event_text, servers,
 };
-pub use expectations::{expectation_failure, liveness_failure};
 pub use names::{
     NO_VALUE, axis_time, client_lane, command, configuration, delivery_name, lane, message,
     message_name, outcome, payload, read_mode, read_of, replication_mode, response_name,
     role_letter, role_name, value_or_nothing,
 };
-pub use parse_errors::{parse_error, parse_problem};
 pub use phrases::{capitalize, number_word, servers_or_count};
 pub use planned_actions::{
     action_title, is_reverse, planned_action, planned_join_step, planned_step, without_effect,
 };
 pub use properties::{PropertyText, property_text};
-pub use refusals::skip_reason;
 pub use rules::{RuleText, fault_text, rule_group, rule_text, starter_rules};
 pub use sentence::Sentence;
-pub use violations::{abort_reason, detail, violation};
 
 #[cfg(test)]
 mod tests {

@@ -2,7 +2,6 @@
 
 use raftworks_scenario::ParseError;
 
-use crate::describe::parse_error;
 use crate::t;
 
 /// File name for a downloaded scenario.
@@ -15,11 +14,7 @@ pub const TEST_FILE: &str = "raftworks_run.rs";
 pub fn errors(errors: &[ParseError]) -> String {
     match errors {
         [] => t!("editor-no-errors").to_owned(),
-        [first, ..] => t!(
-            "editor-errors",
-            count = errors.len(),
-            error = parse_error(first)
-        ),
+        [first, ..] => t!("editor-errors", count = errors.len(), error = first),
     }
 }
 

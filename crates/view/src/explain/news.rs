@@ -230,7 +230,7 @@ fn describe_join(server: ServerId, stage: &JoinStage) -> (String, String) {
         }
         JoinStage::Refused(reason) => (
             t!("news-refused", server),
-            capitalize(&describe::skip_reason(reason)) + ".",
+            capitalize(&reason.to_string()) + ".",
         ),
     }
 }

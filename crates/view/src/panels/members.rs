@@ -3,8 +3,8 @@
 
 use raftworks_scenario::{ScenarioWorld, parse_action};
 use raftworks_sim::{
-    Action, AdminRefusal, Configuration, Host, MemberChange, MemberSettings, Members, Mode,
-    Quorums, Role, ServerId, SkipReason,
+    Action, Configuration, Host, MemberChange, MemberSettings, Members, Mode, Quorums, Role,
+    ServerId,
 };
 
 use crate::describe::servers;
@@ -145,7 +145,7 @@ pub fn parse_members(
             ..
         })) => Some(quorums),
         Ok(_) => None,
-        Err(error) => return Err(describe::parse_problem(&error)),
+        Err(error) => return Err(error.message()),
     };
     let members = MemberSettings {
         voters: list(&[MemberRole::Voter]),
@@ -154,9 +154,7 @@ pub fn parse_members(
     };
     match members.build() {
         Ok(_) => Ok(members),
-        Err(error) => Err(describe::skip_reason(&SkipReason::Refused(
-            AdminRefusal::Members(error),
-        ))),
+        Err(error) => Err(error.to_string()),
     }
 }
 

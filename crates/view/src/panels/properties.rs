@@ -41,7 +41,7 @@ pub fn properties(world: &ScenarioWorld) -> Vec<PropertyView> {
                 name: property.name(),
                 meaning: text.meaning,
                 keywords: text.keywords,
-                first_violation: first.map(|v| (v.event, describe::detail(&v.detail))),
+                first_violation: first.map(|v| (v.event, v.detail.to_string())),
             }
         })
         .collect()

@@ -2,7 +2,6 @@
 
 use raftworks_scenario::recording::{Recording, RecordingError};
 
-use crate::describe::parse_error;
 use crate::t;
 
 /// Describes why a recording cannot be played.
@@ -18,7 +17,7 @@ pub fn error_text(error: &RecordingError) -> String {
             message,
         } => t!("recording-error-syntax", line, column, message),
         RecordingError::Scenario(error) => {
-            t!("recording-error-scenario", error = parse_error(error))
+            t!("recording-error-scenario", error)
         }
         RecordingError::Diverged { simulator, .. } => match simulator {
             Some(version) => t!("recording-error-simulator", version),

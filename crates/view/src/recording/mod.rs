@@ -238,7 +238,7 @@ impl RecordedRun {
             return (t!("recording-cut-short").to_owned(), error.to_string());
         }
         if let Some(unmet) = &self.unmet_expectation {
-            let outcome = unmet.failure.as_ref().map(describe::expectation_failure);
+            let outcome = unmet.failure.as_ref().map(ToString::to_string);
             let (line, outcome) = (&unmet.text, outcome.unwrap_or_default());
             let details = t!("recording-expectation-details", line, outcome);
             return (t!("recording-expectation").to_owned(), details);

@@ -1,7 +1,6 @@
 //! Error messages for invalid share links and embed URLs.
 
 use super::{ExpectedValue, LinkError, MAX_ACTIONS, MAX_BYTES, VERSION};
-use crate::describe::parse_error;
 use crate::i18n::duration;
 use crate::{scenarios, t};
 
@@ -24,9 +23,9 @@ pub fn link_error(error: &LinkError) -> String {
             found,
             expected = expected_text(*expected)
         ),
-        LinkError::BadScenario(error) => t!("link-bad-text", error = parse_error(error)),
+        LinkError::BadScenario(error) => t!("link-bad-text", error),
         LinkError::BadAction { number, error } => {
-            t!("link-bad-action", number, error = parse_error(error))
+            t!("link-bad-action", number, error)
         }
         LinkError::TooManyActions => t!("link-too-many-actions", limit = MAX_ACTIONS),
     }

@@ -179,7 +179,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         max_steps,
     );
     let headline = text::headline(&violation.detail);
-    let observation = to_sentence(&describe::detail(&violation.detail));
+    let observation = to_sentence(&violation.detail.to_string());
     let mut culprit = None;
     let lie_event = events
         .iter()
@@ -198,7 +198,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         ),
         (None, None) => (
             meaning.to_owned(),
-            to_sentence(&describe::detail(&first.detail)),
+            to_sentence(&first.detail.to_string()),
             property_objection(first.property),
         ),
     };
@@ -307,7 +307,7 @@ fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: 
         ViolationDetail::AppliedDifferently { server, index } => {
             t!("counterexample-applies-other", server, index)
         }
-        ViolationDetail::StatesDiffer { .. } => to_sentence(&describe::detail(detail)),
+        ViolationDetail::StatesDiffer { .. } => to_sentence(&detail.to_string()),
         ViolationDetail::AppliedTwice { index, .. } => t!("counterexample-applies-again", index),
         _ => return,
     };

@@ -12,7 +12,7 @@ use raftworks_sim::{Event, EventKind, Note, ServerId};
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};
 use super::text::{headline, to_sentence};
 use super::{Counterexample, CounterexampleStep, Highlights, servers_to_highlight};
-use crate::{describe, t};
+use crate::t;
 
 /// The failure that a run of an external implementation shows.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,7 +35,7 @@ impl RecordedFailure {
     /// Returns a sentence that states what was observed.
     pub fn observation(&self) -> String {
         to_sentence(&match self {
-            RecordedFailure::Violation(violation) => describe::detail(&violation.detail),
+            RecordedFailure::Violation(violation) => violation.detail.to_string(),
             RecordedFailure::Liveness(_, missed) => {
                 let mut missed = missed.clone();
                 if let LivenessFailure::Leader { within_us, .. }
@@ -43,7 +43,7 @@ impl RecordedFailure {
                 {
                     *within_us -= *within_us % 1_000;
                 }
-                describe::liveness_failure(&missed)
+                missed.to_string()
             }
         })
     }
@@ -131,7 +131,7 @@ pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Countere
 /// Returns the headline and the details for a violation.
 fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
     let headline = headline(&violation.detail);
-    let observation = to_sentence(&describe::detail(&violation.detail));
+    let observation = to_sentence(&violation.detail.to_string());
     match (violation.detail, run.latest().node_error()) {
         (ViolationDetail::Aborted(_), Some(error)) => {
             // The headline already names the server.
@@ -158,10 +158,7 @@ fn mark_violations(step: &mut CounterexampleStep, event: &Event, violations: &[V
     own.dedup_by_key(|violation| violation.property);
     let mut notes = Vec::new();
     for violation in own {
-        let (property, detail) = (
-            violation.property.name(),
-            describe::detail(&violation.detail),
-        );
+        let (property, detail) = (violation.property.name(), violation.detail.to_string());
         // A decision is checked once it is durable, and that disk write says nothing by itself.
         if notes.is_empty() && matches!(event.kind, EventKind::Written { .. }) {
             step.sentence = to_sentence(&detail);

@@ -18,34 +18,6 @@ fn run_example(rule: Rule) -> Run {
     run
 }
 
-/// Reduces "S1", "server 1" and "servers 1" to the number.
-fn without_nouns(text: &str) -> String {
-    (1..=9).fold(text.to_owned(), |text, id| {
-        ["S", "server ", "servers "]
-            .iter()
-            .fold(text, |text, noun| {
-                text.replace(&format!("{noun}{id}"), &id.to_string())
-            })
-    })
-}
-
-/// The CLI and the JSON reports print the simulator's `Display` text, and the playground prints
-/// the catalog's, which calls the servers by their labels in the picture.
-#[test]
-fn described_violations_match_the_simulator() {
-    for rule in Rule::all() {
-        for violation in run_example(rule).world().violations() {
-            let expected = violation
-                .to_string()
-                .replace("client 0 read", "your client read");
-            assert_eq!(
-                without_nouns(&crate::describe::violation(violation)),
-                without_nouns(&expected)
-            );
-        }
-    }
-}
-
 #[test]
 fn every_rule_example_has_a_counterexample() {
     for rule in Rule::all() {

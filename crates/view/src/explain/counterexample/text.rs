@@ -4,7 +4,7 @@
 use raftworks_check::{Property, ViolationDetail};
 use raftworks_sim::Rule;
 
-use crate::describe::{detail, rule_text};
+use crate::describe::rule_text;
 use crate::t;
 
 /// Returns the headline for a violation.
@@ -40,7 +40,7 @@ pub(super) fn headline(violation: &ViolationDetail) -> String {
             t!("counterexample-impossible").to_owned()
         }
         ViolationDetail::AppliedTwice { .. } => t!("counterexample-twice").to_owned(),
-        other => to_sentence(&detail(other)),
+        other => to_sentence(&other.to_string()),
     }
 }
 
