@@ -7,7 +7,7 @@
 //! - `node` passes inputs to the library and performs its actions. Start reading there.
 //! - `storage` defines the disk records and recovers from them.
 //! - `report` describes the library's state and messages to the checkers.
-//! - `release` holds the few calls that differ in the older releases, which share the other files.
+//! - `release` holds the few calls that differ in 0.4.0, whose adapter shares the other files.
 
 mod node;
 mod release;

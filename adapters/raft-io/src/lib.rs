@@ -1,7 +1,7 @@
 //! Runs [raft-io](https://docs.rs/raft-io) in the Raftworks simulator.
 //!
 //! `server` drives elections, replication and snapshots, and `storage` connects the library's log to
-//! the simulated disk. The older releases share those two files. This file adds reads, membership
+//! the simulated disk. Release 0.5.0 shares those two files. This file adds reads, membership
 //! changes and leadership transfers.
 
 mod server;

@@ -54,7 +54,7 @@ impl RaftNode for RaftRs {
     type Message = Message;
     type Record = Record;
 
-    const NAME: &'static str = crate::NAME;
+    const NAME: &'static str = "raft-rs 0.7.0";
     const CAPABILITIES: Capabilities = Capabilities {
         reports_status: true,
         reports_log: true,

@@ -1,9 +1,7 @@
 //! The log in memory, and the records from which it is recovered.
 
-use std::ops::Range;
-
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
-use raft::{RaftState, Result, StorageError};
+use raft::{GetEntriesContext, RaftState, Result, StorageError};
 
 /// An upper bound on the encoded size of an entry with a command.
 pub(crate) const ENTRY_BYTES: u64 = 16;
@@ -93,23 +91,12 @@ impl Store {
         snapshot(self.applied, term, self.members.clone())
     }
 
-    pub(crate) fn raft_state(&self) -> RaftState {
-        RaftState {
-            hard_state: self.hard_state.clone(),
-            conf_state: self.members.clone(),
-        }
-    }
-
     pub(crate) fn snapshot_index(&self) -> u64 {
         self.snapshot.get_metadata().get_index()
     }
 
     pub(crate) fn snapshot_term(&self) -> u64 {
         self.snapshot.get_metadata().get_term()
-    }
-
-    pub(crate) fn last_entry_index(&self) -> u64 {
-        self.snapshot_index() + self.entries.len() as u64
     }
 
     pub(crate) fn entry(&self, index: u64) -> Result<&Entry> {
@@ -127,14 +114,45 @@ impl Store {
         self.entry(index).map(Entry::get_term)
     }
 
-    pub(crate) fn slice(&self, indexes: Range<u64>, max_bytes: Option<u64>) -> Result<Vec<Entry>> {
-        let max_entries = (max_bytes.unwrap_or(u64::MAX) / ENTRY_BYTES).max(1);
-        let indexes = indexes.take(max_entries.try_into().unwrap_or(usize::MAX));
+    fn offset(&self, index: u64) -> usize {
+        (index - self.snapshot_index() - 1) as usize
+    }
+}
+
+impl raft::Storage for Store {
+    fn initial_state(&self) -> Result<RaftState> {
+        Ok(RaftState {
+            hard_state: self.hard_state.clone(),
+            conf_state: self.members.clone(),
+        })
+    }
+
+    fn entries(
+        &self,
+        low: u64,
+        high: u64,
+        max_size: impl Into<Option<u64>>,
+        _: GetEntriesContext,
+    ) -> Result<Vec<Entry>> {
+        let max_entries = (max_size.into().unwrap_or(u64::MAX) / ENTRY_BYTES).max(1);
+        let indexes = (low..high).take(max_entries.try_into().unwrap_or(usize::MAX));
         indexes.map(|index| self.entry(index).cloned()).collect()
     }
 
-    fn offset(&self, index: u64) -> usize {
-        (index - self.snapshot_index() - 1) as usize
+    fn term(&self, index: u64) -> Result<u64> {
+        self.term_at(index)
+    }
+
+    fn first_index(&self) -> Result<u64> {
+        Ok(self.snapshot_index() + 1)
+    }
+
+    fn last_index(&self) -> Result<u64> {
+        Ok(self.snapshot_index() + self.entries.len() as u64)
+    }
+
+    fn snapshot(&self, _request_index: u64, _to: u64) -> Result<Snapshot> {
+        Ok(self.take_snapshot())
     }
 }
 

@@ -1,6 +1,4 @@
-//! Searches for known bugs. The adapters for old releases use this module too.
-
-#![allow(dead_code, reason = "not every test uses both functions")]
+//! Searches for known bugs.
 
 use std::time::Duration;
 
@@ -8,7 +6,7 @@ use raftworks_harness::{Failure, Harness};
 
 /// Fuzzes the default seeds on one thread, without time limits. Returns the failure, which must be
 /// shrunk to at most 10 steps.
-pub fn find(harness: Harness) -> Failure {
+fn find(harness: Harness) -> Failure {
     let report = harness
         .seeds(Harness::DEFAULT_SEEDS)
         .shrink_time_limit(Duration::MAX)

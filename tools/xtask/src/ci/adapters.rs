@@ -104,8 +104,8 @@ pub(crate) fn all_manifests() -> TaskResult<Vec<PathBuf>> {
     Ok([manifests(CURRENT)?, manifests(OLD)?].concat())
 }
 
-/// Runs all tests of a Rust adapter: each known bug is found and shrunk, and a fixed release passes
-/// 20,000 seeds.
+/// Runs all tests of a Rust adapter: each known bug is found and shrunk, and long searches
+/// find no others.
 pub(crate) fn test(manifest: &Path) -> TaskResult {
     run(adapter_command("test", manifest).args(["--release", "--", "--include-ignored"]))
 }

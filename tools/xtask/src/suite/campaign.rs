@@ -130,7 +130,7 @@ fn implementation_steps() -> TaskResult<Vec<Step>> {
     ];
     for manifest in adapters::all_manifests()? {
         let folder = manifest.parent().unwrap_or(&manifest).display().to_string();
-        let description = "known bugs are found, and a fixed release passes 20,000 seeds";
+        let description = "known bugs are found, and long searches find no others";
         steps.push(
             Step::new(folder, description, move || adapters::test(&manifest)).needs(&[PROTOC]),
         );
