@@ -25,7 +25,7 @@ const LAN_TIMING: &str = "latency 8ms..12ms";
 const WAN_TIMING: &str = "latency 240ms..260ms\\nelection-timeout 2s..4s";
 
 /// Runs every benchmark and prints the results.
-pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> TestResult {
+pub(crate) fn print(dist: &Path) -> TestResult {
     let server = TestServer::start(dist)?;
     let driver = WebDriver::start(BrowserKind::Chromium)?;
     crate::loading_time::print(&driver, dist)?;
@@ -41,9 +41,6 @@ pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> TestResult {
     browser.navigate("about:blank")?;
     browser.navigate(&server.url(EXPLORE))?;
     browser.wait_ready()?;
-    if let Some(module) = stepping {
-        bench_simulator(&browser, module)?;
-    }
     let five = busy_scenario(5, LAN_TIMING);
     browser.run(&format!("raftworks.pause(); raftworks.open('{five}')"))?;
     // Discard three warm-up runs, during which the browser's optimizing compiler kicks in, and take
@@ -101,26 +98,6 @@ fn first_paint_ms(driver: &WebDriver, server: &TestServer) -> TestResult<f64> {
     }
     times.sort_by(f64::total_cmp);
     Ok(times[2])
-}
-
-/// Measures the event rate of the speed-optimized simulator module, which records no history.
-fn bench_simulator(browser: &Browser<'_>, module: &Path) -> TestResult {
-    use base64::Engine as _;
-    let bytes = std::fs::read(module).map_err(|error| error.to_string())?;
-    let text = base64::engine::general_purpose::STANDARD.encode(bytes);
-    let go = "reset(BigInt(i)); const t = performance.now(); if (advance(400000) !== 400000n) return 0; rates.push(4e8 / (performance.now() - t));";
-    let all = format!(
-        "const bytes = Uint8Array.from(atob('{text}'), c => c.charCodeAt(0)); return WebAssembly.instantiate(bytes).then(({{ instance }}) => {{ const {{ reset, advance }} = instance.exports; const rates = []; for (let i = 0; i < 8; i++) {{ {go} }} return rates.slice(3).sort((a, b) => a - b)[2]; }})"
-    );
-    let rate = browser.run(&all)?.as_f64().unwrap_or_default();
-    print_result(
-        "events per second, wasm, all checks",
-        rate,
-        "/s",
-        3_000_000.0,
-        true,
-    );
-    Ok(())
 }
 
 /// Measures seeks to random positions within the simulated range: the seek alone, and a playhead

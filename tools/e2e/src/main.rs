@@ -68,11 +68,7 @@ enum Command {
     /// Check that the README's screenshots match the playground
     CheckReadme,
     /// Run the browser benchmarks
-    Figures {
-        /// WebAssembly module of the simulator, optimized for speed
-        #[arg(long)]
-        stepping: Option<PathBuf>,
-    },
+    Figures,
     /// Measure how long the tests of the Build tab take
     BuildTab,
 }
@@ -91,7 +87,7 @@ fn main() -> ExitCode {
             width,
             ..
         } => screenshots::take(&arguments.dist, into, filter, *width),
-        Command::Figures { stepping } => benchmarks::print(&arguments.dist, stepping.as_deref()),
+        Command::Figures => benchmarks::print(&arguments.dist),
         Command::BuildTab => build_tab::print_benchmarks(&arguments.dist),
     };
     match outcome {

@@ -7,14 +7,22 @@
 //! maximum number of steps.
 //!
 //! The transitions run the production code, so there is no separate specification of Raft.
+//! [`node`] models a server and its disk, [`model`] adds the network and the transitions, and
+//! [`cases`] lists the bounds to check the model within.
+
+mod cases;
+mod model;
+mod node;
+mod properties;
 
 use std::process::ExitCode;
 use std::time::Instant;
 
-use explore::cases::{Case, cases};
-use explore::model::Bounds;
-use explore::node::DiskMode;
 use stateright::{Checker, Expectation, Model};
+
+use crate::cases::{Case, cases};
+use crate::model::Bounds;
+use crate::node::DiskMode;
 
 fn main() -> ExitCode {
     let all = match std::env::args().nth(1).as_deref() {

@@ -46,9 +46,6 @@ pub struct Bounds {
     pub pre_vote: bool,
     /// Timing of disk writes and their acknowledgements.
     pub disk_mode: DiskMode,
-    /// Rules of Raft that are disabled on all servers.
-    #[cfg(feature = "ablation")]
-    pub disabled_rules: raftworks_core::Rules,
 }
 
 impl Bounds {
@@ -66,15 +63,11 @@ impl Bounds {
         duplicates: 0,
         pre_vote: false,
         disk_mode: DiskMode::Slow,
-        #[cfg(feature = "ablation")]
-        disabled_rules: raftworks_core::Rules::NONE,
     };
 
     fn config(&self, id: ServerId) -> Config {
         Config {
             pre_vote: self.pre_vote,
-            #[cfg(feature = "ablation")]
-            disabled_rules: self.disabled_rules,
             ..Config::new(id)
         }
     }
@@ -85,14 +78,9 @@ impl Bounds {
         Configuration::new(all).expect("voters")
     }
 
-    /// Returns whether every message must be valid, which is not the case if disks lie or a rule is
-    /// disabled.
+    /// Returns whether every message must be valid, which is not the case if disks lie.
     fn expects_valid_messages(&self) -> bool {
-        #[cfg(feature = "ablation")]
-        let all_rules_enabled = self.disabled_rules.never_disabled();
-        #[cfg(not(feature = "ablation"))]
-        let all_rules_enabled = true;
-        all_rules_enabled && self.disk_mode != DiskMode::Lying
+        self.disk_mode != DiskMode::Lying
     }
 }
 

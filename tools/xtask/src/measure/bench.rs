@@ -11,42 +11,28 @@ use crate::TaskResult;
 use crate::build::{playground, size};
 use crate::ci::adapters;
 use crate::install::browsers::Browser;
-use crate::install::tools::WASM;
 use crate::process::{cargo, run as run_command};
-
-/// Flag that increases inlining for WebAssembly, where passing large values between functions is
-/// unusually expensive.
-const WASM_SPEED_FLAGS: &str = "-Cllvm-args=-inline-threshold=1200";
 
 /// Flag that enables madsim's simulation mode. It applies to the whole build.
 const MADSIM_FLAGS: &str = "--cfg madsim";
 
 /// Options of `cargo xtask bench`.
 #[derive(Args)]
-#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct BenchArguments {
     /// Compare the core and the simulator with other libraries instead
     #[arg(long)]
     libraries: bool,
     /// Measure the events per second of each adapter for another library instead
-    #[arg(long, conflicts_with_all = ["libraries", "find"])]
-    adapters: bool,
-    /// Measure how long the fuzzer and a model checker take to detect a disabled rule instead
     #[arg(long, conflicts_with = "libraries")]
-    find: bool,
+    adapters: bool,
     /// Measure only how long the tests of the Build tab take
-    #[arg(long, conflicts_with_all = ["libraries", "adapters", "find"])]
+    #[arg(long, conflicts_with_all = ["libraries", "adapters"])]
     build_tab: bool,
-    /// Options for --find, e.g. `--find -- --seconds 10 --rule one-vote`
-    #[arg(last = true, requires = "find", value_name = "OPTIONS")]
-    words: Vec<String>,
 }
 
 /// Runs `cargo xtask bench`.
 pub(crate) fn run(arguments: &BenchArguments) -> TaskResult {
-    if arguments.find {
-        time_to_detection(&arguments.words)
-    } else if arguments.adapters {
+    if arguments.adapters {
         adapters::bench()
     } else if arguments.libraries {
         compare_libraries()
@@ -69,17 +55,7 @@ fn run_benchmarks() -> TaskResult {
     run_command(events.args(["--example", "events"]))?;
     playground::build()?;
     size::print()?;
-    let mut stepping = cargo(&["build", "--release", "--quiet", "--package", "stepping"]);
-    stepping.args(["--target", WASM, "--target-dir", "target/bench"]);
-    stepping.args(["--manifest-path", "tools/bench/Cargo.toml"]);
-    println!("RUSTFLAGS={WASM_SPEED_FLAGS}");
-    run_command(stepping.env("RUSTFLAGS", WASM_SPEED_FLAGS))?;
-    let stepping = format!("target/bench/{WASM}/release/stepping.wasm");
-    run_command(playground::end_to_end(Browser::Chromium)?.args([
-        "figures",
-        "--stepping",
-        &stepping,
-    ]))?;
+    run_command(playground::end_to_end(Browser::Chromium)?.arg("figures"))?;
     build_tab()
 }
 
@@ -96,11 +72,6 @@ fn compare_libraries() -> TaskResult {
         run_command(simulators.arg(features).env("RUSTFLAGS", MADSIM_FLAGS))?;
     }
     Ok(())
-}
-
-/// Measures how long it takes to detect a disabled rule.
-fn time_to_detection(arguments: &[String]) -> TaskResult {
-    run_package("find", arguments)
 }
 
 /// Type-checks the `tools/bench/` workspace, and checks that every hand-written mutant still
