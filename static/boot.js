@@ -72,88 +72,42 @@ async function boot() {
     }
     throw error;
   }
-  await keep();
 }
 
-const serviceWorker = isPage && window === window.top ? navigator.serviceWorker : undefined;
+// `cargo xtask build` replaces this with a hash of the modules.
+const BUILD = "build-unknown";
+let isCheckingVersion = false;
 
-// Once a newer version has taken over, the files that this one has not loaded yet are gone. The
-// page then reloads when it needs one. The Build tab loads files for each worker that it starts, so
-// it postpones the update until the playground is closed.
-const isAtBuild = () => location.hash.includes("tab=build");
-let usesBuild = isAtBuild();
-if (serviceWorker?.controller) {
-  serviceWorker.addEventListener("controllerchange", () => {
-    offerUpdate();
-    addEventListener("raftworks:retry", () => location.reload());
-    addEventListener("raftworks:build", () => {
-      // The URL is updated with a delay.
-      if (!isAtBuild()) history.replaceState(null, "", "#tab=build");
-      location.reload();
-    });
-  });
-}
-addEventListener("raftworks:build", () => {
-  usesBuild = true;
-  serviceWorker?.ready.then(({ active }) => active?.postMessage("build"));
-});
-
-// Tells the user that this page is outdated. Reloading without asking would interrupt their run.
-function offerUpdate() {
-  if (document.querySelector(".status-bar.update")) return;
-  const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
-  const bar = create("div", { className: "status-bar update", role: "alert" });
-  bar.appendChild(create("p")).append(
-    create("span", { textContent: "A new version is available." }),
-    create("button", {
-      id: "load-update",
-      type: "button",
-      textContent: "Reload",
-      onclick: loadUpdate,
-    }),
-    create("button", {
-      type: "button",
-      textContent: "Later",
-      onclick: () => bar.replaceChildren(),
-    }),
-  );
-  document.body.append(bar);
-}
-
-async function loadUpdate() {
-  const waiting = (await serviceWorker.getRegistration())?.waiting;
-  if (!waiting) return location.reload();
-  // A reload alone does not activate an update that the Build tab has postponed.
-  serviceWorker.addEventListener("controllerchange", () => location.reload());
-  waiting.postMessage("loaded");
-}
-
-// Offers an update that is installed, whether or not it may take over.
-function watchForUpdate(registration) {
-  const check = () => registration.waiting && offerUpdate();
-  const watch = () => registration.installing?.addEventListener("statechange", check);
-  registration.addEventListener("updatefound", watch);
-  watch();
-  check();
-}
-
-// Registers the service worker, which makes the playground (but not embeds) work offline.
-// A newer version takes over only after this one has loaded, and serves the next visit.
-async function keep() {
-  if (!serviceWorker) return;
+// Reloads the page if the host now has another build. The URL restores the run.
+async function reloadIfOutdated({ type }) {
+  if (isCheckingVersion) return;
+  isCheckingVersion = true;
   try {
-    const registration = await serviceWorker.register("offline.js");
-    const goOn = () =>
-      usesBuild || (registration.installing ?? registration.waiting)?.postMessage("loaded");
-    registration.addEventListener("updatefound", goOn);
-    goOn();
-    // On a first visit there is no cached version to update.
-    if (!serviceWorker.controller) return;
-    watchForUpdate(registration);
-    await registration.update();
+    const response = await fetch(import.meta.url, { cache: "no-store" });
+    if (!response.ok || (await response.text()).includes(BUILD)) return;
+
+    // A reload alone would take the old scripts and styles from the HTTP cache.
+    const files = new Set(performance.getEntriesByType("resource").map(({ name }) => name));
+    await Promise.allSettled(
+      [...files].map(async (url) => (await fetch(url, { cache: "reload" })).blob()),
+    );
+
+    // The URL follows a change of tab with a delay.
+    if (type === "raftworks:build" && !location.hash.includes("tab=build"))
+      history.replaceState(null, "", "#tab=build");
+    location.reload();
   } catch {
-    // The playground still works online without the service worker.
+    // The connection is lost, which the playground reports itself.
+  } finally {
+    isCheckingVersion = false;
   }
+}
+
+// After a deployment, the modules that this page has not loaded yet are gone, and a new worker of
+// the Build tab would run another version than the page.
+if (isPage) {
+  addEventListener("raftworks:retry", reloadIfOutdated);
+  addEventListener("raftworks:build", reloadIfOutdated);
 }
 
 boot();

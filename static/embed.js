@@ -8,7 +8,7 @@
   const MAIN_MODULE = "raftworks-web_bg.wasm";
   /** The generated script that names the lazy modules. */
   const LOADER = "__wasm_split.js";
-  /** `cargo xtask build` replaces this text with a hash of the main module. */
+  /** `cargo xtask build` replaces this text with a hash of the modules. */
   const BUILD = "build-unknown";
   const root = document.documentElement;
   let isConnected = false;

@@ -51,7 +51,7 @@ impl<'a> Browser<'a> {
         Ok(Browser { session })
     }
 
-    /// Resets the window for another test. The service worker's offline cache is kept.
+    /// Resets the window for another test.
     pub(crate) fn reset(&self, server: &TestServer) -> TestResult {
         self.session.reset(server)
     }
@@ -250,18 +250,11 @@ impl<'a> Browser<'a> {
         self.session.cdp(command, parameters)
     }
 
-    /// Adds latency to every subsequent request, optionally bypassing the service worker to mimic a
-    /// first visit. Chromium only.
-    pub(crate) fn set_network_latency(
-        &self,
-        latency_ms: u32,
-        bypass_service_worker: bool,
-    ) -> TestResult {
+    /// Adds latency to every subsequent request. Chromium only.
+    pub(crate) fn set_network_latency(&self, latency_ms: u32) -> TestResult {
         self.cdp("Network.enable", &json!({}))?;
         let slow = json!({ "offline": false, "latency": latency_ms, "downloadThroughput": -1, "uploadThroughput": -1 });
-        self.cdp("Network.emulateNetworkConditions", &slow)?;
-        let bypass = json!({ "bypass": bypass_service_worker });
-        self.cdp("Network.setBypassServiceWorker", &bypass)
+        self.cdp("Network.emulateNetworkConditions", &slow)
             .map(drop)
     }
 

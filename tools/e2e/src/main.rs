@@ -17,6 +17,7 @@ mod loading_time;
 mod screenshots;
 mod server;
 mod session;
+mod site_copy;
 mod tests;
 mod ui_states;
 

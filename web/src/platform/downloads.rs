@@ -6,8 +6,8 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::{dispatch_event, document, window};
 
-/// Tells `static/boot.js` that the Build tab is about to load files, so that they are cached for
-/// offline use.
+/// Tells `static/boot.js` that the Build tab is about to load files, so that it reloads the page
+/// if the host has a newer version.
 pub fn announce_build() {
     dispatch_event("raftworks:build");
 }

@@ -4,11 +4,12 @@
 use serde_json::json;
 
 use super::element;
-use super::offline::SiteCopy;
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::build_tab::wait_for_tab;
 use crate::driver::BrowserKind;
 use crate::server::TestServer;
+use crate::site_copy::SiteCopy;
 
 pub(super) const TESTS: &[BrowserTest] = &[
     test(
@@ -40,6 +41,16 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "an_embed_restarts_after_a_deployment",
         "blank/host.html",
         deployment,
+    ),
+    test(
+        "an_outdated_page_reloads_for_a_missing_module",
+        "blank/host.html",
+        outdated_module,
+    ),
+    test(
+        "an_outdated_page_reloads_for_the_build_tab",
+        "blank/host.html",
+        outdated_build_tab,
     ),
     network(
         "the_first_animation_plays_and_the_main_module_is_retried",
@@ -76,6 +87,7 @@ const fn network(
     }
 }
 
+const IS_NEWER: &str = "return !!document.querySelector('#app[data-newer]')";
 const DIALOG_IS_OPEN: &str = "return document.querySelector('[data-part=dialog]')?.open === true";
 
 /// Returns whether a resource whose URL contains `name` has been downloaded.
@@ -94,9 +106,9 @@ fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
     browser.wait(selector, &script).map(drop)
 }
 
-/// Blocks all requests that match these patterns, even if the service worker has cached the files.
+/// Blocks all requests that match these patterns.
 pub(super) fn block(browser: &Browser<'_>, patterns: &[&str]) -> TestResult {
-    browser.set_network_latency(0, true)?;
+    browser.set_network_latency(0)?;
     let urls = json!({ "urls": patterns });
     browser.cdp("Network.setBlockedURLs", &urls).map(drop)
 }
@@ -181,7 +193,7 @@ fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
 /// The download never finishes. A synchronous request would hang this test.
 fn slow_module(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.set_network_latency(600_000, true)?;
+    browser.set_network_latency(600_000)?;
     browser.click("[data-nav=labs]")?;
     browser.wait_for_render()?;
     check(
@@ -366,4 +378,45 @@ fn deployment(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     element::script(browser, body)?;
     // Discard the errors for the deleted modules.
     browser.take_console_errors().map(drop)
+}
+
+fn outdated_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let copy = SiteCopy::new(server.folder(), &format!("module-{}", browser.kind()))?;
+    let _own = open_outdated_page(browser, &copy)?;
+    copy.rename_lazy_modules()?;
+
+    browser.click("[data-nav=labs]")?;
+    browser.wait("the newer version", IS_NEWER)?;
+    browser.wait_ready()?;
+    browser.press(&["?"])?;
+    browser.wait("the help", DIALOG_IS_OPEN)?;
+    // Discard the errors for the deleted modules.
+    browser.take_console_errors().map(drop)
+}
+
+/// No file is missing, but the open page would get the workers of the newer version.
+fn outdated_build_tab(browser: &Browser<'_>, server: &TestServer) -> TestResult {
+    let copy = SiteCopy::new(server.folder(), &format!("workers-{}", browser.kind()))?;
+    let _own = open_outdated_page(browser, &copy)?;
+
+    browser.click("[data-nav=build]")?;
+    browser.wait("the newer version", IS_NEWER)?;
+    wait_for_tab(browser)?;
+    // The page must not outlive its server.
+    browser.navigate("about:blank")
+}
+
+/// Opens `copy` from a host that allows caching, and then deploys a newer version there.
+fn open_outdated_page(browser: &Browser<'_>, copy: &SiteCopy) -> TestResult<TestServer> {
+    let server = TestServer::start_cacheable(copy.folder())?;
+    visit(browser, &server, "index.html")?;
+    browser.wait_ready()?;
+
+    copy.replace(
+        "index.html",
+        "<div id=\"app\"",
+        "<div data-newer id=\"app\"",
+    )?;
+    copy.replace("boot.js", "\"build-", "\"build-newer-")?;
+    Ok(server)
 }

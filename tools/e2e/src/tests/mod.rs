@@ -18,7 +18,6 @@ mod host_pages;
 mod hostile;
 mod labs;
 mod loading;
-mod offline;
 mod origins;
 mod panels;
 mod play;
@@ -136,7 +135,6 @@ const TOPICS: &[&[BrowserTest]] = &[
     embed::TESTS,
     host_pages::TESTS,
     embedding_guide::TESTS,
-    offline::TESTS,
     labs::TESTS,
     loading::TESTS,
     book::TESTS,

@@ -11,11 +11,11 @@ use raftworks_stages::Stage;
 use serde_json::{Value, json};
 
 use super::hostile::raftworks;
-use super::offline::{SiteCopy, visit};
 use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::build_tab::{BUILD, run_tests, wait_for_tab};
 use crate::server::TestServer;
+use crate::site_copy::SiteCopy;
 
 pub(super) const TESTS: &[BrowserTest] = &[
     test("sandbox_has_the_digest_of_the_cli", BUILD, digest),
@@ -134,8 +134,6 @@ fn not_bundled(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     for file in ["build-editor.js", "build-engine.js", "quickjs.wasm"] {
         copy.remove(file)?;
     }
-    // This service worker expects the bundles.
-    copy.remove("offline.js")?;
     let own = TestServer::start(copy.folder())?;
     visit(browser, server, &own.url(BUILD))?;
     let result = run_tests(browser, 8, Stage::Reads.solution())?;
@@ -145,4 +143,13 @@ fn not_bundled(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     check(&editor, editor.contains("built without the editor"))?;
     // Discard the errors for the missing files.
     browser.take_console_errors().map(drop)
+}
+
+/// Loads a URL from a blank page of `server`. WebKit's driver may return before the previous page has
+/// unloaded, which could then be mistaken for the new one.
+fn visit(browser: &Browser<'_>, server: &TestServer, url: &str) -> TestResult {
+    browser.navigate(&server.url("blank/host.html"))?;
+    browser.wait("a blank page", "return typeof raftworks === 'undefined'")?;
+    browser.navigate(url)?;
+    browser.wait_ready()
 }

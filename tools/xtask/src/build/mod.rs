@@ -1,6 +1,6 @@
 //! The `cargo xtask` commands that build the browser playground and the project's website.
 //!
-//! - [`playground`]: the optimized build, which uses [`code_splitting`] and [`service_worker`].
+//! - [`playground`]: the optimized build, which uses [`code_splitting`].
 //! - [`bundles`]: the npm packages of the Build tab.
 //! - [`site`]: the playground together with the book and the API documentation.
 //! - [`npm_package`]: the package for embedding the player.
@@ -17,7 +17,6 @@ pub(crate) mod npm_package;
 pub(crate) mod playground;
 pub(crate) mod screenshots;
 pub(crate) mod serve;
-pub(crate) mod service_worker;
 pub(crate) mod site;
 pub(crate) mod size;
 pub(crate) mod static_pages;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::build::{bundles, code_splitting, notices, service_worker};
+use crate::build::{bundles, code_splitting, notices};
 use crate::install::browsers::{self, Browser};
 use crate::install::tools;
 use crate::process::{build_test_programs, files_in, run};
@@ -14,8 +14,8 @@ pub(crate) const DIST: &str = "dist";
 /// Name of the playground's binary.
 pub(crate) const NAME: &str = "raftworks-web";
 const MODULE: &str = "dist/raftworks-web_bg.wasm";
-/// The script of an embed's frame, and the text in it that stands for the main module's hash.
-const EMBED_SCRIPT: &str = "dist/embed.js";
+/// The scripts that need the hash of the build, and the text in them that stands for it.
+const HASHED_SCRIPTS: [&str; 2] = ["dist/boot.js", "dist/embed.js"];
 const BUILD_PLACEHOLDER: &str = "build-unknown";
 /// Compiler flags for the WebAssembly target only, so that build scripts are unaffected.
 const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
@@ -35,8 +35,7 @@ pub(crate) fn build() -> TaskResult {
         println!("Built without code splitting; the initial download will be larger.");
     }
     minify(&tools)?;
-    write_module_hash()?;
-    service_worker::write(Path::new(DIST))?;
+    write_build_hash()?;
     write_licenses()?;
     println!("The playground is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
@@ -66,8 +65,7 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
             .env("PATH", &tools.path))?;
     }
     if tools.esbuild {
-        // `service_worker::write` still has to find its placeholders in the service worker.
-        let texts = with_extension(&["js", "css"]).filter(|file| !file.ends_with("offline.js"));
+        let texts = with_extension(&["js", "css"]);
         run(Command::new("esbuild")
             .args(["--minify", "--allow-overwrite", "--log-level=error"])
             .args(texts)
@@ -77,19 +75,30 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
     Ok(())
 }
 
-/// Writes the main module's hash into `embed.js`, which adds it to the module's URL. Otherwise, a
+/// Writes a hash of the modules into the scripts that load them.
+///
+/// `boot.js` uses it to notice a deployment. `embed.js` adds it to the main module's URL, or else a
 /// sandboxed player could combine the scripts of this build with a cached module of an earlier one.
-fn write_module_hash() -> TaskResult {
-    let module = std::fs::read(MODULE).map_err(|error| format!("{MODULE}: {error}"))?;
-    let fail = |error: std::io::Error| format!("{EMBED_SCRIPT}: {error}");
-    let script = std::fs::read_to_string(EMBED_SCRIPT).map_err(fail)?;
-    if !script.contains(BUILD_PLACEHOLDER) {
-        return Err(format!(
-            "{EMBED_SCRIPT} does not contain {BUILD_PLACEHOLDER}"
-        ));
+fn write_build_hash() -> TaskResult {
+    let lazy_modules = code_splitting::lazy_modules(Path::new(DIST));
+    let mut modules = lazy_modules.map_err(|error| format!("{DIST}: {error}"))?;
+    modules.push(PathBuf::from(MODULE));
+    let mut bytes = Vec::new();
+    for module in modules {
+        let contents = std::fs::read(&module);
+        bytes.extend(contents.map_err(|error| format!("{}: {error}", module.display()))?);
     }
-    let build = code_splitting::hashed("build", &module);
-    std::fs::write(EMBED_SCRIPT, script.replace(BUILD_PLACEHOLDER, &build)).map_err(fail)
+    let build = code_splitting::hashed("build", &bytes);
+
+    for path in HASHED_SCRIPTS {
+        let fail = |error: std::io::Error| format!("{path}: {error}");
+        let script = std::fs::read_to_string(path).map_err(fail)?;
+        if !script.contains(BUILD_PLACEHOLDER) {
+            return Err(format!("{path} does not contain {BUILD_PLACEHOLDER}"));
+        }
+        std::fs::write(path, script.replace(BUILD_PLACEHOLDER, &build)).map_err(fail)?;
+    }
+    Ok(())
 }
 
 /// Adds our licenses and those of the linked crates. The bundles bring their own.
