@@ -24,7 +24,6 @@ mod run;
 mod run_length;
 mod scenario_or_link;
 mod shell;
-mod shrink;
 mod stages;
 #[cfg(test)]
 mod tests;
@@ -99,10 +98,11 @@ enum Command {
     Merge(merge::MergeArguments),
     /// Minimize a failing scenario
     #[command(after_help = examples!(
-        "shrink failing.raft -o minimal.raft",
-        "shrink failing.raft -- ./my-raft",
+        "shrink rules/one-vote -o minimal.raft",
+        "shrink --seed 6 --disable-rule one-vote",
+        "shrink --seed 6 -- ./my-raft",
     ))]
-    Shrink(shrink::ShrinkArguments),
+    Shrink(fuzz::shrink::ShrinkArguments),
     /// Create a project for writing your own Raft
     #[command(after_help = examples!("new --lang js", "new --lang python my-raft"))]
     New(stages::new::NewArguments),
@@ -209,7 +209,7 @@ fn main() -> ExitCode {
         Command::Fmt(arguments) => fmt::run(&arguments),
         Command::Fuzz(arguments) => fuzz::run(&arguments),
         Command::Merge(arguments) => merge::run(&arguments),
-        Command::Shrink(arguments) => shrink::run(&arguments),
+        Command::Shrink(arguments) => fuzz::shrink::run(&arguments),
         Command::New(arguments) => stages::new::run(&arguments),
         Command::Test(arguments) => stages::run(&arguments),
         Command::Go(Go::Fuzz(arguments)) => go::fuzz(*arguments),

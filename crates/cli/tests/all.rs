@@ -23,5 +23,6 @@ mod program_schema;
 mod pysyncobj;
 mod render;
 mod run;
+mod shrink;
 mod stages;
 mod verdicts;

@@ -92,10 +92,9 @@ fn fuzz_reports_options_that_have_no_effect() {
         assert_outcome(&command, idle, code, expected);
     }
     let unmet = file("unmet.raft", b"servers 3\nuntil 1s\nexpect term 9 by 1s\n");
-    let (folder, results) = (temp_path("shrunk"), temp_path("results.jsonl"));
+    let results = temp_path("results.jsonl");
     let fuzz = ["fuzz", &unmet, "--json-lines", &results];
-    let output = raftworks(&[&fuzz[..], &["--seeds=0..2", "--shrink", &folder]].concat());
-    assert!(stderr(&output).contains("cannot shrink seed 0"));
+    raftworks(&[&fuzz[..], &["--seeds=0..2"]].concat());
     let resume = [&fuzz[..], &["--seeds=1..2", "--resume"]].concat();
     for command in [&resume[..], &["merge", &results, "--seeds=1..2"]] {
         assert!(stderr(&raftworks(command)).contains("outside --seeds 1..2"));

@@ -133,6 +133,18 @@ fn shrink_minimizes_a_scenario_for_the_program() {
 }
 
 #[test]
+fn an_unmet_expectation_is_shrunk() {
+    install(&example(&[]));
+    file(
+        "unmet.raft",
+        b"servers 3\nuntil 1s\nat 0s crash 1 2\nat 100ms cut 1 -> 3\nexpect leader by 500ms\n",
+    );
+    let text = exits_with(0, &with_python("shrink unmet.raft"));
+    assert_contains(&text, &["crash", "expect leader by 500ms"]);
+    assert!(!text.contains("cut 1"), "{text}");
+}
+
+#[test]
 fn an_exception_is_a_finding_that_can_be_ignored() {
     install(&example(&[NO_SNAPSHOTS]));
     file("snapshot.raft", SNAPSHOT);

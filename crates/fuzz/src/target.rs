@@ -13,6 +13,8 @@ pub enum ShrinkTarget {
     LinkFlooded,
     /// The healed quorum misses a liveness deadline in the recovery phase.
     DoesNotRecover,
+    /// One of the scenario's expectations is not met.
+    UnmetExpectation,
 }
 
 impl ShrinkTarget {
@@ -22,6 +24,7 @@ impl ShrinkTarget {
             ShrinkTarget::TimeStalled,
             ShrinkTarget::LinkFlooded,
             ShrinkTarget::DoesNotRecover,
+            ShrinkTarget::UnmetExpectation,
         ];
         let all = PROPERTIES
             .map(ShrinkTarget::Violates)
@@ -37,6 +40,7 @@ impl ShrinkTarget {
             ShrinkTarget::TimeStalled => "Simulated Time Stalled",
             ShrinkTarget::LinkFlooded => "Link Flooded",
             ShrinkTarget::DoesNotRecover => liveness::NAME,
+            ShrinkTarget::UnmetExpectation => "Expectation",
         }
     }
 }

@@ -2,13 +2,14 @@
 //! written in chunks, so the search can be split across machines, interrupted, resumed and merged.
 //!
 //! `run_seed` runs one seed, `result_file` defines the result format, and `chunks` groups
-//! the results. `program` has the parts for another implementation.
+//! the results. `program` has the parts for another implementation, and `shrink` minimizes a failure.
 
 mod chunks;
 mod program;
 pub(crate) mod result_file;
 pub(crate) mod run_seed;
 pub(crate) mod seeds;
+pub(crate) mod shrink;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -28,7 +29,6 @@ use crate::json_lines::LineWriter;
 use crate::output::{self, counted, print, print_json, status, success_if, warning};
 use crate::program::ProgramArguments;
 use crate::progress::{bar, interrupt_flag};
-use crate::shrink;
 
 #[derive(Args)]
 #[allow(clippy::struct_excessive_bools, reason = "each is a command-line flag")]

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use raftworks_check::liveness::RecoveryMonitor;
-use raftworks_check::{Coverage, Property, Requirement, liveness};
+use raftworks_check::{Coverage, PROPERTIES, Property, Requirement, liveness};
 use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::swarm::SwarmResult;
 use raftworks_fuzz::{InconclusiveReason, SwarmProfile, Verdict, swarm};
@@ -15,7 +15,6 @@ use raftworks_scenario::{Directive, ExpectationChecker, Run, Scenario, ScenarioW
 use raftworks_sim::{Action, Protection, Rule, Setting};
 use serde_json::{Value, json};
 
-use crate::shrink::parse_property;
 use crate::{input, program};
 
 /// The `property` of a failure that is an unmet expectation.
@@ -55,6 +54,26 @@ fn parse_rule(name: &str) -> Result<Rule, String> {
     })
 }
 
+/// Parses a property's number, name or scenario keyword, or `liveness`.
+fn parse_property(text: &str) -> Result<ShrinkTarget, String> {
+    let normalize = |text: &str| text.to_lowercase().replace([' ', '-', '_'], "");
+    if normalize(text) == normalize(liveness::NAME) {
+        return Ok(ShrinkTarget::DoesNotRecover);
+    }
+    let is_match = |property: &Property| {
+        let names = [property.number(), property.name(), property.key()];
+        names.iter().any(|name| normalize(name) == normalize(text))
+    };
+    PROPERTIES
+        .into_iter()
+        .find(is_match)
+        .map(ShrinkTarget::Violates)
+        .ok_or_else(|| {
+            let keys: Vec<&str> = PROPERTIES.iter().map(|property| property.key()).collect();
+            format!("expected one of: {}, liveness", keys.join(", "))
+        })
+}
+
 impl SourceArguments {
     /// Loads the scenario file, if there is one, and applies the options.
     pub(crate) fn source(&self, file: Option<&Path>) -> Result<FuzzSource, String> {
@@ -70,10 +89,12 @@ impl SourceArguments {
         };
         if let SourceKind::Scenario(scenario) = &kind
             && self.property == Some(ShrinkTarget::DoesNotRecover)
-            && !scenario
-                .steps
-                .iter()
-                .any(|step| step.directive == Directive::Act(Action::Settle))
+            && !scenario.steps.iter().any(|step| {
+                matches!(
+                    step.directive,
+                    Directive::Act(Action::Settle | Action::SettleAll)
+                )
+            })
         {
             return Err("--property liveness needs a scenario with a settle step".to_owned());
         }
@@ -92,7 +113,8 @@ pub(crate) struct FuzzSource {
     kind: SourceKind,
     disabled_rules: Vec<Rule>,
     protection: Option<Protection>,
-    target: Option<ShrinkTarget>,
+    /// The failure that `--property` selects.
+    pub(super) target: Option<ShrinkTarget>,
     /// The program that runs in place of the core.
     program: Option<Harness>,
 }
@@ -211,13 +233,26 @@ impl FuzzSource {
         }
     }
 
+    /// Returns the scenario that the user named, unless each seed generates its own.
+    pub(super) fn given_scenario(&self) -> Option<&Scenario> {
+        match &self.kind {
+            SourceKind::Swarm(_) => None,
+            SourceKind::Scenario(scenario) => Some(scenario),
+        }
+    }
+
+    /// Runs a seed against the program of `harness`.
+    pub(super) fn run_program(&self, harness: &Harness, seed: u64) -> Trial {
+        match &self.kind {
+            SourceKind::Swarm(_) => harness.run_seed(seed),
+            SourceKind::Scenario(scenario) => harness.run_with_seed(scenario, seed),
+        }
+    }
+
     /// Runs a seed.
     pub(crate) fn run_seed(&self, seed: u64) -> SeedResult {
         if let Some(harness) = &self.program {
-            return program_result(match &self.kind {
-                SourceKind::Swarm(_) => harness.run_seed(seed),
-                SourceKind::Scenario(scenario) => harness.run_with_seed(scenario, seed),
-            });
+            return program_result(self.run_program(harness, seed));
         }
         let mut result = match &self.kind {
             SourceKind::Swarm(profile) => {

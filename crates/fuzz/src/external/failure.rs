@@ -177,7 +177,7 @@ impl FailureKind {
             FailureKind::Panic(_) | FailureKind::Error(NodeErrorKind::Panic) => "Panic",
             FailureKind::Liveness => liveness::NAME,
             FailureKind::Hang => "Hang",
-            FailureKind::Expectation => "Expectation",
+            FailureKind::Expectation => ShrinkTarget::UnmetExpectation.name(),
             FailureKind::Unsupported => "Unsupported Setting",
             FailureKind::Error(NodeErrorKind::Nondeterminism) => "Nondeterminism",
             FailureKind::Error(NodeErrorKind::Process) => "Process Error",
@@ -198,6 +198,7 @@ impl FailureKind {
     pub fn shrink_target(&self) -> Option<ShrinkTarget> {
         match self {
             FailureKind::Liveness => Some(ShrinkTarget::DoesNotRecover),
+            FailureKind::Expectation => Some(ShrinkTarget::UnmetExpectation),
             FailureKind::Hang => None,
             _ => self.property().map(ShrinkTarget::Violates),
         }

@@ -11,6 +11,7 @@
 //! A scenario with an [`implementation`](Scenario::implementation) keeps it. A candidate must then
 //! violate the same property, or panic at the same location, and cause no adapter error before.
 
+mod expectation;
 mod message_faults;
 mod passes;
 mod servers;
@@ -24,6 +25,7 @@ use std::sync::Arc;
 use raftworks_scenario::{Condition, Expectation, Scenario, TimeConstraint};
 use raftworks_sim::{ClientSettings, ReadMode};
 
+use self::expectation::UnmetExpectation;
 use self::passes::{PASSES, PassResult};
 pub use self::target_failure::FailurePoint;
 use crate::external::Filter;
@@ -39,10 +41,27 @@ const DELAY_SLACK_US: u64 = 1_000_000;
 /// An incremental search for a smaller scenario with the same failure.
 #[derive(Clone, Debug)]
 pub struct Shrinker {
+    goal: Goal,
+    search: Search,
+}
+
+/// The failure that every candidate of a [`Shrinker`] must have.
+#[derive(Clone, Debug)]
+struct Goal {
     target: ShrinkTarget,
     /// The failures of an external implementation that do not count.
     filter: Filter,
-    search: Search,
+    /// The details of the target, if it is an unmet expectation.
+    unmet: Option<UnmetExpectation>,
+}
+
+impl Goal {
+    fn reproduce(&self, scenario: &Arc<Scenario>, max_events: u64) -> Option<FailurePoint> {
+        match &self.unmet {
+            Some(unmet) => unmet.reproduce(scenario, &self.filter, max_events),
+            None => self.target.reproduce(scenario, &self.filter, max_events),
+        }
+    }
 }
 
 impl Shrinker {
@@ -66,26 +85,31 @@ impl Shrinker {
     ) -> Option<Shrinker> {
         let mut first = scenario.clone();
         first.seed = seed;
-        let best = Arc::new(print_and_parse(&first)?);
-        let failure = target.reproduce(&best, &filter, u64::MAX)?;
-        let search = Search::new(best, failure);
-        Some(Shrinker {
+        let mut first = print_and_parse(&first)?;
+        let unmet = match target {
+            ShrinkTarget::UnmetExpectation => Some(UnmetExpectation::isolate(&mut first, &filter)?),
+            _ => None,
+        };
+        let goal = Goal {
             target,
             filter,
-            search,
-        })
+            unmet,
+        };
+
+        let best = Arc::new(first);
+        let failure = goal.reproduce(&best, u64::MAX)?;
+        let search = Search::new(best, failure);
+        Some(Shrinker { goal, search })
     }
 
     /// Tries up to `candidates` candidates, and returns whether shrinking has finished.
     pub fn step(&mut self, candidates: u32) -> bool {
-        let target = self.target;
-        let filter = &self.filter;
         for _ in 0..candidates {
             if self.search.is_done() {
                 break;
             }
             self.search
-                .try_next(&mut |candidate, events| target.reproduce(candidate, filter, events));
+                .try_next(&mut |candidate, events| self.goal.reproduce(candidate, events));
         }
         self.search.is_done()
     }
@@ -93,12 +117,12 @@ impl Shrinker {
     /// Drops the steps after the failure. Call this before you abandon an unfinished search, since a
     /// scenario with steps that are never reached cannot pass.
     pub fn truncate(&mut self) {
-        let (search, target, filter) = (&mut self.search, self.target, &self.filter);
+        let search = &mut self.search;
         if let PassResult::Candidate(candidate) =
             times::truncate_at_failure(&search.best, &search.failure, 0)
         {
             search.try_candidate(&candidate, &mut |candidate, events| {
-                target.reproduce(candidate, filter, events)
+                self.goal.reproduce(candidate, events)
             });
         }
     }
@@ -118,8 +142,8 @@ impl Shrinker {
     /// violation, the scenario gains an expectation for it.
     pub fn as_test(&self) -> Scenario {
         let mut scenario = Scenario::clone(&self.search.best);
-        if let ShrinkTarget::Violates(property) = self.target {
-            let also = self.target.other_violations(&self.search.best);
+        if let ShrinkTarget::Violates(property) = self.goal.target {
+            let also = self.goal.target.other_violations(&self.search.best);
             scenario.expectations.push(Expectation {
                 line: 0,
                 condition: Condition::Violated { property, also },
@@ -136,7 +160,7 @@ impl Shrinker {
 
     /// Returns the failure that is being preserved.
     pub fn target(&self) -> ShrinkTarget {
-        self.target
+        self.goal.target
     }
 
     /// Returns the number of simulation runs so far.

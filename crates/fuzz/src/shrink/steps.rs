@@ -17,11 +17,13 @@ const SHORT_SCENARIO_STEPS: usize = 8;
 const RESEED_ATTEMPTS: usize = 600;
 
 /// Proposes removing the description, expectations and captions, which do not affect the cluster.
-pub(super) fn remove_text(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
+pub(super) fn remove_text(best: &Scenario, failure: &FailurePoint, cursor: usize) -> PassResult {
     match cursor {
         0 => PassResult::change(best, |scenario| {
             scenario.description.clear();
-            scenario.expectations.clear();
+            if !failure.is_unmet_expectation() {
+                scenario.expectations.clear();
+            }
         }),
         1 => PassResult::change(best, |scenario| {
             // Keep a caption that is followed by a `then` step, which would otherwise wait for a

@@ -33,6 +33,10 @@ pub struct FailurePoint {
 }
 
 impl FailurePoint {
+    pub(super) fn is_unmet_expectation(&self) -> bool {
+        self.kind == Some(FailureKind::Expectation)
+    }
+
     pub(super) fn has_same_cause(&self, other: &FailurePoint) -> bool {
         self.missed == other.missed
             && self.forced_unsafely == other.forced_unsafely
@@ -41,7 +45,7 @@ impl FailurePoint {
 }
 
 impl ShrinkTarget {
-    /// Runs `scenario` with `seed` and returns its first failure, if any.
+    /// Runs `scenario` with `seed` and returns its first failure, apart from unmet expectations.
     pub fn first_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<ShrinkTarget> {
         let mut world = ScenarioWorld::new(Arc::clone(scenario), seed);
         world.omit_packets();

@@ -27,7 +27,9 @@ pub(super) fn truncate_at_failure(
             while scenario.steps.last().is_some_and(late) {
                 scenario.steps.pop();
             }
-            scenario.expectations.clear();
+            if !failure.is_unmet_expectation() {
+                scenario.expectations.clear();
+            }
             scenario.until = end;
         }),
         _ => PassResult::Exhausted,

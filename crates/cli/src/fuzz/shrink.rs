@@ -6,13 +6,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use raftworks_check::{PROPERTIES, Property, liveness};
 use raftworks_fuzz::shrink::{FailurePoint, ShrinkTarget, Shrinker};
 use raftworks_harness::Harness;
 use raftworks_scenario::Scenario;
 use raftworks_view::i18n::time;
 
-use crate::input::{self, io_error};
+use super::run_seed::{FuzzFailure, FuzzSource, SourceArguments};
+use crate::input::io_error;
 use crate::output::{FAILURE, SUCCESS, counted, print_data, status};
 use crate::program::{self, ProgramArguments};
 use crate::progress::interrupt_flag;
@@ -23,15 +23,18 @@ pub(crate) const MAX_RUNS: u64 = 100_000;
 const CANDIDATES_PER_BATCH: u32 = 16;
 
 #[derive(Args)]
+#[command(mut_arg("property", |property| {
+    property.help("Property whose violation to preserve [default: the first failure]")
+}))]
 pub(crate) struct ShrinkArguments {
-    /// Scenario file that violates a property, or - for standard input
-    file: PathBuf,
+    /// Scenario file, built-in name, or - for standard input [default: fuzz's scenario for --seed]
+    #[arg(required_unless_present = "seed")]
+    file: Option<PathBuf>,
     /// Random seed [default: the scenario's seed]
     #[arg(long)]
     seed: Option<u64>,
-    /// Property whose violation to preserve [default: the first one violated]
-    #[arg(long, value_name = "NAME", value_parser = parse_property)]
-    property: Option<ShrinkTarget>,
+    #[command(flatten)]
+    source: SourceArguments,
     /// Maximum number of simulation runs
     #[arg(long, value_name = "N", default_value_t = MAX_RUNS)]
     max_runs: u64,
@@ -42,33 +45,22 @@ pub(crate) struct ShrinkArguments {
     program: ProgramArguments,
 }
 
-/// Parses a property's number, name or scenario keyword, or `liveness`.
-pub(crate) fn parse_property(text: &str) -> Result<ShrinkTarget, String> {
-    let normalize = |text: &str| text.to_lowercase().replace([' ', '-', '_'], "");
-    if normalize(text) == normalize(liveness::NAME) {
-        return Ok(ShrinkTarget::DoesNotRecover);
-    }
-    let is_match = |property: &Property| {
-        let names = [property.number(), property.name(), property.key()];
-        names.iter().any(|name| normalize(name) == normalize(text))
-    };
-    PROPERTIES
-        .into_iter()
-        .find(is_match)
-        .map(ShrinkTarget::Violates)
-        .ok_or_else(|| {
-            let keys: Vec<&str> = PROPERTIES.iter().map(|property| property.key()).collect();
-            format!("expected one of: {}, liveness", keys.join(", "))
-        })
-}
-
 pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
-    let scenario = input::scenario(&arguments.file)?;
-    let seed = arguments.seed.unwrap_or(scenario.seed);
+    let mut source = arguments.source.source(arguments.file.as_deref())?;
+    let own_seed = source.given_scenario().map(|scenario| scenario.seed);
+    let seed = arguments.seed.or(own_seed).unwrap_or_default();
     if let Some(harness) = arguments.program.start(None)? {
-        return shrink_program(arguments, harness, &scenario, seed);
+        let harness = source.use_program(harness)?;
+        return shrink_program(arguments, harness, &source, seed);
     }
-    let (target, stop) = (arguments.property, interrupt_flag());
+
+    // A failure that `fuzz` would report takes precedence over a violation that the scenario expects.
+    let reported = source.run_seed(seed).failures;
+    let target = source
+        .target
+        .or(reported.first().and_then(FuzzFailure::target));
+    let scenario = source.scenario(seed);
+    let stop = interrupt_flag();
     let Some(shrunk) = shrink(&scenario, seed, target, arguments.max_runs, &stop) else {
         return Ok(nothing_to_shrink(seed, target));
     };
@@ -81,22 +73,26 @@ pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
 fn shrink_program(
     arguments: &ShrinkArguments,
     mut harness: Harness,
-    scenario: &Scenario,
+    source: &FuzzSource,
     seed: u64,
 ) -> Result<u8, String> {
-    program::check_supported(&harness, scenario)?;
     harness = harness
         .shrink_runs(arguments.max_runs)
         .stop_flag(interrupt_flag());
-    if let Some(target) = arguments.property {
-        harness = harness.only(target);
-    }
+    let mut trial = source.run_program(&harness, seed);
+
     // As with the core, a violation can be shrunk even if the scenario expects it.
-    let mut scenario = scenario.clone();
-    scenario.expectations.clear();
-    let report = program::explain(&harness, &harness.run_with_seed(&scenario, seed), false);
+    if trial.result.failure.is_none()
+        && let Some(scenario) = source.given_scenario()
+    {
+        let mut scenario = scenario.clone();
+        scenario.expectations.clear();
+        trial = harness.run_with_seed(&scenario, seed);
+    }
+
+    let report = harness.explain(&trial);
     let Some(failure) = report.failure() else {
-        return Ok(nothing_to_shrink(seed, arguments.property));
+        return Ok(nothing_to_shrink(seed, source.target));
     };
     if program::is_error(&failure.kind) {
         return Err(arguments.program.error(failure));
@@ -117,10 +113,11 @@ fn shrink_program(
 }
 
 fn nothing_to_shrink(seed: u64, target: Option<ShrinkTarget>) -> u8 {
-    let property = target.map_or("any property", ShrinkTarget::name);
-    status(&format!(
-        "FAILED: nothing to shrink, seed {seed} does not violate {property}"
-    ));
+    let reason = match target {
+        Some(target) => format!("does not violate {}", target.name()),
+        None => "does not fail".to_owned(),
+    };
+    status(&format!("FAILED: nothing to shrink, seed {seed} {reason}"));
     FAILURE
 }
 
