@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use raftworks_scenario::Scenario;
 
 use crate::input::{self, STANDARD_INPUT, io_error};
 use crate::output;
@@ -14,7 +15,7 @@ pub(crate) struct FmtArguments {
     /// Scenario files to format in place
     #[arg(required_unless_present = "stdin", conflicts_with = "stdin")]
     files: Vec<PathBuf>,
-    /// Change nothing, and fail if a file needs formatting
+    /// Change nothing, and fail if a file has errors or needs formatting
     #[arg(long)]
     check: bool,
     /// Format standard input to standard output
@@ -84,8 +85,16 @@ fn format_file(path: &Path, check: bool) -> Result<bool, String> {
     Ok(true)
 }
 
+/// Returns the formatted text, or else a message with every parse error.
 fn formatted(path: &Path, text: &str) -> Result<String, String> {
-    raftworks_scenario::format(text).map_err(|error| input::format_parse_error(path, text, &error))
+    raftworks_scenario::format(text).map_err(|_| {
+        let messages: Vec<String> = Scenario::check(text)
+            .iter()
+            .map(|error| input::format_parse_error(path, text, error))
+            .collect();
+        // The caller prints the first prefix.
+        messages.join("\n\nerror: ")
+    })
 }
 
 /// Replaces a file atomically, by writing a temporary file next to it and renaming that.

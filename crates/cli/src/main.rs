@@ -1,9 +1,8 @@
-//! The `raftworks` command: runs, checks and fuzzes Raft scenarios.
+//! The `raftworks` command: runs and fuzzes Raft scenarios.
 //!
 //! This crate handles files, threads, progress bars, output and exit codes. The simulator itself
 //! is in the library crates.
 
-mod check;
 mod diagnose;
 mod diagnostic;
 mod fmt;
@@ -79,9 +78,6 @@ enum Command {
         "run scenarios/leader-crash.raft -- python3 raft.py",
     ))]
     Run(run::RunArguments),
-    /// Check scenario files for errors without running them
-    #[command(after_help = examples!("check scenarios/*.raft"))]
-    Check(check::CheckArguments),
     /// Format scenario files
     #[command(after_help = examples!("fmt outage.raft", "fmt --check scenarios/*.raft"))]
     Fmt(fmt::FmtArguments),
@@ -205,7 +201,6 @@ fn main() -> ExitCode {
     };
     output::exit_code(match command {
         Command::Run(arguments) => run::run(&arguments),
-        Command::Check(arguments) => check::run(&arguments),
         Command::Fmt(arguments) => fmt::run(&arguments),
         Command::Fuzz(arguments) => fuzz::run(&arguments),
         Command::Merge(arguments) => merge::run(&arguments),

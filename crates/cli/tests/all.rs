@@ -1,11 +1,11 @@
 //! All CLI integration tests, built as one binary so that shared code is compiled once.
 
-mod check;
 mod common;
 mod diagnose;
 mod document;
 mod experiments;
 mod explanations;
+mod fmt;
 mod fuzz;
 mod gallery;
 #[cfg(unix)]

@@ -73,7 +73,6 @@ fn no_command_passes_control_characters_to_a_terminal() {
         ("run --explain \"$FILE\"", true),
         ("run --json \"$FILE\"", true),
         ("run --link \"$LINK\"", true),
-        ("check \"$FILE\"", true),
         ("fmt --check \"$FILE\"", true),
         ("fmt --stdin < \"$FILE\"", true),
         (
@@ -98,7 +97,7 @@ fn no_command_passes_control_characters_to_a_terminal() {
         ("render \"$FILE\"", true),
         ("render \"$FILE\" -o \"$TEXT.svg\"", true),
         ("link \"$FILE\"", true),
-        ("check broken.raft", false),
+        ("fmt --check broken.raft", false),
         ("diagnose \"$FILE\"", false),
         ("merge \"$FILE\"", false),
         ("mdbook < \"$FILE\"", false),

@@ -317,7 +317,11 @@ fn explain_prints_an_outage_in_progress() {
 #[test]
 fn output_that_cannot_be_written_is_an_error() {
     let path = scenario("clean-election");
-    for arguments in [&["run", &path][..], &["check", &path], &["fmt", "-"]] {
+    for arguments in [
+        &["run", &path][..],
+        &["fmt", "--check", &path],
+        &["fmt", "-"],
+    ] {
         let full = std::fs::File::options().write(true).open("/dev/full");
         let output = Command::new(env!("CARGO_BIN_EXE_raftworks"))
             .args(arguments)
@@ -346,7 +350,7 @@ fn reads_a_scenario_from_stdin() {
 fn empty_scenario_file_is_an_error() {
     for text in ["", "\n  \n", "# nothing yet\n"] {
         let path = file("empty.raft", text.as_bytes());
-        for command in ["run", "check"] {
+        for command in ["run", "fuzz"] {
             let output = raftworks(&[command, &path]);
             assert_eq!(output.status.code(), Some(2));
             assert!(

@@ -127,12 +127,10 @@ fn a_search_for_one_property_is_inconclusive_only_if_that_property_is_unchecked(
 }
 
 #[test]
-fn check_and_fmt_count_files() {
+fn fmt_counts_files() {
     let good = file("good.raft", PASSING);
     let unformatted = file("unformatted.raft", b"servers   3\n");
     let bad = file("bad.raft", b"servers many\nseed few\n");
-    assert_verdict(&["check", &good], 0, "PASSED: 1 file, no errors");
-    assert_verdict(&["check", &bad, &good], 1, "FAILED: 2 errors in 1 file");
     assert_verdict(
         &["fmt", "--check", &good],
         0,
@@ -257,7 +255,6 @@ fn other_errors_start_with_the_same_prefix() {
         &["run", "missing.raft"][..],
         &["run", "--link", "no fragment"],
         &["run", "--no-such-option"],
-        &["check", "missing.raft"],
         &["fmt", "missing.raft"],
         &["fuzz", "--seeds", "3..1"],
         &["merge", "missing.jsonl"],

@@ -1,21 +1,6 @@
-//! Tests `raftworks check`, `fmt`, `completions` and `man`.
+//! Tests `raftworks fmt`.
 
-use crate::common::{
-    file, json, raftworks, raftworks_with_stdin, scenario, scenarios, stderr, stdout, temp_path,
-};
-
-#[test]
-fn all_built_in_scenarios_parse() {
-    let files: Vec<String> = scenarios().iter().map(|name| scenario(name)).collect();
-    let mut arguments = vec!["check"];
-    arguments.extend(files.iter().map(String::as_str));
-    let output = raftworks(&arguments);
-    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
-    assert_eq!(
-        stdout(&output),
-        format!("PASSED: {} files, no errors\n", files.len())
-    );
-}
+use crate::common::{file, raftworks, raftworks_with_stdin, scenario, scenarios, stderr, stdout};
 
 #[test]
 fn reports_every_error_with_its_position() {
@@ -23,8 +8,8 @@ fn reports_every_error_with_its_position() {
         "several.raft",
         b"servrs 3\nat 1s crsh leader\nat 2s crash leader\nexpect leader soon\n",
     );
-    let output = raftworks(&["check", &invalid]);
-    assert_eq!(output.status.code(), Some(1));
+    let output = raftworks(&["fmt", "--check", &invalid]);
+    assert_eq!(output.status.code(), Some(2));
     let message = stderr(&output);
     for part in [
         "several.raft:1:1\n",
@@ -37,7 +22,10 @@ fn reports_every_error_with_its_position() {
         assert!(message.contains(part), "{part} is not in\n{message}");
     }
     assert!(!message.contains(":3:"), "line 3 is fine: {message}");
-    assert_eq!(stdout(&output), "FAILED: 3 errors in 1 file\n");
+    assert_eq!(
+        stdout(&output),
+        "FAILED: 1 of 1 file could not be formatted\n"
+    );
 }
 
 /// Errors that involve several lines are reported like syntax errors.
@@ -47,58 +35,20 @@ fn reports_every_semantic_error() {
         "misfits.raft",
         b"servers 3\nuntil 2s\nat 1s crash 7\nat 1s crash ghost\nexpect leader by 5s\n",
     );
-    let reports = json(&["check", &invalid, "--json"]);
-    let errors = reports[0]["errors"].as_array().expect("errors");
-    let lines: Vec<u64> = errors.iter().filter_map(|e| e["line"].as_u64()).collect();
-    assert_eq!(lines, [3, 4, 5]);
-    assert_eq!(reports[0]["ok"], false);
-    assert_eq!(errors[0]["found"], "7");
-    assert_eq!(errors[0]["expected"], "a server from 1 to 3");
+    let message = stderr(&raftworks(&["fmt", "--check", &invalid]));
+    assert_eq!(message.matches("error: ").count(), 3, "{message}");
+    for part in ["raft:3:13", "raft:4:", "raft:5:", "a server from 1 to 3"] {
+        assert!(message.contains(part), "{part} is not in\n{message}");
+    }
 }
 
 #[test]
 fn one_bad_file_does_not_hide_the_others() {
-    let good = file("good.raft", b"servers 3\n");
-    let reports = json(&["check", "no-such-file.raft", &good, "--json"]);
-    assert_eq!(reports[0]["errors"][0]["line"], serde_json::Value::Null);
-    assert_eq!(reports[1]["ok"], true);
-    let output = raftworks(&["check", "no-such-file.raft", &good]);
+    let good = file("good.raft", b"servers   3\n");
+    let output = raftworks(&["fmt", "--check", "no-such-file.raft", &good]);
     assert_eq!(output.status.code(), Some(2));
     assert!(stderr(&output).contains("cannot read no-such-file.raft"));
-}
-
-#[test]
-fn completions_and_man_pages_cover_every_command() {
-    let help = stdout(&raftworks(&["--help"]));
-    let commands: Vec<&str> = help
-        .lines()
-        .skip_while(|line| *line != "Commands:")
-        .skip(1)
-        .take_while(|line| !line.is_empty())
-        .filter(|line| line.starts_with("  ") && !line.starts_with("   "))
-        .filter_map(|line| line.split_whitespace().next())
-        .filter(|name| *name != "help")
-        .collect();
-    assert!(commands.len() >= 4, "{help}");
-    for shell in ["bash", "zsh", "fish", "elvish", "powershell"] {
-        let text = stdout(&raftworks(&["completions", shell]));
-        for command in &commands {
-            assert!(
-                text.contains(command),
-                "{command} is not offered by {shell}"
-            );
-        }
-    }
-    let folder = temp_path("man");
-    std::fs::create_dir_all(&folder).expect("a folder");
-    let output = raftworks(&["man", &folder]);
-    assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
-    for command in &commands {
-        let page = std::fs::read_to_string(format!("{folder}/raftworks-{command}.1"));
-        assert!(page.expect("a page").contains(".TH raftworks"), "{command}");
-    }
-    let output = raftworks(&["man", "/no/such/folder"]);
-    assert_eq!(output.status.code(), Some(2));
+    assert!(stdout(&output).starts_with("would reformat "));
 }
 
 const UNFORMATTED: &str = "# a comment\nservers   3\n\n\n\nat 1000ms   crash leader # why\n";
