@@ -9,23 +9,40 @@ use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, Scenario};
 use raftworks_sim::{PROTECTIONS, Protection};
 
+use crate::built_in;
 use crate::diagnostic::{self, with_help};
 
 /// The file name that selects standard input.
 pub(crate) const STANDARD_INPUT: &str = "-";
 
-/// Reads and parses a scenario file.
+/// Reads and parses a scenario file, or else the built-in scenario of that name.
 pub(crate) fn scenario(path: &Path) -> Result<Scenario, String> {
     Ok(scenario_with_text(path)?.0)
 }
 
-/// Reads and parses a scenario file, and also returns its text.
+/// Like [`scenario`], but also returns the text.
 pub(crate) fn scenario_with_text(path: &Path) -> Result<(Scenario, String), String> {
-    let text = scenario_text(path)?;
+    let text = file_or_built_in(path)?;
     match Scenario::parse(&text) {
         Ok(scenario) => Ok((scenario, text)),
         Err(error) => Err(format_parse_error(path, &text, &error)),
     }
+}
+
+fn file_or_built_in(path: &Path) -> Result<String, String> {
+    // A file hides a built-in scenario, but a directory that happens to be called `snapshot` does not.
+    if path == Path::new(STANDARD_INPUT) || (path.exists() && !path.is_dir()) {
+        return scenario_text(path);
+    }
+    if let Some(text) = path.to_str().and_then(built_in::text) {
+        return Ok(text.to_owned());
+    }
+    scenario_text(path).map_err(|error| {
+        with_help(
+            &error,
+            "`raftworks run --list` lists the built-in scenarios",
+        )
+    })
 }
 
 /// Reads a scenario file, which must contain more than comments.

@@ -15,7 +15,7 @@ use crate::time_argument::resolve_time_option;
 
 #[derive(Args)]
 pub(crate) struct LinkArguments {
-    /// Scenario file, or - for standard input
+    /// Scenario file, built-in name, or - for standard input
     file: PathBuf,
     /// Random seed [default: the scenario's seed]
     #[arg(long)]

@@ -3,11 +3,13 @@
 //! This crate handles files, threads, progress bars, output and exit codes. The simulator itself
 //! is in the library crates.
 
+mod built_in;
 mod diagnose;
 mod diagnostic;
 mod fmt;
 mod fuzz;
 mod go;
+mod help;
 mod input;
 mod json_lines;
 mod lab;
@@ -31,7 +33,7 @@ mod time_argument;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
-use clap::{CommandFactory as _, Parser, Subcommand};
+use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -39,10 +41,11 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const AFTER_HELP: &str = "\
 A scenario is a .raft file that describes a cluster, the faults to inject and
 the expected results. The same scenario and seed always produce the same run.
+`raftworks run --list` lists the built-in scenarios.
 
 Examples:
-  raftworks run --explain scenarios/leader-crash.raft
-  raftworks fuzz --seeds 0..1000
+  raftworks run --explain leader-crash
+  raftworks fuzz
   raftworks fuzz -- ./my-raft
   raftworks test --stage 1 raft.js
   raftworks go fuzz ./raft1
@@ -73,18 +76,19 @@ struct Arguments {
 enum Command {
     /// Run a scenario and check its expectations
     #[command(after_help = examples!(
-        "run scenarios/leader-crash.raft",
-        "run --seed 7 --explain scenarios/leader-crash.raft",
-        "run scenarios/leader-crash.raft -- python3 raft.py",
+        "run --list",
+        "run leader-crash",
+        "run --seed 7 --explain leader-crash",
+        "run clean-election -- python3 raft.py",
     ))]
     Run(run::RunArguments),
-    /// Format scenario files
-    #[command(after_help = examples!("fmt outage.raft", "fmt --check scenarios/*.raft"))]
+    /// Format scenario files, and list their errors
+    #[command(after_help = examples!("fmt *.raft", "fmt --check *.raft"))]
     Fmt(fmt::FmtArguments),
     /// Search for bugs with randomized fault injection
     #[command(after_help = examples!(
-        "fuzz --seeds 0..1000",
-        "fuzz --seeds 0..1000 scenarios/leader-crash.raft",
+        "fuzz",
+        "fuzz --seeds 0..20 leader-crash",
         "fuzz --seeds 0..1000 --disable-rule one-vote --shrink failures",
         "fuzz -- ./my-raft",
     ))]
@@ -104,10 +108,11 @@ enum Command {
     New(stages::new::NewArguments),
     /// Test your own Raft against the eight stages
     #[command(after_help = examples!(
+        "test raft.js",
         "test --stage 3 raft.js",
         "test --stage 3 -- python3 raft.py",
         "test --stage 8 --json -- go run .",
-        "test --stage all --seeds 5000..5500 --junit results.xml raft.js",
+        "test --seeds 5000..5500 --junit results.xml raft.js",
     ))]
     Test(stages::TestArguments),
     /// Test Go code that uses goroutines, without changing it
@@ -136,18 +141,18 @@ enum Command {
     Plan(Plan),
     /// Render a run or recording as a static or animated SVG
     #[command(after_help = examples!(
-        "render scenarios/leader-crash.raft --at 1s -o crash.svg",
-        "render scenarios/leader-crash.raft --from 500ms --to 1s -o failover.svg",
-        "render docs/recordings/noraft-0.4.0.raftrec -o bug.svg",
+        "render leader-crash --at 1s -o crash.svg",
+        "render leader-crash --from 500ms --to 1s -o failover.svg",
+        "render failure.raftrec -o bug.svg",
     ))]
     Render(render::RenderArguments),
     /// Print a playground URL for a point in a run
     #[command(after_help = examples!(
-        "link scenarios/leader-crash.raft --at 1.2s --base-url http://127.0.0.1:8080/",
+        "link leader-crash --at 1.2s --base-url http://127.0.0.1:8080/",
     ))]
     Link(link::LinkArguments),
     /// Run as an mdBook preprocessor that embeds scenarios
-    #[command(after_help = mdbook::AFTER_HELP)]
+    #[command(hide = true, after_help = mdbook::AFTER_HELP)]
     Mdbook(mdbook::MdbookArguments),
     /// Generate shell completions
     #[command(after_help = examples!(
@@ -155,7 +160,7 @@ enum Command {
     ))]
     Completions(shell::CompletionsArguments),
     /// Generate man pages
-    #[command(after_help = examples!("man ~/.local/share/man/man1"))]
+    #[command(hide = true, after_help = examples!("man ~/.local/share/man/man1"))]
     Man(shell::ManArguments),
 }
 
@@ -195,7 +200,8 @@ enum Plan {
 }
 
 fn main() -> ExitCode {
-    let command = match Arguments::try_parse() {
+    let matches = help::group_commands(Arguments::command()).try_get_matches();
+    let command = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
         Ok(arguments) => arguments.command,
         Err(error) => return usage(&error),
     };

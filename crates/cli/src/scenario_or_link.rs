@@ -18,7 +18,7 @@ const COPY_AGAIN_HELP: &str = "copy the whole link from Share in the playground,
 
 #[derive(Args)]
 pub(crate) struct RunSourceArguments {
-    /// Scenario file, or - for standard input
+    /// Scenario file, built-in name, or - for standard input
     #[arg(required_unless_present = "link")]
     file: Option<PathBuf>,
     /// Random seed [default: the scenario's seed]

@@ -95,3 +95,19 @@ fn every_command_has_examples_that_parse() {
         }
     }
 }
+
+#[test]
+fn every_visible_command_is_in_one_group() {
+    let root = Arguments::command();
+    for command in root.get_subcommands() {
+        let name = command.get_name();
+        let groups = crate::help::GROUPS
+            .iter()
+            .filter(|(_, names)| names.contains(&name));
+        assert_eq!(
+            groups.count(),
+            usize::from(!command.is_hide_set()),
+            "{name}"
+        );
+    }
+}

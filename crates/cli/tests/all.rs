@@ -10,6 +10,7 @@ mod fuzz;
 mod gallery;
 #[cfg(unix)]
 mod go;
+mod help;
 mod hostile;
 mod incident;
 mod lab;

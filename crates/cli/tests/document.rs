@@ -5,7 +5,7 @@ use std::fs::File;
 use std::path::Path;
 use std::process::Command;
 
-use crate::common::{raftworks, stdout};
+use crate::common::{commands, help, words};
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
@@ -149,17 +149,6 @@ fn the_examples_print_what_is_shown() {
     assert!(failures.is_empty(), "{}", failures.join("\n\n"));
 }
 
-/// Splits a command into words. Text in double quotes is one word.
-fn words(command: &str) -> Vec<&str> {
-    let parts = command.split('"').enumerate();
-    let words = parts.flat_map(|(index, part)| {
-        let is_quoted = index % 2 == 1;
-        let quoted = is_quoted.then_some(part).into_iter();
-        quoted.chain(part.split_whitespace().filter(move |_| !is_quoted))
-    });
-    words.collect()
-}
-
 /// Runs a command and returns standard output and standard error, interleaved as in a terminal.
 fn run(command: &str, folder: &Path) -> String {
     let words = words(command);
@@ -176,19 +165,11 @@ fn run(command: &str, folder: &Path) -> String {
     std::fs::read_to_string(path).expect("the output")
 }
 
-/// Checks that `reference` has a section with every option of each subcommand of `parent`, and
-/// returns the number of subcommands.
-fn check_subcommands(reference: &str, parent: &[&str]) -> usize {
-    let help = |command: &[&str]| stdout(&raftworks(&[command, &["-h"]].concat()));
-    let text = help(parent);
-    let lines = text.lines().skip_while(|line| *line != "Commands:").skip(1);
-    let names = lines
-        .take_while(|line| !line.is_empty())
-        .filter_map(|line| line.split_whitespace().next());
-    let mut count = 0;
-    for name in names.filter(|name| *name != "help") {
-        let command = [parent, &[name]].concat();
-        let heading = format!("# {}\n", command.join(" "));
+#[test]
+fn every_command_and_option_is_documented() {
+    let reference = read("docs/cli.md");
+    for command in commands() {
+        let heading = format!("# {command}\n");
         let (_, rest) = reference.split_once(&heading).expect(&heading);
         let section = rest.split("\n## ").next().unwrap_or_default();
         let text = help(&command);
@@ -204,12 +185,5 @@ fn check_subcommands(reference: &str, parent: &[&str]) -> usize {
                 "{command:?} {option} is not in docs/cli.md"
             );
         }
-        count += 1 + check_subcommands(reference, &command);
     }
-    count
-}
-
-#[test]
-fn every_command_and_option_is_documented() {
-    assert!(check_subcommands(&read("docs/cli.md"), &[]) > 20);
 }

@@ -416,7 +416,7 @@ fn shrink_minimizes_a_scenario_file() {
 #[test]
 fn rejects_invalid_arguments() {
     for arguments in [
-        &["fuzz"][..],
+        &["fuzz", "--seeds"][..],
         &[
             "fuzz",
             &scenario("welcome"),

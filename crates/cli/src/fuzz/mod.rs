@@ -33,10 +33,10 @@ use crate::progress::{bar, interrupt_flag};
 #[derive(Args)]
 #[allow(clippy::struct_excessive_bools, reason = "each is a command-line flag")]
 pub(crate) struct FuzzArguments {
-    /// Scenario to run with each seed [default: a random scenario per seed]
+    /// Scenario file or built-in name [default: a random scenario per seed]
     file: Option<PathBuf>,
-    /// Seed range, end exclusive, e.g. 0..1000 [default for a program: up to its first failure]
-    #[arg(long, value_name = "RANGE", value_parser = parse_seeds, required_unless_present = "command")]
+    /// Seed range, end exclusive [default: 0..1000; for a program, up to its first failure]
+    #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
     #[command(flatten)]
     what: run_seed::SourceArguments,
@@ -66,6 +66,19 @@ pub(crate) struct FuzzArguments {
     conformance: bool,
     #[command(flatten)]
     pub(crate) program: ProgramArguments,
+}
+
+/// The seeds with which the core is fuzzed by default.
+const DEFAULT_SEEDS: SeedRange = SeedRange { from: 0, to: 1000 };
+
+impl FuzzArguments {
+    /// Returns the seeds to run, or `None` if the search of a program decides when to stop.
+    fn seeds(&self, has_program: bool) -> Option<SeedRange> {
+        if has_program {
+            return self.seeds;
+        }
+        Some(self.seeds.unwrap_or(DEFAULT_SEEDS))
+    }
 }
 
 const NOT_FOR_CONFORMANCE: [&str; 6] = [
@@ -130,7 +143,9 @@ impl Fuzzer<'_> {
     fn search(&mut self) -> Result<Throughput, String> {
         let (arguments, totals) = (self.arguments, &mut self.totals);
         let (from, to) = (Harness::DEFAULT_SEEDS.start, Harness::DEFAULT_SEEDS.end);
-        let seeds = arguments.seeds.unwrap_or(SeedRange { from, to });
+        let seeds = arguments
+            .seeds(self.program.is_some())
+            .unwrap_or(SeedRange { from, to });
         totals.warn_of_seeds_outside(seeds);
         let results = arguments.json_lines.as_ref();
         let writer = results.map(|path| LineWriter::open(path, arguments.resume));
@@ -169,7 +184,9 @@ impl Fuzzer<'_> {
     /// Prints the totals, shrinks the failures and prints the verdict.
     fn report(mut self, throughput: &Throughput) -> Result<u8, String> {
         let arguments = self.arguments;
-        let seeds = arguments.seeds.or(self.totals.span());
+        let seeds = arguments
+            .seeds(self.program.is_some())
+            .or(self.totals.span());
         let seeds = seeds.unwrap_or(SeedRange { from: 0, to: 0 });
         // On Windows, Ctrl-C also ends the program, which is not its fault.
         let is_excused = cfg!(windows) && self.stop.load(Ordering::Relaxed);

@@ -28,6 +28,7 @@ use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario, S
 use raftworks_sim::Time;
 use raftworks_view::explain::run_history::RunHistory;
 
+use crate::built_in;
 use crate::input::{STANDARD_INPUT, io_error};
 use crate::output::{self, print, print_json, status, success_if};
 use crate::program::{ProgramArguments, check_supported};
@@ -43,6 +44,9 @@ use crate::time_argument::parse_duration;
 pub(crate) struct RunArguments {
     #[command(flatten)]
     played: RunSourceArguments,
+    /// List the built-in scenarios
+    #[arg(long, exclusive = true)]
+    list: bool,
     /// Simulated time to stop at, e.g. 2.5s [default: the scenario's end]
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     until: Option<Time>,
@@ -126,6 +130,11 @@ impl RunResult {
 }
 
 pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
+    if arguments.list {
+        print(&built_in::list())?;
+        return Ok(output::SUCCESS);
+    }
+
     let mut result = replay(arguments)?;
     let verdict = result.verdict();
     if let Some(program) = &mut result.program

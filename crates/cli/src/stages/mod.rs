@@ -41,14 +41,14 @@ use crate::recording_file::{playable, write_recording};
 
 /// Arguments of `raftworks test`.
 #[derive(Args)]
-#[command(override_usage = "raftworks test [OPTIONS] --stage <N> <FILE>
-       raftworks test [OPTIONS] --stage <N> -- <COMMAND>...")]
+#[command(override_usage = "raftworks test [OPTIONS] <FILE>
+       raftworks test [OPTIONS] -- <COMMAND>...")]
 #[command(group = ArgGroup::new("code").args(["file", "command"]).required(true))]
 pub(crate) struct TestArguments {
     /// JavaScript file to test
     file: Option<PathBuf>,
     /// Stage to test: a number from 1 to 8, or all
-    #[arg(long = "stage", value_name = "N", value_parser = parse_stages)]
+    #[arg(long = "stage", value_name = "N", default_value = "all", value_parser = parse_stages)]
     stages: Stages,
     /// Seeds of the random runs after the stage's scenarios (the end is excluded)
     #[arg(long, value_name = "A..B", default_value = "1..201", value_parser = parse_seeds)]

@@ -95,3 +95,45 @@ pub(crate) fn json_lines(path: &str) -> Vec<serde_json::Value> {
         .map(|line| serde_json::from_str(line).expect("JSON"))
         .collect()
 }
+
+/// Splits a command into words. Text in double quotes is one word.
+pub(crate) fn words(command: &str) -> Vec<&str> {
+    let parts = command.split('"').enumerate();
+    let words = parts.flat_map(|(index, part)| {
+        let is_quoted = index % 2 == 1;
+        let quoted = is_quoted.then_some(part).into_iter();
+        quoted.chain(part.split_whitespace().filter(move |_| !is_quoted))
+    });
+    words.collect()
+}
+
+/// Returns the help of a command such as `plan quorum`, or the top-level help for an empty name.
+pub(crate) fn help(command: &str) -> String {
+    stdout(&raftworks(&words(&format!("{command} -h"))))
+}
+
+/// Returns the full name of every command, including the hidden ones.
+pub(crate) fn commands() -> Vec<String> {
+    let mut commands = vec!["man".to_owned(), "mdbook".to_owned()];
+    for parent in listed_commands("") {
+        commands.extend(
+            listed_commands(&parent)
+                .iter()
+                .map(|child| format!("{parent} {child}")),
+        );
+        commands.push(parent);
+    }
+    assert!(commands.len() > 15, "{commands:?}");
+    commands
+}
+
+/// Returns the commands that the help of `parent` lists.
+pub(crate) fn listed_commands(parent: &str) -> Vec<String> {
+    help(parent)
+        .lines()
+        .take_while(|line| !["Arguments:", "Options:"].contains(line))
+        .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())
+        .filter(|name| !["", "help"].contains(name))
+        .map(str::to_owned)
+        .collect()
+}
