@@ -127,9 +127,9 @@ enum Command {
     Diagnose(diagnose::DiagnoseArguments),
     /// Measure failover time, latency, throughput or maximum load
     #[command(after_help = examples!(
-        "bench scenarios/leader-crash.raft --seeds 0..100",
-        "bench cluster.raft --metric latency --compare \"disk 5ms\"",
-        "bench cluster.raft --metric load --seeds 0..2",
+        "bench leader-crash --seeds 0..20",
+        "bench welcome --seeds 0..5 --metric latency --compare \"disk 5ms\"",
+        "bench clean-election --metric load --seeds 0..1",
         "bench --preset figure-16 -o figure-16.svg",
     ))]
     Bench(lab::bench::BenchArguments),
@@ -194,7 +194,7 @@ enum Plan {
         "plan timeouts --round-trip 12ms --disk 2ms",
         "plan timeouts --round-trip 12ms --election-timeout 150ms..300ms",
         "plan timeouts --round-trip 1ms --heartbeat-interval 100 --election-timeout 1000",
-        "plan timeouts cluster.raft",
+        "plan timeouts clean-election",
     ))]
     Timeouts(lab::plan::timeouts::TimeoutArguments),
 }

@@ -45,7 +45,7 @@ const DEFAULT_LOAD_SEEDS: SeedRange = SeedRange { from: 0, to: 10 };
 /// Arguments of `raftworks bench`.
 #[derive(Args)]
 pub(crate) struct BenchArguments {
-    /// Scenario file
+    /// Scenario file or built-in name
     #[arg(conflicts_with = "preset", required_unless_present = "preset")]
     file: Option<PathBuf>,
     /// Reproduce a published experiment, and fail if the results differ

@@ -39,7 +39,7 @@ const PAUSE_WARNING: &str =
 /// Arguments of `raftworks plan timeouts`.
 #[derive(Args)]
 pub(crate) struct TimeoutArguments {
-    /// Scenario file that describes the cluster; options override its settings
+    /// Scenario file or built-in name; options override its settings
     #[arg(required_unless_present = "round_trip")]
     file: Option<PathBuf>,
     /// Median round-trip time between servers, e.g. 12ms
