@@ -237,6 +237,18 @@ fn downtime_of_a_program_is_measured_with_and_without_clients() {
 }
 
 #[test]
+fn downtime_of_a_program_without_a_log_is_unknown() {
+    install(&example(&[]).replace(r#""reports_log": True"#, r#""reports_log": False"#));
+    file("idle.raft", b"servers 3\nuntil 1s\n");
+    let report = &python_json(0, "run idle.raft --explain")["explanation"];
+    assert_contains(
+        report["headline"].as_str().unwrap(),
+        &["Downtime was not measured"],
+    );
+    assert!(report["downtime_us"].is_null() && report["replicas"].is_null());
+}
+
+#[test]
 fn run_keeps_an_earlier_recording() {
     install(&example(&[DOUBLE_VOTE]));
     file("split.raft", SPLIT_VOTE);

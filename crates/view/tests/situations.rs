@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Run, Scenario};
+use raftworks_scenario::{Run, Scenario, parse_action};
 use raftworks_sim::Time;
+use raftworks_view::explain::health_check::health_note;
 use raftworks_view::explain::status::{self, Claim, ClusterStatus};
 
 /// Runs the scenario in `text` up to `at_us`.
@@ -404,6 +405,18 @@ fn each_case_has_the_expected_status() {
         assert!(status.details.chars().count() <= 240, "{}", status.details);
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn health_note_counts_the_voters_that_the_status_counts() {
+    let run = run_of(
+        "servers 5\nat 1s wipe 3\nthen restart 3\nthen crash 4",
+        1_500_000,
+    );
+    let count = "Three of five voters are available to S2. A commit needs three.";
+    assert!(cluster_status(&run).details.ends_with(count));
+    let note = health_note(run.world(), &[parse_action("crash 5").unwrap()]);
+    assert_eq!(note.unwrap(), "Leaves S2 without a quorum");
 }
 
 #[test]

@@ -67,16 +67,18 @@ impl Recorder {
             &format_args!("During {outage:?}"),
             all[0].time == outage.start,
         );
+        // Seeking by time can overshoot while a slow server buffers messages.
+        let index = run.event_index().unwrap();
         let mut replay = run.fork();
         for (position, conditions) in all.iter().enumerate() {
-            replay.seek_time(conditions.time);
+            replay.seek(index.moment_at(conditions.time));
             for claim in conditions.faults.iter().chain(&conditions.obstacles) {
                 let is_true = status::holds(replay.world(), commits, claim);
                 tally.check(&format_args!("During {outage:?}: {claim:?}"), is_true);
             }
 
             let next = all.get(position + 1).map(|next| next.time).or(outage.end);
-            replay.seek_time(next.map_or(run.world().now(), |next| Time(next.0 - 1)));
+            replay.seek(next.map_or(run.moment(), |next| index.moment_at(Time(next.0 - 1))));
             let world = replay.world();
             let is_unchanged = conditions.faults.len() == active_faults(world).len()
                 && conditions

@@ -69,6 +69,9 @@ struct ElectionsReport {
     servers: Vec<u64>,
     elections: usize,
     pre_votes: usize,
+    /// Number of leaders that were elected before these elections.
+    #[serde(skip)]
+    earlier_leaders: usize,
     text: String,
 }
 
@@ -246,6 +249,7 @@ impl From<&ElectionSeries> for ElectionsReport {
             servers: series.servers.iter().map(|server| server.0).collect(),
             elections: series.elections,
             pre_votes: series.pre_votes,
+            earlier_leaders: series.earlier_tenures,
             text: text::elections(series),
         }
     }

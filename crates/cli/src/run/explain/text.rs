@@ -102,21 +102,16 @@ impl fmt::Display for Explanation {
 
 impl Explanation {
     fn leader_lines(&self) -> Vec<String> {
-        let elections = self
-            .elections
-            .iter()
-            .map(|series| (series.first_us, &series.text));
-        let leaders = self
-            .leaders
-            .iter()
-            .map(|leader| (leader.start_us, &leader.text));
-        let mut rows: Vec<_> = elections.chain(leaders).collect();
-        rows.sort_by_key(|(time_us, _)| *time_us);
-        abridge(
-            rows.iter()
-                .map(|(time_us, text)| timed(*time_us, text))
-                .collect(),
-        )
+        let mut lines = Vec::new();
+        let mut elections = self.elections.iter().peekable();
+        for (position, leader) in self.leaders.iter().enumerate() {
+            if let Some(series) = elections.next_if(|series| series.earlier_leaders == position) {
+                lines.push(timed(series.first_us, &series.text));
+            }
+            lines.push(timed(leader.start_us, &leader.text));
+        }
+        lines.extend(elections.map(|series| timed(series.first_us, &series.text)));
+        abridge(lines)
     }
 
     fn end_lines(&self) -> Vec<String> {
