@@ -9,7 +9,7 @@ use super::index::{Index, window};
 use super::leaders::Tenure;
 use super::outages::Outage;
 use super::windows::{DETECTION, ELECTION, FAILOVER, MOMENT};
-use crate::observation::{MemberId, MemberSet, Observation};
+use crate::observation::{Answer, Kind, MemberId, MemberSet, Observation};
 
 /// The term of the first election. The initial configuration takes up term 1.
 const FIRST_TERM: u64 = 2;
@@ -64,9 +64,18 @@ fn own_gaps<'a>(incident: &Incident<'a>, member: MemberId) -> Vec<Gap<'a>> {
     for streak in &incident.streaks[member.index()] {
         let earlier = incident.tenures_before(streak.start);
         let next = incident.tenures.get(earlier.len());
-        let is_led = earlier
-            .last()
-            .is_some_and(|tenure| tenure.until_us > streak.start.at_us)
+        // A voter that still refuses the member after it would have noticed a failure has a leader.
+        let answers = window(
+            index.about(member),
+            streak.start.at_us + index.us(DETECTION),
+            streak.end.at_us - index.us(DETECTION),
+        );
+        let is_led = answers
+            .iter()
+            .any(|line| line.kind == Kind::Vote(Answer::HasLeader))
+            || earlier
+                .last()
+                .is_some_and(|tenure| tenure.until_us > streak.start.at_us)
             || next.is_some_and(|next| next.start.at_us < streak.end.at_us - index.us(MOMENT));
         // The first member of a new cluster campaigns until the others have started.
         let is_new = earlier.is_empty()
