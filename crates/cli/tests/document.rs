@@ -15,7 +15,6 @@ const DOCUMENTS: &[&str] = &[
     "docs/size-a-cluster.md",
     "docs/election-timeouts.md",
     "docs/failover.md",
-    "docs/threats.md",
     "docs/crdts.md",
     "docs/diagnose.md",
     "docs/fuzz-on-many-machines.md",

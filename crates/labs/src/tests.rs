@@ -27,6 +27,8 @@ fn invalid_lab_parameters_in_a_url_are_explained() {
     for (link, expected) in [
         ("tab=security&attack=bribe", "one of replay-heartbeat"),
         ("tab=security&protection=moat", "one of off"),
+        ("tab=crdt&application=cart", "one of bank"),
+        ("tab=crdt&partition-ms=99999999", "one of 1000"),
     ] {
         let error = restore_from_url(link).unwrap_err().to_string();
         assert!(error.contains(expected), "{error}");

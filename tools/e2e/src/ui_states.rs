@@ -245,12 +245,12 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "crdt",
         RUN,
-        "await lab('crdt'); await there('.comparison .balance'); raftworks.pause(); raftworks.seekTime(4500000); await press('[data-part=ending] summary')",
+        "await lab('crdt'); await there('.comparison .balance')",
     ),
     view(
         "attacks",
         RUN,
-        "await lab('security'); await there('[data-outcome=caught]'); await press('[data-outcome=caught]'); await there('[data-command=proof]'); await press('[data-command=proof]'); await there('.proof')",
+        "await lab('security'); await there('.attacks')",
     ),
     view(
         "health-note",

@@ -88,6 +88,11 @@ fn control(
     error: Option<&InputError>,
 ) -> Html {
     let key = field.key;
+    let choices: Vec<(AttrValue, AttrValue)> = field
+        .choices
+        .iter()
+        .map(|&(value, label)| (value.into(), label.into()))
+        .collect();
     let on_change = {
         let (run, form, inputs) = (props.ui.run.clone(), Rc::clone(&props.form), inputs.clone());
         Callback::from(move |text: String| {
@@ -103,7 +108,7 @@ fn control(
             <Control
                 name={key}
                 value={inputs.get(key).to_owned()}
-                choices={field.choices.clone()}
+                {choices}
                 is_invalid={error.is_some_and(|error| error.key == key)}
                 {on_change}
             />
@@ -112,17 +117,17 @@ fn control(
 }
 
 #[derive(Properties, PartialEq)]
-struct ControlProps {
-    name: &'static str,
-    value: String,
-    choices: Vec<(&'static str, &'static str)>,
-    is_invalid: bool,
-    on_change: Callback<String>,
+pub(super) struct ControlProps {
+    pub(super) name: &'static str,
+    pub(super) value: String,
+    pub(super) choices: Vec<(AttrValue, AttrValue)>,
+    pub(super) is_invalid: bool,
+    pub(super) on_change: Callback<String>,
 }
 
 /// A text box, or a menu if there are choices.
 #[component]
-fn Control(props: &ControlProps) -> Html {
+pub(super) fn Control(props: &ControlProps) -> Html {
     // Yew would set a `value` attribute on every render, so progress would erase what is being typed.
     let node = use_node_ref();
     use_effect_with((node.clone(), props.value.clone()), |(node, value)| {
@@ -135,10 +140,9 @@ fn Control(props: &ControlProps) -> Html {
         let onchange = props
             .on_change
             .reform(|event: Event| event.target_unchecked_into::<HtmlSelectElement>().value());
-        let options = props
-            .choices
-            .iter()
-            .map(|&(value, label)| html! { <option {value}>{ label }</option> });
+        let options = props.choices.iter().map(
+            |(value, label)| html! { <option value={value.clone()}>{ label.clone() }</option> },
+        );
         return html! { <select ref={node} name={props.name} {onchange}>{ for options }</select> };
     }
 

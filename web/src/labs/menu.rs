@@ -2,9 +2,9 @@
 
 use raftworks_labs::LabParameters;
 use raftworks_view::app::commands::UiCommand;
-use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
+use super::form::Control;
 use crate::components::UiContext;
 
 /// Renders a menu. Each item has a label, and the parameters that choosing it leads to.
@@ -15,22 +15,23 @@ pub(super) fn menu<P: LabParameters>(
     items: Vec<(String, P)>,
 ) -> Html {
     let current = P::of(&ui.state);
-    // A browser ignores `selected` on an option that the user has chosen before, so replace it.
-    let options: Html = items
+    let selected = items.iter().find(|(_, parameters)| *parameters == current);
+    let value = selected.map(|(text, _)| text.clone()).unwrap_or_default();
+    let choices: Vec<(AttrValue, AttrValue)> = items
         .iter()
-        .map(|(text, parameters)| {
-            let selected = *parameters == current;
-            html! { <option key={format!("{text} {selected}")} {selected}>{ text }</option> }
-        })
+        .map(|(text, _)| (text.clone().into(), text.clone().into()))
         .collect();
 
-    let onchange = ui.run.filter_reform(move |event: Event| {
-        let index = event
-            .target_dyn_into::<HtmlSelectElement>()?
-            .selected_index();
-        let (_, parameters) = items.get(usize::try_from(index).ok()?)?;
-        Some(UiCommand::Ui(parameters.clone().into_change()))
+    let run = ui.run.clone();
+    let on_change = Callback::from(move |chosen: String| {
+        if let Some((_, parameters)) = items.iter().find(|(text, _)| *text == chosen) {
+            run.emit(UiCommand::Ui(parameters.clone().into_change()));
+        }
     });
-    let onchange = Callback::from(move |event| _ = onchange.emit(event));
-    html! { <label><span>{ label }</span><select {name} {onchange}>{ options }</select></label> }
+    html! {
+        <label>
+            <span>{ label }</span>
+            <Control {name} {value} {choices} is_invalid=false {on_change} />
+        </label>
+    }
 }

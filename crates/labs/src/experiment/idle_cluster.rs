@@ -21,7 +21,7 @@ pub(super) fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<u64> {
     let cluster = &scenario.cluster;
     let (leader, time) = loop {
         let (start, heartbeat_us) = (run.advance_until_available()?, run.heartbeat_us());
-        // Let the effects of the election pass, such as key exchanges and leadership transfers.
+        // Let the effects of the election pass, such as leadership transfers.
         let warm_up = cluster
             .election_timeout
             .max_us

@@ -2,7 +2,7 @@
 //! performance and failover time.
 
 use super::{BrowserTest, chromium_only, journey, test};
-use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::browser::{Browser, TestResult, check_eq};
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -47,13 +47,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         attacks,
     ),
 ];
-
-fn wait_for_caption(browser: &Browser<'_>, text: &str) -> TestResult {
-    let script = format!(
-        "return document.querySelector('.headline')?.innerText.replace(/\\s+/g, ' ') === '{text}'"
-    );
-    browser.wait(text, &script).map(drop)
-}
 
 /// Opens a lab through its card in the gallery.
 fn open_lab(browser: &Browser<'_>, lab: &str) -> TestResult {
@@ -188,87 +181,66 @@ fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_answer(browser, "Every median is within")
 }
 
-/// The bank account is overdrawn with CRDTs but not with Raft. Healing the partition early keeps it
-/// correct in both, and leaving the lab restores the user's cluster.
+fn wait_for_count(browser: &Browser<'_>, selector: &str, count: usize) -> TestResult {
+    let script = format!("return document.querySelectorAll('{selector}').length === {count}");
+    browser.wait(selector, &script).map(drop)
+}
+
+/// The bank account is overdrawn with CRDTs but not with Raft, unless both clients are on one side.
 fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     open_lab(browser, "crdt")?;
-    browser.wait(
-        "the Raft and CRDT clusters",
-        "return document.querySelectorAll('.comparison .balance').length === 6",
+    wait_for_answer(browser, "With CRDTs, the account ends up 60 € overdrawn.")?;
+    wait_for_answer(browser, "Final balance 20 € \u{2212}60 €")?;
+    wait_for_count(browser, ".balance.is-bad", 5)?;
+
+    // The middle of the slider is during the partition.
+    browser.click("[name=time]")?;
+    wait_for_count(browser, ".comparison .divides", 2)?;
+
+    fill(browser, "sides", "2 3 | 1 4 5")?;
+    wait_for_answer(browser, "Neither system overdrew the account")?;
+    fill(browser, "application", "Theater seats")?;
+    let hash = browser.wait(
+        "the URL",
+        "return location.hash.includes('application=seats') && location.hash",
     )?;
-    let at = |ms: u32| browser.run(&format!("raftworks.pause(); raftworks.seekTime({ms}000)"));
-    let ends = |with_raft: &str, without: &str| {
-        let cells = format!(
-            "const cells = [...document.querySelectorAll('.lab > .crdt-comparison tbody tr:last-child td')].map(cell => cell.innerText.replace(/\\s/g, ' ')); return cells[0] === '{with_raft}' && cells[1] === '{without}'"
-        );
-        browser.wait("the final balances", &cells).map(drop)
-    };
-    at(4_500)?;
-    wait_for_caption(browser, "With CRDTs, the bank pays out 80 € twice.")?;
-    at(5_900)?;
-    ends("20 €", "\u{2212}60 €")?;
-    browser.click("[data-part=ending] summary")?;
-    let ledger = "return document.querySelector('[data-part=ending] p').innerText.includes('Ben withdrew 80')";
-    browser.wait("the ledger", ledger)?;
-    let shared = browser.run("return raftworks.link().split('#')[1]")?;
+    browser.navigate("about:blank")?;
+    browser.navigate(&server.url(&["index.html", hash.as_str().unwrap_or_default()].concat()))?;
+    wait_for_answer(browser, "Neither system sold a seat twice.")?;
+    wait_for_answer(browser, "Requests at S2, S3")?;
+
+    // Explore shows the Raft side, and an embed of the same run shows both.
+    browser.click("[data-command=open-in-explore]")?;
+    wait_for_count(browser, ".player.explore", 1)?;
+    browser.run("raftworks.pause(); raftworks.seekTime(4500000)")?;
+    let shared = browser.run("return 'embed.html?autoplay=0#' + raftworks.link().split('#')[1]")?;
     let digest = browser.run("return raftworks.digest()")?;
-    at(2_700)?;
-    browser.click("[data-command=heal]")?;
-    at(5_900)?;
-    ends("20 €", "20 €")?;
-    wait_for_caption(browser, "The partition healed in time.")?;
-    // Run again without healing the partition.
-    browser.click("[data-command=next-application]")?;
-    at(5_900)?;
-    ends("20 €", "\u{2212}60 €")?;
-    browser.click("[data-command=next-application]")?;
-    wait_for_caption(browser, "Clients send likes to their nearest server.")?;
-    browser.click("[data-nav=explore]")?;
-    let own = "return !raftworks.link().includes('application')";
-    browser.wait("the user's cluster to be restored", own)?;
-    // The user's cluster is also kept when the lab is opened through the URL.
-    browser.run(&format!("location.hash = {shared}"))?;
-    wait_for_caption(browser, "With CRDTs, the account ends up 60 € overdrawn.")?;
-    browser.click("[data-nav=explore]")?;
-    browser.wait("the user's cluster to be restored again", own)?;
-    // The share link and the embed both show the comparison for the same run.
-    for page in ["index.html#tab=crdt&", "embed.html?autoplay=0#"] {
-        browser.navigate("about:blank")?;
-        browser.navigate(&server.url(&[page, shared.as_str().unwrap_or_default()].concat()))?;
-        browser.wait(
-            page,
-            "return document.querySelectorAll('.balance.is-bad').length === 3",
-        )?;
-        check(page, browser.run("return raftworks.digest()")? == digest)?;
-    }
-    Ok(())
+    browser.navigate(&server.url(shared.as_str().unwrap_or_default()))?;
+    wait_for_count(browser, ".comparison .divides", 2)?;
+    check_eq(
+        "the embed's run",
+        browser.run("return raftworks.digest()")?,
+        digest,
+    )
 }
 
 fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_lab(browser, "security")?;
-    wait_for_caption(
-        browser,
-        "An attacker replays a heartbeat. The cluster is unavailable.",
-    )?;
-    let outcome = |expected: &str| {
-        let chosen = format!(
-            "return document.querySelector('.attacks [aria-pressed=true]')?.dataset.outcome === '{expected}'"
-        );
-        browser.wait(expected, &chosen).map(drop)
-    };
-    outcome("no-leader")?;
-    browser.click("[data-command=protect]")?;
-    outcome("stopped")?;
-    browser.click("[data-outcome=caught]")?;
-    browser.click("[data-command=proof]")?;
-    let signed = "return document.querySelectorAll('.proof blockquote').length === 2";
-    browser.wait("two signed messages", signed)?;
-    let violation = "return document.body.innerText.includes('Election Safety is violated')";
-    outcome("caught")?;
-    browser.click("[data-command=play-attack]")?;
+    wait_for_answer(browser, "replays a heartbeat. The cluster is unavailable")?;
+    fill(browser, "protection", "Replay protection")?;
+    wait_for_answer(browser, "replays a heartbeat. The attack fails.")?;
+    wait_for_count(browser, "[data-outcome=safe][aria-pressed=true]", 1)?;
+
+    browser.click("[data-attack=double-vote] td:last-child button")?;
+    let follows = "return document.querySelector('[name=protection]').value === 'Encryption' && location.hash.includes('attack=double-vote')";
+    browser.wait("the menu and the URL", follows)?;
+
+    browser.click("[data-command=open-in-explore]")?;
+    browser.wait("Explore", "return location.hash.includes('tab=explore')")?;
     browser.run("raftworks.pause(); raftworks.seekTime(1000000)")?;
+    let violation = "return document.body.innerText.includes('Election Safety is violated')";
     browser.wait("two leaders", violation)?;
-    // The lab remembers the selected attack.
-    browser.click("[data-command=lab-back]")?;
-    outcome("caught")
+
+    browser.run("history.back()")?;
+    wait_for_answer(browser, "votes twice. A safety property is violated.")
 }
