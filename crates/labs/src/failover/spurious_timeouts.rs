@@ -4,6 +4,8 @@
 //! follow one that it received are lost or too late. For example, with heartbeats every 50 ms, a
 //! timeout of 180 ms and 1% loss, three heartbeats must be lost, so each heartbeat starts such a
 //! streak with a probability of one in a million. That is 630 timeouts per follower and year.
+//!
+//! Links keep messages in order, so one slow heartbeat also holds up those that follow it.
 
 use raftworks_sim::{DelayDistribution, DistributionShape, LinkSettings};
 
@@ -78,9 +80,8 @@ impl LeaderLink {
         let step_us = (self.max_timeout_us - self.min_timeout_us) / f64::from(TIMEOUT_STEPS);
         let probabilities = (0..TIMEOUT_STEPS).map(|step| {
             let deadline_us = earliest_us + self.min_timeout_us + f64::from(step) * step_us;
-            let misses = self.heartbeat_times_us(deadline_us);
-            let misses = misses.map(|sent_us| miss_probability(self.link, deadline_us - sent_us));
-            misses.product::<f64>()
+            let heartbeats = self.heartbeat_times_us(deadline_us);
+            streak_probability(heartbeats.map(|sent_us| Risk::of(self.link, deadline_us - sent_us)))
         });
         probabilities.sum::<f64>() / f64::from(TIMEOUT_STEPS)
     }
@@ -91,13 +92,17 @@ impl LeaderLink {
             return 0.0;
         };
         // A round trip is late only if one direction takes more than half of the time.
-        let misses = self.heartbeat_times_us(window_us as f64).map(|age_us| {
-            let one_way = all
-                .iter()
-                .map(|peer| miss_probability(peer.link, age_us / 2.0));
-            (2.0 * one_way.fold(0.0, f64::max)).min(1.0)
-        });
-        misses.product()
+        let mut risks = Vec::new();
+        for age_us in self.heartbeat_times_us(window_us as f64) {
+            let mut worst = Risk::default();
+            for peer in all {
+                let one_way = Risk::of(peer.link, age_us / 2.0);
+                worst.blocks = worst.blocks.max(2.0 * one_way.blocks);
+                worst.misses = worst.misses.max(2.0 * one_way.misses);
+            }
+            risks.push(worst);
+        }
+        streak_probability(risks.into_iter().rev())
     }
 
     /// Returns the positive multiples of the heartbeat interval below `limit_us`.
@@ -105,6 +110,35 @@ impl LeaderLink {
         let times_us = (1..=MAX_STREAK).map(|count| f64::from(count) * self.heartbeat_us);
         times_us.take_while(move |us| *us < limit_us)
     }
+}
+
+/// Bounds on the probabilities that a message fails to meet a deadline.
+#[derive(Default)]
+struct Risk {
+    /// Its latency is too long, so it and all later messages are late.
+    blocks: f64,
+    /// It is lost or late for any reason.
+    misses: f64,
+}
+
+impl Risk {
+    fn of(link: LinkSettings, allowed_us: f64) -> Risk {
+        Risk {
+            blocks: tail_probability(link.latency, allowed_us - link.jitter_us as f64),
+            misses: miss_probability(link, allowed_us),
+        }
+    }
+}
+
+/// Bounds the probability that no message meets a deadline, given their risks in sending order.
+fn streak_probability(risks: impl Iterator<Item = Risk>) -> f64 {
+    let mut blocked = 0.0;
+    let mut all_missed = 1.0;
+    for risk in risks {
+        blocked += all_missed * risk.blocks;
+        all_missed *= risk.misses.min(1.0);
+    }
+    f64::min(blocked + all_missed, 1.0)
 }
 
 /// Bounds the probability that a message is lost or takes at least `us`.
@@ -156,6 +190,15 @@ fn log_deviation(delay: DelayDistribution) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn one_slow_heartbeat_holds_up_the_others() {
+        // The next heartbeat leaves after 10 ms, and then takes over 90 ms one time in ten.
+        let text = "servers 2\nlatency 0ms..100ms\nheartbeat 10ms\nelection-timeout 100ms\n";
+        let cluster = Cluster::at_start(raftworks_scenario::Scenario::parse(text).unwrap().into());
+        let per_heartbeat = spurious_timeouts_per_year(&cluster) / (100.0 * SECONDS_PER_YEAR);
+        assert!((0.1..0.15).contains(&per_heartbeat), "{per_heartbeat}");
+    }
 
     #[test]
     fn the_bound_counts_streaks_of_lost_heartbeats() {
