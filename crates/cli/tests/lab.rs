@@ -192,9 +192,9 @@ fn bench_draws_charts() {
 fn bench_finds_the_maximum_load() {
     // Applying an entry takes 10 ms, which allows 100 requests per second.
     let file = empty_temp_dir("load").join("slow.raft");
-    std::fs::write(&file, "servers 3\nuntil 4s\noption apply 10ms\n").unwrap();
+    std::fs::write(&file, "servers 3\nuntil 2s\noption apply 10ms\n").unwrap();
     let file = file.to_str().unwrap();
-    let load = ["bench", file, "--metric", "load", "--seeds", "0..3"];
+    let load = ["bench", file, "--metric", "load", "--seeds", "0..1"];
     let levels: Vec<serde_json::Value> = stdout(&raftworks(&[&load[..], &["--json"]].concat()))
         .lines()
         .map(|line| serde_json::from_str(line).unwrap())

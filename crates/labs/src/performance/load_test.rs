@@ -88,7 +88,7 @@ impl LoadTest {
         RATES.map(|rate| self.series_at(rate)).into()
     }
 
-    /// Builds the report from the trials of each of [`Self::series`].
+    /// Builds the report from the trials of [`Self::series`], or of the first few of them.
     pub fn report(&self, results: &[Vec<Trial>]) -> LoadReport {
         let lowest = self.series_at(RATES[0]);
         let failure = NoMeasurement::find(&lowest.scenario, Metric::Latency, &results[0]);

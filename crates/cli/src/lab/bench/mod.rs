@@ -19,7 +19,7 @@ use raftworks_labs::experiment::variant::{
 use raftworks_labs::failover::presets::FailoverPreset;
 use raftworks_labs::failover::reproduction::Reproduction;
 use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport};
-use raftworks_labs::performance::load_test::LoadTest;
+use raftworks_labs::performance::load_test::{LoadReport, LoadTest};
 use raftworks_scenario::Scenario;
 use raftworks_sim::Setting;
 use serde_json::Value;
@@ -40,7 +40,7 @@ const CHART_SIZE: ChartSize = (800.0, 500.0);
 
 const DEFAULT_SEEDS: SeedRange = SeedRange { from: 0, to: 1_000 };
 /// The default for `--metric load`, whose runs take much longer.
-const DEFAULT_LOAD_SEEDS: SeedRange = SeedRange { from: 0, to: 10 };
+const DEFAULT_LOAD_SEEDS: SeedRange = SeedRange { from: 0, to: 3 };
 
 /// Arguments of `raftworks bench`.
 #[derive(Args)]
@@ -54,7 +54,7 @@ pub(crate) struct BenchArguments {
     /// Metric to measure; "load" is latency at a fixed series of request rates
     #[arg(long, value_parser = metric_parser(), default_value = "failover")]
     metric: String,
-    /// Seed range, end exclusive; each seed is one run [default: 0..1000, 0..10 for load, or set by the preset]
+    /// Seed range, end exclusive; each seed is one run [default: 0..1000, 0..3 for load, or set by the preset]
     #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
     /// Compare with other settings, given as scenario lines separated by semicolons (repeatable)
@@ -101,8 +101,7 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
         .into_iter()
         .find(|metric| metric.name() == arguments.metric)
     else {
-        let test = load_test(file, arguments)?;
-        let report = test.report(&run_experiment(&test.series())?);
+        let report = run_load_test(&load_test(file, arguments)?)?;
         return print_and_draw(&report, |size| report.chart(size), arguments);
     };
 
@@ -132,6 +131,17 @@ fn load_test(file: &Path, arguments: &BenchArguments) -> Result<LoadTest, String
         scenario: Arc::new(scenario),
         seeds: arguments.seeds.unwrap_or(DEFAULT_LOAD_SEEDS).range(),
     })
+}
+
+fn run_load_test(test: &LoadTest) -> Result<LoadReport, String> {
+    let series = test.series();
+    let mut results = run_experiment(&series[..1])?;
+
+    // If even the lowest rate fails, the others would spend minutes on retries.
+    if test.report(&results).max_sustained_rate().is_some() {
+        results.extend(run_experiment(&series[1..])?);
+    }
+    Ok(test.report(&results))
 }
 
 fn print_and_draw(
