@@ -115,13 +115,14 @@ fn nothing_is_lost_if_the_complete_log_wins() {
     for steps in [
         "at 1500ms force members 1 2 on 1\nat 1500ms force members 1 2 on 2\n",
         "at 1500ms force members 1 2 on 2\nat 1500ms force members 1 2 on 1\n",
-        // Server 1 is forced first, but cannot commit without server 2. PreVote keeps the terms
-        // equal, so that the longer log wins.
-        "option pre-vote on\nat 1400ms crash 2\nat 1500ms force members 1 2 on 1\n\
+        // Server 1 is forced first, but cannot commit without server 2.
+        "at 1400ms crash 2\nat 1500ms force members 1 2 on 1\n\
          at 3s force members 1 2 on 2\n",
     ] {
+        // PreVote keeps the terms equal, so that the longer log wins.
+        let steps = format!("option pre-vote on\n{steps}");
         for seed in 0..10 {
-            let (violations, values) = force_on_unequal_survivors(steps, seed);
+            let (violations, values) = force_on_unequal_survivors(&steps, seed);
             let is_lost = values != [Some("2".to_owned()), Some("2".to_owned())];
             let context = format!("seed {seed}: {steps}{violations:?} {values:?}");
             assert!(!is_lost && violations.is_empty(), "{context}");
