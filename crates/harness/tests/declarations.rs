@@ -96,7 +96,7 @@ fn an_ordered_connection_loses_messages_only_while_it_is_broken() {
 fn a_report_says_whether_the_failure_needs_a_duplicated_or_reordered_message() {
     let report = harness_for::<Counter<false>>().fuzz();
     assert_contains(&report, "appears to need a duplicated or reordered message");
-    assert_contains(&report, "a message from server");
+    assert_contains(&report, "a message from S");
 
     let report = harness_for::<Textbook<true>>().fuzz();
     assert!(!report.failure().unwrap().needs_disorder, "{report}");

@@ -146,7 +146,7 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
         .shrink_runs(0)
         .seeds(0..200)
         .fuzz();
-    assert_contains(&report, "expected responses to clients: a write on server");
+    assert_contains(&report, "expected responses to clients: a write on S");
     assert_contains(&report, r#"("a write on SN did not complete")"#);
 
     let loses_some_reads = Tampered {

@@ -126,7 +126,7 @@ fn other_violated_properties_are_each_listed_once() {
     let verdict = verdict_in(text, None);
     assert!(!verdict.holds);
     let message = verdict.failure.expect("what was seen").to_string();
-    for property in ["One Vote per Term: ", "Election Safety: servers 1 and 3"] {
+    for property in ["One Vote per Term: ", "Election Safety: S1 and S3"] {
         assert_eq!(
             message.matches(property).count(),
             1,

@@ -62,7 +62,7 @@ fn new_server_becomes_a_learner_and_then_a_voter() {
     for settings in [
         "at 0s add server",
         "at 1s add server\nclient pause 0ms",
-        "at 1s add server\noption protection signatures",
+        "at 1s add server\noption protection encryption",
         "at 1s add server\noption snapshots 5\noption chunk 8\nclient pause 10ms",
         "at 1s add server\noption catch-up off\noption poll-delay 1ms\noption apply 1ms",
         "at 1s add server\nthen set 4 -> all latency 40ms\nclient every 5ms",

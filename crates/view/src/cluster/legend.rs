@@ -512,7 +512,8 @@ mod tests {
     ];
 
     /// Scenarios that, together with the chapters, draw everything.
-    const SCENARIOS: [&str; 6] = [
+    const SCENARIOS: [&str; 7] = [
+        "servers 3\nat 0s cut 1 -> 2\nthen cut 2 -> 1\n",
         "servers 3\nlink 1 -> 2 loss 10%\nat 0s flap 2 -> 3 every 200ms up 60%\n",
         "servers 5\nmembers 1 2 3 learners 4\noption pre-vote on\nat 1ms campaign 1\nat 100ms pause 2\n\
          at 110ms cas x 1 2 to 1\nat 300ms resume 2\nat 400ms transfer 2\nat 600ms crash 2\n",
