@@ -157,6 +157,6 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
         .shrink_runs(0)
         .seeds(0..200)
         .fuzz();
-    assert_contains(&report, "expected responses to clients: a read on server");
+    assert_contains(&report, "expected responses to clients: a read on S");
     assert_contains(&report, r#"("a read on SN did not complete")"#);
 }

@@ -161,6 +161,7 @@ pub(super) mod tests {
     use raftworks_sim::Setting;
     use raftworks_view::app::branches::list::branches;
     use raftworks_view::app::share_link::encode;
+    use raftworks_view::t;
 
     use super::*;
 
