@@ -115,6 +115,7 @@ fn example(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return /connection refused.*similar lines/.test(document.querySelector('{TABLE}').innerText)"
     );
     browser.wait("the folded errors", &script)?;
+    browser.run("document.querySelector('[data-action=other-logs]').scrollIntoView()")?;
     browser.click("[data-action=other-logs]")?;
     browser
         .wait(
