@@ -121,7 +121,7 @@ mod quick {
 
         let reproduce = after(&report, "Reproduce:");
         let repeated = lab.expect(1, reproduce);
-        assert_says(&repeated, &["Input of server", "called from replica.go:"]);
+        assert_says(&repeated, &["Input of S", "called from replica.go:"]);
         lab.expect(0, "sed -i.old s/race-sends-in-later-term/none/ flaw.go");
         lab.expect(0, reproduce);
     }
