@@ -75,7 +75,7 @@ fn inputs(ui: &UiContext, current: CrdtParameters) -> Html {
     let sides =
         CrdtParameters::SIDES.map(|sides| (sides.to_owned(), CrdtParameters { sides, ..current }));
     let lengths = CrdtParameters::PARTITIONS_MS.map(|partition_ms| {
-        let label = i18n::duration(partition_ms * 1_000);
+        let label = t!("crdt-seconds", count = partition_ms / 1_000);
         (
             label,
             CrdtParameters {

@@ -1,10 +1,11 @@
 ## CRDT lab
 
 crdt-application = Application
-crdt-sides = Partition at 2 s
+crdt-sides = Partition at 2 s
 crdt-duration = Partition length
 crdt-latency = Network latency
 crdt-question = Does my application need consensus?
+crdt-seconds = { $count } s
 crdt-time = Time
 crdt-with-raft = With Raft
 crdt-with-crdts = With CRDTs
@@ -32,19 +33,19 @@ crdt-yes = yes
 crdt-no = no
 crdt-unknown = unknown
 crdt-app-bank = Bank account
-    .workload = The balance is 100 €. A client at S1 waits 2.6 s before each withdrawal of 80 €, and a client at S4 waits 3.2 s.
+    .workload = The balance is 100 €. A client at S1 waits 2.6 s before each withdrawal of 80 €, and a client at S4 waits 3.2 s.
     .value = Final balance
     .invariant = Never overdrawn
     .held = Neither system overdrew the account in this run.
     .lesson = Two CRDT replicas that have not heard from each other can both pay out. Merging makes them agree, but it cannot undo a withdrawal.
 crdt-app-likes = Like button
-    .workload = A client at each server sends a like every 300 to 600 ms.
+    .workload = A client at each server sends a like every 300 to 600 ms.
     .value = Likes
     .invariant = Every like counted
     .held = Both systems counted every like that they accepted.
     .lesson = Increments give the same total in any order, so a counter needs no consensus.
 crdt-app-seats = Theater seats
-    .workload = There are 100 seats. A client at each server tries to buy one every 400 to 700 ms.
+    .workload = There are 100 seats. A client at each server tries to buy one every 400 to 700 ms.
     .value = Unsold seats
     .invariant = No seat sold twice
     .held = Neither system sold a seat twice.
