@@ -9,7 +9,7 @@ choice-load = Load
 
 performance-median = At { $rate } requests/s, the median latency is { $median }.
 performance-overloaded = Of { $rate } requests/s, only { $completed } complete.
-performance-method = One client sends writes at random intervals, with up to 1,000 in flight. Its round trip to the leader counts too. Network and disk latencies vary by 20%, and nothing but the listed costs takes time. A load is sustained if 90% of it completes, and the median is at most three times that of the lowest load.
+performance-method = One client sends writes at random intervals, with up to 1,000 in flight. Its round trip to the leader counts too. Network and disk latencies vary by 20%, disk writes can overlap, and nothing but the listed costs takes time. A load is sustained if 90% of it completes, and the median is at most three times that of the lowest load.
 performance-some-runs = Only { $measured } of { $total } runs produced a measurement.
 
 load-knee = The cluster sustains { $rate } requests/s, but not { $next }.

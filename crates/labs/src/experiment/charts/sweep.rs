@@ -78,31 +78,39 @@ pub fn sweep_chart(
     }
     let lower = plot.line(|point| point.interval.0).into_iter();
     let upper = plot.line(|point| point.interval.1).into_iter();
-    drawing.path("doubt", &polyline(lower.chain(upper.rev()), true), None);
+    let band: Vec<Point> = lower.chain(upper.rev()).collect();
+    // Too few runs have no confidence interval, and an empty closed path is invalid.
+    if !band.is_empty() {
+        drawing.path("doubt", &polyline(band, true), None);
+    }
+
+    // The lines may coincide, so one is labeled slightly above its end and the other below.
     let lines = [
         (
             "curve",
             "name",
             plot.line(|point| point.p99.unwrap_or(f64::NAN)),
             t!("experiment-p99"),
+            -4.0,
         ),
         (
             "curve is-yours",
             "name is-yours",
             plot.line(|point| point.value),
             t!("experiment-p50"),
+            12.0,
         ),
     ];
     let needs_labels = points.iter().any(|point| point.p99.is_some());
-    for (line_class, label_class, line, label) in lines {
+    for (line_class, label_class, line, label, label_dy) in lines {
         drawing.path(line_class, &polyline(line.iter().copied(), false), None);
         for point in &line {
             drawing.circle("dot", *point, 4.0, None);
         }
-        if let Some(first) = line.first().filter(|_| needs_labels) {
+        if let Some(last) = line.last().filter(|_| needs_labels) {
             drawing.text(
                 label_class,
-                first.offset(-8.0, -12.0),
+                last.offset(9.0, label_dy),
                 LABEL_FONT,
                 Anchor::Start,
                 label,
