@@ -1,7 +1,7 @@
 //! A minimal fuzzer. It runs one random simulation per seed, counting up from a given seed, until a
-//! simulation fails or the time limit is reached.
+//! simulation fails or all seeds have run.
 //!
-//! Usage: `fuzzer FIRST-SEED SECONDS`. On a failure, prints the seed, the CPU time in seconds and
+//! Usage: `fuzzer FIRST-SEED COUNT`. On a failure, prints the seed, the CPU time in seconds and
 //! the name of the failure. Mutation testing builds this program against a mutated core, because it
 //! compiles faster than the full CLI.
 
@@ -18,13 +18,13 @@ fn main() -> ExitCode {
         .iter()
         .filter_map(|argument| argument.parse().ok())
         .collect();
-    let &[first_seed, seconds] = &numbers[..] else {
-        eprintln!("usage: fuzzer FIRST-SEED SECONDS");
+    let &[first_seed, count] = &numbers[..] else {
+        eprintln!("usage: fuzzer FIRST-SEED COUNT");
         return ExitCode::from(2);
     };
     std::panic::set_hook(Box::new(|_| {}));
     let start = ProcessTime::now();
-    for seed in first_seed.. {
+    for seed in first_seed..first_seed.saturating_add(count) {
         let outcome = catch_unwind(|| swarm::run(seed, &SwarmProfile::default()));
         let failure = match &outcome {
             Ok(outcome) => ShrinkTarget::from_swarm_result(outcome).map(ShrinkTarget::name),
@@ -34,9 +34,6 @@ fn main() -> ExitCode {
         if let Some(name) = failure {
             println!("{seed} {elapsed:.2} {name}");
             return ExitCode::SUCCESS;
-        }
-        if elapsed >= seconds as f64 {
-            break;
         }
     }
     ExitCode::SUCCESS

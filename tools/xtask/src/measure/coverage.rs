@@ -7,7 +7,7 @@ use crate::process::run;
 const CARGO_LLVM_COV: &str = "0.8.5";
 const OTHER_CRATES: &str = "/(crates|scenarios|fuzzer|registry|rustc|rustlib)/";
 
-/// Fuzzes for `COVERAGE_SECONDS` (60 by default), then prints the line coverage of each file of the
+/// Fuzzes `COVERAGE_SEEDS` seeds (3,000 by default), then prints the line coverage of each file of the
 /// core and the lines that were not reached.
 pub(crate) fn measure() -> TaskResult {
     let reason = "needed to measure coverage";
@@ -17,7 +17,7 @@ pub(crate) fn measure() -> TaskResult {
     }
     let name = "cargo-llvm-cov";
     let folder = tools::install_crate(name, CARGO_LLVM_COV, name, reason, &["--locked"])?;
-    let seconds = std::env::var("COVERAGE_SECONDS").unwrap_or_else(|_| "60".to_owned());
+    let seeds = std::env::var("COVERAGE_SEEDS").unwrap_or_else(|_| "3000".to_owned());
     let mut command = std::process::Command::new(folder.join(name));
     command.args([
         "llvm-cov",
@@ -31,5 +31,5 @@ pub(crate) fn measure() -> TaskResult {
     command.args(["--no-rustc-wrapper", "--no-default-ignore-filename-regex"]);
     command.args(["--ignore-filename-regex", OTHER_CRATES]);
     command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "1");
-    run(command.args(["--", "0", &seconds]))
+    run(command.args(["--", "0", &seeds]))
 }

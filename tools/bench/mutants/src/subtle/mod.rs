@@ -15,8 +15,10 @@ use catalog::{HandwrittenMutant, MUTANTS};
 
 use crate::project::{self, Outcome};
 
-/// CPU time limit for detecting one mutant.
-const TIME_LIMIT_SECONDS: u64 = 60;
+/// Number of seeds within which a mutant must be detected. They take one or two CPU minutes.
+const SEED_LIMIT: u64 = 20_000;
+/// CPU time after which a mutant is taken to loop forever.
+const HANG_SECONDS: u64 = 600;
 /// Share of the unseen mutants that the fuzzer must find.
 const REQUIRED_PERCENT: usize = 90;
 
@@ -198,14 +200,14 @@ fn build(root: &Path, folder: &Path) -> Outcome<PathBuf> {
 /// Fuzzes a mutant until a seed fails or time runs out. Returns an error if that seed also fails
 /// without the mutant.
 fn search(program: &Path, id: u32) -> Outcome<Option<Detection>> {
-    let text = fuzz(program, id, 0, TIME_LIMIT_SECONDS)?;
+    let text = fuzz(program, id, 0, SEED_LIMIT)?;
     let mut words = text.trim().splitn(3, ' ');
     let mut next = || words.next().unwrap_or_default();
     let (Ok(seed), Ok(seconds), failure) = (next().parse(), next().parse(), next().to_owned())
     else {
         return Ok(None);
     };
-    let control = fuzz(program, 0, seed, 0)?;
+    let control = fuzz(program, 0, seed, 1)?;
     if control.is_empty() {
         Ok(Some(Detection {
             seed,
@@ -221,10 +223,10 @@ fn search(program: &Path, id: u32) -> Outcome<Option<Detection>> {
 }
 
 /// Runs the fuzzer and returns its output: `SEED SECONDS FAILURE`, or nothing if all seeds passed.
-fn fuzz(program: &Path, id: u32, first: u64, seconds: u64) -> Outcome<String> {
+fn fuzz(program: &Path, id: u32, first: u64, count: u64) -> Outcome<String> {
     // A mutant may loop forever or allocate without bound.
-    let limit = seconds + 30;
-    let limited = format!("ulimit -t {limit}; ulimit -v 4000000; exec \"$0\" {first} {seconds}");
+    let limited =
+        format!("ulimit -t {HANG_SECONDS}; ulimit -v 4000000; exec \"$0\" {first} {count}");
     let output = Command::new("sh")
         .args(["-c", &limited])
         .arg(program)
@@ -234,6 +236,6 @@ fn fuzz(program: &Path, id: u32, first: u64, seconds: u64) -> Outcome<String> {
     if output.status.success() {
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     } else {
-        Ok(format!("{first} {limit} timeout"))
+        Ok(format!("{first} {HANG_SECONDS} timeout"))
     }
 }
