@@ -63,3 +63,12 @@ jobs:
       - if: matrix.step == 'logs'
         run: echo /opt/mamba/envs/clusters/bin >> "$GITHUB_PATH"
       - run: cargo xtask campaign --only "$STEP"
+      - name: Keep the surviving mutants and the fuzzer's results for review
+        if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: campaign-${{ strategy.job-index }}
+          path: |
+            target/mutants-*/mutants.out/*.txt
+            target/*.jsonl
+          if-no-files-found: ignore

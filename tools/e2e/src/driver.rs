@@ -108,7 +108,7 @@ impl WebDriver {
     fn spawn(&mut self, command: &mut Command) -> Result<&mut Child, String> {
         let process = command.stderr(Stdio::null()).spawn().map_err(|error| {
             let program = command.get_program().to_string_lossy();
-            format!("cannot start {program}: {error}; `cargo xtask test` installs it")
+            format!("cannot start {program}: {error}; the steps of `cargo xtask` install it")
         })?;
         self.processes.push(process);
         self.processes.last_mut().ok_or_else(String::new)

@@ -49,9 +49,28 @@ pub(crate) fn collect(program: &str, target: &str) -> TaskResult<String> {
         for author in package["authors"].as_array().into_iter().flatten() {
             let _ = writeln!(notices, "{}", author.as_str().unwrap_or_default());
         }
-        notices += &license_texts(&Path::new(field("manifest_path")).with_file_name(""))?;
+        let texts = license_texts(&Path::new(field("manifest_path")).with_file_name(""))?;
+        if texts.is_empty() {
+            notices += standard_terms(field("license"))
+                .ok_or_else(|| format!("{id} has no license file"))?;
+        }
+        notices += &texts;
     }
     Ok(notices)
+}
+
+/// Refers to the license files that accompany the notices, for a crate that ships none.
+fn standard_terms(license: &str) -> Option<&'static str> {
+    if license.contains("AND") {
+        return None;
+    }
+    if license.contains("Apache-2.0") {
+        return Some("\nCopyright its authors, and used under the terms in LICENSE-APACHE.\n");
+    }
+    if license.contains("MIT") {
+        return Some("\nCopyright its authors, and used under the terms in LICENSE-MIT.\n");
+    }
+    None
 }
 
 fn license_texts(folder: &Path) -> TaskResult<String> {
@@ -92,6 +111,11 @@ mod tests {
         for name in ["clap", "proptest", "raftworks-core"] {
             assert!(!notices.contains(&format!("==== {name} v")), "{name}");
         }
-        assert!(notices.contains("Permission is hereby granted"));
+        for notice in notices.split("\n==== ").skip(1) {
+            assert!(
+                notice.contains("\n---- ") || notice.contains("terms in LICENSE-"),
+                "{notice}"
+            );
+        }
     }
 }

@@ -71,7 +71,7 @@ pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<PathBuf> {
 /// Tests the tarball in `dist/` as a dependency of two projects: strict TypeScript without
 /// React's types, and a React app that is rendered in Node and then hydrated in Chromium.
 pub(crate) fn test() -> TaskResult {
-    playground::ensure_built()?;
+    playground::build()?;
     pack(None)?;
     let typescript =
         tools::npm_package("typescript", TYPESCRIPT, "needed to type-check the package");

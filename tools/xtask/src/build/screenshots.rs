@@ -32,7 +32,7 @@ pub(crate) fn run(arguments: &ShotsArguments) -> TaskResult {
 /// Fails if a screenshot of the README no longer matches the playground.
 pub(crate) fn check_readme() -> TaskResult {
     require_inter()?;
-    ensure_built()?;
+    build()?;
     run_command(end_to_end(Browser::Chromium)?.arg("check-readme"))
 }
 
@@ -42,5 +42,7 @@ fn require_inter() -> TaskResult {
     if output(Command::new("fc-list").args(["--quiet", "Inter"])).is_some() {
         return Ok(());
     }
-    require(&[linux_only(PATHS, "fonts-inter")])
+    require(&[linux_only(PATHS, "fonts-inter")]).map_err(|_| {
+        "cannot find the font Inter with fc-list; install Inter and Fontconfig".to_owned()
+    })
 }

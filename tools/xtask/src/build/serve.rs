@@ -11,7 +11,7 @@ use clap::Args;
 use crate::TaskResult;
 use crate::build::{bundles, site};
 use crate::install::tools;
-use crate::process::{copy_folder, format_command, run as run_command};
+use crate::process::{copy_folder, files_in, format_command, run as run_command};
 
 /// The folder of the development build. `dist/` is reserved for the optimized one.
 pub(crate) const SITE: &str = "target/serve";
@@ -65,8 +65,9 @@ pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
     println!("\nThe playground is at {url} (reload it after a change; Ctrl+C stops the server).");
     println!("Building the book in the meantime.\n");
     let served_book = Path::new(SITE).join("book");
-    let _ = std::fs::create_dir(&served_book);
-    let _ = std::fs::write(served_book.join("index.html"), BOOK_PLACEHOLDER);
+    if let Err(error) = write_placeholders(&served_book) {
+        println!("{error}");
+    }
     let has_book = site::book(Path::new(BOOK), Some(&url), None);
     match &has_book {
         Ok(()) => println!("\nThe playground is at {url} and the book is at {url}book/"),
@@ -104,6 +105,22 @@ fn trunk(subcommand: &str) -> TaskResult<Command> {
     command.args([subcommand, "--dist", SITE]);
     command.env("PATH", tools::for_playground(false)?.path);
     Ok(command)
+}
+
+/// Writes [`BOOK_PLACEHOLDER`] at the address of each page of the book.
+fn write_placeholders(book: &Path) -> TaskResult {
+    let mut sources = files_in("docs")?;
+    sources.retain(|file| file.extension() == Some("md".as_ref()));
+    let pages = sources
+        .iter()
+        .filter_map(|file| file.strip_prefix("docs").ok());
+    for page in pages.chain([Path::new("index")]) {
+        let file = book.join(page).with_extension("html");
+        std::fs::create_dir_all(file.parent().unwrap_or(book))
+            .and_then(|()| std::fs::write(&file, BOOK_PLACEHOLDER))
+            .map_err(|error| format!("{}: {error}", file.display()))?;
+    }
+    Ok(())
 }
 
 /// Bundles the npm packages if their sources have changed since `bundled_at`. A failure affects only

@@ -50,7 +50,7 @@ const BUILDS: [(&str, &str); 6] = [
 
 /// Builds every recipe and checks it in a browser.
 pub(crate) fn check() -> TaskResult {
-    playground::ensure_built()?;
+    playground::build()?;
     let absolute = |path: &Path| std::path::absolute(path).map_err(|error| error.to_string());
     let folder = absolute(&Path::new(DIST).join("recipes"))?;
     let _ = std::fs::remove_dir_all(&folder);

@@ -24,6 +24,12 @@ pub(crate) const CURL: Prerequisite = required(&["curl"], "curl", "run `brew ins
 pub(crate) const NPM: Prerequisite = required(&["npm"], "npm", "run `brew install node`");
 pub(crate) const PYTHON: Prerequisite =
     required(&["python3"], "python3", "run `brew install python`");
+/// The part of Python that Debian packages separately. It has no program to look for.
+pub(crate) const PYTHON_VENV: Prerequisite = required(
+    &["python3-venv", "/usr/share/doc/python3-venv/copyright"],
+    "python3-venv",
+    "run `brew install python`",
+);
 
 /// Chromium or Chrome, in the places where its driver looks for it.
 pub(crate) const CHROMIUM: Prerequisite = optional(

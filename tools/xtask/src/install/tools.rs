@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
+use crate::install::prerequisites::{PYTHON_VENV, require};
 use crate::install::trunk;
 use crate::install::trunk::TRUNK;
 use crate::process::{cargo, output, run};
@@ -154,6 +155,9 @@ pub(crate) fn python(packages: &[&str], reason: &str) -> TaskResult<PathBuf> {
         return Ok(folder);
     }
     println!("Installing {}: {reason}.", packages.join(", "));
+    if output(Command::new("python3").args(["-c", "import ensurepip"])).is_none() {
+        require(&[PYTHON_VENV])?;
+    }
     run(Command::new("python3").args(["-m", "venv"]).arg(&root))?;
     let mut install = Command::new(folder.join("python"));
     run(install

@@ -76,7 +76,7 @@ pub(crate) fn generated(options: &[String]) -> TaskResult {
         Some(0) => Ok(()),
         // Some mutants do not change behavior, so a survivor needs a review and is no failure.
         Some(EXIT_MISSED | EXIT_TIMEOUT) => {
-            println!("Compare target/mutants.out/missed.txt with core/tests/MUTANTS.md.");
+            println!("Compare the missed mutants with core/tests/MUTANTS.md.");
             Ok(())
         }
         _ => Err(format!("failed: {line}")),

@@ -9,7 +9,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use super::browser_tests;
 use super::steps::{self, Selection, Step};
 use crate::TaskResult;
-use crate::build::{npm_package, screenshots, serve, site};
+use crate::build::{npm_package, playground, screenshots, serve, site};
 use crate::ci::{adapters, embedding_guide, fuzz_deployment, release, reproducible};
 use crate::install::browsers::Browser::{Chromium, Firefox, Webkit};
 use crate::install::prerequisites::{GO, PROTOC, PYTHON};
@@ -259,6 +259,7 @@ fn shards(
 }
 
 fn firefox() -> TaskResult {
+    playground::build()?;
     site::build_for_tests()?;
     browser_tests::on_site(Firefox, "behavior")
 }
@@ -353,7 +354,10 @@ fn unseen_mutants() -> TaskResult {
 }
 
 fn mutants(shard: Shard) -> TaskResult {
-    mutants::generated(&[format!("--shard={}/{}", shard.index, shard.count)])
+    mutants::generated(&[
+        format!("--shard={}/{}", shard.index, shard.count),
+        format!("--output=target/mutants-{}", shard.index),
+    ])
 }
 
 #[cfg(test)]
