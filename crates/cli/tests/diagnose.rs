@@ -63,7 +63,7 @@ fn time_range_selects_lines() {
     assert!(headline(&[]).contains("deposed the leader"));
     assert_eq!(
         headline(&["--until", "12:38:20"]),
-        "These logs show that m1 led."
+        "These logs show that m1 led. Requests may still have failed."
     );
     let before = headline(&["--until", "2026-12-27T13:38:45+01:00"]);
     assert!(before.contains("m2 kept campaigning"), "{before}");

@@ -334,7 +334,9 @@ fn only_the_end_of_an_endless_election_is_kept() {
     file.finish().expect("a file");
     let report = diagnose(reader.finish().expect("a log"));
     assert!(
-        report.elections[0].text.ends_with("campaigned 70000 times"),
+        report.elections[0]
+            .text
+            .ends_with("campaigned at least 70000 times"),
         "{report}"
     );
     assert!(

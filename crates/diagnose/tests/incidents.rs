@@ -551,3 +551,34 @@ fn transfer_is_an_event_in_the_log_of_the_old_leader() {
         );
     }
 }
+
+#[test]
+fn killed_member_is_drawn_like_one_without_a_log() {
+    let lanes = |logs: &Logs| -> Vec<String> {
+        let svg = logs.report().svg(800);
+        let lanes = svg.split('<').filter(|tag| tag.contains("fill-link"));
+        lanes.map(str::to_owned).collect()
+    };
+    let logs = Logs::fixture("logs/nomad-three-killed");
+    assert_eq!(lanes(&logs).len(), 5);
+    assert_eq!(lanes(&logs), lanes(&logs.only(4)));
+}
+
+#[test]
+fn tls_errors_are_marked_for_each_member_from_its_first() {
+    let report = Logs::fixture("logs/etcd-cert-renewed").report();
+    let evidence = &report.findings[0].evidence;
+    for first in ["m1.log:431", "m2.log:76", "m3.log:82"] {
+        assert!(
+            evidence.iter().any(|quote| quote.position() == first),
+            "{report}"
+        );
+    }
+    assert_eq!(report.svg(800).matches("connections fail").count(), 3);
+}
+
+#[test]
+fn follower_cannot_show_that_a_transfer_was_planned() {
+    let report = Logs::fixture("logs/etcd-transfer-bystander").report();
+    assert!(report.findings.is_empty() && !report.is_healthy, "{report}");
+}

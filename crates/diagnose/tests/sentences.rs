@@ -33,7 +33,7 @@ fn recordings_are_described_in_these_words() {
         ),
         (
             "consul-rolling-new-addresses",
-            "m1 kept campaigning while m2 had a leader.",
+            "m1 kept campaigning while m2 believed it had a leader.",
         ),
         (
             "consul-rolling-new-addresses",
@@ -257,4 +257,36 @@ fn narrow_picture_labels_the_longest_gap_and_tells_names_apart() {
     });
     let svg = Logs::of(&[&first, &second]).report().svg(340);
     assert!(svg.contains("-1\u{2026}<") && svg.contains("-2\u{2026}<"));
+}
+
+#[test]
+fn counts_allow_for_the_election_of_vault_init() {
+    // With that election, m1 campaigned four times and won three times.
+    assert_says(
+        &Logs::fixture("logs/vault-unsealed-late"),
+        "m1 campaigned at least 3 times and won at least twice",
+    );
+}
+
+#[test]
+fn refused_vote_shows_only_what_the_voter_believed() {
+    // The leader had stepped down 5 s before the last refusal.
+    assert_says(
+        &Logs::fixture("logs/consul-stale-leader"),
+        "while m3 believed it had a leader.",
+    );
+}
+
+#[test]
+fn steady_leader_does_not_imply_that_requests_succeeded() {
+    // In each of these, all writes failed for about 20 s.
+    for (folder, quote) in [
+        ("logs/consul-mtu", "i/o timeout"),
+        ("logs/etcd-quota", "alarm NOSPACE"),
+        ("logs/vault-audit", "failed to audit"),
+    ] {
+        let logs = Logs::fixture(folder);
+        assert_says(&logs, "led. Requests may still have failed.");
+        assert_says(&logs, quote);
+    }
 }

@@ -138,6 +138,8 @@ pub(super) fn headline(
         clauses.push(found.text.clone());
     } else if !leadership.is_orderly {
         clauses.push("No known cause was recognized".to_owned());
+    } else if leadership.ends_with_leader {
+        clauses.push("Requests may still have failed".to_owned());
     }
     let sentences: Vec<String> = clauses.iter().map(|clause| sentence(clause)).collect();
     sentences.join(" ")

@@ -426,12 +426,8 @@ impl Canvas<'_> {
             if lane.lacks_log {
                 self.text(20.0, y + 21.0, "no lines", MUTED, "");
             }
-            self.bar(
-                (self.left, self.right),
-                y,
-                if lane.lacks_log { 1.0 } else { 4.0 },
-                &fill(LINK),
-            );
+            // Only a guide for the eye: a killed process logs nothing, so none is drawn as running.
+            self.bar((self.left, self.right), y, 1.0, &fill(LINK));
             let mut drawn = BTreeSet::new();
             for &span in &lane.outages {
                 if let Some(extent) = self
@@ -556,7 +552,7 @@ impl Canvas<'_> {
     fn legend(&mut self) -> f64 {
         let (mut x, mut y) = (20.0, self.bottom + 48.0);
         for (item, text) in [
-            "leader (one color per term)",
+            "leader",
             self.picture.gap_label,
             "unknown",
             "campaign",

@@ -270,14 +270,7 @@ fn periods(incident: &Incident<'_>) -> Vec<Period> {
 
         if ends_unseen(incident, tenure) {
             order = order.max(tenure.last_line.order);
-            let unknown = period(index, tenure.last_line, "unknown");
-            periods.push((
-                order,
-                Period {
-                    is_unknown: true,
-                    ..unknown
-                },
-            ));
+            periods.push((order, unknown_period(index, tenure.last_line)));
         }
     }
 
@@ -302,14 +295,7 @@ fn periods(incident: &Incident<'_>) -> Vec<Period> {
         if gap.end.kind == Kind::Leader && gap.end.peer.is_some() && !is_listed {
             periods.push((gap.end.order, leader_period(index, gap.end, gap.end.term)));
         } else if !is_listed && !gap.is_open {
-            let unknown = period(index, gap.end, "unknown");
-            periods.push((
-                gap.end.order,
-                Period {
-                    is_unknown: true,
-                    ..unknown
-                },
-            ));
+            periods.push((gap.end.order, unknown_period(index, gap.end)));
         }
     }
     periods.sort_by_key(|(order, _)| *order);
@@ -324,6 +310,13 @@ fn period(index: &Index<'_>, start: &Observation, text: &str) -> Period {
         text: escape(text),
         duration: None,
         start: quote(index, start),
+    }
+}
+
+fn unknown_period(index: &Index<'_>, start: &Observation) -> Period {
+    Period {
+        is_unknown: true,
+        ..period(index, start, "unknown")
     }
 }
 
@@ -371,7 +364,7 @@ fn ends_unseen(incident: &Incident<'_>, tenure: &Tenure<'_>) -> bool {
     is_final || known_us.is_some_and(|us| us - tenure.until_us > index.us(ELECTION))
 }
 
-/// Counts the campaigns of each member.
+/// Counts the campaigns of each member. Some lines are left out, so these are lower bounds.
 fn elections(incident: &Incident<'_>) -> Vec<Entry> {
     let index = &incident.index;
     let mut entries = Vec::new();
@@ -386,14 +379,15 @@ fn elections(incident: &Incident<'_>) -> Vec<Entry> {
             continue;
         };
 
-        let mut text = format!("{} campaigned {}", index.name(member), times(rounds.len()));
+        let name = index.name(member);
+        let mut text = format!("{name} campaigned at least {}", times(rounds.len()));
         let wins = index
             .own_after(first.line)
             .iter()
             .filter(|line| line.kind == Kind::Elected)
             .count();
         if wins > 0 {
-            text = format!("{text} and won {}", times(wins));
+            text = format!("{text} and won at least {}", times(wins));
         }
         entries.push(entry(index, first.line, &text));
     }

@@ -2,7 +2,9 @@
 //!
 //! An error does not tell which side is at fault, so each sentence names both.
 
-use super::FindingKind::{self, CutLink, CutOff, LateVotes, NoAnswer, Refused, SlowDisk, Stalled};
+use super::FindingKind::{
+    self, CutLink, CutOff, LateVotes, NoAnswer, Refused, Rejected, SlowDisk, Stalled,
+};
 use super::{Findings, Occurrence};
 use crate::incident::index::window;
 use crate::incident::windows::{DETECTION, ERROR_INTERVAL_US, NEARBY_US};
@@ -26,18 +28,19 @@ pub(super) fn rejections<'a>(incident: &Incident<'a>, findings: &mut Findings<'a
             .filter(|line| error != ConnectionError::Dns || !is_expected(incident, line))
             .collect();
         for burst in bursts(&lines, NEARBY_US) {
-            if let [first, .., last] = *burst {
+            if burst.len() > 1 {
                 let writers: MemberSet = burst.iter().map(|line| line.member).collect();
+                let mut evidence = Vec::new();
+                for writer in writers.iter() {
+                    let mut own = burst.iter().copied().filter(|line| line.member == writer);
+                    evidence.extend(own.next());
+                    evidence.extend(own.next_back());
+                }
                 let text = format!(
                     "{} logged {reason} on connections to peers",
                     index.names(writers)
                 );
-                findings.push(Occurrence::new(
-                    FindingKind::Rejected,
-                    writers,
-                    vec![first, last],
-                    text,
-                ));
+                findings.push(Occurrence::new(Rejected, writers, evidence, text));
             }
         }
     }

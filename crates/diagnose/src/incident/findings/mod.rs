@@ -57,7 +57,7 @@ pub enum FindingKind {
     CutOff,
     /// A member kept campaigning, and a follower logged its requests, but not the leader.
     CutLink,
-    /// A member kept campaigning while a voter had a leader.
+    /// A member kept campaigning while a voter believed it had a leader.
     NoHeartbeats,
     /// Connections to a member were refused.
     Refused,

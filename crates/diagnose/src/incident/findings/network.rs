@@ -146,7 +146,7 @@ pub(super) fn refusals<'a>(incident: &Incident<'a>, findings: &mut Findings<'a>)
                 && !findings.has(&kinds, member, first.at_us - ERROR_INTERVAL_US, last.at_us)
             {
                 let text = format!(
-                    "{name} kept campaigning while {} had a leader",
+                    "{name} kept campaigning while {} believed it had a leader",
                     index.name(first.member)
                 );
                 findings.push(Occurrence::new(
