@@ -6,7 +6,8 @@
 //!
 //! - A commit answers no client until the leader has stored and applied the entry. So it does not
 //!   count while the leader's disk is stuck or lacks earlier commits, and does not end an outage
-//!   while earlier commits are unapplied.
+//!   while earlier commits are unapplied. Applying a no-op does not count while later commits are
+//!   unapplied.
 //! - Waiting for the retry of a write that has already been applied starts no outage.
 //! - Another implementation does not report acknowledged heartbeats. If its leader has nothing to
 //!   commit, being connected to a working quorum is enough.
@@ -182,7 +183,10 @@ impl Downtime {
             self.last_commit = now;
         }
 
-        let has_changed = intervened || epoch != self.epoch;
+        let has_lost_follower = notes
+            .iter()
+            .any(|(_, note)| matches!(note, Note::FollowerRegressed { .. }));
+        let has_changed = intervened || has_lost_follower || epoch != self.epoch;
         self.epoch = epoch;
         if let Some((id, last_progress)) = self.serving {
             let leader = &world.hosts()[host_index(id)];
@@ -274,7 +278,8 @@ impl Downtime {
         }
 
         // Only an entry of the leader's own term shows that it can commit (§5.4.2).
-        let has_applied = (new.term, new.applied) > (old.term, old.applied);
+        let has_applied =
+            (new.term, new.applied) > (old.term, old.applied) && !has_backlog_after_noop(leader);
         // Followers alone can form a quorum, but a leader whose own disk is stuck applies nothing.
         let has_committed = (new.term, new.committed) > (old.term, old.committed)
             && node.log().term_at(new.committed) == Some(new.term)
@@ -384,6 +389,15 @@ fn is_leader_commit(note: &Note) -> bool {
 fn applied(host: &Host) -> (Term, Index) {
     let index = host.node().last_applied();
     (host.node().log().term_at(index).unwrap_or_default(), index)
+}
+
+/// Returns whether `leader` has last applied a no-op, which answers no client, and later commits
+/// still wait for its state machine.
+fn has_backlog_after_noop(leader: &Host) -> bool {
+    let node = leader.node();
+    let last_applied = node.log().get(node.last_applied());
+    node.last_applied() < node.commit_index()
+        && last_applied.is_some_and(|entry| matches!(entry.payload, Payload::Noop))
 }
 
 /// Returns whether every unapplied entry of `leader` repeats a command that it has applied, and its

@@ -110,3 +110,18 @@ fn commits_that_pile_up_behind_the_leaders_disk_are_no_progress() {
         outages("client every 20ms outstanding 1000 timeout 10s; at 1s disk 1 latency 1min");
     assert!(matches!(found[..], [(1_000..1_100, None)]), "{found:?}");
 }
+
+#[test]
+fn replies_from_followers_that_lost_entries_end_no_outage() {
+    for load in ["", "client pause 50ms; "] {
+        let wipe = |ids| outages(&format!("{load}at 1s wipe {ids}; then restart {ids}"));
+        assert_eq!(wipe("2 3"), [(1_000, None)], "{load}");
+        assert_eq!(wipe("2"), [], "{load}");
+    }
+}
+
+#[test]
+fn applying_a_noop_ends_no_outage_while_writes_wait() {
+    let found = outages("client pause 50ms; option apply 3s");
+    assert!(matches!(found[..], [(0..200, None)]), "{found:?}");
+}

@@ -87,7 +87,9 @@ impl<'a> QuorumAnalysis<'a> {
     /// Returns whether `leader` is a running leader that can commit client writes.
     pub fn can_commit(&self, leader: &Host) -> bool {
         // A server in a later term rejects the leader's entries.
-        let accepts_leader = |host: &Host| host.node().term() <= leader.node().term();
+        let accepts_leader = |host: &Host| {
+            host.node().term() <= leader.node().term() && !Self::has_lost_entries(leader, host)
+        };
         let stores = |id| {
             self.can_contribute(leader.id(), id, Contribution::Store)
                 && self.world.host(id).is_some_and(accepts_leader)
@@ -96,6 +98,26 @@ impl<'a> QuorumAnalysis<'a> {
         let accepts = leader.disk().state() != DiskState::Full;
         let runs = leader.is_leader() && !leader.is_paused();
         runs && accepts && leader.node().configuration().missing(stores).is_empty()
+    }
+
+    /// Returns whether `follower` has lost entries that it had acknowledged to `leader`, even if
+    /// the leader has not noticed yet.
+    pub fn has_lost_entries(leader: &Host, follower: &Host) -> bool {
+        let Some(progress) = leader.node().follower(follower.id()) else {
+            return false;
+        };
+        if progress.mode == Mode::Regressed {
+            return true;
+        }
+
+        // A log can also look short because another implementation does not report it, a later
+        // leader has truncated it, or the acknowledgement was forged.
+        let node = follower.node();
+        follower.is_up()
+            && node.as_core().is_some()
+            && node.term() <= leader.node().term()
+            && follower.lost_data_in().is_some()
+            && node.log().last().index < progress.match_index
     }
 
     /// Returns whether `server` can vote for `from` or store its entries. The two may be the same

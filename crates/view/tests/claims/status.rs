@@ -373,10 +373,10 @@ fn has_fault(world: &ScenarioWorld, id: ServerId, fault: ServerFault) -> bool {
         ServerFault::Regressed => world.hosts().iter().any(|leader| {
             let is_member = leader.node().configuration().contains(id);
             is_member
-                && leader
-                    .node()
-                    .follower(id)
-                    .is_some_and(|progress| progress.mode == Mode::Regressed)
+                && leader.node().follower(id).is_some_and(|progress| {
+                    progress.mode == Mode::Regressed
+                        || progress.match_index > node.log().last().index
+                })
         }),
         ServerFault::Slow => host.slow_us() > 0,
         ServerFault::Clock => !host.clock().is_steady(world.now()),

@@ -20,7 +20,7 @@
 mod undo;
 
 use crate::ScenarioWorld;
-use raftworks_core::{Mode, ServerId};
+use raftworks_core::ServerId;
 use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{DiskState, Host, Link, LinkSettings, Rule, ServerOverride};
@@ -58,7 +58,7 @@ pub enum ServerFault {
     DiskLying,
     /// The leader's log has reached its configured limit.
     LogFull,
-    /// The server has lost entries that it had acknowledged, so the leader no longer counts it.
+    /// The server has lost entries that it had acknowledged, so the leader cannot count on it.
     Regressed,
     /// The server is slow to process its inputs.
     Slow,
@@ -182,10 +182,7 @@ fn server_has_fault(
         ServerFault::LogFull => {
             host.is_leader() && node.log().len() >= node.config().max_log_entries
         }
-        ServerFault::Regressed => authority
-            .node()
-            .follower(host.id())
-            .is_some_and(|progress| progress.mode == Mode::Regressed),
+        ServerFault::Regressed => QuorumAnalysis::has_lost_entries(authority, host),
         ServerFault::Slow => host.slow_us() > 0,
         ServerFault::Clock => !host.clock().is_steady(world.now()),
         ServerFault::Removed => {
