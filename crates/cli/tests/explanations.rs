@@ -194,6 +194,46 @@ fn faults_that_change_during_an_outage_have_their_times() {
 }
 
 #[test]
+fn lost_entries_are_stated_before_the_leader_notices() {
+    let output = explain("servers 3; until 3s; at 1ms timeout 1; at 1s wipe 2 3; then restart 2 3");
+    let outage = "1.000 s to the end (2.000 s so far): S2 and S3 have lost entries";
+    assert_says(&output, &[outage]);
+}
+
+#[test]
+fn adjacent_outages_are_reported_as_one() {
+    let report = explain_json(
+        "servers 3; until 5s; at 10ms timeout 1; client pause 50ms; at 1s disk 1 latency 800ms",
+    );
+    let outages = report["explanation"]["outages"].as_array().unwrap();
+    assert!(outages.len() > 1, "{report}");
+    for pair in outages.windows(2) {
+        assert_ne!(pair[0]["end_us"], pair[1]["start_us"]);
+    }
+}
+
+#[test]
+fn healed_partition_states_no_missing_quorum() {
+    let output =
+        explain("servers 3; until 3s; at 1ms timeout 1; at 1s partition 1 | 2 | 3; at 2s heal");
+    let phrases = [
+        "are isolated. S1 leads without a quorum.",
+        "2.000 s  No fault is active.\n",
+    ];
+    assert_says(&output, &phrases);
+}
+
+#[test]
+fn printed_length_is_the_difference_between_the_printed_times() {
+    let output = explain("servers 3; until 2s; at 1500900us crash all");
+    let phrases = [
+        "unavailable for 500 ms,",
+        "1.500 s to the end (500 ms so far)",
+    ];
+    assert_says(&output, &phrases);
+}
+
+#[test]
 fn tolerated_faults_are_no_downtime() {
     let output =
         explain("servers 3; until 2s; at 1ms timeout 1; at 1s crash 3; then write x=1 to 1");

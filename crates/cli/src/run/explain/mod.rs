@@ -140,12 +140,12 @@ impl Explanation {
     }
 
     fn add_downtime(&mut self, history: &RunHistory, impact: &ImpactReport) {
-        self.headline = text::headline(impact);
         self.downtime_us = Some(impact.downtime_us());
         for &outage in &impact.outages {
             self.outages
                 .push(OutageReport::new(history, outage, impact.until));
         }
+        self.headline = text::headline(&self.outages);
     }
 
     fn add_counterexample(&mut self, run: &Run) {

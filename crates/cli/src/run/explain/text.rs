@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use raftworks_scenario::analysis::action_impact::ImpactReport;
-use raftworks_sim::{ServerId, Time};
+use raftworks_sim::ServerId;
 use raftworks_view::describe::servers;
 use raftworks_view::explain::news::describe_step_down;
 use raftworks_view::explain::run_history::{ElectionSeries, Tenure, TenureEnd};
@@ -19,15 +18,18 @@ pub(super) const NOT_MEASURED: &str =
 /// Number of lines that are kept at each end of a long list.
 const KEPT_LINES: usize = 6;
 
+/// The shortest duration that is printed in whole milliseconds.
+const WHOLE_MILLISECONDS_FROM_US: u64 = 10_000;
+
 /// Sums up the outages. Every run has one before its first commit, so that one is stated apart.
-pub(super) fn headline(impact: &ImpactReport) -> String {
-    let (startup_us, later) = match &impact.outages[..] {
-        [first, later @ ..] if first.start == Time(0) => (first.length_us(impact.until), later),
+pub(super) fn headline(outages: &[OutageReport]) -> String {
+    let (startup_us, later) = match outages {
+        [first, later @ ..] if first.start_us == 0 => (printed_length_us(first), later),
         all => (0, all),
     };
     let startup = duration(startup_us);
-    let ongoing = impact.ongoing_outage();
-    if later.is_empty() && ongoing.is_some() {
+    let is_ongoing = outages.last().is_some_and(|last| last.end_us.is_none());
+    if later.is_empty() && is_ongoing {
         return format!("Writes were unavailable for the whole run of {startup}.");
     }
     if later.is_empty() {
@@ -36,13 +38,13 @@ pub(super) fn headline(impact: &ImpactReport) -> String {
         );
     }
 
-    let mut total = duration(impact.downtime_us() - startup_us);
+    let mut total = duration(later.iter().map(printed_length_us).sum());
     if later.len() > 1 {
         total = format!("{total} in {} outages", later.len());
     }
     let mut headline =
         format!("Writes were unavailable for {total}, and for {startup} at startup.");
-    if ongoing.is_some() {
+    if is_ongoing {
         headline.push_str(" They were still unavailable at the end.");
     }
     headline
@@ -150,7 +152,7 @@ impl Explanation {
 
 fn outage_lines(outage: &OutageReport) -> Vec<String> {
     let start = time(outage.start_us);
-    let length = duration(outage.duration_us);
+    let length = duration(printed_length_us(outage));
     let period = match outage.end_us {
         Some(end_us) => format!("{start} to {} ({length})", time(end_us)),
         None => format!("{start} to the end ({length} so far)"),
@@ -170,6 +172,17 @@ fn outage_lines(outage: &OutageReport) -> Vec<String> {
             .map(|line| format!("  {line}")),
     );
     lines
+}
+
+/// Returns the difference between the printed limits of `outage`, which are whole milliseconds, so
+/// that the numbers add up. An outage that is too short for that precision keeps its exact length.
+fn printed_length_us(outage: &OutageReport) -> u64 {
+    if outage.duration_us < WHOLE_MILLISECONDS_FROM_US {
+        return outage.duration_us;
+    }
+    let start_ms = outage.start_us / 1_000;
+    let end_ms = (outage.start_us + outage.duration_us) / 1_000;
+    (end_ms - start_ms) * 1_000
 }
 
 fn sentences(conditions: &ConditionsReport) -> String {

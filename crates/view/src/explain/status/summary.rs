@@ -5,7 +5,7 @@ use raftworks_check::downtime::Downtime;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault};
 use raftworks_scenario::analysis::leadership::{acting_leader, is_available};
-use raftworks_sim::world::availability::QuorumAnalysis;
+use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Role, ServerId, Time};
 
 use super::Claim;
@@ -36,6 +36,11 @@ pub(super) fn summarize(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summar
 /// transfer blocks writes.
 pub(crate) fn obstacles(world: &ScenarioWorld, faults: &[ActiveFault]) -> Vec<Claim> {
     let cluster = Cluster::new(world, faults);
+    // Such a leader is about to be deposed, and no fault would account for its missing quorum.
+    if cluster.leader_reaches_later_term() {
+        return Vec::new();
+    }
+
     let mut claims = vec![cluster.leadership()];
     claims.extend(cluster.quorum_arithmetic());
     claims.retain(|claim| match claim {
@@ -149,6 +154,19 @@ impl<'a> Cluster<'a> {
         let node = leader.node();
         let has_committed = node.log().term_at(node.commit_index()) == Some(node.term());
         !has_committed && leader.accepts_writes() && self.outage_length().is_none()
+    }
+
+    /// Returns whether the leader is connected to a working voter in a later term.
+    fn leader_reaches_later_term(&self) -> bool {
+        let Some(leader) = self.leader else {
+            return false;
+        };
+        let analysis = QuorumAnalysis::new(self.world);
+        running(self.world).any(|host| {
+            host.node().term() > leader.node().term()
+                && self.configuration.is_voter(host.id())
+                && analysis.can_contribute(leader.id(), host.id(), Contribution::Store)
+        })
     }
 
     /// States who leads.
