@@ -7,6 +7,22 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Expected, ParseError, Scenario};
 
+/// The words that start a parameter of a `client` line.
+const CLIENT_PARAMETERS: [&str; 12] = [
+    "pause",
+    "every",
+    "outstanding",
+    "start",
+    "timeout",
+    "near",
+    "keys",
+    "reads",
+    "cas",
+    "retry",
+    "duplicate",
+    "abandon",
+];
+
 /// A scenario with some settings overridden.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ScenarioVariant {
@@ -94,6 +110,36 @@ fn most_similar_client(lines: &[&str], client: &str) -> Option<usize> {
     })
 }
 
+/// Returns the line `client`, completed with the parameters of `original` that it leaves open.
+fn inherit_parameters(client: &str, original: &str) -> String {
+    let mut parameters = client_parameters(client);
+    let mut replaced: Vec<&str> = parameters.iter().map(|words| words[0]).collect();
+
+    // A client is either a closed loop or an open one.
+    if replaced.contains(&"pause") {
+        replaced.extend(["every", "outstanding"]);
+    } else if replaced.contains(&"every") {
+        replaced.push("pause");
+    }
+
+    let inherited = client_parameters(original).into_iter();
+    parameters.extend(inherited.filter(|words| !replaced.contains(&words[0])));
+
+    // `outstanding` is only valid after `every`.
+    parameters.sort_by_key(|words| words[0] == "outstanding");
+    format!("client {}", parameters.concat().join(" "))
+}
+
+/// Splits a `client` line into the words of each parameter.
+fn client_parameters(line: &str) -> Vec<Vec<&str>> {
+    let code = line.split('#').next().unwrap_or_default();
+    let words: Vec<&str> = code.split_whitespace().skip(1).collect();
+    words
+        .chunk_by(|_, next| !CLIENT_PARAMETERS.contains(next))
+        .map(<[_]>::to_vec)
+        .collect()
+}
+
 fn is_client(line: &str) -> bool {
     first_word(line) == Some("client")
 }
@@ -146,13 +192,31 @@ impl SweepParameter {
         })
     }
 
-    /// Returns a variant of the scenario `text` for each value.
+    /// Returns a variant of the scenario `text` for each value. A swept client keeps its other
+    /// parameters.
     pub fn variants(&self, text: &str) -> Result<Vec<ScenarioVariant>, OverrideError> {
         // Every value must replace the same client, so the line without a value selects it.
         let name = self.name();
-        self.lines()
-            .map(|line| ScenarioVariant::replacing(text, &name, &line))
-            .collect()
+        let lines: Vec<&str> = text.lines().collect();
+        let pattern = name.split(';').find(|statement| is_client(statement));
+        let original = pattern.and_then(|pattern| most_similar_client(&lines, pattern));
+
+        let mut variants = Vec::new();
+        for line in self.lines() {
+            let client = line.split(';').find(|statement| is_client(statement));
+            let overrides = match client.zip(original) {
+                Some((client, index)) => {
+                    line.replacen(client, &inherit_parameters(client, lines[index]), 1)
+                }
+                None => line.clone(),
+            };
+            let variant = ScenarioVariant::replacing(text, &name, &overrides)?;
+            variants.push(ScenarioVariant {
+                name: line,
+                ..variant
+            });
+        }
+        Ok(variants)
     }
 }
 
@@ -193,6 +257,26 @@ mod tests {
         for (value, variant) in sweep.values.iter().zip(sweep.variants(text).unwrap()) {
             let expected = Scenario::parse(&text.replace("9ms", value)).unwrap();
             assert_eq!(*variant.scenario, expected);
+        }
+    }
+
+    #[test]
+    fn a_swept_client_keeps_its_other_parameters() {
+        let open = "every 9ms outstanding 500";
+        for (original, swept, expected) in [
+            (open, "every 1ms,2ms", "every 1ms outstanding 500"),
+            (open, "outstanding 1,2", "every 9ms outstanding 1"),
+            (open, "pause 1ms,2ms", "pause 1ms"),
+            (
+                "pause 9ms reads 5% stale # near 2",
+                "every 1ms,2ms",
+                "every 1ms reads 5% stale",
+            ),
+        ] {
+            let sweep = SweepParameter::parse(&format!("client {swept}")).unwrap();
+            let variants = sweep.variants(&format!("client {original}")).unwrap();
+            let expected = Scenario::parse(&format!("client {expected}")).unwrap();
+            assert_eq!(*variants[0].scenario, expected);
         }
     }
 
