@@ -189,7 +189,7 @@ fn bench_draws_charts() {
 }
 
 #[test]
-fn bench_finds_the_maximum_load() {
+fn bench_finds_the_knee() {
     // Applying an entry takes 10 ms, which allows 100 requests per second.
     let file = empty_temp_dir("load").join("slow.raft");
     std::fs::write(&file, "servers 3\nuntil 2s\noption apply 10ms\n").unwrap();
@@ -199,11 +199,10 @@ fn bench_finds_the_maximum_load() {
         .lines()
         .map(|line| serde_json::from_str(line).unwrap())
         .collect();
-    let rate = levels[0]["max_requests_per_second"].as_u64().unwrap();
+    let highest = levels.iter().rfind(|level| level["below_knee"] == true);
+    let rate = highest.unwrap()["requests_per_second"].as_u64().unwrap();
     assert!([50, 100].contains(&rate), "{rate}");
-    let highest = levels.iter().rfind(|level| level["sustained"] == true);
-    assert_eq!(highest.unwrap()["requests_per_second"], rate);
-    assert_eq!(levels.last().unwrap()["sustained"], false);
+    assert_eq!(levels.last().unwrap()["below_knee"], false);
     let csv = stdout(&raftworks(&[&load[..], &["--csv"]].concat()));
     assert_eq!(csv.lines().count(), 1 + levels.len(), "{csv}");
     let dead = empty_temp_dir("dead").join("dead.raft");

@@ -9,11 +9,13 @@ choice-load = Load
 
 performance-median = At { $rate } requests/s, the median latency is { $median }.
 performance-overloaded = Of { $rate } requests/s, only { $completed } complete.
-performance-method = One client sends writes at random intervals, with up to 1,000 in flight. Its round trip to the leader counts too. Network and disk latencies vary by 20%, disk writes can overlap, and nothing but the listed costs takes time. A load is sustained if 90% of it completes, and the median is at most three times that of the lowest load.
+performance-saturated = At { $rate } requests/s, the state machine is saturated: it can apply at most { $capacity } entries/s.
+performance-client-limit = This test cannot offer { $rate } requests/s: at the measured latency, its client would need more than { $limit } in flight.
+performance-method = One client sends writes at random intervals, with up to 1,000 in flight. Its round trip to the leader counts too. Network and disk latencies vary by 20%, disk writes can overlap, and nothing but the listed costs takes time. The client skips requests beyond its limit, which also caps the throughput in the table.
 performance-some-runs = Only { $measured } of { $total } runs produced a measurement.
 
-load-knee = The cluster sustains { $rate } requests/s, but not { $next }.
-load-all = The cluster sustains { $rate } requests/s, the highest load that this test can offer.
+load-level = At { $rate } requests/s, throughput is { $completed }/s and the median is { $median } ms.
+load-no-knee = The latency has no knee up to that load.
 load-none = The cluster does not keep up even at { $rate } requests/s.
 
 cost-network = a network

@@ -25,13 +25,13 @@ pub fn metric_labels(metric: Metric) -> (&'static str, &'static str) {
     }
 }
 
-/// Formats a measurement without its unit, with at least two significant digits.
+/// Formats a measurement without its unit, as precisely as the CLI's tables do.
 pub(crate) fn number(value: f64) -> String {
     match value {
         _ if value.is_nan() => NO_VALUE.to_owned(),
         f64::INFINITY => "\u{221e}".to_owned(),
         ..1.0 => decimal(value, 3),
-        ..10.0 => decimal(value, 1),
+        ..100.0 => decimal(value, 1),
         _ => decimal(value, 0),
     }
 }

@@ -7,6 +7,7 @@ use raftworks_scenario::Scenario;
 use raftworks_sim::DelayDistribution;
 
 use crate::experiment::charts::{AxisUnit, Chart, ChartSize, SweepPoint, sweep_chart};
+use crate::experiment::labels::number;
 use crate::experiment::metric::Metric;
 use crate::experiment::no_measurement::NoMeasurement;
 use crate::experiment::statistics::{MIN_VALUES_FOR_P99, Sample};
@@ -15,12 +16,12 @@ use crate::t;
 
 /// The offered loads, in requests per second.
 pub(super) const RATES: [u64; 10] = [10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
-/// The factor by which the median latency of a sustained rate may exceed that of the lowest rate.
+/// The factor by which the median latency below the knee may exceed that of the lowest rate.
 const SATURATION_FACTOR: f64 = 3.0;
-/// The share of the offered requests that must succeed at a sustained rate.
+/// The share of the offered requests that must succeed below the knee.
 const MIN_SUCCESS_SHARE: f64 = 0.9;
 /// The number of requests that the client may have in flight.
-const MAX_OUTSTANDING: u32 = 1_000;
+pub(super) const MAX_OUTSTANDING: u32 = 1_000;
 /// The number of runs up to which seeds are added to a low rate.
 const MAX_RUNS: u64 = 100;
 
@@ -53,7 +54,8 @@ pub struct LoadLevel {
     /// The latency of each request.
     pub latency_ms: Sample,
     /// Whether nearly all requests succeeded, and not much more slowly than at the lowest rate.
-    pub is_sustained: bool,
+    /// A short run can pass this test at a rate slightly above the cluster's capacity.
+    pub is_below_knee: bool,
 }
 
 impl LoadTest {
@@ -96,10 +98,8 @@ impl LoadTest {
 
         let mut levels = Vec::new();
         for (rate, trials) in RATES.into_iter().zip(results) {
-            // By Little's law, this many requests are in flight even if none queues. Beyond the
-            // client's limit, the result would describe the client and not the cluster.
-            let in_flight = rate as f64 * unloaded_ms / 1e3;
-            if in_flight > f64::from(MAX_OUTSTANDING) && !levels.is_empty() {
+            // The result would describe the client and not the cluster.
+            if exceeds_client_limit(rate, unloaded_ms) && !levels.is_empty() {
                 break;
             }
             levels.push(LoadLevel::new(rate, trials, unloaded_ms));
@@ -120,26 +120,37 @@ impl LoadLevel {
             rate,
             throughput,
             latency_ms,
-            is_sustained: is_fast && keeps_up(rate, throughput),
+            is_below_knee: is_fast && keeps_up(rate, throughput),
         }
+    }
+
+    fn describe(&self) -> String {
+        t!(
+            "load-level",
+            rate = self.rate,
+            completed = number(self.throughput),
+            median = number(self.latency_ms.quantile(0.5))
+        )
     }
 }
 
 impl LoadReport {
-    /// Returns the highest rate up to which all rates were sustained.
-    pub fn max_sustained_rate(&self) -> Option<u64> {
-        let sustained = self.levels.iter().take_while(|level| level.is_sustained);
-        sustained.last().map(|level| level.rate)
+    /// Returns the last level before latency or throughput first degrades.
+    pub fn last_below_knee(&self) -> Option<&LoadLevel> {
+        self.levels
+            .iter()
+            .take_while(|level| level.is_below_knee)
+            .last()
     }
 
-    /// Says between which rates the knee lies.
+    /// Quotes the measurements on both sides of the knee.
     pub fn describe(&self) -> String {
-        let Some(rate) = self.max_sustained_rate() else {
+        let Some(below) = self.last_below_knee() else {
             return t!("load-none", rate = RATES[0]);
         };
-        match self.levels.iter().find(|level| !level.is_sustained) {
-            Some(next) => t!("load-knee", rate, next = next.rate),
-            None => t!("load-all", rate),
+        match self.levels.iter().find(|level| !level.is_below_knee) {
+            Some(above) => format!("{} {}", below.describe(), above.describe()),
+            None => format!("{} {}", below.describe(), t!("load-no-knee")),
         }
     }
 
@@ -191,4 +202,9 @@ pub(super) fn throughput(trials: &[Trial]) -> f64 {
 /// Returns whether nearly all of the offered requests complete.
 pub(super) fn keeps_up(rate: u64, throughput: f64) -> bool {
     throughput >= MIN_SUCCESS_SHARE * rate as f64
+}
+
+/// Returns whether, by Little's law, `rate` needs more requests in flight than the client allows.
+pub(super) fn exceeds_client_limit(rate: u64, latency_ms: f64) -> bool {
+    rate as f64 * latency_ms / 1e3 > f64::from(MAX_OUTSTANDING)
 }

@@ -6,10 +6,13 @@ use raftworks_sim::{ClientSettings, ServerId, Time};
 use raftworks_view::app::state::Tab;
 
 use super::benchmark::Benchmark;
-use super::load_test::{LoadTest, RATES, keeps_up, throughput};
+use super::load_test::{
+    LoadTest, MAX_OUTSTANDING, RATES, exceeds_client_limit, keeps_up, throughput,
+};
 use crate::experiment::charts::{AxisUnit, SweepPoint, sweep_chart};
 use crate::experiment::labels::number;
 use crate::experiment::metric::Metric;
+use crate::experiment::no_measurement::NoMeasurement;
 use crate::experiment::statistics::Sample;
 use crate::experiment::variant::ScenarioVariant;
 use crate::experiment::{Series, Trial};
@@ -172,6 +175,39 @@ fn sweep(inputs: &Inputs, field: &SweptField, list: &str, rate: u64) -> Result<C
     })
 }
 
+impl PerformanceQuestion {
+    /// Says why the user's load was not served, if it was not.
+    fn overload(&self, completed: f64, median_ms: f64) -> Option<String> {
+        let rate = self.rate;
+
+        // Entries are applied one at a time. A short run would hide a slight excess.
+        let options = &self.baseline.variants[0].scenario.cluster.options;
+        let capacity = 1e6 / options.apply_latency.apply_us as f64;
+
+        if rate as f64 >= capacity {
+            Some(t!(
+                "performance-saturated",
+                rate,
+                capacity = number(capacity)
+            ))
+        } else if median_ms.is_finite() && exceeds_client_limit(rate, median_ms) {
+            Some(t!(
+                "performance-client-limit",
+                rate,
+                limit = MAX_OUTSTANDING
+            ))
+        } else if keeps_up(rate, completed) {
+            None
+        } else {
+            Some(t!(
+                "performance-overloaded",
+                rate,
+                completed = number(completed)
+            ))
+        }
+    }
+}
+
 impl Question for PerformanceQuestion {
     fn series(&self) -> Vec<Series> {
         let mut all = self.baseline.series();
@@ -193,20 +229,19 @@ impl Question for PerformanceQuestion {
         answer.method = t!("performance-method");
 
         let report = self.baseline.report(baseline);
-        let completed = throughput(&baseline[0]);
-        let median = AxisUnit::Milliseconds.format(report.samples[0].quantile(0.5));
-        answer.headline = match report.failures[0] {
-            Some(failure) => failure.describe(),
-            // A backlog grows for as long as the run lasts, so its latency is no answer.
-            None if !keeps_up(self.rate, completed) => {
-                t!(
-                    "performance-overloaded",
-                    rate = self.rate,
-                    completed = number(completed)
-                )
-            }
-            None => t!("performance-median", rate = self.rate, median),
-        };
+        let median_ms = report.samples[0].quantile(0.5);
+        let failure = report.failures[0].map(NoMeasurement::describe);
+
+        // A backlog grows for as long as the run lasts, so its latency cannot rank the costs.
+        if let Some(problem) =
+            failure.or_else(|| self.overload(throughput(&baseline[0]), median_ms))
+        {
+            answer.headline = problem;
+            return answer;
+        }
+
+        let median = AxisUnit::Milliseconds.format(median_ms);
+        answer.headline = t!("performance-median", rate = self.rate, median);
 
         let speedups = report.speedups.iter();
         answer.details.splice(

@@ -3,13 +3,13 @@
 use raftworks_scenario::Scenario;
 
 use super::benchmark::{Benchmark, BenchmarkReport};
-use super::bottleneck::halved_costs;
+use super::bottleneck::{Cost, Speedup, halved_costs};
 use super::form;
 use super::load_test::LoadTest;
 use crate::chart_reader::{SIZE, plotted_medians};
 use crate::experiment::metric::Metric;
-use crate::experiment::run_all;
 use crate::experiment::variant::ScenarioVariant;
+use crate::experiment::{Trial, run_all};
 use crate::form::Answer;
 
 fn measure(metric: Metric, lines: &str) -> BenchmarkReport {
@@ -58,9 +58,21 @@ fn a_slow_disk_is_the_bottleneck_even_if_applying_takes_time() {
     );
 
     // One request every 20 + 52 ms, and then every 20 + 27 ms.
+    let best = measure(Metric::Throughput, lines).speedups[0];
+    assert_eq!(best.cost, Cost::Disk);
+    assert_close(&[best.before, best.after], &[1e3 / 72.0, 1e3 / 47.0]);
+}
+
+#[test]
+fn a_speedup_is_as_precise_as_the_table_above_it() {
+    let speedup = Speedup {
+        cost: Cost::Disk,
+        before: 99.46,
+        after: 99.8,
+    };
     assert_eq!(
-        measure(Metric::Throughput, lines).speedups[0].describe(Metric::Throughput),
-        "With disks twice as fast, throughput rises from 14 to 21 requests/s."
+        speedup.describe(Metric::Throughput),
+        "With disks twice as fast, throughput rises from 99.5 to 99.8 requests/s."
     );
 }
 
@@ -112,19 +124,27 @@ fn an_experiment_that_measures_nothing_says_why() {
 #[test]
 fn the_knee_lies_where_the_state_machine_is_always_busy() {
     let answer = form().answer("");
-    assert_eq!(
-        answer.details.last().unwrap(),
-        "The cluster sustains 1000 requests/s, but not 2000."
-    );
+    let quoted = [(1_000, 6), (2_000, 7)].map(|(rate, index)| {
+        let row = &answer.tables[0].rows[index];
+        format!(
+            "At {rate} requests/s, throughput is {}/s and the median is {} ms.",
+            row[1], row[2]
+        )
+    });
+    assert_eq!(answer.details.last(), Some(&quoted.join(" ")));
     assert_close(&column(&answer, 1)[7..], &[1e6 / 700.0; 3]);
 
     // An idle cluster needs two round trips, a disk write and the time to apply the entry.
     let medians_ms = column(&answer, 2);
     assert_close(&medians_ms[..1], &[2.0 * 2.0 + 5.0 + 0.7]);
-    assert!(answer.headline.starts_with(&format!(
-        "At 200 requests/s, the median latency is {}",
-        medians_ms[4]
-    )));
+    let median = answer
+        .headline
+        .strip_prefix("At 200 requests/s, the median latency is ")
+        .unwrap();
+    assert_close(
+        &[median.trim_end_matches("ms").trim().parse().unwrap()],
+        &medians_ms[4..5],
+    );
     assert!(
         answer.details[0].starts_with("With disks"),
         "{:?}",
@@ -143,9 +163,74 @@ fn a_sweep_charts_each_value() {
 }
 
 #[test]
-fn an_overloaded_cluster_is_described_by_its_throughput() {
-    let answer = form().answer("apply=20ms&vary=servers&sizes=1");
+fn an_overload_is_attributed_to_the_state_machine_or_the_client() {
+    for (query, headline) in [
+        (
+            "round-trip=30ms&disk=2ms&apply=200us&load=5300",
+            "At 5300 requests/s, the state machine is saturated: it can apply at most 5000 entries/s.",
+        ),
+        (
+            "round-trip=150ms&apply=10us&load=5000&servers=1",
+            "This test cannot offer 5000 requests/s: at the measured latency, its client would need more than 1000 in flight.",
+        ),
+    ] {
+        let question = form().question(query).unwrap();
+        let series = question.series();
+
+        // Only the first series, which has the user's settings, decides the headline.
+        let answer = question.answer(&vec![series[0].run(); series.len()]);
+        assert_eq!(answer.headline, headline);
+        assert!(!answer.details.concat().contains("twice as fast"));
+    }
+}
+
+/// Returns a trial in which `count` requests complete in one second, each at once.
+fn completing(count: usize) -> Vec<Trial> {
+    let mut trial = Trial::default();
+    trial.values = vec![0.001; count];
+    trial.seconds = 1.0;
+    vec![trial]
+}
+
+#[test]
+fn low_latency_does_not_hide_shed_requests() {
+    let test = LoadTest {
+        scenario: Scenario::default().into(),
+        seeds: 0..1,
+    };
+    let report = test.report(&[10, 20, 20].map(completing));
+    assert_eq!(report.last_below_knee().unwrap().rate, 20);
+    assert_eq!(test.report(&[completing(5)]).last_below_knee(), None);
+
+    let question = form().question("").unwrap();
+    let answer = question.answer(&vec![completing(50); question.series().len()]);
     assert_eq!(answer.headline, "Of 200 requests/s, only 50 complete.");
+}
+
+#[test]
+fn short_runs_do_not_hide_a_growing_backlog() {
+    for apply_ms in [200, 150, 90, 50, 21, 20] {
+        let text = format!("servers 3\nuntil 2s\noption apply {apply_ms}ms\n");
+        let test = LoadTest {
+            scenario: Scenario::parse(&text).unwrap().into(),
+            seeds: 0..1,
+        };
+        let report = test.report(&run_all(&test.series()[..4]));
+        let capacity = 1e3 / f64::from(apply_ms);
+
+        let quoted = report
+            .last_below_knee()
+            .map_or(0.0, |level| level.throughput);
+        assert!(quoted <= capacity, "{quoted} with {text}");
+        assert!(
+            capacity < 20.0 || quoted >= capacity / 3.0,
+            "{quoted} with {text}"
+        );
+        assert!(
+            capacity >= 10.0 || report.last_below_knee().is_none(),
+            "{text}"
+        );
+    }
 }
 
 #[test]
@@ -156,8 +241,7 @@ fn the_limit_of_the_client_is_not_blamed_on_the_cluster() {
         scenario: Scenario::parse(text).unwrap().into(),
         seeds: 0..1,
     };
-    assert_eq!(
-        test.report(&run_all(&test.series())).describe(),
-        "The cluster sustains 1000 requests/s, the highest load that this test can offer."
-    );
+    let text = test.report(&run_all(&test.series())).describe();
+    assert!(text.starts_with("At 1000 requests/s"), "{text}");
+    assert!(text.ends_with("no knee up to that load."), "{text}");
 }

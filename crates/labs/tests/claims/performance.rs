@@ -113,7 +113,7 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
 }
 
 #[test]
-fn a_sustained_rate_is_served_on_fresh_seeds() {
+fn a_rate_below_the_knee_is_served_on_fresh_seeds() {
     check_clusters(|_, text, timeout_us| {
         let mut scenario = Scenario::parse(text).unwrap();
         // A slow state machine keeps the rates, and with them the runs, small.
@@ -136,8 +136,8 @@ fn a_sustained_rate_is_served_on_fresh_seeds() {
         series.truncate(useful.max(1));
 
         let report = test.report(&run_all(&series));
-        let Some(rate) = report.max_sustained_rate() else {
-            return Ok(format!("not sustained: {:?}", report.failure));
+        let Some(rate) = report.last_below_knee().map(|level| level.rate) else {
+            return Ok(format!("overloaded: {:?}", report.failure));
         };
         let seen = observe(&test.series_at(rate).scenario, 1_000..1_050);
         let offered = rate as f64 * seen.workload_us as f64 / 1e6;
@@ -148,6 +148,6 @@ fn a_sustained_rate_is_served_on_fresh_seeds() {
                 "{served} of {offered} requests succeed at {rate} per second"
             ));
         }
-        Ok(format!("sustained: {rate}"))
+        Ok(format!("below the knee: {rate}"))
     });
 }

@@ -42,15 +42,14 @@ impl PrintableReport for LoadReport {
             record["samples"] = level.latency_ms.values().len().into();
             record["requests_per_second"] = level.rate.into();
             record["throughput"] = rounded(level.throughput);
-            record["sustained"] = level.is_sustained.into();
-            record["max_requests_per_second"] = self.max_sustained_rate().into();
+            record["below_knee"] = level.is_below_knee.into();
             records.push(record);
         }
         records
     }
 
     fn verdict(&self) -> Option<(bool, String)> {
-        match (self.failure, self.max_sustained_rate()) {
+        match (self.failure, self.last_below_knee()) {
             (Some(reason), _) => Some(nothing_measured(reason)),
             (None, None) => Some((false, self.describe())),
             (None, Some(_)) => None,

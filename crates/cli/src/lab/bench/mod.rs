@@ -138,7 +138,7 @@ fn run_load_test(test: &LoadTest) -> Result<LoadReport, String> {
     let mut results = run_experiment(&series[..1])?;
 
     // If even the lowest rate fails, the others would spend minutes on retries.
-    if test.report(&results).max_sustained_rate().is_some() {
+    if test.report(&results).last_below_knee().is_some() {
         results.extend(run_experiment(&series[1..])?);
     }
     Ok(test.report(&results))
