@@ -30,6 +30,8 @@ pub struct RequestCounts {
     pub accepted: usize,
     /// Number of requests that the application rejected.
     pub rejected: usize,
+    /// Number of accepted or rejected requests whose response came after the partition healed.
+    pub after_healing: usize,
     /// Number of requests that have no response yet.
     pub pending: usize,
     /// Maximum latency of the requests that have one.
@@ -180,6 +182,9 @@ fn count_requests(
             counts.accepted += 1;
         } else {
             counts.rejected += 1;
+        }
+        if partition.until.is_some() && request.responded_at > partition.until {
+            counts.after_healing += 1;
         }
         counts.max_latency_us = counts.max_latency_us.max(latency_us(request));
     }

@@ -39,7 +39,10 @@ fn bank_demo_narrates_each_stage() {
     let rows = rows(&comparison);
     assert_eq!(cells(&rows[0]), ["yes", "no"]);
     assert_eq!(cells(&rows[1]), ["20\u{a0}€", "\u{2212}60\u{a0}€"]);
-    assert_eq!(cells(&rows[2]), ["1 refused", "1 accepted"]);
+    assert_eq!(
+        cells(&rows[2]),
+        ["1 refused (1 answered after healing)", "1 accepted"]
+    );
 }
 
 #[test]
@@ -111,4 +114,16 @@ fn a_violation_on_the_raft_side_is_reported() {
     let mut comparison = run_builtin(ExampleApp::Likes);
     comparison.reports[0].invariant_holds = false;
     assert_eq!(answer(&comparison), t!("crdt-invariant-violated"));
+}
+
+#[test]
+fn without_a_majority_raft_answers_only_after_healing() {
+    let text = "application bank\nclient near 4 pause 3s\nuntil 6s\n\
+                at 2s partition 1 2 | 3 4 | 5\nat 4s heal\n";
+    let rows = rows(&run_text(text).unwrap());
+    assert_eq!(
+        cells(&rows[4]),
+        ["1 accepted (1 answered after healing)", "1 accepted"]
+    );
+    assert_eq!(cells(&rows[rows.len() - 3])[0], "none missed");
 }

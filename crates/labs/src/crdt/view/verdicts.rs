@@ -3,7 +3,7 @@
 use raftworks_view::i18n;
 
 use super::{ComparisonCell, app_texts, summarize_responses, value_cell};
-use crate::crdt::comparison::{CrdtComparison, SystemHistory};
+use crate::crdt::comparison::{CrdtComparison, RequestCounts, SystemHistory};
 use crate::t;
 
 /// A table row that compares the two systems.
@@ -45,7 +45,7 @@ pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
     for (side, counts) in comparison.counts() {
         let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
         let servers = names.join(", ");
-        let responses = counts.map(summarize_responses).map(cell);
+        let responses = counts.map(responses).map(cell);
         let latencies = counts.map(|counts| duration(counts.max_latency_us));
         rows.push(row(&t!("crdt-side-requests", servers), responses));
         rows.push(row(t!("crdt-side-latency"), latencies));
@@ -60,13 +60,24 @@ pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
         rows.push(row(t!("crdt-unanswered"), counts));
     }
 
-    let catch_up = reports.map(|report| duration(report.catch_up_us));
+    let catch_up = reports.map(|report| match report.catch_up_us {
+        Some(0) => cell(Some(t!("crdt-none-missed").to_owned())),
+        us => duration(us),
+    });
     let converged = reports.map(|report| yes_or_no(Some(report.converged)));
     let linearizable = reports.map(|report| yes_or_no(report.is_linearizable));
     rows.push(row(t!("crdt-caught-up"), catch_up));
     rows.push(row(t!("crdt-converged"), converged));
     rows.push(row(t!("crdt-linearizable"), linearizable));
     rows
+}
+
+fn responses(counts: RequestCounts) -> Option<String> {
+    let summary = summarize_responses(counts)?;
+    Some(match counts.after_healing {
+        0 => summary,
+        count => t!("crdt-after-healing", summary, count),
+    })
 }
 
 fn row(name: &str, cells: [ComparisonCell; 2]) -> ComparisonRow {
