@@ -19,6 +19,7 @@ heading-p99 = p99 (ms)
 
 ## Invalid values, also of the CLI's options
 
+expected-percentage = expected 0% to 100% with the percent sign, such as 1%
 expected-fraction = expected a percentage or a number from 0 to 1, such as 1% or 0.01
 expected-servers = expected a list of server IDs, such as 1,2,3
 expected-ids = expected server IDs, not a count: write 1,2,3 for three servers, or "{ $id }," for only server { $id }

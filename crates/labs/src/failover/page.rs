@@ -77,7 +77,7 @@ fn ask(inputs: &Inputs) -> Asked {
 
     // Fewer than three servers have no quorum without their leader.
     let mut scenario = cluster::scenario(inputs, 3)?;
-    let loss = inputs.parse("loss", parse::fraction)?;
+    let loss = inputs.parse("loss", parse::percentage)?;
     let pre_vote = inputs.parse("pre-vote", |text| parse::choice(text, &["off", "on"]))?;
     scenario.cluster.link.loss_ppm = (loss * 1e6).round() as u32;
     scenario.cluster.options.pre_vote = pre_vote == "on";

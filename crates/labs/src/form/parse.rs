@@ -20,6 +20,14 @@ pub fn fraction(text: &str) -> Result<f64, String> {
     }
 }
 
+/// Parses a percentage into a fraction. The sign is required, because `0.5` could mean 0.5% or 50%.
+pub(crate) fn percentage(text: &str) -> Result<f64, String> {
+    match fraction(text) {
+        Ok(share) if text.ends_with('%') => Ok(share),
+        _ => Err(t!("expected-percentage").to_owned()),
+    }
+}
+
 /// Parses a list of distinct server IDs, such as `1,2,3`. It may be empty.
 pub fn servers(text: &str) -> Result<Vec<ServerId>, String> {
     let mut ids = Vec::new();

@@ -75,10 +75,10 @@ fn ask(inputs: &Inputs) -> Asked {
         }
     })?;
     let sites = inputs.parse("sites", parse_sites)?;
-    let site_downtime = inputs.parse("site-downtime", parse::fraction)?;
+    let site_downtime = inputs.parse("site-downtime", parse::percentage)?;
     let failures = Failures {
         down,
-        server_downtime: inputs.parse("server-downtime", parse::fraction)?,
+        server_downtime: inputs.parse("server-downtime", parse::percentage)?,
         sites: sites
             .into_iter()
             .map(|site| (site, site_downtime))
