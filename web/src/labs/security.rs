@@ -97,6 +97,8 @@ fn cell(ui: &UiContext, case: AttackCase) -> Html {
         <td>
             <button
                 type="button"
+                // The two menus make the same choice with the keyboard.
+                tabindex="-1"
                 data-outcome={outcome}
                 aria-pressed={(case == AttackCase::of(&ui.state)).to_string()}
                 onclick={ui.change_on_click(case.into_change())}

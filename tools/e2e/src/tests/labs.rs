@@ -134,7 +134,7 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("document.querySelector('[name=load]').value = '30'")?;
     let controls = "return [document.querySelector('[name=load]').value, document.querySelector('.lab-page .pill').offsetTop]";
     let before = browser.run(controls)?;
-    wait_for_answer(browser, "sustains 1000 requests/s, but not 2000")?;
+    wait_for_answer(browser, "ms. At 2000 requests/s, throughput is 14")?;
     wait_for_answer(browser, "With disks twice as fast, the median falls")?;
     check_eq("the controls", browser.run(controls)?, before)?;
 
@@ -230,6 +230,7 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     fill(browser, "protection", "Replay protection")?;
     wait_for_answer(browser, "replays a heartbeat. The attack fails.")?;
     wait_for_count(browser, "[data-outcome=safe][aria-pressed=true]", 1)?;
+    wait_for_count(browser, "[data-outcome]:not([tabindex=\"-1\"])", 0)?;
 
     browser.click("[data-attack=double-vote] td:last-child button")?;
     let follows = "return document.querySelector('[name=protection]').value === 'Encryption' && location.hash.includes('attack=double-vote')";
