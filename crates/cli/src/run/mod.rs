@@ -41,6 +41,7 @@ use crate::time_argument::parse_duration;
 
 #[derive(Args)]
 #[command(mut_arg("link", |link| link.conflicts_with("command")))]
+#[allow(clippy::struct_excessive_bools, reason = "each is a command-line flag")]
 pub(crate) struct RunArguments {
     #[command(flatten)]
     played: RunSourceArguments,

@@ -6,6 +6,36 @@ use crate::experiment::charts::AxisUnit;
 use crate::form::Inputs;
 use crate::run_of;
 
+/// Asserts that a CDF reaches `percent` at `stated_ms`, to within one of its 100 steps.
+#[track_caller]
+fn assert_reaches(curve: &[(f64, f64)], percent: f64, stated_ms: f64) {
+    let (low, high) = (time_at(curve, percent - 1.0), time_at(curve, percent));
+    assert!(
+        (0.995 * low - 0.5..1.005 * high + 0.5).contains(&stated_ms),
+        "p{percent} is stated as {stated_ms} ms, but drawn at {low} to {high} ms"
+    );
+}
+
+#[test]
+fn failover_sentences_agree_with_the_curves() {
+    for query in [
+        "",
+        "election-timeout=150ms..170ms",
+        "election-timeout=60ms..120ms",
+    ] {
+        let answer = form().answer(query);
+        let curve = curves(&answer.chart.unwrap()(SIZE).drawing).remove(0);
+        let times: Vec<&str> = answer.headline.split("within ").skip(1).collect();
+        assert_eq!(times.len(), 2);
+
+        for (time, percent) in times.into_iter().zip([50.0, 99.0]) {
+            let (value, unit) = time.split_once(char::is_whitespace).unwrap();
+            let unit_ms = if unit.starts_with("ms") { 1.0 } else { 1e3 };
+            assert_reaches(&curve, percent, value.parse::<f64>().unwrap() * unit_ms);
+        }
+    }
+}
+
 #[test]
 fn etcd_fails_over_when_the_first_of_two_followers_times_out() {
     let form = form();
@@ -47,7 +77,7 @@ fn failovers_that_do_not_complete_are_counted() {
 }
 
 #[test]
-fn every_median_of_figure_16_is_within_15_percent() {
+fn figure_16_is_within_15_percent_and_agrees_with_its_curves_and_table() {
     let answer = form().answer("experiment=figure-16");
     let curves = curves(&answer.chart.unwrap()(SIZE).drawing);
     let rows = &answer.tables[0].rows;
@@ -64,10 +94,14 @@ fn every_median_of_figure_16_is_within_15_percent() {
             (simulated - published).abs() <= stated * published + 0.5,
             "{row:?}"
         );
-        assert!(
-            (time_at(&curve, 50.0) / simulated - 1.0).abs() < 0.1,
-            "{row:?}"
-        );
+
+        for (cell, percent) in row[1..].iter().zip([50.0, 90.0, 99.0]) {
+            match cell.split(' ').next().unwrap().parse() {
+                Ok(stated_ms) => assert_reaches(&curve, percent, stated_ms),
+                // A case may have too few runs for a p99.
+                Err(_) => assert!(percent > 90.0, "{row:?}"),
+            }
+        }
     }
 }
 

@@ -152,7 +152,7 @@ fn options(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
     let server = rng.between(1, servers);
     let candidates = format!("candidates {}us..{}us", timeout_us / 2, timeout_us);
     let backoff = rng.pick(&["exponential", &candidates]);
-    let protection = rng.pick(&["mac", "anti-replay", "encryption", "signatures"]);
+    let protection = rng.pick(&["mac", "anti-replay", "encryption"]);
     let limit = rng.pick(&["uncommitted-entries 4", "reads 2", "message-bytes 64"]);
     let slow_timeout = format!("{}us..{}us", timeout_us * 2, timeout_us * 3);
     let custom = rng.pick(&["campaign off", "pre-vote on", "stickiness on"]);

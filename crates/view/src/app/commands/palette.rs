@@ -174,7 +174,7 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
     });
     results.truncate(MAX_RESULTS);
     if let Ok(action) = parse_action(query.trim()) {
-        // Labels such as "Wipe disk" and "Timeout tuning" parse as actions on a named server.
+        // A label such as "Wipe disk" parses as an action on a named server.
         let has_name = matches!(action.selectors()[0], Some(Selector::Named(_)));
         let item = CommandItem {
             name: query.trim().to_owned(),
