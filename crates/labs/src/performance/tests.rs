@@ -142,7 +142,7 @@ fn the_knee_lies_where_the_state_machine_is_always_busy() {
         .strip_prefix("At 200 requests/s, the median latency is ")
         .unwrap();
     assert_close(
-        &[median.trim_end_matches("ms").trim().parse().unwrap()],
+        &[median.trim_end_matches("ms.").trim().parse().unwrap()],
         &medians_ms[4..5],
     );
     assert!(
@@ -170,7 +170,7 @@ fn an_overload_is_attributed_to_the_state_machine_or_the_client() {
             "At 5300 requests/s, the state machine is saturated: it can apply at most 5000 entries/s.",
         ),
         (
-            "round-trip=150ms&apply=10us&load=5000&servers=1",
+            "round-trip=150ms&apply=10us&load=5000",
             "This test cannot offer 5000 requests/s: at the measured latency, its client would need more than 1000 in flight.",
         ),
     ] {
