@@ -209,7 +209,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "properties",
         RUN,
-        "await find('properties'); await there('[data-part=linearizability]')",
+        "await find('properties'); await there('.properties')",
     ),
     view(
         "commands",

@@ -48,7 +48,7 @@ pub struct Tenure {
     pub term: Term,
     /// The time of its election.
     pub start: Time,
-    /// When and how the period ended, if it has.
+    /// The time and manner of the end, if the period is over.
     pub end: Option<(Time, TenureEnd)>,
 }
 

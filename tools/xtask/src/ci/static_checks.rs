@@ -46,7 +46,7 @@ pub(crate) fn ruff() -> TaskResult {
 
 /// Checks the formatting of Go.
 pub(crate) fn gofmt() -> TaskResult {
-    // `gofmt` lists the files that it would change, and succeeds all the same.
+    // `gofmt` lists the files that it would change, but still succeeds.
     let files = output(Command::new("gofmt").args(["-l", "adapters", "crates"]));
     let files = files.ok_or("failed: gofmt -l adapters crates")?;
     if !files.is_empty() {
