@@ -201,15 +201,11 @@ fn lost_entries_are_stated_before_the_leader_notices() {
 }
 
 #[test]
-fn adjacent_outages_are_reported_as_one() {
-    let report = explain_json(
-        "servers 3; until 5s; at 10ms timeout 1; client pause 50ms; at 1s disk 1 latency 800ms",
-    );
-    let outages = report["explanation"]["outages"].as_array().unwrap();
-    assert!(outages.len() > 1, "{report}");
-    for pair in outages.windows(2) {
-        assert_ne!(pair[0]["end_us"], pair[1]["start_us"]);
-    }
+fn a_write_that_completes_ends_an_outage() {
+    // The write that is in flight at 1 s is committed 400 ms later, and no other after it.
+    let output =
+        explain("servers 3; until 4s; client pause 30ms; at 1s set all -> all latency 400ms");
+    assert_says(&output, &["1.000 s to 1.406 s", "1.406 s to the end"]);
 }
 
 #[test]

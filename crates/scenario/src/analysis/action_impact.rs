@@ -34,8 +34,7 @@ pub struct ImpactReport {
     pub at: Time,
     /// End of the period that the report covers.
     pub until: Time,
-    /// The outages since the action, including all of one that was in progress then. Outages with
-    /// no time between them are merged.
+    /// The outages since the action, including all of one that was in progress then.
     pub outages: Vec<Outage>,
     /// The differences between the members.
     pub replicas: ReplicaComparison,
@@ -51,17 +50,16 @@ impl ImpactReport {
     /// Measures the period from `action` to `until`. `world` must be the state of a
     /// [`Run`](crate::Run) at `until`.
     pub fn measure(world: &ScenarioWorld, action: ReportStart, until: Time) -> ImpactReport {
-        let mut outages: Vec<Outage> = Vec::new();
+        let mut outages = Vec::new();
         for outage in world.downtime().into_iter().flat_map(Downtime::outages) {
-            match outages.last_mut() {
-                Some(last) if last.end == Some(outage.start) => last.end = outage.end,
-                _ => outages.push(outage),
+            // An action can end an outage without any time passing.
+            let was_in_progress = action.unavailable_since == Some(outage.start);
+            let is_over = outage.end.is_some_and(|end| end <= action.time) && !was_in_progress;
+            let is_empty = outage.end == Some(outage.start);
+            if !is_over && !is_empty {
+                outages.push(outage);
             }
         }
-
-        // An action can end an outage without any time passing, and that outage still counts.
-        let from = action.unavailable_since.unwrap_or(action.time);
-        outages.retain(|outage| outage.end.is_none_or(|end| end > from.max(outage.start)));
 
         let mut report = ImpactReport {
             at: action.time,
