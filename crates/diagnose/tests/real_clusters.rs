@@ -96,6 +96,12 @@ fn check_all(program: Program) {
         let mut cluster =
             Cluster::start(program, empty_folder(&format!("{program:?}-{incident:?}")));
         let mut expected = cluster.cause(incident);
+        // Only etcd logs its own stall, and only if it sends a heartbeat before it learns of the
+        // new term.
+        expected.retain(|&(kind, index)| {
+            let log = fs::read_to_string(cluster.folder.join(format!("m{}.log", index + 1)));
+            kind != FindingKind::Stalled || log.expect("a log").contains("heartbeat on time")
+        });
         let report = Logs::read(&cluster.folder).report();
         println!("=== {program:?}, {incident:?}\n{report}");
         let mut found = findings(&report);
@@ -176,12 +182,7 @@ impl Cluster {
                 self.signal(leader, "STOP");
                 pause(12);
                 self.signal(leader, "CONT");
-                // Only etcd measures its own delays.
-                if self.program == Program::Etcd {
-                    vec![(FindingKind::Stalled, leader)]
-                } else {
-                    Vec::new()
-                }
+                vec![(FindingKind::Stalled, leader)]
             }
             Incident::QuorumLoss => {
                 self.stop(first, "KILL");
