@@ -128,7 +128,7 @@ pub(super) const LINK_CLAUSES: [(&str, u8); 8] = [
 ];
 
 /// Clauses of a `client` line, in canonical order.
-pub(super) const CLIENT_CLAUSES: [&str; 12] = [
+pub const CLIENT_CLAUSES: [&str; 12] = [
     "pause",
     "every",
     "outstanding",

@@ -63,6 +63,7 @@ pub use expectation_failure::{
 };
 pub use expected_input::{Expected, InputLimit, SyntaxElement};
 pub use format::format;
+pub use keywords::CLIENT_CLAUSES;
 pub use picture::{Arrangement, Details};
 pub use replay::event_index::{
     CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,

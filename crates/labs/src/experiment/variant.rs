@@ -5,23 +5,7 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Expected, ParseError, Scenario};
-
-/// The words that start a parameter of a `client` line.
-const CLIENT_PARAMETERS: [&str; 12] = [
-    "pause",
-    "every",
-    "outstanding",
-    "start",
-    "timeout",
-    "near",
-    "keys",
-    "reads",
-    "cas",
-    "retry",
-    "duplicate",
-    "abandon",
-];
+use raftworks_scenario::{CLIENT_CLAUSES, Expected, ParseError, Scenario};
 
 /// A scenario with some settings overridden.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -135,7 +119,7 @@ fn client_parameters(line: &str) -> Vec<Vec<&str>> {
     let code = line.split('#').next().unwrap_or_default();
     let words: Vec<&str> = code.split_whitespace().skip(1).collect();
     words
-        .chunk_by(|_, next| !CLIENT_PARAMETERS.contains(next))
+        .chunk_by(|_, next| !CLIENT_CLAUSES.contains(next))
         .map(<[_]>::to_vec)
         .collect()
 }
