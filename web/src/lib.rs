@@ -104,7 +104,7 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
             .await
             .map_err(|error| share_link::errors::invalid_embed_notice(&error))?;
         if let Some(name) = embed.recording.clone() {
-            tabs::lazy_recording::open(player, name).await?;
+            tabs::lazy::open_recording(player, name).await?;
         }
         player.open_embed(&embed);
         let mut embedding = embed.embedding;

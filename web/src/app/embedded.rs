@@ -10,6 +10,7 @@ use raftworks_view::app::state::{MainView, Panel, UiChange};
 use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
+use super::shortcuts::use_menu_shortcuts;
 use crate::components::bets_and_invitations::{BetOutcome, InvitationButtons, Prompt};
 use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
@@ -18,12 +19,12 @@ use crate::components::figure_button::FigureButton;
 use crate::components::icons::{Icon, icon};
 use crate::components::playback_controls::PlaybackControls;
 use crate::components::timeline::Timeline;
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, toolbar, use_view_model};
 use crate::player::UpdateRate;
 use crate::recording::Part;
+use crate::tabs::challenge;
 use crate::tabs::counterexample::{FailureDisplay, use_failure};
-use crate::tabs::lazy::{LazyModule, recording_panels, use_lazy};
-use crate::tabs::lazy_recording::{RecordingModule, use_recording_module};
+use crate::tabs::lazy::{Failures, Labs, Panels, recording_panels, use_lazy};
 
 /// Properties of [`EmbeddedPlayer`].
 #[derive(PartialEq, Properties)]
@@ -40,18 +41,21 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let is_challenge = player.is_challenge();
     let is_lazy = |view: &EmbedView| match view {
         EmbedView::Cluster => ui.state.is_recording && ui.state.main_view != MainView::Ring,
-        EmbedView::Panel(Panel::Logs) => false,
+        EmbedView::Crdt | EmbedView::Panel(Panel::Logs) => false,
         EmbedView::RecordingPanels => {
             !matches!(
                 ui.state.panel,
                 Panel::Properties | Panel::Steps | Panel::Logs
             ) || ui.state.selection != Selection::Nothing
         }
-        EmbedView::Sequence | EmbedView::Crdt | EmbedView::Panel(_) => true,
+        EmbedView::Sequence | EmbedView::Panel(_) => true,
     };
-    let needs_lazy = is_challenge || embedding.views.iter().any(is_lazy);
-    let lazy = use_lazy(ui, needs_lazy);
-    let recording = use_recording_module(ui);
+    let lazy = use_lazy::<Panels>(ui, embedding.views.iter().any(is_lazy));
+    let is_crdt = embedding.views == [EmbedView::Crdt];
+    let labs = use_lazy::<Labs>(ui, is_crdt);
+    let recording = use_lazy::<Failures>(ui, ui.state.is_recording);
+    let recording = recording.filter(|_| ui.state.is_recording);
+    use_menu_shortcuts(ui);
     let failure = use_failure(ui, recording.map(|module| module.analyzer));
     let link = use_view_model(
         player,
@@ -85,19 +89,19 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     html! {
         <div class="viewport">
             <main {class}>
-                if let Some(lazy) = lazy.filter(|_| embedding.views == [EmbedView::Crdt]) {
-                    { (lazy.crdt_embed)(ui) }
+                if let Some(labs) = labs.filter(|_| is_crdt) {
+                    { (labs.crdt_embed)(ui) }
                 } else if ui.state.is_recording {
                     if let Some(recording) = recording {
-                        { (recording.render)(ui, Part::Caption) }
+                        { (recording.recording)(ui, Part::Caption) }
                         <div class="views">
                             { for embedding.views.iter().map(|name| recording_view(ui, *name, recording, lazy, &failure)) }
                         </div>
                     }
                 } else {
                     if is_challenge {
-                        { lazy.map(|lazy| (lazy.challenge)(ui)) }
-                        { lazy.map(|lazy| (lazy.toolbar)(ui)) }
+                        { challenge::render(ui) }
+                        { toolbar::render(ui) }
                     } else if ui.state.is_figure() {
                         <FigureButton ..ui.clone() />
                     } else {
@@ -136,24 +140,24 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
 fn recording_view(
     ui: &UiContext,
     shown: EmbedView,
-    recording: RecordingModule,
-    lazy: Option<LazyModule>,
+    recording: Failures,
+    lazy: Option<Panels>,
     failure: &FailureDisplay,
 ) -> Html {
     match shown {
         EmbedView::Cluster if ui.state.main_view == MainView::Ring => html! {
             <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()}>
-                { (recording.render)(ui, Part::Overlay) }
+                { (recording.recording)(ui, Part::Overlay) }
             </ClusterPane>
         },
         EmbedView::Cluster => view(ui, EmbedView::Sequence, lazy, false),
-        EmbedView::RecordingPanels => (recording.render)(ui, recording_panels(ui, lazy)),
+        EmbedView::RecordingPanels => (recording.recording)(ui, recording_panels(ui, lazy)),
         _ => view(ui, shown, lazy, false),
     }
 }
 
 /// Renders one view. All views except the cluster view and the logs are in the lazily loaded module.
-fn view(ui: &UiContext, view: EmbedView, lazy: Option<LazyModule>, is_interactive: bool) -> Html {
+fn view(ui: &UiContext, view: EmbedView, lazy: Option<Panels>, is_interactive: bool) -> Html {
     let with_change = |change| UiContext {
         state: Rc::new(ui.state.with_change(&change)),
         ..ui.clone()

@@ -9,7 +9,6 @@ use yew::prelude::*;
 use super::StateStore;
 use crate::platform;
 use crate::player::Player;
-use crate::tabs::lazy::LazyModule;
 use crate::tabs::{self, lazy, lazy_build, learn};
 
 /// Executes a command.
@@ -69,14 +68,14 @@ pub(super) fn execute_command(
         }
         UiCommand::OpenInExplore => {
             let (handle, from) = (player.clone(), player.tab());
-            let open = move |lazy: LazyModule| {
+            let open = move |panels: lazy::Panels| {
                 // The user may have switched tabs during the download.
                 if handle.tab() == from {
-                    (lazy.open_in_explore)(&handle);
+                    (panels.open_in_explore)(&handle);
                     handle.set_playing(!platform::prefers_reduced_motion());
                 }
             };
-            lazy::when_loaded(player, open, Callback::noop());
+            lazy::when_loaded(player, open);
         }
         UiCommand::DisableRule(rule) => {
             tabs::enter(player, Tab::BreakIt);

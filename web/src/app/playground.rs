@@ -17,14 +17,14 @@ use crate::components::hover::use_hover_highlighting;
 use crate::components::menu::use_menu_dismissal;
 use crate::components::playback_controls::{PlaybackControls, UndoButtons};
 use crate::components::timeline::Timeline;
-use crate::components::toolbar::PartitionBar;
+use crate::components::toolbar::{self, ClientButtons, PartitionBar};
 use crate::components::{UiContext, use_view_model};
 use crate::player::{LivePart, Player, UpdateRate};
 use crate::recording::Part;
 use crate::tabs::counterexample::use_failure;
-use crate::tabs::lazy::{LazyModule, recording_panels, use_lazy};
-use crate::tabs::lazy_build;
+use crate::tabs::lazy::{Failures, Labs, Panels, recording_panels, use_dialogs, use_lazy};
 use crate::tabs::learn::Learn;
+use crate::tabs::{challenge, lazy_build};
 
 /// Layout of the full playground.
 #[component]
@@ -37,20 +37,6 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let is_recording = use_recording(ui);
     let dropped = use_dropped_files();
     let is_not_ring = state.main_view != MainView::Ring;
-    let has_violations = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
-        !run.latest().violations().is_empty()
-    });
-    let is_lazy_tab = !matches!(state.tab, Tab::Learn | Tab::Explore | Tab::Build);
-    let needs_lazy = state.panel != Panel::default()
-        || is_not_ring
-        || state.dialog.is_some()
-        || is_lazy_tab
-        || is_recording
-        || !dropped.is_empty();
-    let lazy = use_lazy(
-        ui,
-        needs_lazy || (*has_violations && state.tab != Tab::Build) || state.tab == Tab::Explore,
-    );
     use_url_sync(ui);
     let kind = *use_view_model(
         player,
@@ -59,30 +45,25 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         |player, run, _| RunKind::of(player, run),
     );
     let is_challenge = kind == RunKind::Challenge;
-    let failure = use_failure(
-        ui,
-        lazy.filter(|_| state.tab != Tab::Build && !is_challenge)
-            .map(|lazy| lazy.analyzer),
-    );
+    let failures = use_failures_module(ui, is_recording, is_challenge);
+    let failure = use_failure(ui, failures.map(|failures| failures.analyzer));
+    let labs = use_lazy::<Labs>(ui, state.tab.belongs_to(Tab::Labs));
+    let dialogs = use_dialogs(ui, state.dialog.is_some() || !dropped.is_empty());
     let is_sandbox = state.tab == Tab::Explore && !state.is_presenting && !is_recording;
     let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
     let is_introduction = kind == RunKind::Introduction && state.tab == Tab::Learn && !shows_panels;
-    let recording = |part| lazy.map(|lazy| (lazy.recording)(ui, part));
-    // A missing part is an empty node, so that its arrival does not recreate its siblings.
-    let sandbox = |part: fn(LazyModule) -> fn(&UiContext) -> Html| {
-        let lazy = lazy.filter(|_| is_sandbox);
-        lazy.map_or_else(Html::default, |lazy| part(lazy)(ui))
-    };
+    let lazy = use_lazy::<Panels>(ui, is_not_ring || (shows_panels && !is_challenge));
+    let recording = |part| failures.map(|failures| (failures.recording)(ui, part));
     let main_view = match lazy.filter(|_| is_not_ring) {
         _ if is_introduction => Html::default(),
         Some(lazy) => (lazy.sequence_view)(ui),
         None => html! {
-            <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()} is_beside_logs={is_sandbox}>
+            <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()} is_beside_logs={is_sandbox && !is_challenge}>
                 if is_recording {
                     { recording(Part::Overlay) }
-                } else if !is_challenge {
-                    { sandbox(|lazy| lazy.client_buttons) }
-                    { sandbox(|lazy| lazy.branch_menu) }
+                } else if is_sandbox && !is_challenge {
+                    <ClientButtons ..ui.clone() />
+                    { lazy.map_or_else(Html::default, |lazy| (lazy.branch_menu)(ui)) }
                 }
             </ClusterPane>
         },
@@ -93,6 +74,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     } else {
         (Html::default(), main_view)
     };
+    // A missing part is an empty node, so that its arrival does not recreate its siblings.
     let panels = lazy.map_or_else(Html::default, |lazy| (lazy.explore)(ui));
     let class = classes!(
         "player",
@@ -122,25 +104,27 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                 if state.tab == Tab::Build {
                     <main {class}>{ lazy_build::render(ui) }</main>
                 } else if state.tab.belongs_to(Tab::Labs) {
-                    <main class="lab-view">{ lazy.map(|lazy| (lazy.labs)(ui)) }</main>
+                    <main class="lab-view">{ labs.map(|labs| (labs.render)(ui)) }</main>
                 } else {
                     <main {class}>
                         { view_before }
-                        { sandbox(|lazy| lazy.toolbar) }
+                        if is_sandbox {
+                            { toolbar::render(ui) }
+                        }
                         if is_recording {
                             { recording(Part::Caption) }
                             { recording(recording_panels(ui, lazy)) }
                         } else if is_challenge {
-                            { lazy.map(|lazy| (lazy.challenge)(ui)) }
+                            { challenge::render(ui) }
                         } else if player.live().is_some() {
-                            { ui.live_part(LivePart::Caption(failure.caption_override(player, lazy))) }
+                            { ui.live_part(LivePart::Caption(failure.caption_override(player, failures))) }
                             { panels }
                         } else if state.tab == Tab::Learn && !shows_panels {
                             <Learn ui={ui.clone()} />
-                        } else if let Some(lazy) = lazy.filter(|_| state.tab == Tab::BreakIt && !shows_panels) {
-                            { (lazy.break_it)(ui, failure.counterexample.clone()) }
+                        } else if state.tab == Tab::BreakIt && !shows_panels {
+                            { failures.map(|failures| (failures.break_it)(ui, failure.counterexample.clone())) }
                         } else {
-                            <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, lazy)} />
+                            <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, failures)} />
                             { panels }
                         }
                         if state.partition_side.is_some() && !is_sandbox {
@@ -160,11 +144,25 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                     </main>
                 }
             </div>
-            if let Some(lazy) = lazy {
-                { (lazy.dialog)(ui, dropped) }
+            if let Some(dialogs) = dialogs {
+                { (dialogs.render)(ui, dropped) }
             }
         </div>
     }
+}
+
+/// Returns the module that explains failed runs, which is downloaded once there may be one. Build
+/// and challenges explain their own outcomes, and do without it.
+#[hook]
+fn use_failures_module(ui: &UiContext, is_recording: bool, is_challenge: bool) -> Option<Failures> {
+    let may_fail = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        let world = run.latest();
+        !world.violations().is_empty() || !world.ever_disabled_rules().is_empty()
+    });
+    let applies = ui.state.tab != Tab::Build && !is_challenge;
+    let is_needed = *may_fail || is_recording || ui.state.tab == Tab::BreakIt;
+    let failures = use_lazy::<Failures>(ui, applies && is_needed);
+    failures.filter(|_| applies)
 }
 
 /// The kinds of run that have a layout of their own.

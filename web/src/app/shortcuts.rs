@@ -24,9 +24,21 @@ use crate::platform::Listener;
 const MESSAGE_SELECTOR: &str = ".cluster .message";
 const LINK_SELECTOR: &str = ".cluster .link";
 
-/// Installs the keyboard listener for the lifetime of the component.
+/// Handles all of the playground's shortcuts for the lifetime of the component.
 #[hook]
 pub(crate) fn use_shortcuts(ui: &UiContext) {
+    use_key_listener(ui, handle_key);
+}
+
+/// Handles only the keys of the selection's menu. An embed has no tabs or dialogs, and leaves the
+/// keys that scroll to the page around it.
+#[hook]
+pub(crate) fn use_menu_shortcuts(ui: &UiContext) {
+    use_key_listener(ui, handle_menu_key);
+}
+
+#[hook]
+fn use_key_listener(ui: &UiContext, handle: fn(&UiContext, &KeyboardEvent) -> bool) {
     let latest = use_mut_ref(|| ui.clone());
     *latest.borrow_mut() = ui.clone();
     use_effect_with((), move |()| {
@@ -36,7 +48,7 @@ pub(crate) fn use_shortcuts(ui: &UiContext) {
             Listener::new_with_options(&document, "keydown", options, move |event| {
                 let ui = latest.borrow().clone();
                 if let Some(event) = event.dyn_ref::<KeyboardEvent>()
-                    && handle_key(&ui, event)
+                    && handle(&ui, event)
                 {
                     event.prevent_default();
                 }
@@ -44,6 +56,26 @@ pub(crate) fn use_shortcuts(ui: &UiContext) {
         });
         move || drop(listener)
     });
+}
+
+/// Handles a key press in an embed. Returns `false` to leave the key to the browser.
+fn handle_menu_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
+    let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
+    if has_modifier || !ui.state.allows_actions() || target_handles_key(event) {
+        return false;
+    }
+
+    let name = shortcut_name(&event.key(), event.shift_key());
+    let menu = ui
+        .player
+        .with(|run, _| context_commands(run.world(), ui.state.selection));
+    let command = match menu.into_iter().find(|item| item.shortcut == name) {
+        Some(item) => item.command,
+        None if name == "Escape" => UiCommand::Ui(UiChange::Back),
+        None => return name == "Enter" && apply_partition(ui),
+    };
+    ui.run.emit(command);
+    true
 }
 
 /// Handles a key press. Returns `false` to leave the key to the browser.

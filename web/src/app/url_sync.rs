@@ -16,7 +16,7 @@ use crate::components::UiContext;
 use crate::platform;
 use crate::platform::{BRANCHES_KEY, EXPLORE_KEY, Listener, REDO_KEY, TaskTimer};
 use crate::player::{Player, UpdateRate};
-use crate::tabs::{self, lazy_recording, learn};
+use crate::tabs::{self, lazy, learn};
 
 /// Delay between a change and the URL update, in milliseconds.
 ///
@@ -86,7 +86,7 @@ fn open_recording(player: &Player, name: String) {
     if shown == Some(name.as_str()) {
         return;
     }
-    let (opening, player) = (lazy_recording::open(player, name), player.clone());
+    let (opening, player) = (lazy::open_recording(player, name), player.clone());
     wasm_bindgen_futures::spawn_local(async move {
         if let Err(message) = opening.await {
             player.notify(message);

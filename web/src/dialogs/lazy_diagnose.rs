@@ -1,6 +1,6 @@
 //! Entry point to the dialog that diagnoses logs, which is a WebAssembly module of its own.
 //!
-//! Like the [`LazyModule`](crate::tabs::lazy::LazyModule), it holds the code that is reachable only
+//! Like a [`LazyModule`](crate::tabs::lazy::LazyModule), it holds the code that is reachable only
 //! through that entry point.
 
 use web_sys::File;

@@ -1,4 +1,4 @@
-//! A challenge, in place of Explore's caption and panels: its goals, the logs, the score and the
+//! A challenge, in place of Explore's caption and panels: its goals, the score and the
 //! button that lets time pass.
 
 use raftworks_sim::Time;
@@ -13,11 +13,11 @@ use crate::components::cluster_menu::cluster_menu;
 use crate::components::icons::{Icon, icon};
 use crate::components::playback_controls::UndoButtons;
 use crate::components::{UiContext, use_view_model};
+use crate::platform;
 use crate::player::UpdateRate;
-use crate::{panels, platform};
 
 /// Renders the challenge that the player shows.
-pub(super) fn render(ui: &UiContext) -> Html {
+pub(crate) fn render(ui: &UiContext) -> Html {
     // The key resets the hint and the copied link for the next challenge.
     let key = ui.player.scenario_key().unwrap_or_default();
     html! { <Challenge {key} ..ui.clone() /> }
@@ -66,9 +66,6 @@ fn Challenge(ui: &UiContext) -> Html {
                     { notices(player, notice.as_deref(), None) }
                 </div>
             </section>
-            if !ui.state.is_embed() {
-                <section class="sidebar challenge-logs">{ panels::panel(ui) }</section>
-            }
             <div class="challenge-bar">
                 if view.is_solved {
                     { after_solving(ui, key, &is_copied) }

@@ -17,7 +17,7 @@ use crate::components::cluster_svg::DisplayOptions;
 use crate::components::{UiContext, use_view_model};
 use crate::panels::step_list;
 use crate::player::{Player, UpdateRate};
-use crate::tabs::lazy::LazyModule;
+use crate::tabs::lazy::Failures;
 
 /// The function that builds the counterexample of a failed run. It is downloaded on first use.
 #[derive(Clone, Copy)]
@@ -54,10 +54,10 @@ impl FailureDisplay {
     pub(crate) fn caption_override(
         &self,
         player: &Player,
-        lazy: Option<LazyModule>,
+        failures: Option<Failures>,
     ) -> Option<Html> {
         let counterexample = self.counterexample.as_ref().filter(|_| self.is_step)?;
-        Some((lazy?.render_counterexample)(player, counterexample))
+        Some((failures?.render_counterexample)(player, counterexample))
     }
 }
 

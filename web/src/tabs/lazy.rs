@@ -1,49 +1,101 @@
-//! Entry points to the parts of the playground that are downloaded separately from the main code:
-//! the panels, the dialogs, the sequence diagram, the "Break it" tab and the labs. The Build tab
-//! and embedded recordings have downloads of their own; see `lazy_build` and `lazy_recording`.
+//! Entry points to the parts of the playground that are downloaded when they are first opened.
 //!
-//! With the `split` feature, `cargo xtask build` moves all code that is reachable only through
-//! [`LazyModule`] into a WebAssembly module of its own. Without it, there is nothing to download.
+//! The main module has all that the first screen, the course, a challenge and a plain embed need.
+//! Each [`LazyModule`] is a table of functions. With the `split` feature, `cargo xtask build` moves
+//! the code that is reachable only through a table into a WebAssembly module of its own, and the
+//! code that several tables share into *chunks*. Without it, there is nothing to download.
+//!
+//! Always call these functions through their table. A direct call pulls the code into the caller's
+//! download.
 
+use std::pin::Pin;
 use std::rc::Rc;
 
 use raftworks_sim::Rule;
-use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::commands::{BuildCommand, UiCommand};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::explain::counterexample::Counterexample;
+use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
-use crate::components::{UiContext, toolbar};
+use crate::components::UiContext;
 use crate::player::Player;
 use crate::tabs::counterexample::Analyzer;
 use crate::tabs::explore::Explore;
-use crate::tabs::{break_it, challenge, counterexample, lazy_build};
-use crate::{dialogs, labs, panels, recording};
+use crate::tabs::{break_it, counterexample, lazy_build};
+use crate::{build, dialogs, labs, panels, platform, recording};
 
-/// Entry points of the lazily loaded module.
-///
-/// Always call these functions through this table. A direct call pulls the code into the initial
-/// download.
+/// The entry points of a module that is downloaded on first use.
+pub(crate) trait LazyModule: Copy + 'static {
+    /// Returns the module if this build has nothing to download.
+    fn linked() -> Option<Self>;
+
+    /// Makes one attempt to download the module.
+    async fn fetch() -> Option<Self>;
+}
+
+/// Implements [`LazyModule`] with the given table. The code is published as `split_NAME-HASH.wasm`.
+macro_rules! split_point {
+    ($name:ident, $module:ident $table:tt) => {
+        #[cfg(feature = "split")]
+        #[wasm_split_helpers::wasm_split($name, fallible)]
+        fn $name() -> Result<$module, wasm_split_helpers::SplitLoaderError> {
+            Ok($module $table)
+        }
+
+        impl LazyModule for $module {
+            fn linked() -> Option<Self> {
+                #[cfg(feature = "split")]
+                return None;
+                #[cfg(not(feature = "split"))]
+                Some($module $table)
+            }
+
+            async fn fetch() -> Option<Self> {
+                #[cfg(feature = "split")]
+                return $name().await.ok();
+                #[cfg(not(feature = "split"))]
+                Self::linked()
+            }
+        }
+    };
+}
+
+/// Explore's panels and the sequence diagram.
 #[derive(Clone, Copy)]
-pub(crate) struct LazyModule {
+pub(crate) struct Panels {
+    /// Renders Explore's panels, and the report on the last action above them.
+    pub(crate) explore: fn(&UiContext) -> Html,
     /// Renders the open panel.
     pub(crate) panel: fn(&UiContext) -> Html,
-    /// Renders the open dialog, if any, given the files that were last dropped on the page.
-    pub(crate) dialog: fn(&UiContext, Vec<web_sys::File>) -> Html,
     /// Renders the details of the selection.
     pub(crate) inspector: fn(&UiContext) -> Html,
     /// Renders the sequence diagram.
     pub(crate) sequence_view: fn(&UiContext) -> Html,
-    /// Renders the text and the buttons of a challenge.
-    pub(crate) challenge: fn(&UiContext) -> Html,
-    /// Renders Explore's panels, and the report on the last action above them.
-    pub(crate) explore: fn(&UiContext) -> Html,
-    /// Renders the buttons for the cluster as a whole, and the bars that take their place.
-    pub(crate) toolbar: fn(&UiContext) -> Html,
-    /// Renders the buttons of the clients, in the cluster view.
-    pub(crate) client_buttons: fn(&UiContext) -> Html,
     /// Renders the branch menu, if there are at least two branches.
     pub(crate) branch_menu: fn(&UiContext) -> Html,
+    /// Copies the current run into Explore.
+    pub(crate) open_in_explore: fn(&Player),
+}
+
+split_point!(
+    panels,
+    Panels {
+        explore: |ui| html! { <Explore ..ui.clone() /> },
+        panel: panels::panel,
+        inspector: |ui| html! { <panels::Inspector ..ui.clone() /> },
+        sequence_view: panels::sequence_view,
+        branch_menu: panels::branch_menu,
+        open_in_explore: Player::open_in_explore,
+    }
+);
+
+/// A recording that is being opened. The error is a message for the user.
+type Opening = Pin<Box<dyn Future<Output = Result<(), String>>>>;
+
+/// The views that explain a failed run: counterexamples, "Break it" and recordings.
+#[derive(Clone, Copy)]
+pub(crate) struct Failures {
     pub(crate) analyzer: Analyzer,
     /// Renders a counterexample in place of the caption.
     pub(crate) render_counterexample: fn(&Player, &Counterexample) -> Html,
@@ -51,94 +103,147 @@ pub(crate) struct LazyModule {
     pub(crate) break_it: fn(&UiContext, Option<Rc<Counterexample>>) -> Html,
     /// Plays the known counterexample for disabling a rule.
     pub(crate) disable_rule: fn(&Player, Rule),
-    /// Renders the open lab, or else the gallery.
-    pub(crate) labs: fn(&UiContext) -> Html,
-    /// Renders the Raft vs. CRDTs comparison, for embeds.
-    pub(crate) crdt_embed: fn(&UiContext) -> Html,
-    /// Performs a request inside a Web Worker.
-    pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
-    /// Copies the current run into Explore.
-    pub(crate) open_in_explore: fn(&Player),
+    /// Opens the recording that a URL names, given an ID from [`Player::begin_loading`].
+    open_recording: fn(Player, u64, String) -> Opening,
     /// Renders a part of the open recording.
     pub(crate) recording: fn(&UiContext, recording::Part) -> Html,
 }
 
-fn entry_points() -> LazyModule {
-    LazyModule {
-        panel: panels::panel,
-        dialog: |ui, dropped| dialogs::dialog(ui, dropped, lazy_build::share_dialog(ui)),
-        inspector: |ui| html! { <panels::Inspector ..ui.clone() /> },
-        sequence_view: panels::sequence_view,
-        challenge: challenge::render,
-        explore: |ui| html! { <Explore ..ui.clone() /> },
-        toolbar: toolbar::render,
-        client_buttons: |ui| html! { <toolbar::ClientButtons ..ui.clone() /> },
-        branch_menu: panels::branch_menu,
+split_point!(
+    failures,
+    Failures {
         analyzer: Analyzer(counterexample::analyze),
         render_counterexample: counterexample::render_counterexample,
         break_it: break_it::render,
         disable_rule: break_it::disable_rule,
-        crdt_embed: labs::crdt::embed,
-        labs: labs::render,
-        serve_request: crate::labs::trial_worker::serve_request,
-        open_in_explore: Player::open_in_explore,
+        open_recording: |player, id, name| Box::pin(recording::open::open_named(player, id, name)),
         recording: recording::render,
     }
+);
+
+/// The dialogs, such as the command palette and the scenario editor.
+#[derive(Clone, Copy)]
+pub(crate) struct Dialogs {
+    /// Renders the open dialog, if any, given the files that were last dropped on the page.
+    pub(crate) render: fn(&UiContext, Vec<web_sys::File>) -> Html,
 }
 
-/// The split point.
-#[cfg(feature = "split")]
-#[wasm_split_helpers::wasm_split(lazy, fallible)]
-fn split_point() -> Result<LazyModule, wasm_split_helpers::SplitLoaderError> {
-    Ok(entry_points())
-}
-
-/// Makes one attempt to download the module.
-pub(crate) async fn fetch() -> Option<LazyModule> {
-    #[cfg(feature = "split")]
-    return split_point().await.ok();
-    #[cfg(not(feature = "split"))]
-    Some(entry_points())
-}
-
-/// Calls `act` once the module is loaded, and `on_failure` if the first attempt fails.
-pub(crate) fn when_loaded(
-    player: &Player,
-    act: impl FnOnce(LazyModule) + 'static,
-    on_failure: Callback<()>,
-) {
-    if cfg!(not(feature = "split")) {
-        return act(entry_points());
+split_point!(
+    dialogs,
+    Dialogs {
+        render: |ui, dropped| dialogs::dialog(ui, dropped, lazy_build::share_dialog(ui)),
     }
-    let player = player.clone();
+);
+
+/// The labs.
+#[derive(Clone, Copy)]
+pub(crate) struct Labs {
+    /// Renders the open lab, or else the gallery.
+    pub(crate) render: fn(&UiContext) -> Html,
+    /// Renders the Raft vs. CRDTs comparison, for embeds.
+    pub(crate) crdt_embed: fn(&UiContext) -> Html,
+    /// Performs a request inside a Web Worker.
+    pub(crate) serve_request: fn(JsValue, &js_sys::Function),
+}
+
+split_point!(
+    labs,
+    Labs {
+        render: labs::render,
+        crdt_embed: labs::crdt::embed,
+        serve_request: labs::trial_worker::serve_request,
+    }
+);
+
+/// The Build tab. The page reaches it through [`lazy_build`].
+#[derive(Clone, Copy)]
+pub(crate) struct Build {
+    pub(super) render: fn(&UiContext) -> Html,
+    pub(super) share_dialog: fn() -> Html,
+    pub(super) execute: fn(&Player, BuildCommand),
+    /// Performs a request inside a Web Worker.
+    pub(crate) serve_request: fn(JsValue, js_sys::Function),
+}
+
+split_point!(
+    build,
+    Build {
+        render: build::render,
+        share_dialog: build::share_dialog,
+        execute: build::execute,
+        serve_request: build::serve_request,
+    }
+);
+
+/// Calls `act` once the module is loaded.
+pub(crate) fn when_loaded<M: LazyModule>(player: &Player, act: impl FnOnce(M) + 'static) {
+    match M::linked() {
+        Some(module) => act(module),
+        None => download(player.clone(), Box::new(act), Callback::noop()),
+    }
+}
+
+/// Calls `act` after the download, and `on_failure` if the first attempt fails. The closure is
+/// boxed so that this function is compiled only once per module.
+fn download<M: LazyModule>(player: Player, act: Box<dyn FnOnce(M)>, on_failure: Callback<()>) {
     wasm_bindgen_futures::spawn_local(async move {
-        act(player.download(fetch, move || on_failure.emit(())).await);
+        act(player.download(M::fetch, move || on_failure.emit(())).await);
     });
-}
-
-/// Returns the panels of a recording, with the contents that `lazy` provides.
-pub(crate) fn recording_panels(ui: &UiContext, lazy: Option<LazyModule>) -> recording::Part {
-    recording::Part::Panels {
-        other_panel: lazy.map_or_else(Html::default, |lazy| (lazy.panel)(ui)),
-        inspector: lazy.map_or_else(Html::default, |lazy| (lazy.inspector)(ui)),
-    }
 }
 
 /// Returns the module if it is loaded. The download starts when `wanted` becomes true.
 #[hook]
-pub(crate) fn use_lazy(ui: &UiContext, wanted: bool) -> Option<LazyModule> {
-    let lazy = use_state(|| (!cfg!(feature = "split")).then(entry_points));
-    let setter = lazy.setter();
-    let (player, run) = (ui.player.clone(), ui.run.clone());
-    use_effect_with((wanted, lazy.is_some()), move |(wanted, is_loaded)| {
-        if *wanted && !is_loaded {
-            let on_failure = Callback::from(move |()| {
-                // A dialog that cannot open would keep swallowing the keyboard.
-                crate::platform::take_type_ahead();
-                run.emit(UiCommand::Ui(UiChange::CloseDialog));
-            });
-            when_loaded(&player, move |lazy| setter.set(Some(lazy)), on_failure);
+pub(crate) fn use_lazy<M>(ui: &UiContext, wanted: bool) -> Option<M>
+where
+    M: LazyModule,
+{
+    use_lazy_or::<M>(ui, wanted, Callback::noop())
+}
+
+/// Like [`use_lazy`], but closes a dialog that cannot be downloaded, because it would keep
+/// swallowing the keyboard.
+#[hook]
+pub(crate) fn use_dialogs(ui: &UiContext, wanted: bool) -> Option<Dialogs> {
+    let close = ui.run.reform(|()| {
+        platform::take_type_ahead();
+        UiCommand::Ui(UiChange::CloseDialog)
+    });
+    use_lazy_or::<Dialogs>(ui, wanted, close)
+}
+
+#[hook]
+fn use_lazy_or<M>(ui: &UiContext, wanted: bool, on_failure: Callback<()>) -> Option<M>
+where
+    M: LazyModule,
+{
+    let module = use_state(M::linked);
+    let (player, setter) = (ui.player.clone(), module.setter());
+    use_effect_with(wanted && module.is_none(), move |is_missing| {
+        if *is_missing {
+            let keep = Box::new(move |module| setter.set(Some(module)));
+            download(player, keep, on_failure);
         }
     });
-    *lazy
+    *module
+}
+
+/// Opens the recording that a URL names. The error is a message for the user.
+pub(crate) fn open_recording(
+    player: &Player,
+    name: String,
+) -> impl Future<Output = Result<(), String>> + use<> {
+    // This also keeps the URL from being overwritten during the download.
+    let (id, player) = (player.begin_loading(), player.clone());
+    async move {
+        let failures = player.download(Failures::fetch, || {}).await;
+        (failures.open_recording)(player, id, name).await
+    }
+}
+
+/// Returns the panels of a recording, with the contents that `lazy` provides.
+pub(crate) fn recording_panels(ui: &UiContext, lazy: Option<Panels>) -> recording::Part {
+    recording::Part::Panels {
+        other_panel: lazy.map_or_else(Html::default, |lazy| (lazy.panel)(ui)),
+        inspector: lazy.map_or_else(Html::default, |lazy| (lazy.inspector)(ui)),
+    }
 }

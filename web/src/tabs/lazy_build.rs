@@ -1,55 +1,19 @@
-//! Entry points to the Build tab, which is a WebAssembly module of its own. Opening a panel does not
-//! download it, and the tab's workers do not download the panels.
-//!
-//! Like the [`LazyModule`](super::lazy::LazyModule), it holds the code that is reachable only
-//! through its table.
+//! Renders the Build tab and executes its commands, once its module has been downloaded.
 
 use raftworks_view::app::commands::BuildCommand;
 use yew::prelude::*;
 
 use crate::components::UiContext;
+use crate::platform;
 use crate::player::Player;
-use crate::{build, platform};
-
-/// Entry points of the Build tab's module.
-#[derive(Clone, Copy)]
-pub(crate) struct BuildModule {
-    render: fn(&UiContext) -> Html,
-    share_dialog: fn() -> Html,
-    execute: fn(&Player, BuildCommand),
-    /// Performs a request inside a Web Worker.
-    pub(crate) serve_request: fn(wasm_bindgen::JsValue, js_sys::Function),
-}
-
-fn entry_points() -> BuildModule {
-    BuildModule {
-        render: build::render,
-        share_dialog: build::share_dialog,
-        execute: build::execute,
-        serve_request: build::serve_request,
-    }
-}
-
-/// The split point.
-#[cfg(feature = "split")]
-#[wasm_split_helpers::wasm_split(build, fallible)]
-fn build_split_point() -> Result<BuildModule, wasm_split_helpers::SplitLoaderError> {
-    Ok(entry_points())
-}
-
-/// Makes one attempt to download the module.
-pub(crate) async fn fetch() -> Option<BuildModule> {
-    platform::announce_build();
-    #[cfg(feature = "split")]
-    return build_split_point().await.ok();
-    #[cfg(not(feature = "split"))]
-    Some(entry_points())
-}
+use crate::tabs::lazy::{self, Build};
 
 /// Calls `act` once the module is loaded.
-fn when_loaded(player: &Player, act: impl FnOnce(BuildModule) + 'static) {
+fn when_loaded(player: &Player, act: impl FnOnce(Build) + 'static) {
+    platform::announce_build();
+    // A command must wait until the tab that it opens has been rendered.
     let player = player.clone();
-    wasm_bindgen_futures::spawn_local(async move { act(player.download(fetch, || {}).await) });
+    platform::queue_microtask(move || lazy::when_loaded(&player, act));
 }
 
 /// Renders the tab once it is loaded.

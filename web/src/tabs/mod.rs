@@ -1,19 +1,17 @@
 //! Contents of the top-level tabs: Learn, Explore, "Break it" and the labs.
 
 pub mod break_it;
-mod challenge;
+pub(crate) mod challenge;
 pub(crate) mod counterexample;
 mod explore;
 pub(crate) mod introduction;
 pub(crate) mod lazy;
 pub(crate) mod lazy_build;
-pub(crate) mod lazy_recording;
 pub mod learn;
 
 use raftworks_sim::Rule;
 use raftworks_view::app::state::Tab;
 use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
-use yew::Callback;
 
 use crate::platform;
 use crate::player::Player;
@@ -37,11 +35,11 @@ pub fn enter(player: &Player, tab: Tab) {
 /// Plays the counterexample of `rule` in "Break it", once that tab has been downloaded.
 pub(crate) fn disable_rule(player: &Player, rule: Rule) {
     let handle = player.clone();
-    let disable = move |lazy: lazy::LazyModule| {
+    let disable = move |failures: lazy::Failures| {
         // The user may have switched tabs during the download.
         if handle.tab() == Tab::BreakIt {
-            (lazy.disable_rule)(&handle, rule);
+            (failures.disable_rule)(&handle, rule);
         }
     };
-    lazy::when_loaded(player, disable, Callback::noop());
+    lazy::when_loaded(player, disable);
 }

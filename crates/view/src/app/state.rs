@@ -295,9 +295,13 @@ impl AppState {
 
     /// Returns whether the selection's context menu should be shown.
     pub fn shows_context_menu(&self) -> bool {
+        self.allows_actions() && !self.is_presenting && !self.is_menu_dismissed
+    }
+
+    /// Returns whether the user may act on the cluster. An embed's author can forbid that.
+    pub fn allows_actions(&self) -> bool {
         let embedding = self.embedding.as_ref();
-        let may_act = embedding.is_none_or(|embedding| embedding.controls == EmbedControls::Full);
-        may_act && !self.is_presenting && !self.is_menu_dismissed
+        embedding.is_none_or(|embedding| embedding.controls == EmbedControls::Full)
     }
 
     /// Returns the state of a lab, or `None` if it has its default parameters.

@@ -134,8 +134,11 @@ fn separate_downloads(browser: &Browser<'_>, server: &TestServer) -> TestResult 
         visit(browser, server, path)?;
         wait_for(browser, content)?;
         browser.wait_for_render()?;
-        let claim = format!("{path} does without the lazy module");
-        check(&claim, !is_loaded(browser, "lazy-")?)?;
+        let claim = format!("{path} does without the panels and labs");
+        check(
+            &claim,
+            !is_loaded(browser, "split_panels")? && !is_loaded(browser, "split_labs")?,
+        )?;
     }
     Ok(())
 }
@@ -143,11 +146,11 @@ fn separate_downloads(browser: &Browser<'_>, server: &TestServer) -> TestResult 
 fn first_use(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check(
         "the module is not loaded yet",
-        !is_loaded(browser, "lazy-")?,
+        !is_loaded(browser, "split_")?,
     )?;
     browser.press(&["?"])?;
     browser.wait("the help", DIALOG_IS_OPEN)?;
-    let loaded = "return performance.getEntriesByType('resource').some(entry => entry.name.includes('lazy-'))";
+    let loaded = "return performance.getEntriesByType('resource').some(entry => entry.name.includes('split_'))";
     browser.wait("the lazy module to load", loaded)?;
     browser.press(&["Escape"])?;
     browser.wait(
@@ -214,7 +217,7 @@ fn slow_module(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     check(
         "the module is still not loaded",
-        !is_loaded(browser, "lazy-")?,
+        !is_loaded(browser, "split_")?,
     )
 }
 
@@ -352,7 +355,7 @@ fn caption_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 fn dropped_recording(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check(
         "the module is not loaded yet",
-        !is_loaded(browser, "lazy-")?,
+        !is_loaded(browser, "split_")?,
     )?;
     let drop_file = "const data = new DataTransfer(); data.items.add(new File([arguments[0]], 'a.raftrec')); document.querySelector('.cluster').dispatchEvent(new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: data }))";
     let recording = include_str!("../../../../docs/recordings/noraft-0.4.0.raftrec");

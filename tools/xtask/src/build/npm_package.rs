@@ -33,7 +33,13 @@ const SOURCES: [&str; 5] = [
 /// Extensions of the player's files in the build, apart from `embed.html`.
 const ASSETS: [&str; 4] = ["css", "js", "svg", "wasm"];
 /// Name prefixes of the assets that only the full playground loads, apart from those of the Build tab.
-const PLAYGROUND_ONLY: [&str; 4] = ["diagnose", "first.css", "split_diagnose", "worker.js"];
+const PLAYGROUND_ONLY: [&str; 5] = [
+    "diagnose",
+    "first.css",
+    "split_diagnose",
+    "split_dialogs",
+    "worker.js",
+];
 /// The attribute with which `embed.html` links to the playground next to it.
 const PLAYGROUND_LINK: &str = "data-playground=\"index.html\"";
 
@@ -175,7 +181,7 @@ mod tests {
     #[test]
     fn the_package_omits_the_build_tab() {
         let is_packed = |name: &&str| is_asset(&Path::new(DIST).join(name));
-        assert!(["boot.js", "split_lazy-0f.wasm"].iter().all(is_packed));
+        assert!(["boot.js", "split_panels-0f.wasm"].iter().all(is_packed));
         let own = ["build.css", "split_build-0f.wasm"];
         let build = [&bundles::EDITOR[..], &bundles::ENGINE, &own].concat();
         assert_eq!(build.into_iter().find(is_packed), None);
