@@ -1,9 +1,15 @@
 //! The tests that wasm-bindgen-test runs in a browser, built as one module. `digests` also runs
 //! natively.
 
+#[cfg(target_arch = "wasm32")]
+mod challenges;
 mod digests;
 #[cfg(target_arch = "wasm32")]
-mod page;
+mod js_api;
+#[cfg(target_arch = "wasm32")]
+mod share_links;
+#[cfg(target_arch = "wasm32")]
+mod support;
 
 #[cfg(target_arch = "wasm32")]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

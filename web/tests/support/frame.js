@@ -1,0 +1,179 @@
+// The browser's half of `Page` (see mod.rs): runs the app in an iframe, and operates it.
+
+import { Clock } from "/tests/support/clock.js";
+import * as input from "/tests/support/input.js";
+
+/** The script that the test runner has generated for the tests' WebAssembly module. */
+const BINDINGS = "/wasm-bindgen-test.js";
+const REDUCED_MOTION = "(prefers-reduced-motion: reduce)";
+/** Frames that a change needs to appear: one to render, one to measure and one to redraw. */
+const SETTLING_FRAMES = 3;
+
+function memoryStorage() {
+  const items = new Map();
+  return {
+    getItem: (key) => items.get(key) ?? null,
+    setItem: (key, value) => items.set(key, value),
+    removeItem: (key) => items.delete(key),
+  };
+}
+
+export class Frame {
+  #iframe = document.createElement("iframe");
+  #storage = {
+    localStorage: { value: memoryStorage() },
+    sessionStorage: { value: memoryStorage() },
+  };
+  #module;
+  #settings;
+  #clock;
+  /** The app's first panic or uncaught exception. */
+  #failure;
+
+  constructor(module) {
+    this.#module = module;
+  }
+
+  /** Calls one of the methods below. The arguments and the result are JSON. */
+  call(method, json) {
+    const result = this[method](...JSON.parse(json));
+    return JSON.stringify(result ?? null);
+  }
+
+  /** Like `call`, but waits until the page shows the effect, and reports a failure of the app. */
+  async perform(method, json) {
+    let result;
+    try {
+      result = await this[method](...JSON.parse(json));
+      if (method !== "tick") await this.#settle();
+    } catch (error) {
+      this.#failure ??= `${error.message}\nThe page says: ${this.texts("body")}`;
+    }
+    if (this.#failure) throw new Error(this.#failure);
+    return JSON.stringify(result ?? null);
+  }
+
+  open(settings) {
+    const { width, height, address } = (this.#settings = settings);
+    Object.assign(this.#iframe, { width, height, src: `/tests/support/frame.html${address}` });
+    this.#iframe.style = "position: fixed; top: 0; left: 0; border: 0";
+    document.body.append(this.#iframe);
+    return this.#start();
+  }
+
+  reload() {
+    this.#window.location.reload();
+    return this.#start();
+  }
+
+  /** Changes the fragment, as the address bar does. */
+  navigate(fragment) {
+    this.#window.location.hash = fragment;
+    return new Promise((resolve) => (this.#window.onhashchange = () => resolve()));
+  }
+
+  close() {
+    this.#iframe.remove();
+  }
+
+  tick(elapsedMs) {
+    return this.#clock.tick(elapsedMs);
+  }
+
+  frames() {
+    return this.#clock.frames;
+  }
+
+  evaluate(script) {
+    return this.#window.eval(script);
+  }
+
+  texts(selector) {
+    return input.visible(this.#window.document, selector).map(input.textOf);
+  }
+
+  hasControl(name) {
+    return input.findNamed(this.#window.document, input.CONTROLS, name) !== undefined;
+  }
+
+  click(name) {
+    return input.click(this.#named(input.CONTROLS, name));
+  }
+
+  clickOn(selector) {
+    const [element] = input.visible(this.#window.document, selector);
+    if (!element) throw new Error(`nothing visible matches ${selector}`);
+    return input.click(element);
+  }
+
+  fill(name, text) {
+    input.fill(this.#named(input.FIELDS, name), text);
+  }
+
+  async press(...chords) {
+    for (const chord of chords) {
+      input.press(this.#window, chord);
+      await this.tick(0);
+    }
+  }
+
+  get #window() {
+    return this.#iframe.contentWindow;
+  }
+
+  #named(selector, name) {
+    const control = input.findNamed(this.#window.document, selector, name);
+    if (!control) throw new Error(`no visible control is named "${name}"`);
+    return control;
+  }
+
+  /** Starts a new instance of the module once the iframe has loaded. */
+  async #start() {
+    await new Promise((resolve) => (this.#iframe.onload = resolve));
+    const window = this.#window;
+    this.#clock = new Clock(window);
+    Object.defineProperties(window, this.#storage);
+    // The app pauses while it is out of view, which depends on the size of the runner's window.
+    window.IntersectionObserver.prototype.observe = () => {};
+    this.#addStyles();
+
+    const fail = (message) => void (this.#failure ??= String(message));
+    window.raftworksGuard = { panicked: fail };
+    window.addEventListener("error", ({ error }) => error && fail(error));
+    window.addEventListener("unhandledrejection", ({ reason }) => fail(reason));
+
+    window.document.getElementById("app").dataset.mode = this.#settings.mode;
+    window.focus();
+    const bindings = await window.eval(`import("${BINDINGS}")`);
+    // The bindings recognize only options that belong to their own window.
+    const options = Object.assign(new window.Object(), { module_or_path: this.#module });
+    await bindings.default(options);
+    bindings.start_app();
+  }
+
+  #addStyles() {
+    const window = this.#window;
+    const { styles, reducedMotion } = this.#settings;
+    // A script cannot set the preference, so its query becomes one with a known result.
+    const known = reducedMotion ? "(min-width: 0px)" : "(max-width: 0px)";
+    const matchMedia = window.matchMedia.bind(window);
+    window.matchMedia = (query) => matchMedia(query.replace(REDUCED_MOTION, known));
+
+    const sheet = window.document.createElement("style");
+    sheet.textContent = styles.replaceAll(REDUCED_MOTION, known);
+    window.document.head.append(sheet);
+  }
+
+  /** Draws all pending changes, without letting any time pass. */
+  async #settle() {
+    for (let frame = 0; frame < SETTLING_FRAMES; frame++) {
+      // Sizes are only observed in one of the browser's own frames.
+      await new Promise(requestAnimationFrame);
+      await this.tick(0);
+    }
+    // CSS animations follow the real clock.
+    for (const animation of this.#window.document.getAnimations()) {
+      if (animation.effect.getComputedTiming().endTime < Infinity) animation.finish();
+    }
+  }
+}
