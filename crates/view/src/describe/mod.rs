@@ -7,6 +7,7 @@
 //!
 //! - `events`, `decisions`, `actions`: what happened in an event, and why.
 //! - `external`: what was observed in an event of another implementation.
+//! - `words`: the few words on a message in flight, and on a server that decides something.
 //! - `planned_actions`, `commands`: actions that are yet to happen, and their button labels.
 //! - `names`: roles, messages, log entries and lanes.
 //! - `properties`: what is checked.
@@ -25,6 +26,7 @@ mod planned_actions;
 mod properties;
 mod rules;
 mod sentence;
+mod words;
 
 pub(crate) use actions::action_sentence;
 pub use commands::{CommandName, action_label, read_label, write_label};
@@ -45,6 +47,10 @@ pub use planned_actions::{
 pub use properties::{PropertyText, property_text};
 pub use rules::{RuleText, fault_text, rule_group, rule_text, starter_rules};
 pub use sentence::Sentence;
+pub use words::{
+    EntryCell, Label, LabelKind, MAX_LABEL_CHARS, MessageWords, Narrator, Tone, WordsKind,
+    cell_text,
+};
 
 #[cfg(test)]
 mod tests {

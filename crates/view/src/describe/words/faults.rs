@@ -1,0 +1,104 @@
+//! The labels for faults and attacks that strike one server.
+
+use raftworks_sim::{Action, Address, Attack, ClockFault, DiskFault, EventKind, Fault, LossReason};
+
+use super::LabelKind::{self, Recovery};
+use super::{Label, Step};
+use crate::t;
+
+/// The rate of a clock that does not drift.
+const STEADY_PERMILLE: u32 = 1_000;
+
+type Words = (LabelKind, &'static str);
+
+pub(super) fn label(step: &Step<'_>) -> Option<Label> {
+    let (kind, text) = event_words(step).or_else(|| process_words(step))?;
+    Some(step.label(kind, text))
+}
+
+fn fault(text: &'static str) -> Words {
+    (LabelKind::Fault, text)
+}
+
+fn event_words(step: &Step<'_>) -> Option<Words> {
+    let id = step.host.id();
+    match &step.world.event().kind {
+        EventKind::Acted {
+            action,
+            groups,
+            skipped: None,
+            ..
+        } if groups.first()?.contains(&id) => action_words(step, action),
+        EventKind::WriteFailed { server, .. } if *server == id && !step.host.is_up() => {
+            Some(fault(t!("does-stop")))
+        }
+        EventKind::Lost {
+            message, reason, ..
+        } if message.to == Address::Server(id) => {
+            let text = match reason {
+                LossReason::Forged => t!("does-reject"),
+                // The receiver cannot tell a replay from a duplicate or a very late message.
+                LossReason::Replayed => t!("does-reject.replay"),
+                LossReason::RateLimited => t!("does-reject.flood"),
+                _ => return None,
+            };
+            Some((LabelKind::AttackRejected, text))
+        }
+        _ => None,
+    }
+}
+
+/// Compares the states, because many actions stop or start servers, and not all of their targets.
+fn process_words(step: &Step<'_>) -> Option<Words> {
+    match (step.before.is_up, step.host.is_up()) {
+        (true, false) => Some(fault(t!("does-crash"))),
+        (false, true) => Some((Recovery, t!("does-restart"))),
+        _ if step.before.is_paused == step.host.is_paused() => None,
+        _ if step.host.is_paused() => Some(fault(t!("does-pause"))),
+        _ => Some((Recovery, t!("does-resume"))),
+    }
+}
+
+fn action_words(step: &Step<'_>, action: &Action) -> Option<Words> {
+    Some(match action {
+        Action::Wipe(_) => fault(t!("does-lose-disk")),
+        Action::ForceMembers { .. } => fault(t!("does-force-members")),
+        Action::Attack(Attack::StealKeys(_)) => fault(t!("does-lose-keys")),
+        Action::Fault(Fault::RollBack(_)) if step.host.has_backup() => fault(t!("does-roll-back")),
+        Action::Fault(Fault::Slow { us: 0, .. }) => (Recovery, t!("does-speed-up")),
+        Action::Fault(Fault::Slow { .. }) => fault(t!("does-slow-down")),
+        Action::Fault(Fault::PauseApply(_)) if step.host.is_up() => fault(t!("does-pause-apply")),
+        Action::Fault(Fault::ResumeApply(_)) if step.host.is_up() => {
+            (Recovery, t!("does-resume-apply"))
+        }
+        Action::Fault(Fault::Disk { fault, .. }) => disk_words(fault),
+        Action::Fault(Fault::Clock { fault, .. }) => clock_words(*fault),
+        _ => return None,
+    })
+}
+
+fn disk_words(disk: &DiskFault) -> Words {
+    fault(match disk {
+        DiskFault::Healthy => return (Recovery, t!("has-disk")),
+        DiskFault::Latency(_) => t!("has-disk.latency"),
+        DiskFault::Stuck => t!("has-disk.stuck"),
+        DiskFault::Full => t!("has-disk.full"),
+        DiskFault::Failing => t!("has-disk.failing"),
+        DiskFault::Lying => t!("has-disk.lying"),
+        DiskFault::Corrupt => t!("has-disk.corrupt"),
+        DiskFault::Truncate(_) => t!("does-truncate"),
+    })
+}
+
+fn clock_words(clock: ClockFault) -> Words {
+    fault(match clock {
+        ClockFault::Reset | ClockFault::Rate(STEADY_PERMILLE) => {
+            return (Recovery, t!("has-clock"));
+        }
+        ClockFault::Rate(0) => t!("has-clock.stopped"),
+        ClockFault::Rate(1..STEADY_PERMILLE) => t!("has-clock.slow"),
+        ClockFault::Rate(_) => t!("has-clock.fast"),
+        ClockFault::Ahead(_) => t!("has-clock.ahead"),
+        ClockFault::Back(_) => t!("has-clock.back"),
+    })
+}

@@ -1,0 +1,139 @@
+//! The labels for what becomes of entries: committed, withheld or overwritten.
+
+use raftworks_scenario::Details;
+use raftworks_sim::{Command, Entry, Index, Note, Position, Role, ServerId};
+
+use super::entries::{Interest, cell_text, main_entry, range_text};
+use super::{Label, LabelKind, Step, fitting};
+use crate::t;
+
+/// Returns the label of a leader that has committed up to `index`, unless the entries are routine.
+pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
+    let node = step.host.node();
+    let first = step.before.commit.next().min(index);
+    let entry = main_entry(step.world, node.log(), first, index);
+    if entry.is_some_and(|entry| Interest::of(step.world, entry).is_routine()) {
+        return None;
+    }
+    let name = entry.and_then(|entry| write_name(step, entry));
+    if node.is_external() {
+        let what = name.unwrap_or_else(|| range_text(step.world, first, index));
+        return Some(step.label(LabelKind::Commit, &t!("does-commit", what)));
+    }
+
+    // The configuration that the leader counted by has been replaced, which has a label of its own.
+    if step
+        .notes()
+        .any(|note| matches!(note, Note::ConfigurationAppended { .. }))
+    {
+        return None;
+    }
+    let holders = holders(step, index);
+    let outlined = match entry {
+        Some(entry) if name.is_some() => entry.index,
+        _ => index,
+    };
+    Some(Label {
+        outlined: holders.iter().map(|&id| (id, outlined)).collect(),
+        ..step.label(LabelKind::Commit, &commit_text(step, &holders, name))
+    })
+}
+
+fn commit_text(step: &Step<'_>, holders: &[ServerId], name: Option<String>) -> String {
+    let configuration = step.host.node().configuration();
+    let mut groups = configuration
+        .members()
+        .into_iter()
+        .chain(configuration.outgoing());
+    let has_majorities = groups.all(|members| {
+        let holding = members.voters().iter().filter(|id| holders.contains(id));
+        holding.count() > members.voters().len() / 2
+    });
+
+    // A flexible quorum, a disabled rule or a forged acknowledgment lets a minority commit.
+    if !has_majorities {
+        return t!(
+            "does-commit.copies",
+            copies = holders.len(),
+            voters = voters(step).len()
+        );
+    }
+    match name {
+        _ if configuration.is_joint() => t!("does-commit.joint").into(),
+        Some(what) => t!("does-commit.named", what),
+        None => t!("does-commit.majority").into(),
+    }
+}
+
+/// Returns the label of a leader that may not commit `index` by counting replicas (§5.4.2).
+pub(super) fn withheld(step: &Step<'_>, index: Index) -> Label {
+    let text = if step.shows(Details::TERMS) {
+        t!("does-withhold")
+    } else {
+        t!("does-withhold.plain")
+    };
+    Label {
+        outlined: holders(step, index).iter().map(|&id| (id, index)).collect(),
+        ..step.label(LabelKind::CommitWithheld, text)
+    }
+}
+
+/// Returns the voters of the server's configuration, from both halves if it is joint.
+pub(super) fn voters(step: &Step<'_>) -> Vec<ServerId> {
+    let configuration = step.host.node().configuration();
+    let mut voters = configuration.all();
+    voters.retain(|&id| configuration.is_voter(id));
+    voters
+}
+
+/// Returns the voters that the leader counts for its entry at `index`, and that really have it.
+fn holders(step: &Step<'_>, index: Index) -> Vec<ServerId> {
+    let leader = step.host.node();
+    let term = leader.log().term_at(index).unwrap_or_default();
+    let mut holders = voters(step);
+    holders.retain(|&id| {
+        let is_counted = leader
+            .follower(id)
+            .is_none_or(|follower| follower.match_index >= index);
+        let log = step.world.host(id).map(|host| host.node().log());
+        is_counted && log.is_some_and(|log| log.contains(Position { term, index }))
+    });
+    holders
+}
+
+/// Returns the label of a server that has removed the entries `first..=last`, unless the picture
+/// showed none of them.
+pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<Label> {
+    let mut count = last.0.saturating_sub(first.0) + 1;
+    let mut names = Vec::new();
+    for removed in step.world.overwritten_entries() {
+        if removed.server == step.host.id() && (first..=last).contains(&removed.entry.index) {
+            count -= u64::from(Interest::of(step.world, &removed.entry) == Interest::Hidden);
+            names.extend(write_name(step, &removed.entry));
+        }
+    }
+    let what = match count {
+        0 => return None,
+        1 | 2 if names.len() as u64 == count => names.join(", "),
+        1 => range_text(step.world, first, first),
+        _ => t!("says-entries", count),
+    };
+
+    // With a bug, a server can remove entries and put nothing in their place.
+    let is_replaced = step.host.node().log().get(first).is_some();
+    let mut text = if is_replaced {
+        t!("does-overwrite", what)
+    } else {
+        t!("does-drop", what)
+    };
+    if step.before.role == Role::Leader && !step.host.is_leader() {
+        text = fitting(t!("does-step-down.drop", what), &text);
+    }
+    Some(step.label(LabelKind::Overwrite, &text))
+}
+
+/// Returns the text of an entry's cell, if that shows a command.
+fn write_name(step: &Step<'_>, entry: &Entry<Command>) -> Option<String> {
+    entry.command()?;
+    Some(cell_text(step.world, entry)).filter(|name| !name.is_empty())
+}
