@@ -48,6 +48,7 @@ const PLAYER_EVENTS = [
   "caption",
   "violation",
 ];
+const MAIN_MODULE = "raftworks-web_bg.wasm";
 /** A module's file name and optional version. It has no slash or colon, so it cannot leave a folder. */
 const MODULE_NAME = /^[\w.-]+\.wasm(\?[\w-]+)?$/;
 
@@ -190,15 +191,21 @@ async function fetchFile(name, src, player) {
 const moduleDownloads = new Map();
 
 /**
- * Downloads a WebAssembly module for a sandboxed frame, whose own requests bypass the HTTP cache
- * because its origin is opaque. Resolves to the bytes, or to null if that fails or is not allowed.
+ * Downloads a WebAssembly module for a frame. The requests of a sandboxed frame bypass the HTTP
+ * cache, because its origin is opaque. Resolves to the bytes, or to null if that fails or is not
+ * allowed.
  */
 async function fetchModule(name, player) {
-  // The frame is untrusted, so it must not be able to read anything from the page's origin.
-  if (player.isLocal || typeof name !== "string" || !MODULE_NAME.test(name)) return null;
+  // A sandboxed frame is untrusted, so it must not be able to read anything from the page's origin.
+  if (typeof name !== "string" || !MODULE_NAME.test(name)) return null;
+  if (player.isLocal && name !== MAIN_MODULE) return null;
   const url = new URL(name, player.url).href;
   if (!moduleDownloads.has(url)) {
-    const download = fetch(url, { credentials: "omit", redirect: "error" })
+    // A local request matches <link rel="preload" as="fetch">, in the only form that Safari reuses.
+    const options = player.isLocal
+      ? { mode: "no-cors", credentials: "include" }
+      : { credentials: "omit", redirect: "error" };
+    const download = fetch(url, options)
       .then((response) => (response.ok ? response.arrayBuffer() : null))
       .catch(() => null)
       .finally(() => moduleDownloads.delete(url));
@@ -207,11 +214,28 @@ async function fetchModule(name, player) {
   return moduleDownloads.get(url);
 }
 
+/**
+ * Starts to download the main module, several round trips before the frame can ask for it. Returns
+ * the function that answers the frame's requests.
+ */
+function preloadModule(player) {
+  const build = /data-build="(.*?)"/.exec(player.html)?.[1];
+  const main = player.isLocal ? MAIN_MODULE : `${MAIN_MODULE}?${build}`;
+  // A player that does not name its build might ask for another URL.
+  const preloads = new Map(build ? [[main, fetchModule(main, player)]] : []);
+  return (name) => {
+    const download = preloads.get(name) ?? fetchModule(name, player);
+    preloads.delete(name);
+    return download;
+  };
+}
+
 /** Creates the player's frame. The query holds the settings, and the fragment the scenario. */
 function createFrame(player, query, fragment) {
   const frame = createElement("iframe");
   if (player.isLocal) {
     frame.src = Object.assign(new URL(player.url), { search: query, hash: fragment });
+    frame.dataset.preloaded = MAIN_MODULE;
     return frame;
   }
   // CDNs serve HTML as text/plain, so the document is passed in srcdoc instead of by URL.
@@ -649,6 +673,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       throw new Error("Set exactly one of the attributes scenario, src, text, link and recording.");
     }
     const player = await fetchPlayer(settings.player);
+    const getModule = preloadModule(player);
     const text = src ? await fetchFile("src", src, player) : settings.text;
     if (recording) session.recording = await fetchFile("recording", recording, player);
     if (session.signal.aborted) return;
@@ -665,13 +690,13 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     const fragment = text ? new URLSearchParams({ text }).toString() : link.replace(/^[^#]*#?/, "");
     session.frame = createFrame(player, search.toString(), fragment);
     session.frame.title = session.title;
-    this.#connect(session, player);
+    this.#connect(session, player, getModule);
     this.#box.append(session.frame);
     if (hadFocus) session.frame.focus();
   }
 
   /** Listens to the frame, and follows the page's theme, until the session ends. */
-  #connect(session, player) {
+  #connect(session, player, getModule) {
     const { frame, signal } = session;
     let timeout;
     const onLoad = () => {
@@ -683,8 +708,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     };
     const onMessage = ({ source, data, ports }) => {
       if (source !== frame.contentWindow || data?.raftworks !== PROTOCOL) return;
-      if (data.module)
-        return fetchModule(data.module, player).then((bytes) => ports[0]?.postMessage(bytes));
+      if (data.module) return getModule(data.module).then((bytes) => ports[0]?.postMessage(bytes));
       clearTimeout(timeout);
       this.#receive(session, data);
     };

@@ -28,16 +28,22 @@ if (isPage) {
   addEventListener("raftworks:ready", handOver, { once: true });
 }
 
+// The options of the request that <link rel="preload"> in index.html makes. With `crossorigin` on
+// the link and the default options here, Safari would download the module twice.
+const AS_PRELOADED = { mode: "no-cors", credentials: "include" };
+
 // Downloads a file. Network and server errors are retried with exponential backoff.
-async function download(name, onRetry = () => {}) {
+async function download(name, { options, onRetry }) {
   const url = new URL(name, import.meta.url);
   for (let delayMs = 500; ; delayMs = Math.min(delayMs * 2, 4000)) {
-    const response = await fetch(url).catch(() => null);
+    const response = await fetch(url, options).catch(() => null);
     if (response?.status >= 400 && response.status < 500)
       throw new Error(`${url}: HTTP ${response.status}`);
     const bytes = response?.ok && (await response.arrayBuffer().catch(() => null));
     if (bytes) return bytes;
-    onRetry();
+    // Only the default options can follow a redirect to another origin.
+    options = {};
+    onRetry?.();
     document.getElementById("boot")?.classList.add("retrying");
     say("The simulator could not be loaded. Check your connection. Retrying…");
     await new Promise((resolve) => setTimeout(resolve, delayMs));
@@ -51,7 +57,7 @@ async function boot() {
   }
   try {
     const [bytes, program] = await Promise.all([
-      download("raftworks-web_bg.wasm"),
+      download("raftworks-web_bg.wasm", { options: isPage ? AS_PRELOADED : {} }),
       import("./raftworks-web.js"),
     ]);
     await program.default({ module_or_path: bytes });
@@ -60,7 +66,7 @@ async function boot() {
     // again. In an embed, the element does that.
     if (isPage) {
       let wasUnreachable = false;
-      await download("raftworks-web.js", () => (wasUnreachable = true)).catch(
+      await download("raftworks-web.js", { onRetry: () => (wasUnreachable = true) }).catch(
         () => (wasUnreachable = false),
       );
       if (wasUnreachable) return location.reload();

@@ -11,6 +11,7 @@
   /** `cargo xtask build` replaces this text with a hash of the modules. */
   const BUILD = "build-unknown";
   const root = document.documentElement;
+  const isSandboxed = root.dataset.modules === "element";
   let isConnected = false;
   let failure = null;
 
@@ -30,20 +31,22 @@
   /** Asks the element for a module. Resolves to its bytes, or to null. */
   function requestModule(name) {
     // The main module has no hash in its name, and a cached one may not match this frame's scripts.
-    const module = name === MAIN_MODULE ? `${name}?${BUILD}` : name;
+    const module = isSandboxed && name === MAIN_MODULE ? `${name}?${BUILD}` : name;
     const { port1, port2 } = new MessageChannel();
     post({ module }, [port2]);
     return new Promise((resolve) => (port1.onmessage = ({ data }) => resolve(data)));
   }
 
-  // A sandboxed frame cannot use the HTTP cache, so the element downloads its modules. The generated
-  // loader of the lazy modules has no hook for that other than `fetch` itself.
+  // A sandboxed frame cannot use the HTTP cache, so the element downloads its modules. For any other
+  // frame, it has preloaded the main one. The generated loader of the lazy modules has no hook for
+  // that other than `fetch` itself.
   window.fetch = async (resource, options) => {
     const url = String(resource);
     if (!url.startsWith(folder) || !url.endsWith(".wasm")) return fetchDirectly(resource, options);
     const name = url.slice(folder.length);
     if (name !== MAIN_MODULE) lazyModules.add(name);
-    const bytes = root.dataset.modules === "element" && (await requestModule(name));
+    const isWithElement = isSandboxed || window.frameElement?.dataset.preloaded === name;
+    const bytes = isWithElement && (await requestModule(name));
     // A direct request follows redirects, and gives the caller the real error.
     if (!bytes) return fetchDirectly(resource, options);
     return new Response(bytes, { headers: { "Content-Type": "application/wasm" } });
@@ -193,6 +196,7 @@
   function refreshCache() {
     const urls = new Set([
       location.href,
+      ...(isSandboxed ? [] : [folder + MAIN_MODULE]),
       ...performance.getEntriesByType("resource").map(({ name }) => name),
     ]);
     const files = [...urls].filter(
