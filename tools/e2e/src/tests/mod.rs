@@ -7,6 +7,7 @@ mod build;
 mod challenges;
 mod code;
 mod diagnose;
+mod downloads;
 mod drawing;
 mod editor;
 mod element;
@@ -137,6 +138,7 @@ const TOPICS: &[&[BrowserTest]] = &[
     embedding_guide::TESTS,
     labs::TESTS,
     loading::TESTS,
+    downloads::TESTS,
     book::TESTS,
 ];
 

@@ -90,3 +90,44 @@ pub(crate) fn lazy_modules(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     parts.sort();
     Ok(parts)
 }
+
+/// Returns the file names of a split point's module and of the chunks that it shares with others.
+pub(crate) fn modules_of(split_point: &str) -> TaskResult<Vec<String>> {
+    let loader = std::fs::read_to_string(Path::new(DIST).join(LOADER));
+    let loader = loader.map_err(|error| format!("{LOADER}: {error}"))?;
+    modules_in_loader(&loader, split_point)
+        .ok_or_else(|| format!("{LOADER} does not load the split point {split_point}"))
+}
+
+/// Reads the generated loader, in which each constant has a URL and then a list of dependencies.
+fn modules_in_loader(loader: &str, split_point: &str) -> Option<Vec<String>> {
+    let definition = |name: &str| Some(loader.split_once(&format!("const {name} ="))?.1);
+    let own = format!("__wasm_split_load_{split_point}");
+    let chunks = between(definition(&own)?, "[", "]")?.split_terminator(", ");
+
+    let mut files = Vec::new();
+    for name in chunks.chain([own.as_str()]) {
+        files.push(between(definition(name)?, "\"./", "\"")?.to_owned());
+    }
+    Some(files)
+}
+
+fn between<'a>(text: &'a str, start: &str, end: &str) -> Option<&'a str> {
+    Some(text.split_once(start)?.1.split_once(end)?.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_split_point_includes_only_its_own_chunks() {
+        let loader = r#"
+            const __chunk_10 = makeLoad(() => fetch("./chunk_10-a.wasm"), []);
+            const __chunk_1 = makeLoad(() => fetch("./chunk_1-b.wasm"), []);
+            export const __wasm_split_load_labs = makeLoad(() => fetch("./split_labs-c.wasm"), [__chunk_1]);"#;
+        let files = modules_in_loader(loader, "labs").unwrap();
+        assert_eq!(files, ["chunk_1-b.wasm", "split_labs-c.wasm"]);
+        assert_eq!(modules_in_loader(loader, "panels"), None);
+    }
+}

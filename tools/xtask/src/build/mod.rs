@@ -6,12 +6,14 @@
 //! - [`npm_package`]: the package for embedding the player.
 //! - [`notices`]: the licenses of third-party crates.
 //! - [`static_pages`]: short addresses, such as `learn/leader-election/`.
+//! - [`entry_points`]: the files that each way into the site downloads.
 //! - [`size`]: download sizes and their limits.
 //! - [`screenshots`]: screenshots of the playground.
 //! - [`serve`]: the development server.
 
 pub(crate) mod bundles;
 pub(crate) mod code_splitting;
+mod entry_points;
 pub(crate) mod notices;
 pub(crate) mod npm_package;
 pub(crate) mod playground;

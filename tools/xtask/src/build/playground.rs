@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::TaskResult;
-use crate::build::{bundles, code_splitting, notices};
+use crate::build::{bundles, code_splitting, entry_points, notices};
 use crate::install::browsers::{self, Browser};
 use crate::install::tools;
 use crate::process::{build_test_programs, files_in, run};
@@ -14,8 +14,8 @@ pub(crate) const DIST: &str = "dist";
 /// Name of the playground's binary.
 pub(crate) const NAME: &str = "raftworks-web";
 const MODULE: &str = "dist/raftworks-web_bg.wasm";
-/// The scripts that need the hash of the build, and the text in them that stands for it.
-const HASHED_SCRIPTS: [&str; 2] = ["dist/boot.js", "dist/embed.js"];
+/// The files that need the hash of the build, and the text in them that stands for it.
+const HASHED_FILES: [&str; 3] = ["dist/boot.js", "dist/embed.html", "dist/embed.js"];
 const BUILD_PLACEHOLDER: &str = "build-unknown";
 /// Compiler flags for the WebAssembly target only, so that build scripts are unaffected.
 const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
@@ -30,6 +30,7 @@ pub(crate) fn build() -> TaskResult {
         trunk.args(["--features", code_splitting::FEATURE]);
         run(trunk.env(FLAGS, remap_paths() + code_splitting::LINK_FLAGS))?;
         code_splitting::split_module(&tools)?;
+        entry_points::write_manifest()?;
     } else {
         run(trunk.env(FLAGS, remap_paths()))?;
         println!("Built without code splitting; the initial download will be larger.");
@@ -79,6 +80,7 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
 ///
 /// `boot.js` uses it to notice a deployment. `embed.js` adds it to the main module's URL, or else a
 /// sandboxed player could combine the scripts of this build with a cached module of an earlier one.
+/// The element reads it from `embed.html`, to request that URL early.
 fn write_build_hash() -> TaskResult {
     let lazy_modules = code_splitting::lazy_modules(Path::new(DIST));
     let mut modules = lazy_modules.map_err(|error| format!("{DIST}: {error}"))?;
@@ -90,7 +92,7 @@ fn write_build_hash() -> TaskResult {
     }
     let build = code_splitting::hashed("build", &bytes);
 
-    for path in HASHED_SCRIPTS {
+    for path in HASHED_FILES {
         let fail = |error: std::io::Error| format!("{path}: {error}");
         let script = std::fs::read_to_string(path).map_err(fail)?;
         if !script.contains(BUILD_PLACEHOLDER) {

@@ -1,6 +1,7 @@
 //! Measures the download sizes of the built files (raw, gzip and brotli) and checks them against
 //! their limits.
 
+use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::path::Path;
 
@@ -8,39 +9,20 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 use crate::TaskResult;
+use crate::build::entry_points::{ELEMENT, ENTRY_POINTS, PAGE, SHELL};
 use crate::build::playground::DIST;
 use crate::build::{bundles, code_splitting};
 use crate::install::tools;
 use crate::process::{cargo, run};
 
-/// Limits in bytes, after brotli compression.
+/// Limits in bytes, after brotli compression. Each of the [`ENTRY_POINTS`] has one too.
 const FIRST_ANIMATION_LIMIT: usize = 25_000;
-const INTERACTIVE_LIMIT: usize = 660_000;
 const ELEMENT_LIMIT: usize = 10_000;
 const EDITOR_LIMIT: usize = 160_000;
 const ENGINE_LIMIT: usize = 280_000;
 
 /// Target for the core compiled to WebAssembly, in uncompressed bytes.
 const CORE_TARGET: usize = 100_000;
-
-/// Scripts and style sheets that both the playground and an embed load first.
-const SHELL: [&str; 5] = [
-    "guard.js",
-    "boot.js",
-    "cluster.css",
-    "style.css",
-    "panels.css",
-];
-/// With these and [`SHELL`], the playground shows an animation.
-const PAGE: [&str; 2] = ["index.html", "first.css"];
-const ELEMENT: &str = "raft-playground.js";
-const EMBED: [&str; 4] = [ELEMENT, "embed.html", "embed.css", "embed.js"];
-/// The main module and its glue, which hold the player and all built-in scenarios.
-const MAIN_MODULE: [&str; 3] = [
-    "raftworks-web.js",
-    "__wasm_split.js",
-    "raftworks-web_bg.wasm",
-];
 
 #[derive(Clone, Copy, Default)]
 struct Size {
@@ -56,6 +38,24 @@ impl Size {
             gzip: self.gzip + other.gzip,
             brotli: self.brotli + other.brotli,
         }
+    }
+}
+
+/// Cache of the sizes of files in `dist/`, because compressing the main module takes seconds.
+#[derive(Default)]
+struct Sizes(BTreeMap<String, Size>);
+
+impl Sizes {
+    fn total(&mut self, files: &[impl AsRef<str>]) -> TaskResult<Size> {
+        let mut total = Size::default();
+        for name in files.iter().map(AsRef::as_ref) {
+            if !self.0.contains_key(name) {
+                let size = size_of(&Path::new(DIST).join(name))?;
+                self.0.insert(name.to_owned(), size);
+            }
+            total = total.plus(self.0[name]);
+        }
+        Ok(total)
     }
 }
 
@@ -92,32 +92,28 @@ pub(crate) fn check() -> TaskResult {
         "{:<32} {:>9} {:>9} {:>9}",
         "Download (bytes)", "raw", "gzip", "brotli"
     );
-    let total = |files: &[&str]| {
-        let mut sizes = files
-            .iter()
-            .map(|name| size_of(&Path::new(DIST).join(name)));
-        sizes.try_fold(Size::default(), |sum, size| TaskResult::Ok(sum.plus(size?)))
-    };
-    let (shell, main_module) = (total(&SHELL)?, total(&MAIN_MODULE)?);
-    let page = shell.plus(total(&PAGE)?);
-    let embed = shell.plus(total(&EMBED)?);
+    let mut sizes = Sizes::default();
+    let first_animation = sizes.total(&SHELL)?.plus(sizes.total(&PAGE)?);
+    let mut rows = vec![("first animation", first_animation, FIRST_ANIMATION_LIMIT)];
+    for entry in ENTRY_POINTS {
+        rows.push((entry.name, sizes.total(&entry.downloads()?)?, entry.limit));
+    }
+    rows.extend([
+        (ELEMENT, sizes.total(&[ELEMENT])?, ELEMENT_LIMIT),
+        (
+            "Build: editor",
+            sizes.total(&bundles::EDITOR)?,
+            EDITOR_LIMIT,
+        ),
+        (
+            "Build: engine",
+            sizes.total(&bundles::ENGINE)?,
+            ENGINE_LIMIT,
+        ),
+    ]);
+
     let mut exceeded = Vec::new();
-    for (name, size, limit) in [
-        ("first animation", page, FIRST_ANIMATION_LIMIT),
-        (
-            "interactive: visit or share link",
-            page.plus(main_module),
-            INTERACTIVE_LIMIT,
-        ),
-        (
-            "interactive: embed",
-            embed.plus(main_module),
-            INTERACTIVE_LIMIT,
-        ),
-        (ELEMENT, total(&[ELEMENT])?, ELEMENT_LIMIT),
-        ("Build: editor", total(&bundles::EDITOR)?, EDITOR_LIMIT),
-        ("Build: engine", total(&bundles::ENGINE)?, ENGINE_LIMIT),
-    ] {
+    for (name, size, limit) in rows {
         print_row(name, size);
         println!(
             "    limit {limit} (brotli), ratio {:.2}",

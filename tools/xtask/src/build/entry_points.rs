@@ -1,0 +1,97 @@
+//! Lists the files that a visitor downloads until the controls work, for each way into the site.
+//!
+//! The build writes these lists to `dist/downloads.json`. The size check adds them up, and an
+//! end-to-end test compares them with the requests of a real browser.
+
+use std::collections::BTreeMap;
+
+use crate::TaskResult;
+use crate::build::code_splitting;
+
+const MANIFEST: &str = "dist/downloads.json";
+
+/// The files that both the playground and an embed load first.
+pub(crate) const SHELL: [&str; 6] = [
+    "guard.js",
+    "boot.js",
+    "cluster.css",
+    "style.css",
+    "panels.css",
+    "icon.svg",
+];
+/// With these and [`SHELL`], the playground shows an animation.
+pub(crate) const PAGE: [&str; 2] = ["index.html", "first.css"];
+pub(crate) const ELEMENT: &str = "raft-playground.js";
+/// The element checks `embed.html` before its frame loads it.
+const EMBED: [&str; 5] = [ELEMENT, "embed.html", "embed.html", "embed.css", "embed.js"];
+/// The main module and its glue, which hold the player and all built-in scenarios.
+const MAIN_MODULE: [&str; 3] = [
+    "raftworks-web.js",
+    "__wasm_split.js",
+    "raftworks-web_bg.wasm",
+];
+
+/// A way into the site.
+pub(crate) struct EntryPoint {
+    pub(crate) name: &'static str,
+    /// Limit in bytes, after brotli compression.
+    pub(crate) limit: usize,
+    /// Its files, apart from [`SHELL`] and [`MAIN_MODULE`].
+    files: &'static [&'static [&'static str]],
+    /// The split point that it needs, from `web/src/tabs/lazy.rs`.
+    split_point: Option<&'static str>,
+}
+
+pub(crate) const ENTRY_POINTS: [EntryPoint; 4] = [
+    EntryPoint {
+        name: "first screen",
+        limit: 660_000,
+        files: &[&PAGE],
+        split_point: None,
+    },
+    EntryPoint {
+        name: "embed",
+        limit: 660_000,
+        files: &[&EMBED],
+        split_point: None,
+    },
+    EntryPoint {
+        name: "challenge",
+        limit: 660_000,
+        files: &[&["challenge/split-vote/index.html"], &PAGE],
+        split_point: None,
+    },
+    EntryPoint {
+        name: "Explore",
+        limit: 820_000,
+        files: &[&PAGE],
+        split_point: Some("panels"),
+    },
+];
+
+impl EntryPoint {
+    /// Returns the entry point's files in `dist/`, as the build has listed them.
+    pub(crate) fn downloads(&self) -> TaskResult<Vec<String>> {
+        let json = std::fs::read(MANIFEST).map_err(|error| format!("{MANIFEST}: {error}"))?;
+        let mut lists: BTreeMap<String, Vec<String>> =
+            serde_json::from_slice(&json).map_err(|error| format!("{MANIFEST}: {error}"))?;
+        lists
+            .remove(self.name)
+            .ok_or_else(|| format!("{MANIFEST} does not list {}", self.name))
+    }
+}
+
+/// Writes the lists. Call it after splitting the module, and before minifying its loader.
+pub(crate) fn write_manifest() -> TaskResult {
+    let mut lists = BTreeMap::new();
+    for entry in ENTRY_POINTS {
+        let fixed = [&entry.files.concat()[..], &SHELL, &MAIN_MODULE].concat();
+        let mut files: Vec<String> = fixed.into_iter().map(str::to_owned).collect();
+        if let Some(split_point) = entry.split_point {
+            files.extend(code_splitting::modules_of(split_point)?);
+        }
+        lists.insert(entry.name, files);
+    }
+    std::fs::write(MANIFEST, format!("{:#}\n", serde_json::json!(lists)))
+        .map_err(|error| format!("{MANIFEST}: {error}"))
+}
