@@ -1,30 +1,15 @@
-//! Plays challenges by mouse, touch and keyboard, in the playground and in an embed.
+//! Plays a challenge by touch. The other tests of challenges are in `web/tests/`.
 
-use serde_json::json;
-
-use super::{BrowserTest, chromium_only, test};
+use super::{BrowserTest, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::server::TestServer;
 
 const FIGURE_8: &str = "index.html#tab=explore&v=2&scenario=challenge-figure-8";
 
-pub(super) const TESTS: &[BrowserTest] = &[
-    test("figure_8_takes_at_most_fifteen_actions", FIGURE_8, figure_8),
-    BrowserTest {
-        device: DeviceProfile::PHONE,
-        ..test("figure_8_can_be_solved_by_touch", FIGURE_8, figure_8)
-    },
-    chromium_only(test(
-        "a_challenge_refuses_other_moves_and_starts_over",
-        "index.html#tab=explore&v=2&scenario=challenge-split-vote",
-        rules,
-    )),
-    test(
-        "a_challenge_can_be_embedded",
-        "embed.html?scenario=challenge-two-leaders",
-        embedded,
-    ),
-];
+pub(super) const TESTS: &[BrowserTest] = &[BrowserTest {
+    device: DeviceProfile::PHONE,
+    ..test("figure_8_can_be_solved_by_touch", FIGURE_8, figure_8)
+}];
 
 fn choose(browser: &Browser<'_>, server: u64, command: &str) -> TestResult {
     browser.click(&format!("[data-key=server-{server}] .body"))?;
@@ -77,40 +62,4 @@ fn figure_8(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-command=next-challenge]")?;
     let is_next = "return document.querySelector('.headline').innerText.includes('fewest cuts')";
     browser.wait("the next challenge", is_next).map(drop)
-}
-
-fn rules(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let shows = |selector: &str, text: &str| {
-        let script =
-            format!("return document.querySelector('{selector}')?.innerText.includes('{text}')");
-        browser.wait(text, &script).map(drop)
-    };
-    shows("[data-part=moves]", "0 moves")?;
-    let start = browser.run("return raftworks.digest()")?;
-    browser.run("raftworks.act('crash 2'); raftworks.play()")?;
-    shows("[data-part=notice]", "does not permit")?;
-    check_eq(
-        "the run",
-        browser.run("return raftworks.digest()")?,
-        start.clone(),
-    )?;
-    check_eq("playing", &browser.state()?["playing"], &json!(false))?;
-
-    for key in ["2", "t", "3", "t", "4", "t"] {
-        browser.press(&[key])?;
-        browser.wait_for_render()?;
-    }
-    shows("[data-part=moves]", "3 moves")?;
-    browser.press(&["."])?;
-    shows(".headline", "That is par")?;
-    browser.click("[data-command=start-over]")?;
-    shows("[data-part=moves]", "0 moves")?;
-    check_eq("the run", browser.run("return raftworks.digest()")?, start)
-}
-
-fn embedded(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.wait("the challenge", "return !!document.querySelector('.goals')")?;
-    choose(browser, 1, "Isolate")?;
-    choose(browser, 2, "Start election")?;
-    run_until(browser, IS_SOLVED).map(drop)
 }

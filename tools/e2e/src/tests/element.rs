@@ -83,6 +83,8 @@ fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         same("the events up to the end", playback(), ["play", "pause", "ended"]);
         same("the state", [player.currentTime, player.duration, player.paused, player.ended], [1, 1, true, true]);
 
+        // At this rate, the run cannot end again before the test has looked at it.
+        player.playbackRate = 0.001;
         await player.act("crash 1");
         await player.play();
         const again = await player.state();
@@ -92,13 +94,12 @@ fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         Object.assign(player, { text: "servers 3\nuntil 1s", end: null, loop: true });
         await player.pause();
         playback();
-        let [loops, latest] = [0, 0];
-        player.addEventListener("timeupdate", ({ detail }) => {
-            loops += detail.time < latest;
-            latest = detail.time;
-        });
+        player.playbackRate = 0.001;
         await player.play();
-        await until(() => loops >= 2);
+        for (let loops = 0; loops < 2; loops++) {
+            await player.seek(0.9999);
+            await until(() => player.currentTime < 0.5);
+        }
         same("the events of a loop", [playback(), player.duration], [["play"], 1]);"#;
     script(browser, body).map(drop)
 }

@@ -105,7 +105,7 @@ fn custom_scenario(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         events.contains("play") && events.contains("leaderchange") && !events.contains("error"),
     )?;
     // Playing again restarts from the beginning and discards any actions.
-    browser.run("return document.querySelector('#own').play()")?;
+    browser.run("const player = document.querySelector('#own'); player.playbackRate = 0.001; return player.play()")?;
     browser.wait(
         "playback to restart",
         "const player = document.querySelector('#own'); return !player.paused && player.currentTime < 1.35",

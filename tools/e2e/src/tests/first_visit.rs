@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
+use super::loading::block;
 use super::{BrowserTest, chromium_only, journey, test};
 use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::server::TestServer;
@@ -70,29 +71,16 @@ fn failover(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// Loads the page in a frame, and clicks the placeholder's button as soon as it has been parsed.
 fn early_click(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    browser.navigate(&server.url("host.html"))?;
-    let was_loading = browser.run(
-        "const frame = document.querySelector('iframe');
-         frame.loading = 'eager';
-         frame.src = 'index.html';
-         frame.scrollIntoView();
-         return new Promise(done => {
-           const look = () => {
-             const button = frame.contentDocument?.querySelector('.first [data-command=crash-leader]');
-             if (!button) return setTimeout(look);
-             button.click();
-             done(!frame.contentWindow.raftworks);
-           };
-           look();
-         })",
-    )?;
-    check_eq(
-        "the click came before the program",
-        was_loading,
-        json!(true),
-    )?;
-    let has_crashed = "return document.querySelector('iframe').contentWindow.raftworks?.state().servers[0].up === false";
-    browser.wait("the leader to crash", has_crashed).map(drop)
+    block(browser, &["*_bg.wasm"])?;
+    browser.navigate(&server.url("index.html"))?;
+    browser.click(".first [data-command=crash-leader]")?;
+    block(browser, &[])?;
+
+    // The link keeps the action, however far playback has come.
+    let has_crashed = "return window.raftworks?.link().includes('crash')";
+    browser.wait("the leader to crash", has_crashed)?;
+    // Discard the errors for the blocked module.
+    browser.take_console_errors().map(drop)
 }
 
 fn article(browser: &Browser<'_>, server: &TestServer) -> TestResult {

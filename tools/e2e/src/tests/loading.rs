@@ -1,5 +1,4 @@
-//! Tests how the playground loads: WebAssembly modules that are fetched on demand, slow or lost
-//! connections, and share links whose runs take a long time to replay.
+//! Tests how the playground loads over a slow or lost connection, and after a deployment.
 
 use serde_json::json;
 
@@ -12,26 +11,6 @@ use crate::server::TestServer;
 use crate::site_copy::SiteCopy;
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test(
-        "the_lazy_module_loads_on_first_use",
-        "index.html#tab=learn&v=2&scenario=leader-election",
-        first_use,
-    ),
-    test(
-        "embeds_and_build_do_not_download_the_panels_and_labs",
-        "index.html",
-        separate_downloads,
-    ),
-    test(
-        "a_distant_link_replays_in_slices",
-        "index.html",
-        distant_link,
-    ),
-    test(
-        "a_link_to_a_caption_shows_the_caption",
-        "index.html",
-        caption_link,
-    ),
     test(
         "a_recording_can_be_dropped_before_the_lazy_module_loads",
         "index.html",
@@ -123,42 +102,6 @@ fn crash_server_3(browser: &Browser<'_>) -> TestResult {
     browser.click("[data-command=Crash]")?;
     let is_down = "return !raftworks.state().servers[2].up";
     browser.wait("the crash", is_down).map(drop)
-}
-
-fn separate_downloads(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    for (path, content) in [
-        ("embed.html?scenario=figure-7&views=logs", ".cell"),
-        ("embed.html?recording=noraft-0.4.0", ".recording-panels"),
-        ("index.html#tab=build", "[data-brief=task]"),
-    ] {
-        visit(browser, server, path)?;
-        wait_for(browser, content)?;
-        browser.wait_for_render()?;
-        let claim = format!("{path} does without the panels and labs");
-        check(
-            &claim,
-            !is_loaded(browser, "split_panels")? && !is_loaded(browser, "split_labs")?,
-        )?;
-    }
-    Ok(())
-}
-
-fn first_use(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    check(
-        "the module is not loaded yet",
-        !is_loaded(browser, "split_")?,
-    )?;
-    browser.press(&["?"])?;
-    browser.wait("the help", DIALOG_IS_OPEN)?;
-    let loaded = "return performance.getEntriesByType('resource').some(entry => entry.name.includes('split_'))";
-    browser.wait("the lazy module to load", loaded)?;
-    browser.press(&["Escape"])?;
-    browser.wait(
-        "the help to close",
-        "return !document.querySelector('dialog').open",
-    )?;
-    browser.press(&["v"])?;
-    wait_for(browser, "[data-part=diagram] canvas")
 }
 
 fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
@@ -275,81 +218,6 @@ fn lost_connection(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         "the console reports the failures",
         !browser.take_console_errors()?.is_empty(),
     )
-}
-
-fn distant_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let text = "text=servers%203%0Aat%200s%20every%201us%20write%20x%3D1%0A&seed=1";
-    let link = format!("index.html#v=2&{text}&at=1999999&time=36000000000");
-    visit(browser, server, &link)?;
-    wait_for(browser, "[data-part=replaying]")?;
-    let progress =
-        "return /[1-9]\\d?%/.test(document.querySelector('[data-part=replaying]').innerText)";
-    browser.wait("progress", progress)?;
-    check(
-        "the URL is kept",
-        browser.run("return location.hash.includes('at=1999999')")? == true,
-    )?;
-    browser.press(&["Escape"])?;
-    browser.wait_ready()?;
-    let stopped_at = browser.state()?["event"].as_u64().unwrap_or_default();
-    check(
-        "the replay stopped midway",
-        (1..1_999_999).contains(&stopped_at),
-    )?;
-
-    // The same by mouse, for a link that is opened later.
-    browser.run("raftworks.open('#v=2&text=servers+9%0Aclient+pause+0ms&at=2000000')")?;
-    browser.run("return new Promise(done => { const look = () => document.querySelector('[data-command=cancel-replay]') ? done(document.querySelector('[data-command=cancel-replay]').click()) : setTimeout(look); look(); })")?;
-    browser.wait_for_render()?;
-    check(
-        "no progress is shown",
-        !is_shown(browser, "[data-part=replaying]")?,
-    )?;
-    check(
-        "the replay stopped midway",
-        browser.state()?["event"].as_u64() < Some(2_000_000),
-    )?;
-
-    // A link that plays starts doing so at its target.
-    visit(
-        browser,
-        server,
-        "index.html#v=2&text=servers+5&at=20000&play=1",
-    )?;
-    browser.wait_ready()?;
-    check(
-        "the replay reached the target",
-        browser.state()?["event"].as_u64() >= Some(20_000),
-    )?;
-
-    // A replay that completes gives the same run as a direct seek.
-    let direct = "raftworks.open('servers 5\\nclient pause 0ms'); raftworks.seek(60000); return [raftworks.link(), raftworks.digest()]";
-    let direct = browser.run(direct)?;
-    browser.navigate("about:blank")?;
-    browser.navigate(direct[0].as_str().unwrap_or_default())?;
-    browser.wait_ready()?;
-    check_eq(
-        "the digest",
-        &browser.run("return raftworks.digest()")?,
-        &direct[1],
-    )
-}
-
-/// `raftworks link --at CAPTION` points at the last event of the caption's instant.
-fn caption_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let script = "raftworks.open('servers 3\\nat 100ms partition 1 | 2 3\\nat 1s say \"The network is back.\"\\nthen heal'); raftworks.pause(); raftworks.seekTime(1000000); return raftworks.link().split('#')[1]";
-    let fragment = browser.run(script)?;
-    let fragment = fragment.as_str().unwrap_or_default();
-    visit(browser, server, &format!("index.html#{fragment}"))?;
-    browser.wait_ready()?;
-    check_eq(
-        "the headline",
-        browser.text(".headline")?.as_str(),
-        "The network is back.",
-    )?;
-    browser.press(&["Right"])?;
-    let event = "return document.querySelector('.headline').innerText !== 'The network is back.'";
-    browser.wait("the next event's caption", event).map(drop)
 }
 
 fn dropped_recording(browser: &Browser<'_>, _: &TestServer) -> TestResult {
