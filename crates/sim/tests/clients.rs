@@ -306,3 +306,30 @@ fn client_sends_its_first_request_one_pause_after_its_start() {
     let first = run.world().history().records().next().expect("a request");
     assert_eq!(first.invoked.time, Time(720_000));
 }
+
+#[test]
+fn the_steady_load_writes_its_own_key_until_it_is_switched_off() {
+    let mut run = run("servers 3\nat 1s load on\nat 1990ms load off\n");
+    run_with_effects(&mut run, 1_500_000, |_, _| {});
+    assert!(run.world().has_steady_load());
+
+    run_with_effects(&mut run, 4_000_000, |_, _| {});
+    let world = run.world();
+    assert!(!world.has_steady_load());
+    assert!(!world.clients()[1].is_generated());
+    assert_eq!(world.clients()[2].completed(), 50);
+    assert_eq!(world.hosts()[0].store().get("x"), None);
+}
+
+#[test]
+fn requests_without_retries_stay_with_an_isolated_leader() {
+    let mut run = run(
+        "servers 3\nat 1s isolate leader\nat 1s write x=1 to leader\n\
+        at 1s stop-retrying\nat 1s read x to leader from client 1\n",
+    );
+    run_with_effects(&mut run, 4_000_000, |_, _| {});
+    assert_eq!(run.world().clients().len(), 2);
+    for client in run.world().clients() {
+        assert_eq!(client.current().map(|request| request.attempts), Some(1));
+    }
+}

@@ -282,9 +282,7 @@ impl LivenessChecker {
     fn clients_progressed(&self, world: &World) -> bool {
         debug_assert!(self.tenure.is_some(), "the targets belong to a tenure");
         let mut pairs = world.clients().iter().zip(&self.client_targets);
-        pairs.all(|(client, &target)| {
-            world.is_manual_client(client.id()) || client.completed() >= target
-        })
+        pairs.all(|(client, &target)| !client.is_generating() || client.completed() >= target)
     }
 
     /// Returns whether the followers have applied the log that the tenure began with, and agree on

@@ -168,6 +168,7 @@ fn count_requests(scenario: &Scenario) -> usize {
             Action::Write { .. }
                 | Action::WriteOnce { .. }
                 | Action::Read { .. }
+                | Action::ReadOnce { .. }
                 | Action::CompareAndSet { .. }
                 | Action::Transfer { .. }
                 | Action::Change { .. }

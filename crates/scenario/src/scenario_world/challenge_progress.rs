@@ -81,7 +81,7 @@ impl ChallengeProgress {
         self.is_void = is_early || !challenge.permits(action);
         self.undisturbed_since = world.now();
         let is_way_back = previous.is_some_and(|previous| is_other_direction(&previous, action));
-        if !is_way_back && !matches!(action, Action::Abandon(_)) {
+        if !is_way_back && !matches!(action, Action::Abandon(_) | Action::StopRetrying) {
             self.moves += 1;
             self.previous_move = Some(action.clone());
         }

@@ -3,8 +3,11 @@
 
 use std::cmp::Reverse;
 
-use raftworks_core::{Note, Position, ServerId};
-use raftworks_sim::{Action, ClientId, EventKind, Host, Packet, ResponseBody, World};
+use raftworks_core::{Index, Note, Position, ServerId};
+use raftworks_sim::{
+    Action, Client, ClientId, Command, CommandKind, Effect, EventKind, Host, Invocation, Packet,
+    ResponseBody, World,
+};
 
 use super::logs_with;
 
@@ -21,6 +24,9 @@ pub struct SideClients {
     /// Whether nothing but a heal has been done to the cluster since one of these writes was sent,
     /// committed or lost.
     pub are_latest_news: bool,
+    /// The client and sequence number of the last request that was given up because a server
+    /// responded that it is not the leader.
+    pub refused: Option<(ClientId, u64)>,
 }
 
 /// A write that was sent only once.
@@ -78,13 +84,13 @@ impl SideClients {
     pub(super) fn observe(&mut self, world: &World) {
         if let EventKind::Acted {
             action,
-            groups,
             skipped: None,
             ..
         } = &world.event().kind
         {
-            self.observe_action(world, action, groups);
+            self.observe_action(world, action);
         }
+        self.refused = refusal_in_last_event(world).or(self.refused);
         for write in &mut self.writes {
             let was_final = write.fate.is_final();
             write.observe(world);
@@ -92,47 +98,52 @@ impl SideClients {
         }
     }
 
-    fn observe_action(&mut self, world: &World, action: &Action, groups: &[Vec<ServerId>]) {
+    fn observe_action(&mut self, world: &World, action: &Action) {
         match action {
-            Action::WriteOnce {
-                client, key, value, ..
-            } => {
-                self.writes.retain(|write| write.client != *client);
-                let position = self.writes.partition_point(|write| write.client < *client);
-                let write = SingleWrite {
-                    client: *client,
-                    key: key.clone(),
-                    value: value.clone(),
-                    server: groups[0][0],
-                    fate: WriteFate::Sent,
-                    is_pending: true,
-                    is_acknowledged: false,
-                    sequence: world.clients()[client.0 as usize].sequence,
-                    entries: Vec::new(),
-                };
-                self.writes.insert(position, write);
-                self.are_latest_news = true;
+            Action::WriteOnce { client, .. } => self.follow_write(world, *client),
+            Action::StopRetrying => {
+                self.follow_write(world, ClientId::USER);
+                // The user's client now depends on one server, so it belongs on that server's side.
+                let server = world.clients()[0].leader_hint();
+                return self.update_sides(world, Some(server));
             }
-            Action::Abandon(_) | Action::Heal | Action::Restore { .. } | Action::TakeOver => {}
+            Action::ReadOnce { .. } => self.are_latest_news = false,
+            Action::Abandon(_)
+            | Action::Load(_)
+            | Action::Heal
+            | Action::Restore { .. }
+            | Action::TakeOver => {}
             _ => {
                 self.writes.retain(|write| write.is_pending);
                 self.are_latest_news = false;
             }
         }
-        self.update_sides(world);
+        // A new leader must not make the clients change sides.
+        let current = self.sides.as_ref().map(|[first, _]| first[0]);
+        self.update_sides(world, current.or(world.leader()));
     }
 
-    fn update_sides(&mut self, world: &World) {
+    /// Starts following the pending request of `client`, if it is a write.
+    fn follow_write(&mut self, world: &World, client: ClientId) {
+        let Some(write) = SingleWrite::pending(world, &world.clients()[client.0 as usize]) else {
+            return;
+        };
+        self.writes.retain(|write| write.client != client);
+        let position = self.writes.partition_point(|write| write.client < client);
+        self.writes.insert(position, write);
+        self.are_latest_news = true;
+    }
+
+    /// Assigns the sides, with client 0 on that of `anchor`.
+    fn update_sides(&mut self, world: &World, anchor: Option<ServerId>) {
         let mut sides = world.sides();
         if sides.len() < 2 || !world.settings().clients.is_empty() {
-            if self.writes.is_empty() {
+            let mut pending = world.clients().iter().filter_map(Client::current);
+            if self.writes.is_empty() && !pending.any(|request| request.is_single_attempt) {
                 self.sides = None;
             }
             return;
         }
-        // A new leader must not make the clients change sides.
-        let current = self.sides.as_ref().map(|[first, _]| first[0]);
-        let anchor = current.or(world.leader());
         let has_anchor = |side: &[ServerId]| anchor.is_some_and(|id| side.contains(&id));
         sides.sort_by_key(|side| Reverse((has_anchor(side), side.len())));
         sides.truncate(2);
@@ -141,6 +152,27 @@ impl SideClients {
 }
 
 impl SingleWrite {
+    fn pending(world: &World, client: &Client) -> Option<SingleWrite> {
+        let request = client.current()?;
+        let Invocation::Command(command) = &request.invocation else {
+            return None;
+        };
+        let CommandKind::Set { value } = command.kind() else {
+            return None;
+        };
+        Some(SingleWrite {
+            client: client.id(),
+            key: request.invocation.key().to_owned(),
+            value: value.to_string(),
+            server: request.target,
+            fate: WriteFate::Sent,
+            is_pending: true,
+            is_acknowledged: false,
+            sequence: command.sequence(),
+            entries: entries_with(world, command),
+        })
+    }
+
     fn observe(&mut self, world: &World) {
         let client = &world.clients()[self.client.0 as usize];
         let mut pending = client.in_flight().iter();
@@ -160,7 +192,7 @@ impl SingleWrite {
         });
         if let Some(fate) = best {
             self.fate = fate;
-        } else if self.is_refused_by_last_event(world) {
+        } else if refusal_in_last_event(world) == Some((self.client, self.sequence)) {
             self.fate = WriteFate::Refused;
         }
     }
@@ -179,19 +211,39 @@ impl SingleWrite {
             }
         }
     }
+}
 
-    fn is_refused_by_last_event(&self, world: &World) -> bool {
-        let EventKind::Delivered {
-            message,
-            packet: Some(Packet::Response(response)),
-        } = &world.event().kind
-        else {
-            return false;
-        };
-        message.to == raftworks_sim::Address::Client(self.client)
-            && response.sequence == self.sequence
-            && matches!(response.body, ResponseBody::NotLeader { .. })
+/// Returns the entries that earlier attempts at `command` have left in the logs.
+fn entries_with(world: &World, command: &Command) -> Vec<Position> {
+    let mut entries = Vec::new();
+    for host in world.hosts() {
+        let log = host.node().log();
+        for entry in log.range(Index(log.base().index.0 + 1), log.last().index) {
+            if entry.command() == Some(command) && !entries.contains(&entry.position()) {
+                entries.push(entry.position());
+            }
+        }
     }
+    entries
+}
+
+/// Returns the request that a client has just given up because its server is not the leader.
+fn refusal_in_last_event(world: &World) -> Option<(ClientId, u64)> {
+    let event = world.event();
+    let EventKind::Delivered {
+        packet: Some(Packet::Response(response)),
+        ..
+    } = &event.kind
+    else {
+        return None;
+    };
+    if !matches!(response.body, ResponseBody::NotLeader { .. }) {
+        return None;
+    }
+    event.effects.iter().find_map(|effect| match *effect {
+        Effect::Abandoned { client, sequence } => Some((client, sequence)),
+        _ => None,
+    })
 }
 
 fn fate_of(world: &World, entry: Position) -> WriteFate {

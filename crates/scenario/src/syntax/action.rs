@@ -74,6 +74,11 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         "read" => read(line)?,
         "cas" => compare_and_set(line)?,
         "abandon" => Action::Abandon(sender(line)?.unwrap_or(ClientId::USER)),
+        "stop-retrying" => Action::StopRetrying,
+        "load" => {
+            let states = [("on", true), ("off", false)];
+            Action::Load(line.require_one_of(SyntaxElement::OnOrOff, &states)?)
+        }
         "transfer" => Action::Transfer {
             to: single_selector(line)?,
             by: optional_target(line, "by")?,
@@ -163,6 +168,16 @@ fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, InputLimit::Key)?;
     let mode = line.take_one_of(&READ_MODES).unwrap_or(ReadMode::Index);
     let to = optional_target(line, "to")?;
+    if let Some(to) = to.clone()
+        && let Some(client) = sender(line)?
+    {
+        return Ok(Action::ReadOnce {
+            client,
+            key,
+            mode,
+            to,
+        });
+    }
     Ok(Action::Read { key, mode, to })
 }
 

@@ -88,7 +88,7 @@ impl MoveKind {
             Action::Crash(Server(_)) => MoveKind::Crash,
             Action::Restart(Server(_)) => MoveKind::Restart,
             Action::Write { .. } | Action::WriteOnce { .. } => MoveKind::Write,
-            Action::Read { .. } => MoveKind::Read,
+            Action::Read { .. } | Action::ReadOnce { .. } => MoveKind::Read,
             _ => return None,
         })
     }
@@ -98,7 +98,7 @@ impl Challenge {
     /// Returns whether the user may perform `action`.
     pub fn permits(&self, action: &Action) -> bool {
         self.moves.is_empty()
-            || matches!(action, Action::Abandon(_))
+            || matches!(action, Action::Abandon(_) | Action::StopRetrying)
             || MoveKind::of(action).is_some_and(|kind| self.moves.contains(&kind))
     }
 }

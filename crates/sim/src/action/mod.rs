@@ -114,6 +114,17 @@ pub enum Action {
         /// The server to contact first. Defaults to the one that the client believes is the leader.
         to: Option<Selector>,
     },
+    /// Sends a read exactly once, as [`Action::WriteOnce`] does a write.
+    ReadOnce {
+        /// The sender, which must be idle and manual. The next unused ID creates a client.
+        client: ClientId,
+        /// The key to read.
+        key: String,
+        /// The read protocol.
+        mode: ReadMode,
+        /// The server to contact.
+        to: Selector,
+    },
     /// Submits a compare-and-set from the user's client.
     CompareAndSet {
         /// The key to update.
@@ -132,6 +143,11 @@ pub enum Action {
     },
     /// Abandons the pending request of a manual client, leaving its outcome unknown.
     Abandon(ClientId),
+    /// Makes the latest attempt at the user's pending request the last one. The requests that are
+    /// queued behind it are sent once, to the same server.
+    StopRetrying,
+    /// Starts or stops a client that writes at a steady rate.
+    Load(bool),
     /// Transfers leadership (dissertation §3.10).
     Transfer {
         /// The server that should become leader.
@@ -199,6 +215,7 @@ macro_rules! selectors_of {
             | Action::Wipe(target)
             | Action::Readmit(target)
             | Action::WriteOnce { to: target, .. }
+            | Action::ReadOnce { to: target, .. }
             | Action::ForceMembers { on: target, .. } => [Some(target), None],
             Action::Cut { from, to, .. }
             | Action::Restore { from, to }
@@ -221,6 +238,8 @@ macro_rules! selectors_of {
             | Action::Settle
             | Action::SettleAll
             | Action::Abandon(_)
+            | Action::StopRetrying
+            | Action::Load(_)
             | Action::Switch(_)
             | Action::AddServer
             | Action::Drop(_)
@@ -265,9 +284,12 @@ impl Action {
             Action::Write { .. }
                 | Action::WriteOnce { .. }
                 | Action::Read { .. }
+                | Action::ReadOnce { .. }
                 | Action::CompareAndSet { .. }
                 | Action::SendAgain { .. }
                 | Action::Abandon(_)
+                | Action::StopRetrying
+                | Action::Load(_)
         )
     }
 

@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
-pub(crate) use requests::{ClientDriver, create_clients, manual_client};
+pub(crate) use requests::{ClientDriver, create_clients, load_client, manual_client};
 
 use crate::client::workload::key_name;
 use crate::kv::{ClientId, CommandKind, CommandResult, Invocation, Request, ResponseBody};
@@ -47,7 +47,7 @@ pub struct PendingOperation {
     /// Time at which the client abandons the operation, regardless of retries.
     pub(crate) abandon_at: Option<Time>,
     /// Whether the client sends the request only once, and never times out.
-    pub(crate) is_single_attempt: bool,
+    pub is_single_attempt: bool,
 }
 
 impl PendingOperation {
@@ -134,6 +134,16 @@ impl Client {
     /// Returns the client's workload settings.
     pub fn settings(&self) -> &ClientSettings {
         &self.settings
+    }
+
+    /// Returns whether the client's requests are generated load, rather than submitted by actions.
+    pub fn is_generated(&self) -> bool {
+        !self.keys.is_empty()
+    }
+
+    /// Returns whether the client still starts operations by itself.
+    pub fn is_generating(&self) -> bool {
+        self.automatic
     }
 
     /// Returns the oldest operation in flight, if any.

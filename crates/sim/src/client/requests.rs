@@ -29,6 +29,16 @@ const MAX_REDIRECTS: u32 = 4;
 /// The request timeout of the user's client.
 const USER_TIMEOUT_US: u64 = 400_000;
 
+/// The time between two writes of the steady load.
+const LOAD_INTERVAL_US: u64 = 20_000;
+
+/// The number of unanswered writes at which the steady load skips the next one.
+const MAX_PENDING_LOAD: u32 = 8;
+
+/// The key that the steady load writes. It is a key of its own, so that the user reads back what
+/// they wrote.
+const LOAD_KEY: &str = "load";
+
 /// Creates the user's client, followed by the scenario's automatic clients.
 pub(crate) fn create_clients(settings: &[ClientSettings], rng: KeyedRng) -> Vec<Client> {
     let automatic = settings.iter().zip(1_u32..).map(|(settings, number)| {
@@ -49,6 +59,20 @@ pub(crate) fn manual_client(id: ClientId) -> Client {
         ..ClientSettings::default()
     };
     Client::new(id.0, settings, false)
+}
+
+/// Creates the client of [`Action::Load`], which has not started yet.
+pub(crate) fn load_client(id: ClientId) -> Client {
+    let settings = ClientSettings {
+        think_time: DelayDistribution::exactly(LOAD_INTERVAL_US),
+        open_loop_limit: Some(MAX_PENDING_LOAD),
+        keys: 1,
+        ..ClientSettings::default()
+    };
+    Client {
+        keys: Arc::new([LOAD_KEY.into()]),
+        ..Client::new(id.0, settings, false)
+    }
 }
 
 /// Returns the start time of a client's next operation, after a random think time.
@@ -204,16 +228,57 @@ impl ClientDriver<'_> {
 
     /// Sends a write from an idle client, which will neither time out nor retry.
     pub(crate) fn write_once(&mut self, key: &str, value: &str, to: ServerId) {
+        let value = value.into();
+        self.send_once(key, KeyOperation::Write(CommandKind::Set { value }), to);
+    }
+
+    /// Sends a read from an idle client, which will neither time out nor retry.
+    pub(crate) fn read_once(&mut self, key: &str, mode: ReadMode, to: ServerId) {
+        self.send_once(key, KeyOperation::Read(self.supported_read_mode(mode)), to);
+    }
+
+    fn send_once(&mut self, key: &str, operation: KeyOperation, to: ServerId) {
         let client = &mut *self.client;
         debug_assert!(client.in_flight.is_empty());
         client.sequence += 1;
-        let (sequence, value) = (client.sequence, value.into());
-        let write = KeyOperation::Write(CommandKind::Set { value });
-        let invocation = build_invocation(client.id, sequence, sequence, key.into(), write);
+        let sequence = client.sequence;
+        let invocation = build_invocation(client.id, sequence, sequence, key.into(), operation);
         self.start_operation(PendingOperation {
             is_single_attempt: true,
             ..PendingOperation::new(invocation, to)
         });
+    }
+
+    /// Keeps the pending and queued requests of a manual client from reaching any server but the
+    /// one that it contacted last. Returns `false` if no request is pending.
+    pub(crate) fn stop_retrying(&mut self) -> bool {
+        let client = &mut *self.client;
+        let Some(&PendingOperation {
+            target, refused, ..
+        }) = client.current()
+        else {
+            return false;
+        };
+
+        client.leader_hint = target;
+        for operation in client.in_flight.iter_mut().chain(&mut client.queued) {
+            operation.is_single_attempt = true;
+            operation.wakes_at = None;
+        }
+        client.update_wake_time();
+
+        // No further response will come to an attempt that has been refused.
+        if refused {
+            self.abandon_operation(0);
+        }
+        true
+    }
+
+    /// Starts or stops generating operations. Those in flight continue.
+    pub(crate) fn set_generating(&mut self, is_on: bool) {
+        self.client.automatic = is_on;
+        self.client.next_operation_at = is_on.then_some(self.cx.now);
+        self.client.update_wake_time();
     }
 
     /// Resends the last request of the user's client. Returns `false` if there is none.

@@ -93,6 +93,18 @@ impl Display for Action {
                 let (key, value) = (MaybeQuoted(key), MaybeQuoted(value));
                 write!(f, "write {key}={value} to {to} from client {}", client.0)
             }
+            Action::ReadOnce {
+                client,
+                key,
+                mode,
+                to,
+            } => {
+                let (key, mode) = (MaybeQuoted(key), keyword_for(&READ_MODES, mode));
+                write!(f, "read {key} {mode} to {to} from client {}", client.0)
+            }
+            Action::StopRetrying => f.write_str("stop-retrying"),
+            Action::Load(true) => f.write_str("load on"),
+            Action::Load(false) => f.write_str("load off"),
             Action::Transfer { to, by } => {
                 write!(f, "transfer {to}")?;
                 write_target(f, " by ", by.as_ref())
@@ -267,7 +279,7 @@ impl Display for FailedPrecondition {
             }
             FailedPrecondition::NoRequest => f.write_str("your client has no pending request"),
             FailedPrecondition::ClientUnavailable(client) => {
-                write!(f, "client {} is not free to send a write", client.0)
+                write!(f, "client {} is not free to send a request", client.0)
             }
             FailedPrecondition::NoSuchMessage => f.write_str("there is no matching message"),
         }

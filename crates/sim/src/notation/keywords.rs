@@ -27,7 +27,7 @@ pub const MESSAGE_KEYWORDS: [(&str, MessageKind); 14] = [
 pub const DROP_IN_FLIGHT: &str = "drop-in-flight";
 
 /// Keywords that start an action.
-pub const VERBS: [&str; 56] = [
+pub const VERBS: [&str; 58] = [
     "crash",
     "restart",
     "pause",
@@ -84,6 +84,8 @@ pub const VERBS: [&str; 56] = [
     "pause-apply",
     "resume-apply",
     "stall",
+    "stop-retrying",
+    "load",
 ];
 
 /// Returns the index of the action's keyword in [`VERBS`].

@@ -11,7 +11,7 @@ use crate::action::{
     Action, Attack, Author, FailedPrecondition, Fault, InFlightPolicy, MemberChange, MessageFilter,
     Selector, SkipReason, Topology, require_change,
 };
-use crate::client::manual_client;
+use crate::client::{Client, load_client, manual_client};
 use crate::driver::Driver;
 use crate::event::EventKind;
 use crate::host::{Host, NodeInput, host_index};
@@ -108,11 +108,10 @@ impl World {
         }
     }
 
-    /// Checks that client `id` can send a write, and creates it if it is the next one.
+    /// Checks that client `id` can send a request, and creates it if it is the next one.
     fn prepare_manual_client(&mut self, id: ClientId) -> Result<(), SkipReason> {
         if id.0 as usize == self.clients.len() {
-            self.clients.push(manual_client(id));
-            self.network.add_client(&self.cx);
+            self.add_client(manual_client);
         }
         match self.clients.get(id.0 as usize) {
             Some(client) if self.is_manual_client(id) && client.current().is_none() => Ok(()),
@@ -121,6 +120,29 @@ impl World {
                 Err(SkipReason::NotPossible(reason))
             }
         }
+    }
+
+    fn add_client(&mut self, create: fn(ClientId) -> Client) -> ClientId {
+        let id = ClientId(self.clients.len() as u32);
+        self.clients.push(create(id));
+        self.network.add_client(&self.cx);
+        id
+    }
+
+    fn switch_load(&mut self, is_on: bool, observer: &mut dyn Observer) -> bool {
+        if self.has_steady_load() == is_on {
+            return false;
+        }
+        // Client 1 stays free for the other side of a partition.
+        if self.clients.len() == 1 {
+            self.add_client(manual_client);
+        }
+        let id = match self.load_client() {
+            Some(client) => client.id(),
+            None => self.add_client(load_client),
+        };
+        self.client_driver(id, observer).set_generating(is_on);
+        true
     }
 
     /// Resolves a fault's selectors to server IDs.
@@ -300,6 +322,16 @@ impl World {
                     .write_once(key, value, first[0]);
                 true
             }
+            Action::ReadOnce {
+                client, key, mode, ..
+            } => {
+                self.prepare_manual_client(*client)?;
+                self.client_driver(*client, observer)
+                    .read_once(key, *mode, first[0]);
+                true
+            }
+            Action::StopRetrying => self.client_driver(ClientId::USER, observer).stop_retrying(),
+            Action::Load(is_on) => self.switch_load(*is_on, observer),
             &Action::Abandon(client) => {
                 self.is_manual_client(client)
                     && (client.0 as usize) < self.clients.len()
@@ -428,7 +460,9 @@ impl World {
         let servers = groups.first().into_iter().flatten();
         let mut hosts = servers.filter_map(|&id| self.host(id));
         let precondition = match action {
-            Action::Abandon(_) | Action::SendAgain { .. } => Some(FailedPrecondition::NoRequest),
+            Action::Abandon(_) | Action::StopRetrying | Action::SendAgain { .. } => {
+                Some(FailedPrecondition::NoRequest)
+            }
             Action::TimeOut(_) | Action::Campaign(_) => hosts.find_map(election_blocker),
             Action::Pause(_) | Action::Resume(_) => hosts.find_map(check_up),
             Action::Snapshot(_) => hosts.next().map(|host| {

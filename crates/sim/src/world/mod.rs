@@ -297,9 +297,20 @@ impl World {
     }
 
     /// Returns whether client `id` sends only the requests that actions submit. These are the user's
-    /// client and those that [`Action::WriteOnce`] creates.
+    /// client and those that [`Action::WriteOnce`] and [`Action::ReadOnce`] create.
     pub fn is_manual_client(&self, id: ClientId) -> bool {
-        id == ClientId::USER || id.0 as usize > self.cx.settings.clients.len()
+        let client = self.clients.get(id.0 as usize);
+        !client.is_some_and(Client::is_generated)
+    }
+
+    /// Returns whether [`Action::Load`] has switched the steady load on.
+    pub fn has_steady_load(&self) -> bool {
+        self.load_client().is_some_and(Client::is_generating)
+    }
+
+    fn load_client(&self) -> Option<&Client> {
+        let added = &self.clients[1 + self.cx.settings.clients.len()..];
+        added.iter().find(|client| client.is_generated())
     }
 
     /// Returns the sides of the network partition, each sorted by ID, or a single side if there is

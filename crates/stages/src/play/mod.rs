@@ -139,6 +139,7 @@ impl Implementation for Servers {
         match action {
             Action::Restart(_) => self.stage >= Stage::Persistence,
             Action::Read { mode, .. } => self.stage >= Stage::Reads && *mode == ReadMode::Index,
+            Action::ReadOnce { .. } | Action::StopRetrying | Action::Load(_) => false,
             _ if action.is_request() => self.stage >= Stage::Replication,
             Action::Crash(_)
             | Action::Pause(_)

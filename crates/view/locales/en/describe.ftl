@@ -322,6 +322,10 @@ action-client-writes = Client { $client } writes { $key } = { $value } via { $se
 action-client-abandons = Client { $client } abandons its request; its outcome is unknown.
 action-send-again = You resend your last request.
 action-abandon = You abandon your request; its outcome is unknown.
+action-stop-retrying = You stop retrying your request.
+action-load-on = Start the steady load.
+action-load-off = Stop the steady load.
+action-client-reads = Client { $client } reads { $key } via { $servers }.
 action-read = You read { $key }.
 action-read-log = You read { $key } through the log.
 action-read-lease = You read { $key } using the leader's lease.

@@ -113,7 +113,18 @@ pub(super) fn action_text(
             0 => t!("action-abandon").to_owned(),
             client => t!("action-client-abandons", client),
         },
-        Action::Read { key, mode, .. } => match mode {
+        Action::StopRetrying => t!("action-stop-retrying").to_owned(),
+        Action::Load(true) => t!("action-load-on").to_owned(),
+        Action::Load(false) => t!("action-load-off").to_owned(),
+        Action::ReadOnce { client, key, .. } if client.0 > 0 => {
+            t!(
+                "action-client-reads",
+                client = client.0,
+                key,
+                servers = first
+            )
+        }
+        Action::Read { key, mode, .. } | Action::ReadOnce { key, mode, .. } => match mode {
             ReadMode::Log => t!("action-read-log", key),
             ReadMode::Index => t!("action-read", key),
             ReadMode::Lease => t!("action-read-lease", key),

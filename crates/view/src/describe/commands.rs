@@ -50,7 +50,9 @@ pub fn action_label(action: &Action) -> String {
         Action::Write { key, value, .. } | Action::WriteOnce { key, value, .. } => {
             return describe::write_label(key, value);
         }
-        Action::Read { key, .. } => return describe::read_label(key),
+        Action::Read { key, .. } | Action::ReadOnce { key, .. } => {
+            return describe::read_label(key);
+        }
         _ => return describe::action_title(std::slice::from_ref(action)),
     };
     label.name.to_owned()
