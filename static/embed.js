@@ -119,7 +119,8 @@
       0,
       ...[...text.children].map((child) => child.getBoundingClientRect().bottom - textTop),
     );
-    const controlsHeight = narration.querySelector(".step-controls")?.offsetHeight ?? 0;
+    const controlsHeight =
+      player.querySelector(".step-controls, .challenge-bar")?.offsetHeight ?? 0;
     const narrationHeight =
       pixels(getComputedStyle(narration).paddingTop) + textHeight + controlsHeight;
 

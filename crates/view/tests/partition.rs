@@ -3,18 +3,21 @@
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
 use raftworks_scenario::{Run, parse_action};
 use raftworks_sim::{Action, ClientId, Command, Host, Index, Time};
-use raftworks_view::app::commands::{UiCommand, client_buttons};
+use raftworks_view::app::commands::{UiCommand, client_buttons, confine_user, next_write};
 use raftworks_view::app::sandbox::new_cluster;
 use raftworks_view::explain::narration::{Audience, narration};
 use raftworks_view::timeline::Playhead;
 
 fn act(run: &mut Run, text: &str) {
     run.act(run.world().now(), parse_action(text).unwrap());
+    if let Some(action) = confine_user(run.world()) {
+        run.act(run.world().now(), action);
+    }
 }
 
 fn press(run: &mut Run, client: usize) {
     let buttons = client_buttons(run.world());
-    let UiCommand::Act(actions) = buttons[client % buttons.len()].command.clone() else {
+    let UiCommand::Act(actions) = buttons[client % buttons.len()].write.clone() else {
         panic!("a client's button acts on the cluster");
     };
     for action in actions {
@@ -48,11 +51,7 @@ fn the_minority_write_waits_and_is_then_lost() {
         headline(&run),
         "x = 5 is committed. x = 4 is not committed."
     );
-    let labels: Vec<String> = client_buttons(run.world())
-        .into_iter()
-        .map(|button| button.label)
-        .collect();
-    assert_eq!(labels, ["Stop waiting", "Write x = 6"]);
+    assert_eq!(next_write(run.world()).1, "6");
 
     act(&mut run, "heal");
     wait(&mut run, 2_000);
@@ -183,4 +182,55 @@ fn the_fate_of_a_write_is_reported_even_after_another_fault() {
     act(&mut run, "heal");
     wait(&mut run, 2_000);
     assert_eq!(headline(&run), "x = 4 is lost.");
+}
+
+#[test]
+fn a_write_from_before_the_partition_is_not_retried_on_the_other_side() {
+    for delay_ms in [0, 5, 12] {
+        let mut run = new_cluster(5).run;
+        press(&mut run, 0);
+        wait(&mut run, delay_ms);
+        act(&mut run, "isolate leader drop-in-flight");
+        wait(&mut run, 3_000);
+        assert_eq!(headline(&run), "x = 4 is not committed.");
+        act(&mut run, "heal");
+        wait(&mut run, 2_000);
+        assert_eq!(headline(&run), "x = 4 is lost.");
+    }
+}
+
+#[test]
+fn the_headline_states_the_result_of_each_kind_of_request() {
+    let mut run = new_cluster(5).run;
+    assert_eq!(headline(&run), "S1 is the leader.");
+    act(&mut run, "write x=4");
+    assert_eq!(headline(&run), "Your write x = 4 is waiting.");
+
+    for (action, expected) in [
+        ("write x=5", "Your write x = 5 succeeded."),
+        ("read x", "You read x = 5."),
+        ("read y", "You read y, which had no value."),
+        (
+            "cas x 1 2",
+            "Your compare-and-set did not match the value of x.",
+        ),
+        ("read x to 1 from client 1", "Client 1 read x = 5."),
+        ("crash 5", "S5 is down. S1 is the leader."),
+        ("disk 1 stuck", "Writes are not completing."),
+        ("write x=6", "Writes are not completing."),
+    ] {
+        act(&mut run, action);
+        wait(&mut run, 2_000);
+        assert_eq!(headline(&run), expected, "{action}");
+    }
+}
+
+#[test]
+fn a_side_without_a_leader_refuses_a_read() {
+    let mut run = new_cluster(5).run;
+    act(&mut run, "isolate 5");
+    wait(&mut run, 1_000);
+    act(&mut run, "read x to 5 from client 1");
+    wait(&mut run, 1_000);
+    assert_eq!(headline(&run), "Client 1’s read of x was refused.");
 }

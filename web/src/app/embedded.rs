@@ -11,15 +11,15 @@ use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
 use super::shortcuts::use_menu_shortcuts;
-use crate::components::bets_and_invitations::{BetOutcome, InvitationButtons, Prompt};
+use crate::components::bets_and_invitations::{BetOutcome, Prompt};
 use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
-use crate::components::cluster_svg::{ClusterSvg, DisplayOptions, LogsPlace};
 use crate::components::figure_button::FigureButton;
 use crate::components::icons::{Icon, icon};
 use crate::components::playback_controls::PlaybackControls;
 use crate::components::timeline::Timeline;
-use crate::components::{UiContext, toolbar, use_view_model};
+use crate::components::toolbar::Toolbar;
+use crate::components::{UiContext, action_bar, use_view_model};
 use crate::player::UpdateRate;
 use crate::recording::Part;
 use crate::tabs::challenge;
@@ -41,11 +41,11 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let is_challenge = player.is_challenge();
     let is_lazy = |view: &EmbedView| match view {
         EmbedView::Cluster => ui.state.is_recording && ui.state.main_view != MainView::Ring,
-        EmbedView::Crdt | EmbedView::Panel(Panel::Logs) => false,
+        EmbedView::Crdt => false,
         EmbedView::RecordingPanels => {
             !matches!(
                 ui.state.panel,
-                Panel::Properties | Panel::Steps | Panel::Logs
+                None | Some(Panel::Properties | Panel::Steps)
             ) || ui.state.selection != Selection::Nothing
         }
         EmbedView::Sequence | EmbedView::Panel(_) => true,
@@ -75,7 +75,6 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
         EmbedControls::Full | EmbedControls::Basic
     );
     let is_interactive = embedding.controls == EmbedControls::Full;
-    let has_cluster_view = embedding.views.contains(&EmbedView::Cluster);
     let outcome = is_interactive.then(|| html! { <BetOutcome player={player.clone()} /> });
     let class = classes!(
         "player",
@@ -84,7 +83,6 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
         (!has_controls).then_some("is-watched"),
         ui.state.is_figure().then_some("figure"),
         is_challenge.then_some("challenge"),
-        (!has_cluster_view).then_some("no-stage"),
     );
     html! {
         <div class="viewport">
@@ -100,8 +98,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                     }
                 } else {
                     if is_challenge {
-                        { challenge::render(ui) }
-                        { toolbar::render(ui) }
+                        <div class="column">{ challenge::render(ui) }</div>
                     } else if ui.state.is_figure() {
                         <FigureButton ..ui.clone() />
                     } else {
@@ -112,8 +109,12 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                         </CaptionPane>
                     }
                     <div class="views">
-                        { for embedding.views.iter().map(|name| view(ui, *name, lazy, is_interactive)) }
+                        { for embedding.views.iter().map(|name| view(ui, *name, lazy)) }
                     </div>
+                    { action_bar::render(ui) }
+                    if is_challenge {
+                        <Toolbar ..ui.clone() />
+                    }
                 }
                 if has_controls && !is_challenge {
                     <PlaybackControls ui={ui.clone()} />
@@ -146,41 +147,27 @@ fn recording_view(
 ) -> Html {
     match shown {
         EmbedView::Cluster if ui.state.main_view == MainView::Ring => html! {
-            <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()}>
-                { (recording.recording)(ui, Part::Overlay) }
-            </ClusterPane>
+            <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()} />
         },
-        EmbedView::Cluster => view(ui, EmbedView::Sequence, lazy, false),
-        EmbedView::RecordingPanels => (recording.recording)(ui, recording_panels(ui, lazy)),
-        _ => view(ui, shown, lazy, false),
+        EmbedView::Cluster => view(ui, EmbedView::Sequence, lazy),
+        EmbedView::RecordingPanels => html! {
+            <>
+                { (recording.recording)(ui, Part::Toolbar) }
+                { (recording.recording)(ui, recording_panels(ui, lazy)) }
+            </>
+        },
+        _ => view(ui, shown, lazy),
     }
 }
 
-/// Renders one view. All views except the cluster view and the logs are in the lazily loaded module.
-fn view(ui: &UiContext, view: EmbedView, lazy: Option<Panels>, is_interactive: bool) -> Html {
+/// Renders one view. All views except the cluster view are in the lazily loaded module.
+fn view(ui: &UiContext, view: EmbedView, lazy: Option<Panels>) -> Html {
     let with_change = |change| UiContext {
         state: Rc::new(ui.state.with_change(&change)),
         ..ui.clone()
     };
-    let logs = EmbedView::Panel(Panel::Logs);
-    let mut embeddings = ui.state.embedding.iter();
-    let is_beside_logs = embeddings.any(|embedding| embedding.views.contains(&logs));
     match (view, lazy) {
-        (EmbedView::Panel(Panel::Logs), _) => {
-            let options = Rc::new(DisplayOptions {
-                logs: LogsPlace::Alone,
-                is_static: true,
-                ..DisplayOptions::default()
-            });
-            html! { <ClusterSvg player={ui.player.clone()} {options} select={Callback::noop()} /> }
-        }
-        (EmbedView::Cluster, _) => html! {
-            <ClusterPane ui={ui.clone()} {is_beside_logs}>
-                if is_interactive {
-                    <InvitationButtons player={ui.player.clone()} />
-                }
-            </ClusterPane>
-        },
+        (EmbedView::Cluster, _) => html! { <ClusterPane ui={ui.clone()} /> },
         (EmbedView::Sequence, Some(lazy)) => {
             (lazy.sequence_view)(&with_change(UiChange::SetMainView(MainView::Sequence)))
         }

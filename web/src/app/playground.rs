@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use raftworks_scenario::{Details, Run};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{MainView, Panel, Tab, UiChange};
+use raftworks_view::app::state::{MainView, Tab, UiChange};
 use yew::prelude::*;
 
 use super::shortcuts::use_shortcuts;
@@ -17,11 +17,11 @@ use crate::components::hover::use_hover_highlighting;
 use crate::components::menu::use_menu_dismissal;
 use crate::components::playback_controls::{PlaybackControls, UndoButtons};
 use crate::components::timeline::Timeline;
-use crate::components::toolbar::{self, ClientButtons, PartitionBar};
-use crate::components::{UiContext, use_view_model};
+use crate::components::toolbar::Toolbar;
+use crate::components::{UiContext, action_bar, use_view_model};
 use crate::player::{LivePart, Player, UpdateRate};
 use crate::recording::Part;
-use crate::tabs::counterexample::use_failure;
+use crate::tabs::counterexample::{FailureDisplay, use_failure};
 use crate::tabs::lazy::{Failures, Labs, Panels, recording_panels, use_dialogs, use_lazy};
 use crate::tabs::learn::Learn;
 use crate::tabs::{challenge, lazy_build};
@@ -36,7 +36,6 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_players_tab(ui);
     let is_recording = use_recording(ui);
     let dropped = use_dropped_files();
-    let is_not_ring = state.main_view != MainView::Ring;
     use_url_sync(ui);
     let kind = *use_view_model(
         player,
@@ -45,37 +44,15 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         |player, run, _| RunKind::of(player, run),
     );
     let is_challenge = kind == RunKind::Challenge;
+
     let failures = use_failures_module(ui, is_recording, is_challenge);
     let failure = use_failure(ui, failures.map(|failures| failures.analyzer));
     let labs = use_lazy::<Labs>(ui, state.tab.belongs_to(Tab::Labs));
     let dialogs = use_dialogs(ui, state.dialog.is_some() || !dropped.is_empty());
-    let is_sandbox = state.tab == Tab::Explore && !state.is_presenting && !is_recording;
-    let shows_panels = state.tab == Tab::Explore || state.panel != Panel::default();
+    let shows_panels = (state.tab == Tab::Explore || state.panel.is_some()) && !is_challenge;
+    let panels = use_lazy::<Panels>(ui, shows_panels || state.main_view != MainView::Ring);
+
     let is_introduction = kind == RunKind::Introduction && state.tab == Tab::Learn && !shows_panels;
-    let lazy = use_lazy::<Panels>(ui, is_not_ring || (shows_panels && !is_challenge));
-    let recording = |part| failures.map(|failures| (failures.recording)(ui, part));
-    let main_view = match lazy.filter(|_| is_not_ring) {
-        _ if is_introduction => Html::default(),
-        Some(lazy) => (lazy.sequence_view)(ui),
-        None => html! {
-            <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()} is_beside_logs={is_sandbox && !is_challenge}>
-                if is_recording {
-                    { recording(Part::Overlay) }
-                } else if is_sandbox && !is_challenge {
-                    <ClientButtons ..ui.clone() />
-                    { lazy.map_or_else(Html::default, |lazy| (lazy.branch_menu)(ui)) }
-                }
-            </ClusterPane>
-        },
-    };
-    // In Explore, the cluster comes first for the keyboard. Elsewhere, the text does.
-    let (view_before, view_after) = if is_sandbox {
-        (main_view, Html::default())
-    } else {
-        (Html::default(), main_view)
-    };
-    // A missing part is an empty node, so that its arrival does not recreate its siblings.
-    let panels = lazy.map_or_else(Html::default, |lazy| (lazy.explore)(ui));
     let class = classes!(
         "player",
         if is_recording {
@@ -86,7 +63,6 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         is_challenge.then_some("challenge"),
         (kind == RunKind::WithoutTerms).then_some("hides-timeline"),
         state.is_presenting.then_some("presenting"),
-        (state.is_sheet_open && !is_recording).then_some("sheet-up")
     );
     // State classes that the styles of several components depend on.
     let page_class = classes!(
@@ -95,6 +71,14 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         is_introduction.then_some("is-introduction"),
         failure.is_displayed(state.tab).then_some("is-broken"),
     );
+    let layout = RunLayout {
+        ui,
+        kind,
+        is_introduction,
+        panels,
+        failures,
+        failure,
+    };
     html! {
         <div class={page_class}>
             if !state.is_presenting {
@@ -106,48 +90,121 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
                 } else if state.tab.belongs_to(Tab::Labs) {
                     <main class="lab-view">{ labs.map(|labs| (labs.render)(ui)) }</main>
                 } else {
-                    <main {class}>
-                        { view_before }
-                        if is_sandbox {
-                            { toolbar::render(ui) }
-                        }
-                        if is_recording {
-                            { recording(Part::Caption) }
-                            { recording(recording_panels(ui, lazy)) }
-                        } else if is_challenge {
-                            { challenge::render(ui) }
-                        } else if player.live().is_some() {
-                            { ui.live_part(LivePart::Caption(failure.caption_override(player, failures))) }
-                            { panels }
-                        } else if state.tab == Tab::Learn && !shows_panels {
-                            <Learn ui={ui.clone()} />
-                        } else if state.tab == Tab::BreakIt && !shows_panels {
-                            { failures.map(|failures| (failures.break_it)(ui, failure.counterexample.clone())) }
-                        } else {
-                            <CaptionPane ui={ui.clone()} replacement={failure.caption_override(player, failures)} />
-                            { panels }
-                        }
-                        if state.partition_side.is_some() && !is_sandbox {
-                            <PartitionBar ..ui.clone() />
-                        }
-                        { view_after }
-                        if !is_introduction && !is_challenge {
-                            <PlaybackControls ui={ui.clone()}>
-                                if is_sandbox {
-                                    <UndoButtons ..ui.clone() />
-                                }
-                            </PlaybackControls>
-                        }
-                        if !is_introduction {
-                            <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
-                        }
-                    </main>
+                    <main {class}>{ layout.render() }</main>
                 }
             </div>
             if let Some(dialogs) = dialogs {
                 { (dialogs.render)(ui, dropped) }
             }
         </div>
+    }
+}
+
+/// The layout of a tab that shows a run: a column of text, the picture, and the controls below it.
+struct RunLayout<'a> {
+    ui: &'a UiContext,
+    kind: RunKind,
+    /// Whether the first screen is shown, which has a picture and controls of its own.
+    is_introduction: bool,
+    panels: Option<Panels>,
+    failures: Option<Failures>,
+    failure: FailureDisplay,
+}
+
+impl RunLayout<'_> {
+    fn render(&self) -> Html {
+        // In Explore, the cluster comes first for the keyboard. Elsewhere, the text does.
+        let is_picture_first = self.ui.is_sandbox() || self.kind == RunKind::Challenge;
+        html! {
+            <>
+                if is_picture_first {
+                    { self.picture() }
+                    <Toolbar ..self.ui.clone() />
+                }
+                <div class="column">{ self.text() }{ self.panels() }</div>
+                if !is_picture_first && !self.is_introduction {
+                    { self.picture() }
+                    { self.recording(Part::Toolbar) }
+                }
+                if !self.is_introduction {
+                    { self.playback() }
+                }
+            </>
+        }
+    }
+
+    fn picture(&self) -> Html {
+        let ui = self.ui;
+        let view = match (ui.state.main_view, self.panels) {
+            (MainView::Sequence, Some(panels)) => (panels.sequence_view)(ui),
+            _ => {
+                html! { <ClusterPane ui={ui.clone()} highlights={self.failure.highlights.clone()} /> }
+            }
+        };
+        html! { <>{ view }{ action_bar::render(ui) }</> }
+    }
+
+    fn text(&self) -> Html {
+        let (ui, player) = (self.ui, &self.ui.player);
+        let replacement = self.failure.caption_override(player, self.failures);
+        // A panel that is opened on the first screen needs the usual layout.
+        let is_course = ui.state.tab == Tab::Learn
+            && (self.is_introduction || self.kind != RunKind::Introduction);
+        html! {
+            if player.shows_recording() {
+                { self.recording(Part::Caption) }
+            } else if self.kind == RunKind::Challenge {
+                { challenge::render(ui) }
+            } else if player.live().is_some() {
+                { ui.live_part(LivePart::Caption(replacement)) }
+            } else if is_course {
+                <Learn ui={ui.clone()} />
+            } else if ui.state.tab == Tab::BreakIt {
+                { self.failures.map(|failures| (failures.break_it)(ui, self.failure.counterexample.clone())) }
+            } else {
+                <CaptionPane ui={ui.clone()} {replacement} />
+            }
+        }
+    }
+
+    /// Renders the panels. A missing part is an empty node, so that its arrival does not recreate
+    /// its siblings.
+    fn panels(&self) -> Html {
+        let ui = self.ui;
+        if ui.player.shows_recording() {
+            return self.recording(recording_panels(ui, self.panels));
+        }
+        let is_open =
+            ui.state.panel.is_some() && !ui.state.is_presenting && self.kind != RunKind::Challenge;
+        match self.panels {
+            Some(panels) if is_open || ui.is_sandbox() => (panels.explore)(ui),
+            _ => Html::default(),
+        }
+    }
+
+    fn recording(&self, part: Part) -> Html {
+        match self.failures {
+            Some(failures) if self.ui.player.shows_recording() => {
+                (failures.recording)(self.ui, part)
+            }
+            _ => Html::default(),
+        }
+    }
+
+    fn playback(&self) -> Html {
+        let ui = self.ui;
+        html! {
+            <div class="playback">
+                if self.kind != RunKind::Challenge {
+                    <PlaybackControls ui={ui.clone()}>
+                        if ui.is_sandbox() {
+                            <UndoButtons ..ui.clone() />
+                        }
+                    </PlaybackControls>
+                }
+                <Timeline ui={ui.clone()} steps={self.failure.steps.clone()} />
+            </div>
+        }
     }
 }
 

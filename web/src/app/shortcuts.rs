@@ -15,7 +15,7 @@ use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 use crate::components::UiContext;
-use crate::components::toolbar::apply_partition;
+use crate::components::action_bar::apply_partition;
 use crate::platform;
 use crate::platform::Listener;
 

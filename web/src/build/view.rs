@@ -298,7 +298,7 @@ fn cluster(frame: &Frame<'_>) -> Html {
     let label = frame.run().map_or_else(idle, TestedRun::label);
     html! {
         <ClusterSvg player={frame.ui.player.clone()} {options} select={frame.ui.select_callback()}>
-            <p class="on run-label" data-part="run-label">
+            <p class="run-label" data-part="run-label">
                 <b>{ label.title }</b>{ " " }<span>{ label.status }</span>
                 if frame.is_edited && frame.run().is_some() {
                     { " " }<span class="edit-note">{ t!("tab-before-edit") }</span>

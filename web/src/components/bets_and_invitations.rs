@@ -2,8 +2,6 @@
 //! outcome by picking a server, and an *invitation* asks them to perform the scenario's next action
 //! themselves.
 
-use std::rc::Rc;
-
 use raftworks_scenario::{Invitation, ScenarioWorld};
 use raftworks_sim::{Action, ServerId};
 use raftworks_view::cluster::CaptionTopic;
@@ -87,37 +85,27 @@ pub fn Prompt(props: &PromptProps) -> Html {
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, _| {
-            let world = run.world();
-            (
-                is_bet_open(player, world),
-                pending_invitation(player, world),
-            )
-        },
+        |player, run, _| offer(player, run.world()),
     );
-    let (can_bet, invitation) = &*view;
-    if !can_bet && invitation.is_none() {
+    let Some((action, servers)) = &*view else {
         return Html::default();
-    }
-    let invitation = invitation.as_ref().filter(|_| !can_bet);
-    let button = invitation.and_then(|Invitation { action, servers }| match servers[..] {
-        [] => Some(action_button(player, action.clone(), action_label(action))),
-        [server] => {
-            let action = action.clone().with_target(server);
-            let label = t!(
-                "player-action-on-server",
-                server,
-                action = action_label(&action)
-            );
-            Some(action_button(player, action, label))
+    };
+    let buttons = match (action, &servers[..]) {
+        (Some(action), []) => action_button(player, action.clone(), action_label(action)),
+        (Some(action), &[server]) => {
+            let label = label_on_server(action, server);
+            action_button(player, action.clone().with_target(server), label)
         }
-        _ => None,
-    });
+        _ => html! {
+            <span class="inline-choices">
+                { for servers.iter().map(|&server| server_button(player, action.as_ref(), server)) }
+            </span>
+        },
+    };
     html! {
         <div class="your-turn">
-            <p class="more prompt">{ if *can_bet { t!("player-place-your-bet") } else { t!("player-your-turn") } }</p>
-            { button }
-            <InvitationButtons player={player.clone()} in_a_row=true />
+            <p class="more prompt">{ if action.is_some() { t!("player-your-turn") } else { t!("player-place-your-bet") } }</p>
+            { buttons }
         </div>
     }
 }
@@ -160,74 +148,33 @@ fn offer(player: &Player, world: &ScenarioWorld) -> Option<(Option<Action>, Vec<
         .map(|invitation| (Some(invitation.action), invitation.servers))
 }
 
-/// Properties of [`InvitationButtons`].
-#[derive(Properties, PartialEq)]
-pub struct InvitationButtonsProps {
-    /// Shared player handle.
-    pub player: Player,
-    /// Whether to show the buttons in a row instead of next to their servers. Phones have no room
-    /// for several in the cluster view.
-    #[prop_or_default]
-    pub in_a_row: bool,
+/// Renders the button that bets on `server`, or that performs the invited action on it.
+fn server_button(player: &Player, action: Option<&Action>, server: ServerId) -> Html {
+    let (part, label) = match action {
+        Some(action) => ("invited", label_on_server(action, server)),
+        None => ("bet", t!("player-bet-on", server)),
+    };
+    let player = player.clone();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        choose_server(&player, server);
+    });
+    html! {
+        <button
+            type="button"
+            key={server.0}
+            class="pill is-line"
+            data-part={part}
+            data-server={server.to_string()}
+            title={label.clone()}
+            aria-label={label}
+            {onclick}
+        >
+            { format!("S{server}") }
+        </button>
+    }
 }
 
-/// One button for each server that the user can bet on or is invited to act on. If there is no
-/// choice, [`Prompt`] has the only button.
-#[component]
-pub fn InvitationButtons(
-    InvitationButtonsProps { player, in_a_row }: &InvitationButtonsProps,
-) -> Html {
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| offer(player, run.world()),
-    );
-    {
-        // Redraw, so that the cluster view positions the new buttons.
-        let player = player.clone();
-        use_effect_with(Rc::clone(&view), move |_| player.redraw_now());
-    }
-    let Some((action, servers)) = &*view else {
-        return Html::default();
-    };
-    if action.is_some() && servers.len() < 2 {
-        return Html::default();
-    }
-    let button = |&id: &ServerId| {
-        let action = action.clone().map(|action| action.with_target(id));
-        let label = action
-            .as_ref()
-            .map_or_else(|| t!("player-bet-on", server = id), action_label);
-        let part = if action.is_some() { "invited" } else { "bet" };
-        let player = player.clone();
-        let onclick = Callback::from(move |_: MouseEvent| {
-            choose_server(&player, id);
-        });
-        if *in_a_row {
-            return html! {
-                <button type="button" key={id.0} class="pill is-line" title={label} {onclick}>
-                    { "S" }
-                    { id.0 }
-                </button>
-            };
-        }
-        html! {
-            <button
-                type="button"
-                key={id.0}
-                class="on pill is-line"
-                data-at={id.0.to_string()}
-                data-part={part}
-                {onclick}
-            >
-                { label }
-            </button>
-        }
-    };
-    let buttons: Html = servers.iter().map(button).collect();
-    if *in_a_row {
-        return html! { <span class="inline-choices">{ buttons }</span> };
-    }
-    buttons
+fn label_on_server(action: &Action, server: ServerId) -> String {
+    let action = action_label(&action.clone().with_target(server));
+    t!("player-action-on-server", server, action)
 }

@@ -1,7 +1,7 @@
 //! The pane next to the cluster view that narrates the run. It shows the scenario's title, a
 //! caption that explains what is happening, and any quiz question or notice for the user.
 
-use raftworks_scenario::{Directive, Run};
+use raftworks_scenario::Run;
 use raftworks_sim::Action;
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::embedding::EmbedControls;
@@ -82,12 +82,11 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 player.scenario_key(),
                 messages,
                 caption_timing(player, run, playhead),
-                has_quiz(run),
             )
         },
     );
     let question = use_question(player);
-    let (narration, header, key, (notice, abort_reason), timing, has_quiz) = &*view;
+    let (narration, header, key, (notice, abort_reason), timing) = &*view;
     let is_self_paced = ui.state.is_self_paced() && props.replacement.is_none();
     use_effect_with(
         (player.clone(), is_self_paced),
@@ -107,14 +106,13 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
     let is_chapter = ui.state.tab == Tab::Learn;
     let embedding = ui.state.embedding.as_ref();
     let has_controls = embedding.is_none_or(|embedding| embedding.controls != EmbedControls::None);
-    let is_sandbox =
-        ui.state.tab == Tab::Explore && !ui.state.is_presenting && !ui.state.is_embed();
+    let is_sandbox = ui.is_sandbox();
     // Keyboard users must be able to scroll a long caption.
     let can_scroll =
         is_sandbox || props.footer.is_some() || (is_self_paced && audience != Audience::Explorer);
     let tabindex = can_scroll.then_some("0");
     html! {
-        <section class={classes!("narration", has_quiz.then_some("has-quiz"))} aria-label={t!("player-caption")}>
+        <section class="narration" aria-label={t!("player-caption")}>
             if !ui.state.is_presenting {
                 { title_bar(ui, header, *key) }
             }
@@ -147,12 +145,6 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
             }
         </section>
     }
-}
-
-/// Returns whether the scenario asks a question at any point, for which the pane must leave space.
-fn has_quiz(run: &Run) -> bool {
-    let mut steps = run.scenario().steps.iter();
-    steps.any(|step| matches!(step.directive, Directive::Ask(_)))
 }
 
 /// The relation between the scenario's caption and the playhead.
@@ -248,14 +240,16 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
     let mut items: Vec<CommandItem> = select_global_commands(&[
         command_name!("command-contents"),
         command_name!("command-again"),
-        command_name!("command-other-timing"),
-        command_name!("command-edit"),
     ]);
-    if is_tutorial {
-        items.extend(select_global_commands(&[command_name!(
-            "command-open-in-explore"
-        )]));
-    }
+    // A chapter's text is written for its own scenario and seed.
+    items.extend(if is_tutorial {
+        select_global_commands(&[command_name!("command-open-in-explore")])
+    } else {
+        select_global_commands(&[
+            command_name!("command-other-timing"),
+            command_name!("command-edit"),
+        ])
+    });
     let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
     html! {
         <div class="breadcrumb" data-part="where">

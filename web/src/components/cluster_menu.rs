@@ -1,5 +1,4 @@
-//! Explore's one menu, behind the title of its cluster: other clusters, the challenges and the
-//! settings.
+//! Explore's one menu, behind the title of its cluster: other clusters, scenarios and the challenges.
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::app::sandbox::CLUSTER_SIZES;
@@ -13,6 +12,12 @@ use super::menu::{group, item, menu_with, on_choice};
 
 /// Renders the menu, with `title` on its button.
 pub(crate) fn cluster_menu(ui: &UiContext, title: &str) -> Html {
+    let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
+    menu_with("title", title, summary, cluster_menu_items(ui))
+}
+
+/// Renders the contents of the menu.
+pub(crate) fn cluster_menu_items(ui: &UiContext) -> Html {
     let choose = |command: UiCommand| on_choice(ui.run.reform(move |()| command.clone()));
     let size = |count: u64| {
         let onclick = choose(UiCommand::NewCluster(count));
@@ -27,18 +32,13 @@ pub(crate) fn cluster_menu(ui: &UiContext, title: &str) -> Html {
         html! { <button type="button" data-scenario={file.key} {onclick}>{ file.title() }</button> }
     });
     let mut commands = select_global_commands(&[
-        command_name!("command-links"),
-        command_name!("command-members"),
-        command_name!("command-options"),
-        command_name!("command-properties"),
         command_name!("command-again"),
         command_name!("command-other-timing"),
         command_name!("command-edit"),
         command_name!("command-contents"),
-        command_name!("command-diagnose"),
     ]);
     commands.retain(|entry| ui.offers(&entry.command));
-    let content = html! {
+    html! {
         <>
             if ui.player.live().is_none() {
                 { group("sizes", t!("player-new-cluster"), CLUSTER_SIZES.into_iter().map(size).collect()) }
@@ -46,7 +46,5 @@ pub(crate) fn cluster_menu(ui: &UiContext, title: &str) -> Html {
             }
             <div class="menu-group">{ for commands.iter().map(|entry| item(ui, entry)) }</div>
         </>
-    };
-    let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
-    menu_with("title", title, summary, content)
+    }
 }

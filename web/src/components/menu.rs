@@ -1,14 +1,11 @@
 //! Drop-down menus of commands. A menu closes on selection, on a click outside it, or on Escape.
 
-use std::rc::Rc;
-
-use raftworks_view::app::commands::{CommandItem, context_commands};
+use raftworks_view::app::commands::CommandItem;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-use super::{UiContext, use_view_model};
+use super::UiContext;
 use crate::platform;
-use crate::player::UpdateRate;
 
 /// Renders a menu. `name` identifies it in tests and CSS.
 pub fn menu(
@@ -52,24 +49,6 @@ pub fn on_choice(choose: Callback<()>) -> Callback<MouseEvent> {
     })
 }
 
-/// Returns the commands for the selection, each with the health check's note, if any.
-#[hook]
-pub fn use_context_commands(ui: &UiContext) -> Rc<Vec<(CommandItem, Option<String>)>> {
-    use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        ui.state.selection,
-        |selection, run, _| {
-            let with_note = |entry: CommandItem| {
-                let note = entry.command.health_note(run.world());
-                (entry, note)
-            };
-            let commands = context_commands(run.world(), *selection);
-            commands.into_iter().map(with_note).collect()
-        },
-    )
-}
-
 /// Renders the health check's note. Place it inside the control that it describes, so that screen
 /// readers announce both together.
 pub fn health_note(note: Option<&str>) -> Html {
@@ -82,17 +61,11 @@ pub fn health_note(note: Option<&str>) -> Html {
 
 /// Renders a menu item with its keyboard shortcut.
 pub fn item(ui: &UiContext, entry: &CommandItem) -> Html {
-    noted_item(ui, entry, None)
-}
-
-/// Renders an [`item`] with a [`health_note`].
-pub fn noted_item(ui: &UiContext, entry: &CommandItem, note: Option<&str>) -> Html {
     let command = entry.command.clone();
     let onclick = on_choice(ui.run.reform(move |()| command.clone()));
     html! {
         <button type="button" key={entry.name.clone()} data-command={entry.name.clone()} {onclick}>
             <span>{ &entry.name }</span>
-            { health_note(note) }
             if !entry.shortcut.is_empty() {
                 <kbd aria-hidden="true">{ entry.shortcut }</kbd>
             }

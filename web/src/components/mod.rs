@@ -4,6 +4,7 @@
 //! Components receive a [`UiContext`], and change the UI state only by emitting commands through
 //! it.
 
+pub mod action_bar;
 pub mod bets_and_invitations;
 mod button;
 pub mod caption;
@@ -32,7 +33,7 @@ use std::rc::Rc;
 pub use button::{button, button_if};
 pub use hooks::{use_size, use_view_model};
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{AppState, UiChange};
+use raftworks_view::app::state::{AppState, Tab, UiChange};
 use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
@@ -55,6 +56,16 @@ impl UiContext {
         command.is_available(self.state.is_recording)
             && command.is_available_in(self.state.tab)
             && self.player.with(|run, _| command.is_supported(run.world()))
+    }
+
+    /// Returns whether the page shows Explore with all of its controls.
+    pub fn is_sandbox(&self) -> bool {
+        let state = &self.state;
+        let is_restricted = state.is_presenting
+            || state.is_embed()
+            || self.player.shows_recording()
+            || self.player.is_challenge();
+        state.tab == Tab::Explore && !is_restricted
     }
 
     /// Renders a part of the live cluster, if the player shows one.

@@ -28,7 +28,7 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
         .map_or(t!("branch-original"), |branch| &branch.name)
         .to_owned();
     html! {
-        <details class="menu branches on" data-part="branches">
+        <details class="menu branches up" data-part="branches">
             <summary data-action="branches" title={t!("branch-title")}>
                 <span class="clipped">{ t!("branch-menu", name) }</span>
             </summary>

@@ -1,4 +1,4 @@
-//! The playground's panels, such as the log table, and the sequence diagram, which can replace the
+//! The playground's panels, such as the list of events, and the sequence diagram, which can replace the
 //! cluster view. They are loaded on demand. The data that a panel shows
 //! comes from the module of the same name in `crates/view/src/panels/`.
 //!
@@ -9,7 +9,6 @@ mod canvas;
 mod controls;
 pub(crate) mod events;
 mod inspector;
-mod logs;
 mod members;
 mod operations;
 mod options;
@@ -23,7 +22,6 @@ pub(crate) mod virtual_list;
 
 use events::EventList;
 pub(crate) use inspector::Inspector;
-use logs::Logs;
 use members::MembersForm;
 use operations::OperationsPanel;
 use options::SettingsForm;
@@ -38,11 +36,10 @@ use yew::prelude::*;
 use crate::components::UiContext;
 use crate::player::Player;
 
-/// Renders the open panel.
+/// Renders the open panel, or else the controls of the selection.
 pub(crate) fn panel(ui: &UiContext) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
-    match ui.state.panel {
-        Panel::Logs => logs_panel(ui),
+    match ui.state.panel.unwrap_or(Panel::Controls) {
         Panel::Events => html! { <EventList {player} {selection} {select} /> },
         Panel::Values => html! { <StateMachinePanel {player} {selection} {select} /> },
         Panel::Requests => html! { <OperationsPanel {player} {selection} {select} /> },
@@ -53,17 +50,9 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
         Panel::Members => html! { <MembersForm {player} /> },
         Panel::Options => html! { <SettingsForm ..ui.clone() /> },
         Panel::Properties => html! { <properties::PropertiesPanel ..ui.clone() /> },
-        // Only a recording has this panel, and renders it itself.
-        Panel::Steps => Html::default(),
+        // A recording and Explore render these themselves.
+        Panel::Steps | Panel::More => Html::default(),
     }
-}
-
-/// Renders the Logs panel.
-pub(crate) fn logs_panel(ui: &UiContext) -> Html {
-    let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
-    // A recording has no State panel, where the indexes are otherwise.
-    let has_numbers = ui.state.is_recording;
-    html! { <Logs {player} {selection} {select} {has_numbers} /> }
 }
 
 /// Renders the sequence diagram in place of the cluster view.
@@ -72,7 +61,6 @@ pub(crate) fn sequence_view(ui: &UiContext) -> Html {
     html! {
         <section class="stage drawn" data-part="cluster">
             <SequenceDiagram {player} {selection} {select} />
-            { crate::components::cluster_pane::view_switcher(ui) }
         </section>
     }
 }

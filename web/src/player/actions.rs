@@ -2,6 +2,7 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, EventKind, SkipReason, Time};
+use raftworks_view::app::commands::confine_user;
 use raftworks_view::t;
 
 use super::Player;
@@ -60,6 +61,9 @@ impl Player {
                 Some(reason) => skip_reason = Some(reason),
                 None => done += 1,
             }
+        }
+        if let Some(action) = self.with(|run, _| confine_user(run.world())) {
+            self.apply_action(action);
         }
         self.group_actions_since(before);
         if let Some(reason) = skip_reason.filter(|_| count > 0 && done == 0) {

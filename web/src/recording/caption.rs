@@ -1,4 +1,4 @@
-//! The name and caption of a recording, and the labels on its cluster view.
+//! The name and caption of a recording, and the row below its cluster view.
 
 use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::recording::RecordedRun;
@@ -9,6 +9,7 @@ use super::panels::pause_at;
 use crate::components::caption::{headline, notices};
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::menu;
+use crate::components::toolbar::view_switcher;
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
@@ -91,9 +92,9 @@ fn title_bar(ui: &UiContext, name: &str) -> Html {
     }
 }
 
-/// The seed, and a chip that names the failure once the playhead has reached it.
+/// The seed, a chip that names the failure once the playhead has reached it, and the view switch.
 #[component]
-pub(super) fn Overlay(ui: &UiContext) -> Html {
+pub(super) fn Toolbar(ui: &UiContext) -> Html {
     let player = &ui.player;
     let view = use_view_model(
         player,
@@ -112,16 +113,17 @@ pub(super) fn Overlay(ui: &UiContext) -> Html {
         let player = player.clone();
         let onclick = Callback::from(move |_: MouseEvent| pause_at(&player, moment));
         html! {
-            <button type="button" class="on tr chip is-bad" data-part="violation" {onclick}>
+            <button type="button" class="chip is-bad" data-part="violation" {onclick}>
                 { icon(Icon::Cross) }{ label }
             </button>
         }
     });
     html! {
-        <>
-            <p class="on origin"><b>{ t!("recording-seed", seed) }</b>{ t!("recording-events", count) }</p>
+        <div class="toolbar">
+            <p class="origin"><b>{ t!("recording-seed", seed) }</b>{ t!("recording-events", count) }</p>
             { chip }
-        </>
+            { view_switcher(ui) }
+        </div>
     }
 }
 

@@ -3,7 +3,7 @@
 //!
 //! - `open`: reads, plays and verifies a recording without blocking the page.
 //! - `dialog`: the file picker and the examples.
-//! - `caption`: the name, the caption, and the labels on the cluster view.
+//! - `caption`: the name, the caption, and the row below the cluster view.
 //! - `panels`: the tabs, with the properties and the steps.
 
 mod caption;
@@ -23,13 +23,13 @@ pub(crate) enum Part {
     /// The tabs and the open panel. The contents that are not specific to recordings are downloaded
     /// separately, and are empty until then.
     Panels {
-        /// The open panel, unless it is Properties, Steps or Logs.
+        /// The open panel, unless it is Properties or Steps.
         other_panel: Html,
         /// The details of the selection.
         inspector: Html,
     },
-    /// The labels on the cluster view.
-    Overlay,
+    /// The row below the cluster view.
+    Toolbar,
 }
 
 /// Renders a part of the open recording.
@@ -41,6 +41,6 @@ pub(crate) fn render(ui: &UiContext, part: Part) -> Html {
             other_panel,
             inspector,
         } => html! { <panels::Panels {ui} {other_panel} {inspector} /> },
-        Part::Overlay => html! { <caption::Overlay ..ui /> },
+        Part::Toolbar => html! { <caption::Toolbar ..ui /> },
     }
 }

@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_view_model};
-use crate::panels::{logs_panel, step_list};
+use crate::panels::step_list;
 use crate::platform;
 use crate::player::{Player, UpdateRate};
 
@@ -47,7 +47,7 @@ pub(super) fn Panels(props: &PanelsProps) -> Html {
         },
     );
     use_effect_with(ui.state.panel, |panel| {
-        if *panel == Panel::Steps {
+        if *panel == Some(Panel::Steps) {
             platform::scroll_into_view(".recording-panels [aria-current=step]");
         }
     });
@@ -58,12 +58,11 @@ pub(super) fn Panels(props: &PanelsProps) -> Html {
         .into_iter()
         .filter(|panel| has_panel(&recorded, *panel))
         .collect();
-    let chosen = Some(ui.state.panel).filter(|panel| tabs.contains(panel));
+    let chosen = ui.state.panel.filter(|panel| tabs.contains(panel));
     let chosen = chosen.unwrap_or(Panel::Properties);
     let body = match (chosen, recorded.counterexample()) {
         (Panel::Properties, _) => properties(player, &recorded.properties()),
         (Panel::Steps, Some(counterexample)) => step_list(player, counterexample),
-        (Panel::Logs, _) => logs_panel(ui),
         _ => props.other_panel.clone(),
     };
     let label = labels::panel(chosen, Selection::Nothing);
@@ -110,9 +109,6 @@ fn has_panel(recorded: &RecordedRun, panel: Panel) -> bool {
         Panel::Steps => recorded
             .counterexample()
             .is_some_and(|counterexample| !counterexample.steps.is_empty()),
-        Panel::Logs => world
-            .capabilities()
-            .is_none_or(|capabilities| capabilities.reports_log),
         Panel::Requests => !world.history().is_empty(),
         _ => true,
     }

@@ -282,7 +282,7 @@ fn RuleList(ui: &UiContext) -> Html {
     html! {
         <>
             <CaptionPane ui={ui.clone()} {replacement} />
-            <section class="sidebar rules" data-part="rules">
+            <section class="rules" data-part="rules">
                 <label class="find-rule">
                     { icon(Icon::Search) }
                     <input

@@ -11,7 +11,6 @@ use yew::prelude::*;
 use crate::components::caption::{notices, with_cells};
 use crate::components::cluster_menu::cluster_menu;
 use crate::components::icons::{Icon, icon};
-use crate::components::playback_controls::UndoButtons;
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
@@ -45,7 +44,6 @@ fn Challenge(ui: &UiContext) -> Html {
     let chapter = key
         .and_then(challenges::chapter_of)
         .filter(|_| view.is_solved);
-    let start_over = ui.run_on_click(UiCommand::Restart { new_seed: false });
     html! {
         <>
             <section class="narration" data-part="challenge" aria-label={t!("challenge-own")}>
@@ -72,12 +70,6 @@ fn Challenge(ui: &UiContext) -> Html {
                 } else {
                     { while_playing(ui, view, &shows_hint) }
                 }
-            </div>
-            <div class="transport">
-                <button type="button" class="undo" data-command="start-over" onclick={start_over}>
-                    { icon(Icon::Replay) }<span>{ t!("player-start-over") }</span>
-                </button>
-                <UndoButtons ..ui.clone() />
             </div>
         </>
     }
@@ -172,19 +164,19 @@ fn after_solving(ui: &UiContext, key: Option<&str>, is_copied: &UseStateHandle<b
     });
     html! {
         <>
+            if let Some(onclick) = copy {
+                <button type="button" class="plain" data-command="copy-challenge" aria-live="polite" {onclick}>
+                    { if **is_copied { t!("challenge-link-copied") } else { t!("challenge-copy-link") } }
+                </button>
+            }
             if let Some(next) = next {
                 <button
                     type="button"
-                    class="plain"
+                    class="pill"
                     data-command="next-challenge"
                     onclick={ui.run_on_click(UiCommand::OpenScenario(next.key))}
                 >
                     { t!("challenge-next") }
-                </button>
-            }
-            if let Some(onclick) = copy {
-                <button type="button" class="pill" data-command="copy-challenge" aria-live="polite" {onclick}>
-                    { if **is_copied { t!("challenge-link-copied") } else { t!("challenge-copy-link") } }
                 </button>
             }
         </>

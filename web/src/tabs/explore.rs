@@ -1,123 +1,212 @@
 //! The Explore tab, a sandbox in which the user can do anything to the cluster.
 //!
-//! Below the caption are one line that reports on the last action, and then the panel. Each has a fixed place, so
-//! that nothing moves while the run plays.
+//! The column beside the cluster view shows the status, the report on the last action and links to
+//! the panels. A panel or a selection takes the whole column.
 
 use raftworks_sim::Time;
 use raftworks_view::app::commands::UiCommand;
-use raftworks_view::app::state::{EVENT_PANELS, Panel, TABBED_PANELS, UiChange};
+use raftworks_view::app::labels;
+use raftworks_view::app::state::{EVENT_PANELS, Panel, UiChange};
 use raftworks_view::explain::action_report::{ActionReporter, action_report, report_line};
-use raftworks_view::explain::why;
-use raftworks_view::panels::inspector::{InfoCard, selection_summary};
+use raftworks_view::explain::counterexample::worst_violation;
+use raftworks_view::explain::{safety, why};
 use raftworks_view::selection::Selection;
-use raftworks_view::{app, i18n, t};
+use raftworks_view::{i18n, t};
+use web_sys::Element;
 use yew::prelude::*;
 
+use crate::components::cluster_menu::cluster_menu_items;
 use crate::components::icons::{Icon, icon};
+use crate::components::toolbar::FurtherTools;
 use crate::components::{UiContext, use_view_model};
-use crate::panels;
 use crate::player::{LivePart, UpdateRate};
+use crate::{panels, platform};
 
-/// The panel area of the Explore tab, below the caption.
+/// The open panel, or else the foot of the column.
 #[component]
 pub(super) fn Explore(ui: &UiContext) -> Html {
-    let state = &ui.state;
-    let is_tab = state.panel.tab().is_some();
-    let panel_body = use_node_ref();
-    {
-        let panel_body = panel_body.clone();
-        use_effect_with(state.panel, move |_| {
-            if let Some(panel_body) = panel_body.cast::<web_sys::Element>() {
-                panel_body.set_scroll_top(0);
-            }
-        });
-    }
-    let body = if state.panel == Panel::Properties && ui.player.live().is_some() {
-        ui.live_part(LivePart::Properties).unwrap_or_default()
-    } else {
-        panels::panel(ui)
-    };
+    let has_selection = ui.state.selection != Selection::Nothing;
+    let panel = ui.state.panel.or(has_selection.then_some(Panel::Controls));
+    let section = use_focus_after_change(panel);
     html! {
-        <section class="sidebar" data-panel={state.panel.key()}>
-            <button
-                type="button"
-                class="close-sheet"
-                data-command="lower-sheet"
-                aria-label={t!("page-close")}
-                onclick={ui.change_on_click(UiChange::CloseSheet)}
-            >
-                { icon(Icon::Cross) }
-            </button>
-            if is_tab || state.explained_event.is_some() {
-                <ReportLine ..ui.clone() />
-            }
-            if is_tab {
-                { panel_tabs(ui) }
-            } else {
-                <div class="panel-title">
-                    <h2>{ app::labels::panel(state.panel, state.selection) }</h2>
-                    <button
-                        type="button"
-                        data-command="close-panel"
-                        aria-label={t!("page-close")}
-                        onclick={ui.change_on_click(UiChange::ShowPanel(Panel::default()))}
-                    >
-                        { icon(Icon::Cross) }
-                    </button>
-                </div>
-            }
-            <div
-                class="panel-body"
-                ref={panel_body}
+        if let Some(panel) = panel {
+            <section
+                ref={section}
+                key={panel.key()}
+                class="open-panel"
+                data-panel={panel.key()}
                 tabindex="0"
-                role="group"
-                aria-label={app::labels::panel(state.panel, state.selection)}
+                aria-label={t!("player-panel")}
             >
-                if state.panel == Panel::Values {
-                    <SelectionSummary ..ui.clone() />
-                }
-                { body }
+                { panel_title(ui, panel) }
+                { panel_body(ui, panel) }
+            </section>
+        } else {
+            <div ref={section} class="column-foot" tabindex="-1">
+                <PropertyChip ..ui.clone() />
+                <ReportLine ..ui.clone() />
+                { panel_links(ui) }
             </div>
-        </section>
+        }
     }
 }
 
-fn panel_tabs(ui: &UiContext) -> Html {
-    let chosen = ui.state.panel;
-    let is_offered = |panel: &Panel| ui.offers(&UiCommand::Ui(UiChange::ShowPanel(*panel)));
-    let label = |panel| app::labels::panel(panel, Selection::Nothing);
-    html! {
-        <div class="panel-tabs">
-            <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
-                { for TABBED_PANELS.into_iter().filter(is_offered).map(|panel| html! {
-                    <button
-                        type="button"
-                        role="tab"
-                        key={panel.key()}
-                        data-tab={panel.key()}
-                        aria-selected={(Some(panel) == chosen.tab()).to_string()}
-                        onclick={ui.change_on_click(UiChange::ShowPanel(panel))}
-                    >
-                        { label(panel) }
-                    </button>
-                }) }
-            </div>
-            if chosen.tab() == Some(Panel::Events) {
-                <div class="two" role="group" aria-label={t!("player-events")}>
-                    { for EVENT_PANELS.into_iter().filter(is_offered).map(|panel| html! {
-                        <button
-                            type="button"
-                            key={panel.key()}
-                            data-events={panel.key()}
-                            aria-pressed={(panel == chosen).to_string()}
-                            onclick={ui.change_on_click(UiChange::ShowPanel(panel))}
-                        >
-                            { if panel == Panel::Events { t!("player-past-events").to_owned() } else { label(panel) } }
-                        </button>
-                    }) }
-                </div>
+/// Returns the node that takes the focus when the button that changed `panel` has disappeared.
+#[hook]
+fn use_focus_after_change(panel: Option<Panel>) -> NodeRef {
+    let node = use_node_ref();
+    let previous = use_mut_ref(|| panel);
+    use_effect_with((panel, node.clone()), move |(panel, node)| {
+        if previous.replace(*panel) != *panel
+            && let Some(element) = node.cast::<Element>()
+            && (*panel == Some(Panel::More) || !platform::has_focus_elsewhere(&element))
+        {
+            platform::focus(&element);
+        }
+    });
+    node
+}
+
+fn panel_links(ui: &UiContext) -> Html {
+    let links = [
+        (
+            "events",
+            t!("player-events"),
+            UiChange::ShowPanel(Panel::Events),
+        ),
+        (
+            "values",
+            t!("player-values"),
+            UiChange::ShowPanel(Panel::Values),
+        ),
+        (
+            "members",
+            t!("player-members"),
+            UiChange::ShowPanel(Panel::Members),
+        ),
+        (
+            "properties",
+            t!("player-properties"),
+            UiChange::ShowPanel(Panel::Properties),
+        ),
+        (
+            "settings",
+            t!("player-settings"),
+            UiChange::ShowControls(Selection::Cluster),
+        ),
+    ];
+    let links = links.map(|(key, label, change)| {
+        let command = UiCommand::Ui(change);
+        html! {
+            if ui.offers(&command) {
+                <button type="button" class="plain" data-tab={key} onclick={ui.run_on_click(command)}>{ label }</button>
             }
+        }
+    });
+    html! {
+        <>
+            { panels::branch_menu(ui) }
+            <div class="panel-links" role="group" aria-label={t!("player-panels")}>{ for links }</div>
+        </>
+    }
+}
+
+/// Renders the way back, and the panel's name. A selection has a heading of its own.
+fn panel_title(ui: &UiContext, panel: Panel) -> Html {
+    html! {
+        <>
+            <button
+                type="button"
+                class="back"
+                data-command="close-panel"
+                aria-label={t!("player-back-to-cluster")}
+                onclick={ui.change_on_click(UiChange::ClosePanel)}
+            >
+                { icon(Icon::Back) }<span>{ t!("player-ring") }</span>
+            </button>
+            if EVENT_PANELS.contains(&panel) {
+                <div class="panel-name"><h2>{ t!("player-events") }</h2>{ event_switch(ui, panel) }</div>
+            } else if !matches!(panel, Panel::Controls | Panel::More) {
+                <div class="panel-name"><h2>{ labels::panel(panel, Selection::Nothing) }</h2></div>
+            }
+        </>
+    }
+}
+
+fn event_switch(ui: &UiContext, chosen: Panel) -> Html {
+    let is_offered = |panel: &Panel| ui.offers(&UiCommand::Ui(UiChange::ShowPanel(*panel)));
+    html! {
+        <div class="two" role="group" aria-label={t!("player-events")}>
+            { for EVENT_PANELS.into_iter().filter(is_offered).map(|panel| html! {
+                <button
+                    type="button"
+                    key={panel.key()}
+                    data-events={panel.key()}
+                    aria-pressed={(panel == chosen).to_string()}
+                    onclick={ui.change_on_click(UiChange::ShowPanel(panel))}
+                >
+                    if panel == Panel::Events {
+                        { t!("player-past-events") }
+                    } else {
+                        { labels::panel(panel, Selection::Nothing) }
+                    }
+                </button>
+            }) }
         </div>
+    }
+}
+
+fn panel_body(ui: &UiContext, panel: Panel) -> Html {
+    let body = match panel {
+        Panel::More => html! {
+            <>
+                <FurtherTools ..ui.clone() />
+                { panel_links(ui) }
+                <div class="commands">{ cluster_menu_items(ui) }</div>
+            </>
+        },
+        Panel::Events => html! { <>{ panels::panel(ui) }<ReportLine ..ui.clone() /></> },
+        Panel::Values => html! { <>{ panels::panel(ui) }<Report ..ui.clone() /></> },
+        Panel::Properties => ui
+            .live_part(LivePart::Properties)
+            .unwrap_or_else(|| panels::panel(ui)),
+        _ => panels::panel(ui),
+    };
+    html! { <div class="panel-body">{ body }</div> }
+}
+
+/// Chip that reports a violation, or a read that is not checked. The UI reserves red for violations.
+#[component]
+fn PropertyChip(ui: &UiContext) -> Html {
+    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+        let first = worst_violation(run.world());
+        (
+            safety::has_unchecked_read(run.world()),
+            first.map(|violation| (violation.property.name(), violation.event)),
+        )
+    });
+    let (has_unchecked_read, violated) = *view;
+    match violated {
+        None if !has_unchecked_read => Html::default(),
+        None => html! {
+            <button
+                type="button"
+                class="chip"
+                data-command="properties"
+                onclick={ui.change_on_click(UiChange::ShowPanel(Panel::Properties))}
+            >
+                { t!("player-unchecked-read") }
+            </button>
+        },
+        Some((name, event)) => {
+            let player = ui.player.clone();
+            let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
+            html! {
+                <button type="button" class="chip is-bad" data-part="violation" {onclick}>
+                    { t!("player-is-violated", property = name) }
+                </button>
+            }
+        }
     }
 }
 
@@ -151,43 +240,25 @@ fn ReportLine(ui: &UiContext) -> Html {
     }
 }
 
-/// Shows the state of the selection, and what was measured since the last action.
+/// Shows what was measured since the last action.
 #[component]
-fn SelectionSummary(ui: &UiContext) -> Html {
+fn Report(ui: &UiContext) -> Html {
     let reporter = use_memo((), |()| ActionReporter::default());
-    let view = use_view_model(
+    let report = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
-        (ui.state.selection, reporter),
-        |(selection, reporter), run, playhead| {
-            let card = selection_summary(run.world(), playhead.time_us, *selection);
-            (card, action_report(reporter, run, Time(playhead.time_us)))
-        },
+        reporter,
+        |reporter, run, playhead| action_report(reporter, run, Time(playhead.time_us)),
     );
-    let (card, report) = &*view;
     html! {
-        <div class="selection" data-part="selection" role="group" aria-label={t!("player-selection")}>
-            if let Some(card) = card {
-                <section class="about" data-part="about">
-                    <h2 class={card.term_class.clone()}><i class="dot"></i>{ &card.title }</h2>
-                    { fields(card) }
-                </section>
-            }
-            if let Some(report) = report {
-                <section class="about" data-part="report">
-                    <h2>{ t!("report-title", action = report.title.as_str()) }</h2>
-                    { fields(report) }
-                </section>
-            }
-        </div>
-    }
-}
-
-fn fields(card: &InfoCard) -> Html {
-    html! {
-        <dl class="fields">{ for card.fields.iter().map(|field| html! {
-            <div key={&*field.name}><dt>{ &*field.name }</dt><dd>{ &field.value }</dd></div>
-        }) }</dl>
+        if let Some(report) = &*report {
+            <section class="about" data-part="report">
+                <h3>{ t!("report-title", action = report.title.as_str()) }</h3>
+                <dl class="fields">{ for report.fields.iter().map(|field| html! {
+                    <div key={&*field.name}><dt>{ &*field.name }</dt><dd>{ &field.value }</dd></div>
+                }) }</dl>
+            </section>
+        }
     }
 }
 

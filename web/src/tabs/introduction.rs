@@ -6,7 +6,6 @@ use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
 use raftworks_view::scenarios::chapter;
 use raftworks_view::scenarios::introduction::{self, READY, Stage};
 use raftworks_view::t;
-use raftworks_view::timeline::playback_rate::{DEFAULT_SPEED, PlaybackRate, rate_label};
 use yew::prelude::*;
 
 use super::learn::{open_introduction, saved_chapter};
@@ -61,16 +60,9 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
     });
     let options = Rc::new(DisplayOptions {
         writes_before_crash: view.writes_before_crash,
-        has_corner_buttons: true,
         is_static: true,
         ..DisplayOptions::default()
     });
-    let (label, glyph) = if *is_playing {
-        (t!("player-pause"), Icon::Pause)
-    } else {
-        (t!("player-play"), Icon::Play)
-    };
-    let speed = rate_label(PlaybackRate::Fixed(DEFAULT_SPEED));
     html! {
         <>
             <section class="narration introduction" data-part="introduction">
@@ -82,23 +74,13 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
                 </div>
                 { notices(player, notice.as_deref(), None) }
             </section>
-            { buttons(ui, view.stage) }
-            <ClusterSvg player={player.clone()} {options} select={Callback::noop()}>
-                <button
-                    type="button"
-                    class="on bl chip"
-                    data-command="play"
-                    onclick={ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle))}
-                >
-                    { icon(glyph) }<span class="hidden">{ label }{ ", " }</span>
-                    { t!("introduction-speed", speed) }
-                </button>
-            </ClusterSvg>
+            { buttons(ui, view.stage, *is_playing) }
+            <ClusterSvg player={player.clone()} {options} select={Callback::noop()} />
         </>
     }
 }
 
-fn buttons(ui: &UiContext, stage: Stage) -> Html {
+fn buttons(ui: &UiContext, stage: Stage, is_playing: bool) -> Html {
     let on_click = |act: fn(&Player)| {
         let player = ui.player.clone();
         Callback::from(move |_: MouseEvent| act(&player))
@@ -128,6 +110,7 @@ fn buttons(ui: &UiContext, stage: Stage) -> Html {
             } else {
                 <a class="pill" href={platform::ARTICLE_URL}>{ t!("introduction-read-article") }</a>
             }
+            { play_button(ui, is_playing) }
             <div class="button-row">
                 { match stage {
                     Stage::Finished => link("crash-again", t!("introduction-crash-again"), on_click(second_crash)),
@@ -137,5 +120,19 @@ fn buttons(ui: &UiContext, stage: Stage) -> Html {
                 { link("start-course", &course, ui.run_on_click(UiCommand::OpenScenario(saved.key))) }
             </div>
         </div>
+    }
+}
+
+fn play_button(ui: &UiContext, is_playing: bool) -> Html {
+    let (label, glyph) = if is_playing {
+        (t!("player-pause"), Icon::Pause)
+    } else {
+        (t!("player-play"), Icon::Play)
+    };
+    let onclick = ui.run_on_click(UiCommand::Playback(PlaybackCommand::Toggle));
+    html! {
+        <button type="button" class="tool play" data-command="play" aria-label={label} {onclick}>
+            { icon(glyph) }
+        </button>
     }
 }

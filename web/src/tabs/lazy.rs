@@ -64,7 +64,7 @@ macro_rules! split_point {
 /// Explore's panels and the sequence diagram.
 #[derive(Clone, Copy)]
 pub(crate) struct Panels {
-    /// Renders Explore's panels, and the report on the last action above them.
+    /// Renders the open panel with its frame, or else the links to the panels.
     pub(crate) explore: fn(&UiContext) -> Html,
     /// Renders the open panel.
     pub(crate) panel: fn(&UiContext) -> Html,
@@ -72,8 +72,6 @@ pub(crate) struct Panels {
     pub(crate) inspector: fn(&UiContext) -> Html,
     /// Renders the sequence diagram.
     pub(crate) sequence_view: fn(&UiContext) -> Html,
-    /// Renders the branch menu, if there are at least two branches.
-    pub(crate) branch_menu: fn(&UiContext) -> Html,
     /// Copies the current run into Explore.
     pub(crate) open_in_explore: fn(&Player),
 }
@@ -85,7 +83,6 @@ split_point!(
         panel: panels::panel,
         inspector: |ui| html! { <panels::Inspector ..ui.clone() /> },
         sequence_view: panels::sequence_view,
-        branch_menu: panels::branch_menu,
         open_in_explore: Player::open_in_explore,
     }
 );

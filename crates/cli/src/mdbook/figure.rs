@@ -7,7 +7,6 @@ use std::sync::Arc;
 use raftworks_scenario::{Run, Scenario, parse_time};
 use raftworks_sim::Time;
 use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
-use raftworks_view::app::state::Panel;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::markup::escape;
@@ -148,7 +147,6 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
         match view.ok_or_else(|| format!("unknown view \"{name}\": expected one of {known}"))? {
             EmbedView::Cluster => subjects.push(ImageSubject::Cluster),
             EmbedView::Sequence => subjects.push(ImageSubject::Sequence),
-            EmbedView::Panel(Panel::Logs) => subjects.push(ImageSubject::Logs),
             EmbedView::Panel(_) | EmbedView::RecordingPanels | EmbedView::Crdt => {}
         }
     }

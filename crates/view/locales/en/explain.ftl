@@ -267,6 +267,19 @@ health-behind =
 
 ## Report on the last action
 
+latest-you = You
+latest-your = Your
+latest-client = Client { $client }
+latest-clients = Client { $client }’s
+latest-waiting = { $whose } { $request } is waiting.
+latest-refused = { $whose } { $request } was refused.
+latest-succeeded = { $whose } { $request } succeeded.
+latest-unknown = { $whose } { $request } got a response without a result.
+latest-mismatch = { $whose } compare-and-set did not match the value of { $key }.
+latest-value = { $who } read { $key } = { $value }.
+latest-no-value = { $who } read { $key }, which had no value.
+latest-sent = It was sent to S{ $server }.
+latest-latency = The response from S{ $server } arrived after { $duration }.
 fate-sent = { $write } was sent to S{ $server }.
 fate-refused = { $write } was refused.
 fate-refused-details = S{ $server } was not the leader.

@@ -29,10 +29,10 @@ pub enum EmbedView {
     Panel(Panel),
 }
 
-/// The values of the `views` attribute.
+/// The values of the `views` attribute. The logs are part of the cluster view.
 pub const VIEWS: [(&str, EmbedView); 4] = [
     ("cluster", EmbedView::Cluster),
-    ("logs", EmbedView::Panel(Panel::Logs)),
+    ("logs", EmbedView::Cluster),
     ("sequence", EmbedView::Sequence),
     ("requests", EmbedView::Panel(Panel::Requests)),
 ];

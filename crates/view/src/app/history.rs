@@ -39,6 +39,9 @@ fn actions_label(mut actions: &[Action]) -> String {
     while let [Action::TakeOver | Action::Abandon(_), _, ..] = actions {
         actions = &actions[1..];
     }
+    if let [_, .., Action::StopRetrying] = actions {
+        actions = &actions[..actions.len() - 1];
+    }
     let Some(action) = actions.first() else {
         return String::new();
     };
@@ -87,6 +90,7 @@ fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
         | Action::Snapshot(_)
         | Action::Write { .. }
         | Action::WriteOnce { .. }
+        | Action::ReadOnce { .. }
         | Action::Transfer { by: None, .. } => return Some(action_label(action)),
         _ => return None,
     };

@@ -20,7 +20,7 @@ pub fn tab(tab: Tab) -> &'static str {
 /// Returns the title of a panel. The controls panel is named after `selection`.
 pub fn panel(panel: Panel, selection: Selection) -> String {
     let name = match panel {
-        Panel::Logs => t!("player-logs"),
+        Panel::More => t!("player-more"),
         Panel::Events => t!("player-events"),
         Panel::Values => t!("player-values"),
         Panel::Requests => t!("player-requests"),

@@ -76,12 +76,11 @@ impl Tab {
     }
 }
 
-/// A panel shown below the caption in the *Explore* tab.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+/// A panel, which takes the place of the caption.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Panel {
-    /// The servers' logs, aligned by index.
-    #[default]
-    Logs,
+    /// The controls of *Explore* that a narrow screen has no room for.
+    More,
     /// A searchable list of all events.
     Events,
     /// Each server's state machine and client sessions.
@@ -102,34 +101,22 @@ pub enum Panel {
     Steps,
 }
 
-/// The panels listed in the panel's tab bar. The others open from the elements they relate to.
-pub const TABBED_PANELS: [Panel; 3] = [Panel::Logs, Panel::Events, Panel::Values];
-
-/// The panels under the *Events* tab: what has happened, what is pending, and the clients' requests.
+/// The panels that share the title *Events*: what has happened, what is pending, and the clients' requests.
 pub const EVENT_PANELS: [Panel; 3] = [Panel::Events, Panel::Next, Panel::Requests];
 
 /// The panels that a recording can have, in the order of their tabs.
-pub const RECORDING_PANELS: [Panel; 5] = [
+pub const RECORDING_PANELS: [Panel; 4] = [
     Panel::Properties,
     Panel::Steps,
-    Panel::Logs,
     Panel::Events,
     Panel::Requests,
 ];
 
 impl Panel {
-    /// Returns the tab under which the panel is shown, if it is under one.
-    pub fn tab(self) -> Option<Panel> {
-        if EVENT_PANELS.contains(&self) {
-            return Some(Panel::Events);
-        }
-        TABBED_PANELS.contains(&self).then_some(self)
-    }
-
     /// Returns the identifier used in tests and in the style sheet.
     pub fn key(self) -> &'static str {
         match self {
-            Panel::Logs => "logs",
+            Panel::More => "more",
             Panel::Events => "events",
             Panel::Values => "values",
             Panel::Requests => "requests",
@@ -146,7 +133,7 @@ impl Panel {
 /// The main visualization of the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum MainView {
-    /// The cluster view: servers arranged in a ring, at the playhead.
+    /// The cluster view: the servers and their logs at the playhead.
     #[default]
     Ring,
     /// The sequence diagram.
@@ -196,18 +183,17 @@ impl Eq for LabState {}
 
 /// The state of the playground's user interface.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct AppState {
     /// The active tab.
     pub tab: Tab,
-    /// The panel below the caption.
-    pub panel: Panel,
+    /// The panel that the user has opened, if any.
+    pub panel: Option<Panel>,
     /// The main visualization.
     pub main_view: MainView,
     /// The selection, shared by all views.
     pub selection: Selection,
     /// Whether an action was just applied to the selection. This hides the context menu so that it
-    /// does not cover the effect.
+    /// does not cover the caption.
     pub is_menu_dismissed: bool,
     /// The open dialog, if any.
     pub dialog: Option<Dialog>,
@@ -226,9 +212,6 @@ pub struct AppState {
     pub is_presenting: bool,
     /// The layout, if the player is embedded in another page.
     pub embedding: Option<Embedding>,
-    /// Whether the panel is open as a bottom sheet, on screens too narrow to show it beside the
-    /// cluster view.
-    pub is_sheet_open: bool,
     /// Whether the player shows a recording, which has no controls that change the run.
     pub is_recording: bool,
 }
@@ -261,8 +244,8 @@ pub enum UiChange {
     SetLabState(LabState),
     /// Stores a link's query parameters until the lab can parse them, or clears them.
     SetPendingLabQuery(Option<Rc<str>>),
-    /// Closes the bottom sheet.
-    CloseSheet,
+    /// Closes the panel and clears the selection.
+    ClosePanel,
     /// Shows the causes of the event with this number, or dismisses them.
     AskWhy(Option<u64>),
     /// Follows the player to a recording, or back to the user's own run.
@@ -342,38 +325,36 @@ impl AppState {
                 next.is_recording &= tab == Tab::Explore;
                 next.dialog = None;
                 next.explained_event = None;
-                next.is_sheet_open = false;
                 if tab != self.tab {
                     next.main_view = MainView::Ring;
                     next.partition_side = None;
                 }
                 if tab != Tab::Explore || self.tab != Tab::Explore {
                     next.selection = Selection::Nothing;
-                    next.panel = Panel::default();
+                    next.panel = None;
                 }
             }
             UiChange::ShowPanel(panel) => {
-                next.panel = panel;
+                next.panel = Some(panel);
                 next.dialog = None;
-                next.is_sheet_open = true;
             }
             UiChange::SetMainView(main_view) => next.main_view = main_view,
             UiChange::Select(selection) => next.select(selection),
             UiChange::ActionApplied => {
+                next.panel.take_if(|panel| *panel == Panel::More);
                 next.is_menu_dismissed = true;
                 next.explained_event = None;
             }
             UiChange::ShowControls(selection) => {
                 next.selection = selection;
-                next.panel = Panel::Controls;
-                next.is_menu_dismissed = true;
-                next.is_sheet_open = true;
+                next.panel = Some(Panel::Controls);
+                next.explained_event = None;
             }
             UiChange::OpenDialog(dialog) => next.dialog = Some(dialog),
             UiChange::CloseDialog => next.dialog = None,
             UiChange::StartPartition => {
                 next.partition_side = Some(Vec::new());
-                next.is_sheet_open = false;
+                next.panel = None;
                 next.selection = Selection::Nothing;
                 next.main_view = MainView::Ring;
             }
@@ -384,9 +365,9 @@ impl AppState {
                 next.set_lab_state(state.clone());
             }
             UiChange::SetPendingLabQuery(ref query) => next.pending_lab_query.clone_from(query),
-            UiChange::CloseSheet => {
-                next.is_sheet_open = false;
-                next.panel = Panel::default();
+            UiChange::ClosePanel => {
+                next.selection = Selection::Nothing;
+                next.panel = None;
             }
             UiChange::AskWhy(event) => next.explained_event = event,
             UiChange::ShowRecording(is_shown) => next.show_recording(is_shown),
@@ -399,13 +380,12 @@ impl AppState {
     /// Resets everything that refers to the previous run.
     fn show_recording(&mut self, is_shown: bool) {
         self.is_recording = is_shown;
-        self.panel = Panel::default();
+        self.panel = None;
         self.main_view = MainView::Ring;
         self.selection = Selection::Nothing;
         (self.partition_side, self.explained_event) = (None, None);
-        self.is_sheet_open = false;
         if is_shown {
-            (self.panel, self.dialog) = (Panel::Properties, None);
+            (self.panel, self.dialog) = (Some(Panel::Properties), None);
             self.is_presenting = false;
         }
     }
@@ -418,8 +398,8 @@ impl AppState {
         self.selection = selection;
         self.is_menu_dismissed = false;
         self.explained_event = None;
-        if self.panel == Panel::Controls {
-            self.panel = Panel::default();
+        if self.panel == Some(Panel::Controls) {
+            self.panel = None;
         }
     }
 
@@ -427,15 +407,15 @@ impl AppState {
         if self.dialog.take().is_some() || self.partition_side.take().is_some() {
             return;
         }
-        self.is_sheet_open = false;
         if self.is_presenting {
             self.is_presenting = false;
         } else if self.explained_event.is_some() {
             self.explained_event = None;
-        } else if self.panel.tab().is_none() && !self.is_recording {
-            self.panel = Panel::default();
-            self.is_menu_dismissed = false;
         } else {
+            // A recording always shows one of its panels.
+            if !self.is_recording {
+                self.panel = None;
+            }
             self.selection = Selection::Nothing;
         }
     }
@@ -509,7 +489,7 @@ mod tests {
             UiChange::OpenDialog(Dialog::Help),
         ]);
         let plain = after([UiChange::SwitchTab(Tab::Explore)]);
-        for _ in 0..4 {
+        for _ in 0..3 {
             assert_ne!(state, plain);
             state = state.with_change(&UiChange::Back);
         }

@@ -109,8 +109,10 @@ fn title(event: &Event, actions: &[RunAction]) -> Option<String> {
 /// Returns the first event that was not skipped among the simultaneous actions that end `actions`.
 fn first_event(run: &Run, actions: &[RunAction]) -> Option<Event> {
     let last = actions.last()?;
-    let is_simultaneous =
-        |action: &&RunAction| action.time == last.time && action.action != Action::TakeOver;
+    let is_simultaneous = |action: &&RunAction| {
+        action.time == last.time
+            && !matches!(action.action, Action::TakeOver | Action::StopRetrying)
+    };
     let simultaneous = actions.iter().filter(is_simultaneous);
     let mut events = simultaneous.filter_map(|action| run.event_at(action.number));
     events.find(|event| matches!(event.kind, EventKind::Acted { skipped: None, .. }))

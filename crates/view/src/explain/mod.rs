@@ -2,6 +2,7 @@
 //!
 //! - `status`: the cluster's state in a few sentences, such as who leads and which servers are down.
 //! - `news`: the latest significant event, such as a deposed leader, combined with the status.
+//! - `request_result`: the outcome of the user's latest read or write.
 //! - `narration`: the caption next to the cluster view.
 //! - `answer_feedback`: feedback on answers to questions and bets.
 //! - `safety`: the limits of the safety checks.
@@ -17,6 +18,7 @@ pub mod counterexample;
 pub mod health_check;
 pub mod narration;
 pub mod news;
+pub mod request_result;
 pub mod run_history;
 pub mod safety;
 pub mod status;

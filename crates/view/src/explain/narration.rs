@@ -12,9 +12,9 @@ use raftworks_scenario::{CaptionTopic, Directive, Run, ScenarioWorld};
 use raftworks_sim::{EventKind, Term};
 
 use crate::describe::Sentence;
-use crate::explain::news;
 use crate::explain::status::{Repair, cluster_status, observed_status};
 use crate::explain::write_fates::write_fates;
+use crate::explain::{news, request_result};
 use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
 use crate::timeline::Playhead;
@@ -164,7 +164,7 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
     // After a user action, show its effect on the cluster rather than repeating the action.
     let is_user_action = last.is_some_and(|event| {
         let mut actions = run.actions().iter().rev();
-        actions.any(|action| action.number == event.number && !action.action.is_request())
+        actions.any(|action| action.number == event.number)
     });
     // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
     let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
@@ -206,7 +206,8 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
                     narration.cells = fates.cells;
                     (fates.headline, fates.details)
                 }
-                None => news::caption(world, &status),
+                None => request_result::caption(run, &status)
+                    .unwrap_or_else(|| news::caption(world, &status)),
             };
             narration.headline = headline;
             if !details.is_empty() {

@@ -44,7 +44,11 @@ pub fn caption(world: &ScenarioWorld, status: &ClusterStatus) -> (String, String
 
 /// Returns the warnings among `claims`, preceded by the `explanation` if it fits. If there is room
 /// left, names the leader and ends with the `earlier` event.
-fn details(explanation: Option<String>, claims: &[Claim], earlier: Option<String>) -> String {
+pub(super) fn details(
+    explanation: Option<String>,
+    claims: &[Claim],
+    earlier: Option<String>,
+) -> String {
     let warnings = claims.iter().filter(|claim| claim.is_warning());
     let mut present = i18n::join(warnings.map(Claim::text), " ");
     if let Some(explanation) = explanation {
@@ -66,7 +70,7 @@ fn fits(details: &str) -> bool {
     details.chars().count() <= MAX_DETAILS_CHARS
 }
 
-fn join<const N: usize>(sentences: [&str; N]) -> String {
+pub(super) fn join<const N: usize>(sentences: [&str; N]) -> String {
     i18n::join(
         sentences
             .into_iter()
@@ -76,7 +80,7 @@ fn join<const N: usize>(sentences: [&str; N]) -> String {
 }
 
 /// Returns a sentence that reports `event`, and possibly one that explains it.
-fn describe_event(event: &SignificantEvent) -> (String, Option<String>) {
+pub(super) fn describe_event(event: &SignificantEvent) -> (String, Option<String>) {
     match event {
         SignificantEvent::Elected { leader, term } => (t!("news-elected", leader, term), None),
         SignificantEvent::SteppedDown { leader, reason } => {

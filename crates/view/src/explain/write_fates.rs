@@ -35,6 +35,7 @@ pub(super) fn write_fates(world: &ScenarioWorld, status: &ClusterStatus) -> Opti
         matches!(
             claim,
             Claim::Leads(_)
+                | Claim::WritesStalled
                 | Claim::LeadsWithoutQuorum(_)
                 | Claim::OtherLeader(..)
                 | Claim::NoLeader

@@ -1,7 +1,7 @@
 //! View models of the panels next to the cluster view. The components that render them have the
 //! same names in `web/src/panels/`.
 //!
-//! - `logs`, `entry_replication`: the log table, and the replication status of one entry.
+//! - `logs`: the entries of each log.
 //! - `events`: the event list, with its filter.
 //! - `upcoming`: the events that can happen next.
 //! - `state`: the servers' state machines.
@@ -11,7 +11,6 @@
 //! - `properties`: safety properties.
 //! - `virtual_list`: scrolling of long lists.
 
-pub mod entry_replication;
 pub mod events;
 pub mod inspector;
 pub mod logs;

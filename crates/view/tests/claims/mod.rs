@@ -10,6 +10,7 @@
 //! - `fork`: experiments on copies of a cluster.
 //! - `status`: the oracles for the status.
 //! - `news`: the oracles for significant events.
+//! - `requests`: the oracle for the result of a request.
 //! - `why`: the oracles for the causes of an event.
 //! - `violations`: the oracles for the steps of a violation.
 //! - `health_check`: the oracles for the note beside an action.
@@ -21,6 +22,7 @@ mod health_check;
 mod history;
 mod news;
 mod reports;
+mod requests;
 mod runs;
 mod status;
 mod violations;
@@ -132,6 +134,7 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
             history.check(&run, &commits, &mut tally);
             health_check::check(world, &runs::action(rng, world), &mut tally);
             news.check(&run, &mut runs::Rng::new(time), &mut tally);
+            requests::check(world, &mut runs::Rng::new(time), &mut tally);
             why::check(&run, &mut runs::Rng::new(time), &mut tally);
             violations::check(&run, &mut tally);
             for failure in &mut tally.failures[known..] {
@@ -180,6 +183,8 @@ fn every_statement_about_a_random_run_is_true() {
         "LeavesNo",
         "NoNote",
         "WritesStalled",
+        "Completed",
+        "Refused",
         "During",
         "Tenure",
         "ElectionSeries",

@@ -21,7 +21,7 @@ impl Rng {
     }
 
     /// Returns one of the `;`-separated `choices`.
-    fn pick<'a>(&mut self, choices: &'a str) -> &'a str {
+    pub(crate) fn pick<'a>(&mut self, choices: &'a str) -> &'a str {
         let choices: Vec<&str> = choices.split(';').collect();
         choices[self.between(0, choices.len() as u64 - 1) as usize].trim()
     }

@@ -1,121 +1,199 @@
-//! The commands that send writes. During a partition, each side has a client of its own, which sends
-//! a write only once, so that the write's fate can be followed.
+//! The commands that send writes and reads.
+//!
+//! During a partition, each side has a client of its own. It sends a request only once, so that it
+//! never reaches the other side through a retry or a redirect.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, Client, ClientId, CommandKind, Host, Invocation, ServerId};
+use raftworks_sim::{Action, Client, ClientId, CommandKind, Host, Invocation, ReadMode, ServerId};
 
 use super::UiCommand;
-use crate::{describe, t};
+use crate::i18n;
 
-/// The button of a client that the user operates.
+/// Maximum number of servers that a button names.
+const MAX_NAMED_SERVERS: usize = 3;
+/// Number of a client's latest requests whose values a new write avoids.
+const REMEMBERED_REQUESTS: u64 = 32;
+
+/// The buttons of a client that the user operates.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ClientButton {
+pub struct ClientButtons {
     /// The client.
     pub client: ClientId,
-    /// The label.
-    pub label: String,
-    /// The side of the partition, such as `S1, S2`, or empty if there is only one client.
-    pub side: String,
-    /// The command.
-    pub command: UiCommand,
+    /// The side of the partition, such as `S1 S2`, or `None` if there is only one client.
+    pub side: Option<String>,
+    /// The command that sends the [next write](next_write).
+    pub write: UiCommand,
+    /// The command that reads the same key.
+    pub read: UiCommand,
 }
 
-/// Returns the button of the user's client or, during a partition, of the client on each side.
-pub fn client_buttons(world: &ScenarioWorld) -> Vec<ClientButton> {
-    let (key, value) = next_write(world);
-    let write_label = describe::write_label(&key, &value);
+/// Returns the buttons of the user's client or, during a partition, of the client on each side.
+pub fn client_buttons(world: &ScenarioWorld) -> Vec<ClientButtons> {
     let Some(sides) = sides(world) else {
-        let to = None;
-        return vec![ClientButton {
-            client: ClientId::USER,
-            label: write_label,
-            side: String::new(),
-            command: UiCommand::Act(vec![Action::Write { key, value, to }]),
-        }];
+        return vec![user_buttons(world)];
     };
-    let button = |(side, client): (&Vec<ServerId>, ClientId)| {
-        let (label, actions) = if is_waiting(world, client) {
-            (
-                t!("command-stop-waiting").to_owned(),
-                vec![Action::Abandon(client)],
-            )
-        } else {
-            (
-                write_label.clone(),
-                write_once(world, client, contact(world, side)),
-            )
-        };
-        let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
-        ClientButton {
-            client,
-            label,
-            side: names.join(", "),
-            command: UiCommand::Act(actions),
-        }
+    sides.iter().map(|side| side_buttons(world, side)).collect()
+}
+
+fn user_buttons(world: &ScenarioWorld) -> ClientButtons {
+    let (key, value) = next_write(world);
+    let read = Action::Read {
+        key: key.clone(),
+        mode: ReadMode::Index,
+        to: None,
     };
-    sides.iter().zip([0, 1].map(ClientId)).map(button).collect()
+    let write = Action::Write {
+        key,
+        value,
+        to: None,
+    };
+    ClientButtons {
+        client: ClientId::USER,
+        side: None,
+        write: UiCommand::Act(enqueue(world, write)),
+        read: UiCommand::Act(enqueue(world, read)),
+    }
+}
+
+fn side_buttons(world: &ScenarioWorld, side: &[ServerId]) -> ClientButtons {
+    let server = contact(world, side);
+    let name = if side.len() <= MAX_NAMED_SERVERS {
+        i18n::join(side.iter().map(|id| format!("S{id}")), " ")
+    } else {
+        format!("S{} +{}", side[0], side.len() - 1)
+    };
+    ClientButtons {
+        client: client_beside(world, server).unwrap_or(ClientId::USER),
+        side: Some(name),
+        write: UiCommand::Act(write_to(world, server)),
+        read: UiCommand::Act(read_from(world, server)),
+    }
 }
 
 /// Returns the actions that send the next write to `server`. A client has one request in flight at a
 /// time, so it first stops waiting for any other.
-pub(super) fn write_to(world: &ScenarioWorld, server: ServerId) -> Vec<Action> {
-    let side = sides(world).map(|[_, second]| u32::from(second.contains(&server)));
-    if side.is_some() || world.scenario().is_challenge() {
-        return write_once(world, ClientId(side.unwrap_or(0)), server);
-    }
-    let ((key, value), to) = (next_write(world), Some(server.into()));
-    after_abandoning(world, ClientId::USER, Action::Write { key, value, to })
-}
-
-/// Returns `request`, preceded by an action that abandons the pending request of `client`, if any.
-pub(super) fn after_abandoning(
-    world: &ScenarioWorld,
-    client: ClientId,
-    request: Action,
-) -> Vec<Action> {
-    if is_waiting(world, client) {
-        vec![Action::Abandon(client), request]
-    } else {
-        vec![request]
-    }
-}
-
-fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>; 2]> {
-    // A learner's own servers are tested with the requests of the user's client alone.
-    let clients = world.side_clients().filter(|_| !world.is_live_external())?;
-    clients.sides.as_ref()
-}
-
-fn is_waiting(world: &ScenarioWorld, client: ClientId) -> bool {
-    let client = world.clients().get(client.0 as usize);
-    client.and_then(Client::current).is_some()
-}
-
-fn write_once(world: &ScenarioWorld, client: ClientId, server: ServerId) -> Vec<Action> {
-    let ((key, value), to) = (next_write(world), server.into());
-    let write = Action::WriteOnce {
-        client,
-        key,
-        value,
-        to,
+pub(crate) fn write_to(world: &ScenarioWorld, server: ServerId) -> Vec<Action> {
+    let (key, value) = next_write(world);
+    let to = server.into();
+    let client = match client_beside(world, server) {
+        Some(client) => client,
+        // A retry would be a move that the player has not made.
+        None if world.scenario().is_challenge() => ClientId::USER,
+        None => {
+            let write = Action::Write {
+                key,
+                value,
+                to: Some(to),
+            };
+            return after_abandoning(world, ClientId::USER, write);
+        }
     };
-    after_abandoning(world, client, write)
+    after_abandoning(
+        world,
+        client,
+        Action::WriteOnce {
+            client,
+            key,
+            value,
+            to,
+        },
+    )
 }
 
-/// Returns the server to which the client of `side` writes: the latest leader that it can reach, or
-/// else a running server.
+/// Returns the actions that send a read to `server`, as [`write_to`] does for a write.
+pub(crate) fn read_from(world: &ScenarioWorld, server: ServerId) -> Vec<Action> {
+    let (key, _) = next_write(world);
+    let mode = ReadMode::Index;
+    let to = server.into();
+    let Some(client) = client_beside(world, server) else {
+        let read = Action::Read {
+            key,
+            mode,
+            to: Some(to),
+        };
+        return after_abandoning(world, ClientId::USER, read);
+    };
+    after_abandoning(
+        world,
+        client,
+        Action::ReadOnce {
+            client,
+            key,
+            mode,
+            to,
+        },
+    )
+}
+
+/// Returns the action that keeps the user's pending request on one side of a partition, if it could
+/// otherwise cross. Such a request was sent before the partition, or was typed.
+pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
+    // A script may count on the retry.
+    if world.has_script() {
+        return None;
+    }
+    let [own_side, _] = sides(world)?;
+    let user = &world.clients()[0];
+    let request = user.current()?;
+    let may_retry = user
+        .queued()
+        .chain([request])
+        .any(|request| !request.is_single_attempt);
+    if may_retry || !own_side.contains(&request.target) {
+        return Some(Action::StopRetrying);
+    }
+    None
+}
+
+/// Returns the actions that queue `request` at the user's client.
+fn enqueue(world: &ScenarioWorld, request: Action) -> Vec<Action> {
+    // A request from the time of a partition never times out, so it could block the queue forever.
+    match world.clients()[0].current() {
+        Some(pending) if pending.is_single_attempt => {
+            after_abandoning(world, ClientId::USER, request)
+        }
+        _ => vec![request],
+    }
+}
+
+/// Returns `request`, preceded by the actions that abandon the unanswered requests of `client`.
+fn after_abandoning(world: &ScenarioWorld, client: ClientId, request: Action) -> Vec<Action> {
+    let unanswered = match world.clients().get(client.0 as usize) {
+        Some(sender) => sender.in_flight().len() + sender.queued().count(),
+        None => 0,
+    };
+    let mut actions = vec![Action::Abandon(client); unanswered];
+    actions.push(request);
+    actions
+}
+
+/// Returns the servers on the sides of clients 0 and 1, while the network is partitioned.
+fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>; 2]> {
+    let sides = world.side_clients()?.sides.as_ref()?;
+    // A learner's own servers are tested with the requests of the user's client alone.
+    if world.is_live_external() || world.sides().len() < 2 {
+        return None;
+    }
+    Some(sides)
+}
+
+/// Returns the client that sends requests to `server` during a partition.
+fn client_beside(world: &ScenarioWorld, server: ServerId) -> Option<ClientId> {
+    let [_, second] = sides(world)?;
+    Some(ClientId(second.contains(&server).into()))
+}
+
+/// Returns the server that the client of `side` contacts: its latest leader, or else a running server.
 fn contact(world: &ScenarioWorld, side: &[ServerId]) -> ServerId {
-    let first = side[0];
-    let reachable = world.sides().into_iter().find(|now| now.contains(&first));
-    let hosts = reachable.iter().flatten().filter_map(|id| world.host(*id));
+    let hosts = side.iter().filter_map(|id| world.host(*id));
     let rank = |host: &&Host| (host.is_leader(), host.is_running(), host.node().term());
-    hosts.rev().max_by_key(rank).map_or(first, Host::id)
+    hosts.rev().max_by_key(rank).map_or(side[0], Host::id)
 }
 
 /// Returns the key and value for a one-click write.
 ///
 /// The key is that of the user's last completed operation, or `x`. The value is one more than the
-/// highest number that any server stores under that key, or that the user has written since.
+/// highest number that any server stores under that key, or that the user has recently submitted.
 pub fn next_write(world: &ScenarioWorld) -> (String, String) {
     let user = world.clients().first();
     let last = user.and_then(|client| client.last_completed());
@@ -126,21 +204,36 @@ pub fn next_write(world: &ScenarioWorld) -> (String, String) {
         .hosts()
         .iter()
         .filter_map(|host| host.store().get(&key));
-    let pending = user.and_then(|client| match &client.current()?.invocation {
-        Invocation::Command(command) => match command.kind() {
-            CommandKind::Set { value } => Some(&**value),
-            _ => None,
-        },
-        Invocation::Read { .. } => None,
-    });
-    let sent_once = world
-        .side_clients()
-        .into_iter()
-        .flat_map(|clients| &clients.writes);
-    let values = stored
-        .chain(pending)
-        .chain(sent_once.map(|write| write.value.as_str()));
+    let manual_clients = world
+        .clients()
+        .iter()
+        .filter(|client| !client.is_generated());
+    let submitted = manual_clients.flat_map(|client| recent_requests(world, client));
+
+    let values = stored.chain(submitted.filter_map(|request| value_written(request, &key)));
     let highest = values.filter_map(|value| value.parse::<u64>().ok()).max();
     let next = highest.unwrap_or(0).saturating_add(1);
     (key, next.to_string())
+}
+
+/// Returns the latest requests of `client`, whether they have been sent or are still queued.
+fn recent_requests<'a>(
+    world: &'a ScenarioWorld,
+    client: &'a Client,
+) -> impl Iterator<Item = &'a Invocation> {
+    let sequences = client.sequence.saturating_sub(REMEMBERED_REQUESTS)..=client.sequence;
+    let sent =
+        sequences.filter_map(|sequence| world.history().get_by_sequence(client.id(), sequence));
+    let queued = client.queued().map(|request| &request.invocation);
+    sent.map(|record| &record.invocation).chain(queued)
+}
+
+fn value_written<'a>(request: &'a Invocation, key: &str) -> Option<&'a str> {
+    let Invocation::Command(command) = request else {
+        return None;
+    };
+    match command.kind() {
+        CommandKind::Set { value } if request.key() == key => Some(value),
+        _ => None,
+    }
 }

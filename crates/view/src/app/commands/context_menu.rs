@@ -2,12 +2,12 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, ClientId, EventKind, Fault, Host, InFlightPolicy, LinkChange, MemberChange, ReadMode,
-    Selector, ServerId,
+    Action, ClientId, EventKind, Fault, Host, InFlightPolicy, LinkChange, MemberChange, Selector,
+    ServerId,
 };
 
-use super::clients::{after_abandoning, write_to};
-use super::{CommandCategory, CommandItem, UiCommand, next_write};
+use super::clients::{read_from, write_to};
+use super::{CommandCategory, CommandItem, UiCommand};
 use crate::command_name;
 use crate::panels::members::{MemberRole, effective_configuration, member_role};
 use crate::selection::Selection;
@@ -165,12 +165,7 @@ fn challenge_moves(world: &ScenarioWorld, host: &Host) -> Vec<CommandItem> {
             restart,
         )];
     }
-    let read = Action::Read {
-        key: next_write(world).0,
-        mode: ReadMode::Index,
-        to: Some(server()),
-    };
-    let read = after_abandoning(world, ClientId::USER, read);
+    let read = read_from(world, id);
     vec![
         CommandItem::act(
             &command_name!("command-start-election"),

@@ -166,11 +166,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiChange::SetMainView(MainView::Sequence),
         ),
         ui_item(
-            &command_name!("command-logs"),
-            "",
-            UiChange::ShowPanel(Panel::Logs),
-        ),
-        ui_item(
             &command_name!("command-events"),
             "",
             UiChange::ShowPanel(Panel::Events),

@@ -7,7 +7,7 @@
 //!
 //! - `global`: the commands that are always available.
 //! - `context_menu`: the commands for a selection.
-//! - `clients`: the commands that send writes.
+//! - `clients`: the commands that send writes and reads.
 //! - `palette`: the search over both.
 
 mod clients;
@@ -15,7 +15,7 @@ mod context_menu;
 mod global;
 mod palette;
 
-pub use clients::{ClientButton, client_buttons, next_write};
+pub use clients::{ClientButtons, client_buttons, confine_user, next_write};
 pub use context_menu::{context_commands, has_cut_links};
 pub use global::{global_commands, select_global_commands};
 pub use palette::{all_commands, matching_commands};
@@ -140,7 +140,7 @@ impl UiCommand {
         }
     }
 
-    /// Returns whether a challenge offers the command: its own moves, and no panel but the logs.
+    /// Returns whether a challenge offers the command: its own moves, and no panel.
     fn is_permitted_in_challenge(&self, world: &ScenarioWorld) -> bool {
         let challenge = &world.scenario().challenge;
         match self {

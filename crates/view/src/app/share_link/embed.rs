@@ -195,12 +195,13 @@ fn views(pairs: &Pairs) -> Result<Vec<EmbedView>, LinkError> {
         return Ok(Embedding::default().views);
     };
     let expected = ExpectedValue::OneOf("cluster, logs, sequence, requests");
-    let parse = |name| find(&VIEWS, name).ok_or_else(|| bad_parameter("views", name, expected));
-    let mut views: Vec<EmbedView> = text
-        .split_whitespace()
-        .map(parse)
-        .collect::<Result<_, _>>()?;
-    views.dedup();
+    let mut views = Vec::new();
+    for name in text.split_whitespace() {
+        let view = find(&VIEWS, name).ok_or_else(|| bad_parameter("views", name, expected))?;
+        if !views.contains(&view) {
+            views.push(view);
+        }
+    }
     if views.is_empty() {
         return Err(bad_parameter("views", text, expected));
     }
@@ -257,11 +258,11 @@ mod tests {
             let query = format!("?scenario=welcome&{invalid}");
             assert!(decode_embed(&query, "").is_err(), "{invalid}");
         }
-        let query = "?scenario=welcome&views=cluster+logs&controls=none";
+        let query = "?scenario=welcome&views=cluster+requests+logs&controls=none";
         let embedding = decode_embed(query, "").unwrap().embedding;
         assert_eq!(
             embedding.views,
-            [EmbedView::Cluster, EmbedView::Panel(Panel::Logs)]
+            [EmbedView::Cluster, EmbedView::Panel(Panel::Requests)]
         );
         assert_eq!(embedding.controls, EmbedControls::None);
         // Scenario text goes in the fragment.

@@ -24,6 +24,7 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, active_faults, undo};
 use raftworks_sim::Action;
 pub use request::describe_request;
+pub(super) use request::truncate;
 pub(super) use summary::obstacles;
 
 /// A plain-language summary of the cluster's status.

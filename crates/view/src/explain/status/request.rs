@@ -99,7 +99,8 @@ pub fn describe_request(invocation: &Invocation) -> String {
     t!("status-write", write = describe::command(&shortened))
 }
 
-fn truncate(text: &str) -> String {
+/// Shortens a key or a value for a sentence.
+pub(crate) fn truncate(text: &str) -> String {
     match text.char_indices().nth(MAX_QUOTED_CHARS) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_owned(),

@@ -1,0 +1,179 @@
+//! The bar that temporarily takes the place of other controls: for choosing the sides of a partition
+//! or, where no panel shows the selection, for its commands.
+
+use raftworks_scenario::Run;
+use raftworks_sim::{Action, InFlightPolicy, Selector, ServerId};
+use raftworks_view::app::commands::{CommandItem, UiCommand, context_commands};
+use raftworks_view::app::labels;
+use raftworks_view::app::state::{Panel, UiChange};
+use raftworks_view::selection::Selection;
+use raftworks_view::t;
+use yew::prelude::*;
+
+use super::icons::{Icon, icon};
+use super::menu::health_note;
+use super::{UiContext, use_view_model};
+use crate::platform;
+use crate::player::UpdateRate;
+
+/// Renders the bar, if one is needed.
+pub fn render(ui: &UiContext) -> Html {
+    let has_panel = ui.is_sandbox() || ui.state.panel.is_some();
+    html! {
+        if ui.state.partition_side.is_some() {
+            <PartitionBar ..ui.clone() />
+        } else if ui.state.shows_context_menu() && !has_panel {
+            <SelectionBar ..ui.clone() />
+        }
+    }
+}
+
+/// The name of the selection, and its commands.
+#[component]
+fn SelectionBar(ui: &UiContext) -> Html {
+    let selection = ui.state.selection;
+    let commands = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        selection,
+        |selection, run, _| noted_commands(run, *selection),
+    );
+    if commands.is_empty() {
+        return Html::default();
+    }
+    html! {
+        <div class="action-bar" data-part="verbs" role="group" aria-label={t!("player-actions")}>
+            <p>{ labels::panel(Panel::Controls, selection) }</p>
+            { for commands.iter().map(|(note, item)| html! {
+                <button
+                    type="button"
+                    class="tool"
+                    key={item.name.clone()}
+                    data-command={item.name.clone()}
+                    onclick={ui.run_on_click(item.command.clone())}
+                >
+                    <span>{ &item.name }</span>{ health_note(note.as_deref()) }
+                </button>
+            }) }
+            <button
+                type="button"
+                class="close"
+                aria-label={t!("page-close")}
+                onclick={ui.change_on_click(UiChange::Select(Selection::Nothing))}
+            >
+                { icon(Icon::Cross) }
+            </button>
+        </div>
+    }
+}
+
+/// Returns the commands for `selection`, each with the health check's note, if any.
+fn noted_commands(run: &Run, selection: Selection) -> Vec<(Option<String>, CommandItem)> {
+    let items = context_commands(run.world(), selection).into_iter();
+    items
+        .map(|item| (item.command.health_note(run.world()), item))
+        .collect()
+}
+
+/// Returns the chosen servers that still exist. Undoing or rewinding can remove a server.
+fn existing_servers(run: &Run, side: &[ServerId]) -> impl Iterator<Item = ServerId> {
+    let exists = |id: &ServerId| run.world().host(*id).is_some();
+    side.iter().copied().filter(exists)
+}
+
+/// Returns the action that separates `side` from the other servers, unless a side would be empty.
+fn partition(run: &Run, side: &[ServerId]) -> Option<Action> {
+    let group: Vec<_> = existing_servers(run, side).map(Selector::Server).collect();
+    let is_split = (1..run.world().hosts().len()).contains(&group.len());
+    is_split.then(|| Action::Partition(vec![group, vec![Selector::Rest]], InFlightPolicy::Drop))
+}
+
+/// Applies the partition that the user is defining. Returns whether it is complete.
+pub fn apply_partition(ui: &UiContext) -> bool {
+    let side = ui.state.partition_side.as_deref().unwrap_or_default();
+    let Some(action) = ui.player.with(|run, _| partition(run, side)) else {
+        return false;
+    };
+    ui.run.emit(UiCommand::Ui(UiChange::EndPartition));
+    ui.run.emit(UiCommand::Act(vec![action]));
+    true
+}
+
+/// The bar for defining a partition: the servers on one side, and buttons to apply or cancel.
+#[component]
+fn PartitionBar(ui: &UiContext) -> Html {
+    let bar = use_node_ref();
+    {
+        // The bar hides the button that had the focus.
+        let bar = bar.clone();
+        use_effect_with((), move |()| {
+            if let Some(bar) = bar.cast::<web_sys::Element>() {
+                platform::focus(&bar);
+            }
+        });
+    }
+    let view = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        ui.state.partition_side.clone().unwrap_or_default(),
+        |side, run, _| {
+            let names = existing_servers(run, side).map(|id| format!("S{id}"));
+            let command = partition(run, side).map(|action| UiCommand::Act(vec![action]));
+            let note = command
+                .as_ref()
+                .and_then(|command| command.health_note(run.world()));
+            (names.collect::<Vec<_>>(), command.is_none(), note)
+        },
+    );
+    let (names, disabled, note) = (&view.0, view.1, view.2.as_deref());
+    let description = if names.is_empty() {
+        t!("player-choose-sides").to_owned()
+    } else {
+        t!("player-one-side", servers = names.join(", "))
+    };
+    let onclick = {
+        let ui = ui.clone();
+        Callback::from(move |_: MouseEvent| {
+            apply_partition(&ui);
+        })
+    };
+    html! {
+        <div
+            ref={bar}
+            class="action-bar"
+            data-part="sides"
+            tabindex="-1"
+            role="group"
+            aria-label={t!("player-choose-sides")}
+        >
+            <p aria-live="polite">{ description }{ health_note(note) }</p>
+            <button type="button" class="tool is-filled" data-command="cut-sides" {disabled} {onclick}>
+                { t!("player-cut") }
+            </button>
+            <button
+                type="button"
+                class="tool"
+                data-command="cancel-sides"
+                onclick={ui.change_on_click(UiChange::EndPartition)}
+            >
+                { t!("player-cancel") }
+            </button>
+        </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_view::app::sandbox::new_cluster;
+
+    use super::*;
+
+    #[test]
+    fn partition_ignores_servers_that_no_longer_exist() {
+        let run = new_cluster(3).run;
+        assert_eq!(partition(&run, &[ServerId(4)]), None);
+        let sides = vec![vec![Selector::Server(ServerId(1))], vec![Selector::Rest]];
+        let action = partition(&run, &[ServerId(1), ServerId(4)]);
+        assert_eq!(action, Some(Action::Partition(sides, InFlightPolicy::Drop)));
+    }
+}
