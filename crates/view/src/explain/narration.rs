@@ -18,7 +18,7 @@ use crate::explain::{news, request_result};
 use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
 use crate::timeline::Playhead;
-use crate::timeline::caption_pacing::split_first_sentence;
+use crate::timeline::split_first_sentence;
 use crate::{describe, t};
 
 /// A piece of a caption: either text or an inline icon.
@@ -342,7 +342,7 @@ fn event_label(number: u64) -> String {
 mod tests {
     use super::*;
     use crate::run_of;
-    use crate::timeline::caption_pacing::reading_ms;
+    use crate::timeline::reading_ms;
 
     fn at(run: &Run, playing: bool) -> Narration {
         let playhead = Playhead {

@@ -10,7 +10,7 @@ use raftworks_sim::{MessageId, MessageKind, Position, ServerId, StepDownReason};
 
 use super::status::{Claim, ClusterStatus, describe_request};
 use crate::describe::{self, capitalize, number_word};
-use crate::timeline::caption_pacing::split_first_sentence;
+use crate::timeline::split_first_sentence;
 use crate::{about_servers, i18n, t};
 
 /// Maximum length of a headline that consists of several sentences, in characters.

@@ -5,19 +5,25 @@
 //!
 //! - `builder`: collects the terms, outages and events.
 //! - `track_svg`: draws them. The playhead is in `web/src/components/timeline_playhead.rs`.
-//! - `playback_rate`: converts wall-clock time to simulated time.
+//! - [`pacer`]: maps virtual time to screen time, at the chosen [`speed`].
 //! - `steps`: the captions at which Back and Next stop.
-//! - `caption_pacing`: supplies the reading times by which playback slows down for captions.
+//! - `reading`: the reading time of a caption.
 
 mod builder;
 pub mod caption_pacing;
+pub mod pacer;
 pub mod playback_rate;
+mod reading;
+pub mod speed;
 pub mod steps;
 pub mod track_svg;
 
 pub use builder::TimelineBuilder;
+pub use pacer::{Loss, Pacer, Plan, Progress, ShownLabel, ShownMessage, Stop};
 use raftworks_scenario::Run;
 use raftworks_sim::ServerId;
+pub use reading::{reading_ms, split_first_sentence};
+pub use speed::Speed;
 
 /// Width of the timeline's coordinate space. The renderer scales it to the actual width.
 pub const WIDTH: f64 = 1200.0;

@@ -1,0 +1,62 @@
+//! Counts the elections since the last one that had a winner (rule 6).
+//!
+//! The count comes from the run's marks, so it is the same after a seek as after playing.
+
+use raftworks_scenario::{MarkKind, Run};
+use raftworks_sim::Term;
+
+use super::WAVES;
+
+/// The terms that have begun since a leader was last elected.
+#[derive(Clone, Debug)]
+pub(super) struct Elections {
+    /// Number of marks before the playhead.
+    marks: usize,
+    count: u32,
+    latest: Term,
+    /// The latest term that has a colour.
+    latest_coloured: Term,
+}
+
+impl Elections {
+    pub(super) fn new(run: &Run) -> Elections {
+        let mut elections = Elections {
+            marks: 0,
+            count: 0,
+            latest: Term(0),
+            latest_coloured: Term(0),
+        };
+        elections.catch_up(run);
+        elections
+    }
+
+    /// Counts the elections that the playhead has passed since the last call.
+    pub(super) fn catch_up(&mut self, run: &Run) {
+        let marks = run.marks_from(self.marks);
+        for mark in marks.take_while(|mark| mark.number < run.moment()) {
+            self.marks += 1;
+            match mark.kind {
+                MarkKind::Leader => self.count = 0,
+                // All candidates of a term take part in the same election.
+                MarkKind::Election if mark.term > self.latest => self.count += 1,
+                _ => continue,
+            }
+            self.latest = self.latest.max(mark.term);
+            if self.count <= WAVES {
+                self.latest_coloured = self.latest;
+            }
+        }
+    }
+
+    pub(super) fn is_grey(&self, term: Term) -> bool {
+        self.latest_coloured < term && term <= self.latest
+    }
+
+    pub(super) fn failed(&self) -> u32 {
+        if self.count < WAVES {
+            return 0;
+        }
+        // The latest election is still open.
+        self.count - 1
+    }
+}

@@ -1,0 +1,187 @@
+//! The labels on screen, and how long each has to stay (rule 3).
+
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Address, Effect, Role, Term};
+
+use super::clock::Instant;
+use super::repetition::performed_action;
+use super::{LINGER_MS, READ_MS};
+use crate::describe::{Label, LabelKind};
+
+/// A label as it is drawn at the playhead.
+#[derive(Clone, Copy, Debug)]
+pub struct ShownLabel<'a> {
+    /// The label.
+    pub label: &'a Label,
+    /// Index of the event that it describes.
+    pub event: u64,
+    /// Screen time since it appeared.
+    pub age_ms: f64,
+    /// Whether it is new, or of the same kind as the newest label.
+    pub is_prominent: bool,
+}
+
+/// The labels on screen, oldest first. Each address has at most one.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Labels(Vec<Posted>);
+
+/// A label on screen.
+#[derive(Clone, Debug)]
+pub(super) struct Posted {
+    label: Label,
+    event: u64,
+    since: Instant,
+    premises: Premises,
+    is_from_action: bool,
+    /// Whether it is younger than [`READ_MS`].
+    is_new: bool,
+    /// Whether the clock holds for it.
+    is_unread: bool,
+}
+
+/// The state that a label describes. Once that changes, the label could be false.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Premises {
+    server: Option<ServerState>,
+    /// The term of each outlined entry.
+    outlined: Vec<Option<Term>>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct ServerState {
+    role: Role,
+    term: Term,
+    is_up: bool,
+    is_paused: bool,
+}
+
+impl Labels {
+    pub(super) fn shown(&self, screen_ms: f64) -> impl Iterator<Item = ShownLabel<'_>> {
+        let newest = self.0.last().map(|posted| posted.label.kind);
+        self.0.iter().map(move |posted| ShownLabel {
+            label: &posted.label,
+            event: posted.event,
+            age_ms: screen_ms - posted.since.screen_ms,
+            is_prominent: posted.is_new || Some(posted.label.kind) == newest,
+        })
+    }
+
+    /// Shows a label of the last event, unless its address has one. Returns whether it did.
+    pub(super) fn post(&mut self, label: Label, world: &ScenarioWorld, now: Instant) -> bool {
+        if self.0.iter().any(|posted| posted.address() == label.at) {
+            return false;
+        }
+        self.0.push(Posted {
+            premises: Premises::of(&label, world),
+            label,
+            event: world.event().number,
+            since: now,
+            is_from_action: performed_action(world.event()).is_some(),
+            is_new: true,
+            is_unread: true,
+        });
+        true
+    }
+
+    pub(super) fn remove(&mut self, condition: impl Fn(&Posted) -> bool) {
+        self.0.retain(|posted| !condition(posted));
+    }
+
+    /// Returns the screen time at which the labels that meet `condition` have been read.
+    pub(super) fn read_ms(&self, condition: impl Fn(&Posted) -> bool) -> f64 {
+        let mut newest_first = self.0.iter().rev();
+        let last = newest_first.find(|posted| posted.is_unread && condition(posted));
+        last.map_or(f64::NEG_INFINITY, |posted| posted.since.screen_ms + READ_MS)
+    }
+
+    pub(super) fn all_read_ms(&self) -> f64 {
+        self.read_ms(|_| true)
+    }
+
+    pub(super) fn mark_read(&mut self) {
+        for posted in &mut self.0 {
+            posted.is_unread = false;
+        }
+    }
+
+    /// Returns the screen time at which a label next stops being new, or disappears.
+    pub(super) fn next_expiry_ms(&self) -> f64 {
+        let expiries = self.0.iter().map(Posted::expiry_ms);
+        expiries.fold(f64::INFINITY, f64::min)
+    }
+
+    pub(super) fn expire(&mut self, screen_ms: f64) {
+        for posted in &mut self.0 {
+            if posted.expiry_ms() <= screen_ms {
+                posted.is_new = false;
+                posted.is_unread = false;
+            }
+        }
+        self.remove(|posted| posted.expiry_ms() <= screen_ms);
+    }
+}
+
+impl Posted {
+    pub(super) fn address(&self) -> Address {
+        self.label.at
+    }
+
+    pub(super) fn is_from_action(&self) -> bool {
+        self.is_from_action
+    }
+
+    /// Returns whether the last event of `world`, which has the labels `new`, replaces this label or
+    /// could make it false.
+    pub(super) fn is_displaced(
+        &self,
+        world: &ScenarioWorld,
+        new: &[Label],
+        latency_us: f64,
+    ) -> bool {
+        if self.premises != Premises::of(&self.label, world) || starts_request(world, self.label.at)
+        {
+            return true;
+        }
+        let Some(successor) = new.iter().find(|label| label.at == self.label.at) else {
+            return false;
+        };
+
+        // One label stands for a burst of like decisions, such as refusing three candidates. A fault
+        // describes a state, which the next one may have changed.
+        let is_burst = successor.kind == self.label.kind
+            && world.now().0 as f64 - self.since.virtual_us < latency_us;
+        !is_burst || matches!(successor.kind, LabelKind::Fault | LabelKind::Recovery)
+    }
+
+    fn expiry_ms(&self) -> f64 {
+        self.since.screen_ms + if self.is_new { READ_MS } else { LINGER_MS }
+    }
+}
+
+impl Premises {
+    fn of(label: &Label, world: &ScenarioWorld) -> Premises {
+        let host = match label.at {
+            Address::Server(id) => world.host(id),
+            Address::Client(_) => None,
+        };
+        let server = host.map(|host| ServerState {
+            role: host.node().role(),
+            term: host.node().term(),
+            is_up: host.is_up(),
+            is_paused: host.is_paused(),
+        });
+        let outlined = label.outlined.iter();
+        let outlined = outlined
+            .map(|&(id, index)| world.host(id)?.node().log().term_at(index))
+            .collect();
+        Premises { server, outlined }
+    }
+}
+
+/// Returns whether a client at `address` has moved on to another request in the last event.
+fn starts_request(world: &ScenarioWorld, address: Address) -> bool {
+    world.event().effects.iter().any(|effect| match effect {
+        Effect::Invoked { client, .. } => address == Address::Client(*client),
+        _ => false,
+    })
+}

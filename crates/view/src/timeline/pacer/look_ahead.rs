@@ -1,0 +1,137 @@
+//! Finds out what comes next, by simulating a copy of the run.
+//!
+//! Live external nodes are never run ahead. They cannot be copied, so the user's next action would
+//! have to replay them from the start. For them, only the script's schedule is known.
+
+use raftworks_scenario::{Directive, Run, ScenarioWorld};
+use raftworks_sim::Author;
+
+use super::caption_number;
+use super::repetition::{ScriptedActions, performed_action};
+use crate::describe::{Label, Narrator};
+
+/// Maximum number of events that one search simulates, so that it fits into a frame.
+const MAX_SEARCH_EVENTS: u32 = 2_000;
+
+/// Cached knowledge of the future. It is valid until the user acts or seeks.
+#[derive(Clone, Debug, Default)]
+pub(super) struct LookAhead {
+    stop: Forecast,
+    caption: Forecast,
+    peek: Option<Box<Peek>>,
+}
+
+/// The result of a search.
+#[derive(Clone, Copy, Debug, Default)]
+struct Forecast {
+    /// Infinite if nothing was found.
+    time_us: f64,
+    /// The moment at which the search ended, and has to be repeated.
+    expires_at: u64,
+}
+
+/// A copy of the run that stays one event ahead, which is cheaper than a copy for each event.
+#[derive(Clone, Debug)]
+pub(super) struct Peek {
+    run: Run,
+    narrator: Narrator,
+}
+
+impl Peek {
+    pub(super) fn world(&self) -> &ScenarioWorld {
+        self.run.world()
+    }
+
+    pub(super) fn labels(&self) -> Vec<Label> {
+        self.narrator.labels(self.world())
+    }
+}
+
+impl LookAhead {
+    /// Returns the state after the next event, if there is one and it can be known.
+    pub(super) fn peek(&mut self, run: &Run, narrator: &Narrator) -> Option<&Peek> {
+        if run.world().is_live_external() {
+            return None;
+        }
+        let peek = self.peek.get_or_insert_with(|| {
+            Box::new(Peek {
+                run: run.fork(),
+                narrator: narrator.clone(),
+            })
+        });
+        while peek.run.moment() <= run.moment() {
+            peek.run.step_forward()?;
+            peek.narrator.observe(peek.run.world());
+        }
+        Some(peek)
+    }
+
+    /// Frees the copy that [`LookAhead::peek`] keeps.
+    pub(super) fn stop_peeking(&mut self) {
+        self.peek = None;
+    }
+
+    /// Returns the time of the next caption, or of the next scripted action that is news.
+    pub(super) fn next_stop_us(&mut self, run: &Run, actions: &ScriptedActions) -> f64 {
+        if run.moment() >= self.stop.expires_at {
+            self.stop = search(run, Some(actions));
+        }
+        self.stop.time_us
+    }
+
+    /// Returns the time of the next caption.
+    pub(super) fn next_caption_us(&mut self, run: &Run) -> f64 {
+        if run.moment() >= self.caption.expires_at {
+            self.caption = search(run, None);
+        }
+        self.caption.time_us
+    }
+}
+
+/// Identifies the text beside the picture: a caption, or the first violation, which replaces it.
+pub(super) fn narration(world: &ScenarioWorld) -> (Option<u32>, bool) {
+    (caption_number(world), world.violations().is_empty())
+}
+
+/// Searches for the next caption and, given the earlier `actions`, for a new scripted action.
+fn search(run: &Run, actions: Option<&ScriptedActions>) -> Forecast {
+    if run.world().is_live_external() || !run.world().has_script() {
+        return read_schedule(run.world(), actions);
+    }
+
+    let mut ahead = run.fork();
+    for _ in 0..MAX_SEARCH_EVENTS {
+        if !ahead.world().has_script() || ahead.step_forward().is_none() {
+            break;
+        }
+        let world = ahead.world();
+        let is_new_action = match (performed_action(world.event()), actions) {
+            (Some((action, Author::Scenario)), Some(actions)) => actions.is_news(action),
+            _ => false,
+        };
+        if is_new_action || narration(world) != narration(run.world()) {
+            return Forecast {
+                time_us: world.now().0 as f64,
+                expires_at: world.events(),
+            };
+        }
+    }
+    read_schedule(ahead.world(), actions)
+}
+
+/// Like [`search`], but without simulating. It misses the steps that wait for a trigger.
+fn read_schedule(world: &ScenarioWorld, actions: Option<&ScriptedActions>) -> Forecast {
+    let mut steps = world.upcoming_steps().into_iter();
+    let found = steps.find(|upcoming| match &upcoming.step.directive {
+        Directive::Act(action) | Directive::Invite(action) => {
+            actions.is_some_and(|actions| actions.is_news(action))
+        }
+        Directive::Say { .. } | Directive::Ask(_) | Directive::Takeaway(_) => true,
+        Directive::Name { .. } => false,
+    });
+    let time = found.and_then(|upcoming| upcoming.at);
+    Forecast {
+        time_us: time.map_or(f64::INFINITY, |time| time.0 as f64),
+        expires_at: world.events() + 1,
+    }
+}

@@ -1,0 +1,44 @@
+//! Estimates how long a caption takes to read, and finds its first sentence.
+
+/// Splits `text` into its first sentence and the remainder.
+pub fn split_first_sentence(text: &str) -> (&str, &str) {
+    let ends = text
+        .char_indices()
+        .filter(|(_, c)| matches!(c, '.' | '?' | '!' | ':'));
+    for (offset, c) in ends {
+        let after = offset + c.len_utf8();
+        let rest = &text[after..];
+        let next = rest.strip_prefix(' ').and_then(|rest| rest.chars().next());
+        if c != ':' && next.is_some_and(|c| !c.is_lowercase()) {
+            return (&text[..after], rest.trim_start());
+        }
+    }
+    (text, "")
+}
+
+/// Estimates the reading time of `text` in milliseconds: one second, plus 250 ms per word.
+pub fn reading_ms(text: &str) -> f64 {
+    1_000.0 + 250.0 * text.split_whitespace().count() as f64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn splits_after_the_first_sentence() {
+        let table = [
+            ("One. Two.", ("One.", "Two.")),
+            ("Is it 1.5 s? Yes.", ("Is it 1.5 s?", "Yes.")),
+            ("Section 5.3 says so", ("Section 5.3 says so", "")),
+            (
+                "E.g. this is one. „Und zwei.“",
+                ("E.g. this is one.", "„Und zwei.“"),
+            ),
+            ("x = 9. 7 follow.", ("x = 9.", "7 follow.")),
+        ];
+        for (text, parts) in table {
+            assert_eq!(split_first_sentence(text), parts);
+        }
+    }
+}
