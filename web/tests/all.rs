@@ -3,6 +3,8 @@
 
 #[cfg(target_arch = "wasm32")]
 mod challenges;
+#[cfg(target_arch = "wasm32")]
+mod controls;
 mod digests;
 #[cfg(target_arch = "wasm32")]
 mod js_api;

@@ -14,8 +14,8 @@ use raftworks_stages::play::{
 };
 use raftworks_stages::program::Invocation;
 use raftworks_stages::{Program, ProgramError, Stage};
-use raftworks_view::app::commands::{UiCommand, all_commands, context_commands};
-use raftworks_view::controls::{ControlEffect, LinkScope, controls};
+use raftworks_view::app::commands::{UiCommand, all_commands, selection_buttons};
+use raftworks_view::controls::{example_line, parse_line, pickers};
 use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Playhead;
 
@@ -135,29 +135,22 @@ fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
     let message = world.in_flight_messages().map(|message| message.id).min();
     let link = Selection::Link(ServerId(1), ServerId(2));
     let others = [link, Selection::Client(0), Selection::Cluster];
-    let mut items = all_commands(run, Selection::Nothing, Vec::new);
-    let mut effects = Vec::new();
-    for selection in servers.chain(others).chain(message.map(Selection::Message)) {
-        items.extend(context_commands(world, selection));
-        let groups = controls(run, selection, LinkScope::Both).into_iter();
-        for control in groups.flat_map(|group| group.controls) {
-            let value = control.choices().get(1).or(control.choices().first());
-            effects.push(
-                control
-                    .effect_of(value.map_or("", |choice| &choice.value))
-                    .unwrap(),
-            );
+    let mut offered = Vec::new();
+    for item in all_commands(run, Selection::Nothing, Vec::new) {
+        if let UiCommand::Act(actions) = item.command {
+            offered.push(actions);
         }
     }
-    let of_items = items.into_iter().filter_map(|item| match item.command {
-        UiCommand::Act(actions) => Some(actions),
-        _ => None,
-    });
-    let of_controls = effects.into_iter().map(|effect| match effect {
-        ControlEffect::Act(actions) => actions,
-        ControlEffect::Restart(change) => panic!("{change:?} is offered"),
-    });
-    of_items.chain(of_controls).collect()
+    for selection in servers.chain(others).chain(message.map(Selection::Message)) {
+        let buttons = selection_buttons(world, selection).into_iter();
+        offered.extend(buttons.map(|button| button.actions));
+        for picker in pickers(world, selection) {
+            offered.extend(picker.choices.into_iter().map(|choice| choice.actions));
+        }
+        offered.extend(example_line(world, selection).map(|line| parse_line(&line).unwrap()));
+    }
+    offered.retain(|actions| !actions.is_empty());
+    offered
 }
 
 /// Runs the seed and actions of `run` directly on `source`, up to the playhead.

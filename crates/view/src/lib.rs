@@ -10,7 +10,7 @@
 //! - `recording`: the verdicts and captions of a recorded run of another implementation.
 //! - `explain`: status text, captions, counterexamples and the causes of an event.
 //! - `cluster`: the drawing of the cluster, its colours and its export as SVG.
-//! - `controls`: the buttons and sliders that act on the cluster.
+//! - `controls`: the table of named scenario lines that act on the cluster.
 //! - `panels`: logs, events, state and the other panels.
 //! - `editor`: error highlighting, completion and seed checks for the scenario editor.
 //! - `sequence`: the sequence diagram.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use raftworks_scenario::{Run, Scenario, parse_action};
 use raftworks_sim::{Action, Address, Body, Packet, Role, ServerId, Time};
 use raftworks_view::explain::narration::{Audience, CaptionPiece, narration};
-use raftworks_view::panels::inspector::selection_summary;
+use raftworks_view::explain::selection::selection_caption;
 use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Playhead;
 
@@ -175,8 +175,8 @@ fn removed_server_is_announced_and_not_called_a_follower() {
         let removed = format!("S{server} was removed from the cluster.");
         assert_story(&play(&mut run, 2_000), &[&removed]);
         let selection = Selection::Server(ServerId(server));
-        let card = selection_summary(run.world(), run.world().now().0, selection).unwrap();
-        assert!(card.title.contains("non-member"), "{}", card.title);
+        let (headline, _) = selection_caption(run.world(), run.world().now(), selection);
+        assert_eq!(headline, format!("S{server} is not a member."));
     }
 }
 

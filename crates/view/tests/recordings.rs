@@ -18,9 +18,10 @@ use raftworks_view::app::commands::{UiCommand, all_commands, context_commands};
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions};
 use raftworks_view::cluster::{ClusterLayout, DrawOptions, ElectionTimers, Viewport, draw_cluster};
 use raftworks_view::describe::last_event_text;
+use raftworks_view::explain::selection::selection_caption;
 use raftworks_view::explain::status::observed_status;
 use raftworks_view::panels::events::{CaptionCache, events};
-use raftworks_view::panels::inspector::{InspectorView, inspector};
+use raftworks_view::panels::inspector::fields;
 use raftworks_view::panels::logs::logs;
 use raftworks_view::recording::examples::EXAMPLES;
 use raftworks_view::recording::properties::{Check, Reason, Verdict};
@@ -349,10 +350,7 @@ fn a_property_that_was_not_evaluated_never_counts_as_checked() {
 fn state_that_is_not_reported_is_not_shown() {
     let field_names = |world: &ScenarioWorld| {
         let server = Selection::Server(world.hosts()[0].id());
-        let InspectorView::Server { fields, .. } = inspector(world, 0, server) else {
-            panic!("no server");
-        };
-        fields
+        fields(world, server)
             .into_iter()
             .map(|field| field.name.into_owned())
             .collect::<Vec<_>>()
@@ -367,9 +365,12 @@ fn state_that_is_not_reported_is_not_shown() {
         let is_status = matches!(part, "term" | "follower");
         assert_eq!(drawing(&with_status).contains(part), is_status, "{part}");
     }
-    assert!(!field_names(&silent).contains(&"currentTerm".to_owned()));
+    assert!(!field_names(&silent).contains(&"Term".to_owned()));
+    let first = Selection::Server(silent.hosts()[0].id());
+    let (headline, _) = selection_caption(&silent, silent.now(), first);
+    assert_eq!(headline, "S1 does not report its role.");
     let names = field_names(&with_status);
-    assert!(names.contains(&"currentTerm".to_owned()) && !names.contains(&"votedFor".to_owned()));
+    assert!(names.contains(&"Term".to_owned()) && !names.contains(&"Voted for".to_owned()));
     assert_eq!(
         observed_status(&silent).0,
         "The servers do not report their roles."
@@ -580,10 +581,12 @@ fn show(recorded: &RecordedRun) {
         logs(world, Selection::Nothing, None, 10, &(0..10));
         for host in world.hosts() {
             ElectionTimers::new(world).left(host, world.now().0);
-            inspector(world, world.now().0, Selection::Server(host.id()));
+            fields(world, Selection::Server(host.id()));
+            selection_caption(world, world.now(), Selection::Server(host.id()));
         }
         for message in world.in_flight_messages().take(10) {
-            inspector(world, world.now().0, Selection::Message(message.id));
+            fields(world, Selection::Message(message.id));
+            selection_caption(world, world.now(), Selection::Message(message.id));
         }
         if run.step_forward().is_none() {
             break;

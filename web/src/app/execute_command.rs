@@ -1,6 +1,6 @@
 //! Executes the commands that buttons, menus, keyboard shortcuts and the command palette emit.
 
-use raftworks_view::app::commands::{BuildCommand, PlaybackCommand, UiCommand};
+use raftworks_view::app::commands::{BuildCommand, PlaybackCommand, UiCommand, client_buttons};
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
 use raftworks_view::selection;
 use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
@@ -45,6 +45,10 @@ pub(super) fn execute_command(
         }
         UiCommand::Playback(command) => execute_playback_command(player, state, command),
         UiCommand::Ui(change) => {
+            // A message would arrive before the user could read its fields.
+            if matches!(change, UiChange::Select(selection::Selection::Message(_))) {
+                player.pause();
+            }
             let next = state.with_change(&change);
             if state.dialog.is_some() && next.dialog.is_none() {
                 player.resume();
@@ -102,8 +106,9 @@ pub(super) fn execute_command(
             }
             lazy_build::execute(player, command);
         }
-        UiCommand::OpenWriteForm => {
-            dispatcher.dispatch(UiChange::ShowControls(selection::Selection::Client(0)));
+        UiCommand::Write => {
+            let button = player.with(|run, _| client_buttons(run.world()).remove(0));
+            execute_command(player, state, dispatcher, button.write);
         }
     }
 }

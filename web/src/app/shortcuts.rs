@@ -88,7 +88,7 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
     };
     let change = |change: UiChange| run(UiCommand::Ui(change));
     let open_palette = || {
-        platform::start_type_ahead();
+        platform::start_type_ahead("");
         change(UiChange::OpenDialog(Dialog::Palette))
     };
     if control && matches!(key.as_str(), "k" | "K") {

@@ -7,7 +7,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use raftworks_scenario::replay::export::{as_scenario, as_test};
+use raftworks_scenario::replay::export::as_scenario;
 use raftworks_scenario::{MAX_TEXT_BYTES, ParseError, format};
 use raftworks_view::editor::{
     EditorView, completion_suffix, completions, editor, error_range_utf16, labels,
@@ -228,7 +228,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 }
             </div>
             { actions(&state, &view, run) }
-            { export_buttons(&state, props) }
+            { export_button(&state, props) }
         </div>
     }
 }
@@ -356,8 +356,8 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
     }
 }
 
-/// Renders buttons that export the current run as a scenario or a Rust test.
-fn export_buttons(state: &EditorState, props: &EditorProps) -> Html {
+/// Renders the button that exports the current run as a scenario.
+fn export_button(state: &EditorState, props: &EditorProps) -> Html {
     let player = &props.player;
     let as_text = {
         let (state, player) = (state.clone(), player.clone());
@@ -366,18 +366,10 @@ fn export_buttons(state: &EditorState, props: &EditorProps) -> Html {
             state.replace_all(&saved.text);
         })
     };
-    let as_rust = {
-        let player = player.clone();
-        Callback::from(move |()| {
-            let test = player.with(|run, _| as_test(run, &run.scenario().title));
-            platform::save_text(labels::TEST_FILE, "text/plain", &test);
-        })
-    };
     html! {
         <div class="actions">
             <span class="quiet">{ t!("editor-my-run") }</span>
             { button(t!("editor-as-scenario"), "run-as-text", t!("editor-as-scenario-title"), as_text) }
-            { button(t!("editor-as-test"), "run-as-test", t!("editor-as-test-title"), as_rust) }
         </div>
     }
 }

@@ -1,6 +1,6 @@
 //! The help dialog, which lists the keyboard shortcuts and shows a legend of the symbols.
 
-use raftworks_view::app::commands::global_commands;
+use raftworks_view::app::commands::shortcuts;
 use raftworks_view::cluster::legend::{LegendEntry, legend};
 use raftworks_view::t;
 use yew::prelude::*;
@@ -10,16 +10,13 @@ use crate::components::UiContext;
 
 /// Renders the help dialog: keyboard shortcuts from the command table, and the legend.
 pub(super) fn help(ui: &UiContext) -> Html {
-    let mut commands = global_commands();
-    ui.player
-        .with(|run, _| commands.retain(|item| item.command.is_supported(run.world())));
-    let keys = commands.iter().filter(|item| !item.shortcut.is_empty());
+    let keys = ui.player.with(|run, _| shortcuts(run.world()));
     html! {
         <div class="help">
             <h3>{ t!("help-keys-title") }</h3>
             <dl class="keys">
-                { for keys.map(|item| html! {
-                    <div key={item.shortcut}><dt><kbd>{ item.shortcut }</kbd></dt><dd>{ &item.name }</dd></div>
+                { for keys.into_iter().map(|(key, effect)| html! {
+                    <div><dt><kbd>{ key }</kbd></dt><dd>{ effect }</dd></div>
                 }) }
             </dl>
             <h3>{ raftworks_stages::t!("tab-keys-title") }</h3>

@@ -1,8 +1,8 @@
 //! The command palette: a dialog in which the user searches for a playground command and runs it.
 //!
-//! Commands are matched by name or by synonym, and any scenario action can be typed in full.
+//! Commands are matched by name or by synonym, and any scenario line can be typed in full.
 
-use raftworks_view::app::commands::{CommandItem, UiCommand, all_commands, matching_commands};
+use raftworks_view::app::commands::{CommandItem, UiCommand, all_commands, search};
 use raftworks_view::app::state::UiChange;
 use raftworks_view::{app, t};
 use web_sys::{Element, HtmlInputElement};
@@ -27,7 +27,10 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
         all.retain(|item| item.command.is_available_in(ui.state.tab));
         all
     });
-    let mut matches = matching_commands(&commands, &query);
+    let results = ui
+        .player
+        .with(|run, _| search(run.world(), &commands, &query));
+    let mut matches = results.items;
     // The query itself may be an action.
     matches.retain(|item| ui.offers(&item.command));
     let last = matches.len().saturating_sub(1);
@@ -123,10 +126,10 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
                     {onkeydown}
                 />
             </label>
+            <p role="status">{ results.problem.as_deref().or(matches.is_empty().then(|| t!("palette-nothing-found"))) }</p>
             <ul ref={list} id="found" role="listbox" aria-label={t!("palette-title")}>
                 { for matches.iter().enumerate().map(row) }
             </ul>
-            <p class="quiet" role="status">{ if matches.is_empty() { t!("palette-nothing-found") } else { "" } }</p>
         </div>
     }
 }

@@ -1,13 +1,11 @@
-//! Menu for switching between, renaming and deleting branches: the alternative histories that arise
+//! Menu for switching between and deleting branches: the alternative histories that arise
 //! when the user rewinds a run and acts differently.
 
 use raftworks_view::app::branches::list::{BranchView, branches};
 use raftworks_view::{app, t};
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::{UiContext, button, use_view_model};
-use crate::platform;
 use crate::player::{Player, UpdateRate};
 
 /// The branch menu. Renders nothing until there are at least two branches.
@@ -34,24 +32,15 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
             </summary>
             <div class="menu-body branch-list">
                 <h2>{ t!("branch-title") }</h2>
-                <ul>{ for list.iter().map(|branch| branch_row(player, branch, list.len())) }</ul>
+                <ul>{ for list.iter().map(|branch| branch_row(player, branch)) }</ul>
                 <p class="quiet">{ t!("branch-hint") }</p>
             </div>
         </details>
     }
 }
 
-fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
+fn branch_row(player: &Player, branch: &BranchView) -> Html {
     let id = branch.id;
-    let field = format!("branch-name-{id}");
-    let onchange = {
-        let player = player.clone();
-        Callback::from(move |event: Event| {
-            if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-                player.rename_branch(id, &field.value());
-            }
-        })
-    };
     let act = |act: fn(&Player, u32)| {
         let player = player.clone();
         Callback::from(move |()| act(&player, id))
@@ -70,25 +59,13 @@ fn branch_row(player: &Player, branch: &BranchView, count: usize) -> Html {
             key={id}
             class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}
         >
-            <label><span class="hidden">{ t!("branch-name") }</span>
-                <input
-                    type="text"
-                    value={platform::value_unless_focused(&field, &branch.name)}
-                    id={field}
-                    data-branch={id.to_string()}
-                    {onchange}
-                    maxlength="40"
-                    spellcheck="false"
-                />
-            </label>
+            <b>{ &branch.name }</b>
             // The active branch keeps this button, so that switching does not lose the focus.
             { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Player::switch_branch)) }
             if !branch.current {
                 { button("✕", &format!("remove-branch-{id}"), t!("branch-delete-title"), act(Player::remove_branch)) }
             }
-            if count > 1 {
-                <span class="quiet branch-left">{ origin.unwrap_or_default() }</span>
-            }
+            <span class="quiet branch-left">{ origin }</span>
         </li>
     }
 }

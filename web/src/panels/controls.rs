@@ -1,341 +1,147 @@
-//! Renders each `Control`, which describes an action or a setting, as an HTML button, text field,
-//! checkbox, drop-down or slider.
-//!
-//! Each completed edit, such as releasing a slider, is recorded as one action in the run.
+//! Renders the buttons and pickers of a selection, and the hint about typing a scenario line.
 
-use raftworks_view::controls::{
-    Control, ControlChoice, ControlEffect, ControlGroup, ControlInput, SetupChange, slider_values,
-};
-use raftworks_view::{controls, t};
-use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::state::{Dialog, UiChange};
+use raftworks_view::controls::{Button, Picker, Prominence, refusal};
+use raftworks_view::explain::health_check::health_note;
+use raftworks_view::t;
 use yew::prelude::*;
 
 use crate::components::UiContext;
 use crate::platform;
-use crate::platform::Timeout;
 
-/// Debounce interval for sliders, so that repeated arrow keys produce one action.
-const DEBOUNCE_MS: u32 = 250;
-
-/// Properties of [`ControlRow`].
-#[derive(Properties, PartialEq)]
-pub(crate) struct ControlProps {
-    pub ui: UiContext,
-    pub control: Control,
-    /// Whether a change reruns the scenario from the start on a new branch, instead of applying
-    /// now.
-    #[prop_or_default]
-    pub reruns: bool,
+/// A button, and what pressing it would do now.
+#[derive(PartialEq)]
+pub(super) struct ButtonView {
+    button: Button,
+    refusal: Option<String>,
+    health_note: Option<String>,
 }
 
-/// Renders either the initially expanded control groups or the collapsed ones, depending on `open`.
-pub(crate) fn groups(ui: &UiContext, groups: &[ControlGroup], open: bool) -> Html {
-    let shown = groups
-        .iter()
-        .enumerate()
-        .filter(|(_, group)| group.expanded == open);
-    let draw = |(index, group): (usize, &ControlGroup)| {
-        let simple = |control: &&Control| matches!(control.input, ControlInput::Button(_));
-        let (buttons, others): (Vec<&Control>, Vec<&Control>) =
-            group.controls.iter().partition(simple);
-        let body = html! {
-            <>
-                <div class="actions">{ rows(ui, &buttons) }</div>
-                <div class="controls">{ rows(ui, &others) }</div>
-            </>
+impl ButtonView {
+    pub(super) fn new(world: &ScenarioWorld, button: Button) -> ButtonView {
+        let refusal = refusal(world, &button.actions).map(|reason| reason.to_string());
+        let health_note = match refusal {
+            Some(_) => None,
+            None => health_note(world, &button.actions),
         };
-        match group.topic {
-            None => html! { <div key={index}>{ body }</div> },
-            Some(topic) => html! {
-                <details class="folded" key={index} {open} data-group={topic.key()}>
-                    <summary>{ controls::labels::topic(topic) }</summary>
-                    { body }
-                </details>
-            },
+        ButtonView {
+            button,
+            refusal,
+            health_note,
         }
-    };
-    shown.map(draw).collect()
+    }
 }
 
-/// Pairs of an inverse action and the action that it undoes. Both get the same Yew key, so that the
-/// button keeps the focus when it flips.
-const INVERSE_ACTIONS: [(&str, &str); 5] = [
-    ("restart-server", "crash"),
-    ("resume", "pause"),
-    ("release", "hold"),
-    ("restore", "cut"),
-    ("unclog", "clog"),
-];
-
-/// Returns the Yew key for a control. An inverse action shares the key of the action that it
-/// undoes.
-fn stable_key(key: &str) -> String {
-    let undone = INVERSE_ACTIONS
+/// Renders the buttons that have this `prominence`, followed by their health notes.
+///
+/// The buttons have no Yew keys, so that Crash keeps the focus when it turns into Restart.
+pub(super) fn button_row(ui: &UiContext, all: &[ButtonView], prominence: Prominence) -> Html {
+    let row: Vec<_> = all
         .iter()
-        .find_map(|(inverse, action)| Some((action, key.strip_prefix(inverse)?)));
-    undone.map_or_else(
-        || key.to_owned(),
-        |(action, rest)| format!("{action}{rest}"),
-    )
-}
-
-fn rows(ui: &UiContext, controls: &[&Control]) -> Html {
-    let draw = |&control: &&Control| {
-        html! { <ControlRow key={stable_key(&control.key)} ui={ui.clone()} control={control.clone()} /> }
-    };
-    controls.iter().map(draw).collect()
-}
-
-/// A single control. It is a component so that an edit in progress survives re-renders during
-/// playback.
-#[component]
-pub(crate) fn ControlRow(props: &ControlProps) -> Html {
-    let control = &props.control;
-    let error = use_state_eq(|| None::<String>);
-    // Slider position while dragging, kept until the view model changes.
-    let dragged = use_state_eq(|| None::<usize>);
-    let pending = use_mut_ref(|| None::<Timeout>);
-    {
-        let (dragged, error) = (dragged.setter(), error.setter());
-        use_effect_with((control.key.clone(), control.input.clone()), move |_| {
-            dragged.set(None);
-            error.set(None);
-        });
+        .filter(|view| view.button.prominence == prominence)
+        .collect();
+    if row.is_empty() {
+        return Html::default();
     }
-    let act = {
-        let (ui, control, reruns) = (props.ui.clone(), control.clone(), props.reruns);
-        let (error, dragged) = (error.setter(), dragged.setter());
-        Callback::from(move |value: String| {
-            let result = apply_value(&ui, &control, &value, reruns);
-            if result.is_err() || reruns {
-                dragged.set(None);
-            }
-            error.set(result.err());
-        })
-    };
-    let input = match &control.input {
-        ControlInput::Button(_) => button(control, &act),
-        ControlInput::Field(initial) => field(control, &initial.value, &act),
-        ControlInput::Checkbox { on, .. } => checkbox(control, *on, &act),
-        ControlInput::Select { current, choices } => select(control, current, choices, &act),
-        ControlInput::Slider { current, choices } => {
-            let debounced = {
-                let (act, dragged) = (act.clone(), dragged.setter());
-                Callback::from(move |(index, value): (usize, String)| {
-                    dragged.set(Some(index));
-                    let act = act.clone();
-                    *pending.borrow_mut() =
-                        Some(Timeout::new(DEBOUNCE_MS, move || act.emit(value)));
-                })
-            };
-            let dragged = (*dragged, dragged.setter());
-            slider(control, (current, choices), dragged, &act, &debounced)
-        }
+    let (class, notes_id) = match prominence {
+        Prominence::Major => ("tool", "major-notes"),
+        Prominence::Request => ("plain", "request-notes"),
+        Prominence::Minor => ("plain", "minor-notes"),
     };
     html! {
-        <>
-            { input }
-            if let Some(message) = &*error {
-                <p class="notice" role="alert" data-part="setting-error">{ message.clone() }</p>
-            }
-        </>
-    }
-}
-
-/// Applies a control's new value. Returns an error message if the value is invalid or none of its
-/// actions succeeded.
-fn apply_value(ui: &UiContext, control: &Control, value: &str, reruns: bool) -> Result<(), String> {
-    let effect = control.effect_of(value);
-    let effect = effect.map_err(|error| error.message())?;
-    let change = match &effect {
-        ControlEffect::Act(_) if !reruns => None,
-        effect => effect.as_setup_change(),
-    };
-    match (change, effect) {
-        (Some(change), _) => {
-            let name = match change {
-                SetupChange::Setting(setting) => setting.to_string(),
-                _ => format!("{} {value}", control.label),
-            };
-            let result = ui.player.rerun_with(change, name);
-            result.map_err(|error| error.message())
-        }
-        (None, ControlEffect::Act(actions)) => {
-            let results = actions
-                .into_iter()
-                .map(|action| ui.player.try_action(action))
-                .collect::<Vec<_>>();
-            let done = results.iter().any(Result::is_ok);
-            let error = results.into_iter().find_map(Result::err);
-            match error {
-                Some(error) if !done => Err(error.to_string()),
-                _ => Ok(()),
-            }
-        }
-        (None, ControlEffect::Restart(_)) => Ok(()),
-    }
-}
-
-fn button(control: &Control, act: &Callback<String>) -> Html {
-    let onclick = act.reform(|()| String::new());
-    crate::components::button_if(
-        control.enabled,
-        &control.label,
-        &control.key,
-        control.title,
-        onclick,
-    )
-}
-
-fn element_id(control: &Control) -> String {
-    format!("dial-{}", control.key.replace(' ', "-"))
-}
-
-/// Renders a button with a text field for its argument.
-fn field(control: &Control, initial: &str, act: &Callback<String>) -> Html {
-    let id = element_id(control);
-    let onclick = {
-        let (act, id) = (act.clone(), id.clone());
-        Callback::from(move |()| act.emit(input_value_by_id(&id)))
-    };
-    html! {
-        <div class="control with-button">
-            { crate::components::button(&control.label, &control.key, control.title, onclick) }
-            <input
-                type="text"
-                id={id.clone()}
-                size="12"
-                value={platform::value_unless_focused(&id, initial)}
-                aria-label={control.label.clone()}
-                data-setting={control.key.clone()}
-                autocomplete="off"
-                spellcheck="false"
-            />
+        <div class="control-row">
+            { for row.iter().map(|view| button(ui, view, class, notes_id)) }
+            <p id={notes_id} class="health-note" data-part="health-note">{ health_notes(&row) }</p>
         </div>
     }
 }
 
-fn input_value_by_id(id: &str) -> String {
-    use wasm_bindgen::JsCast;
-    let element = platform::document().and_then(|document| document.get_element_by_id(id));
-    let input = element.and_then(|element: Element| element.dyn_into::<HtmlInputElement>().ok());
-    input.map_or(String::new(), |input| input.value().trim().to_owned())
+/// Renders a button. If it would be refused, it is disabled rather than hidden, so that its
+/// neighbours do not move during playback.
+fn button(ui: &UiContext, view: &ButtonView, class: &'static str, notes_id: &'static str) -> Html {
+    let button = &view.button;
+    let is_enabled = view.refusal.is_none();
+    html! {
+        <button
+            type="button"
+            {class}
+            data-control={button.key}
+            data-command={button.label.clone()}
+            title={view.refusal.clone()}
+            aria-disabled={(!is_enabled).then_some("true")}
+            aria-describedby={view.health_note.is_some().then_some(notes_id)}
+            aria-keyshortcuts={(!button.shortcut.is_empty()).then_some(button.shortcut)}
+            onclick={is_enabled.then(|| ui.run_on_click(UiCommand::Act(button.actions.clone())))}
+        >
+            { &button.label }
+        </button>
+    }
 }
 
-fn checkbox(control: &Control, on: bool, act: &Callback<String>) -> Html {
-    let act = act.clone();
-    let onchange = Callback::from(move |event: Event| {
-        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-            // Revert the checkbox. If the action succeeds, the next render shows the new state.
-            input.set_checked(on);
-            act.emit(String::new());
+/// Joins the notes of `row`, as in "Crash, Pause: Leaves no majority."
+fn health_notes(row: &[&ButtonView]) -> String {
+    let mut sentences = Vec::new();
+    for group in row.chunk_by(|a, b| a.health_note == b.health_note) {
+        if let Some(note) = &group[0].health_note {
+            let labels: Vec<&str> = group.iter().map(|view| &*view.button.label).collect();
+            sentences.push(t!("selected-note", buttons = labels.join(", "), note));
         }
+    }
+    sentences.join(" ")
+}
+
+/// Renders a picker as a segmented control.
+pub(super) fn picker(ui: &UiContext, picker: &Picker) -> Html {
+    let segments = picker.choices.iter().map(|choice| {
+        let onclick = ui.run_on_click(UiCommand::Act(choice.actions.clone()));
+        segment(choice.label, choice.is_current, onclick)
     });
-    let id = element_id(control);
+    let class = classes!("picker", (picker.choices.len() == 2).then_some("is-switch"));
     html! {
-        <div class="control">
-            <label for={id.clone()} title={control.title}>{ &control.label }</label>
-            <input type="checkbox" {id} data-setting={control.key.clone()} checked={on} {onchange} />
+        <div {class} data-control={picker.key} role="group" aria-label={picker.name.name}>
+            <p class="picker-name"><b>{ picker.name.name }</b>{ " " }<span>{ &picker.detail }</span></p>
+            <div class="segments">{ for segments }</div>
+            if !picker.purpose.is_empty() {
+                <p class="quiet">{ picker.purpose }</p>
+            }
         </div>
     }
 }
 
-fn select(
-    control: &Control,
-    current: &str,
-    choices: &[ControlChoice],
-    act: &Callback<String>,
+/// Renders one choice of a segmented control.
+pub(super) fn segment(
+    label: &'static str,
+    is_current: bool,
+    onclick: Callback<MouseEvent>,
 ) -> Html {
-    let (act, before) = (act.clone(), current.to_owned());
-    let onchange = Callback::from(move |event: Event| {
-        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
-            let value = select.value();
-            select.set_value(&before);
-            act.emit(value);
-        }
-    });
-    let is_listed = choices.iter().any(|choice| choice.value == current);
-    let id = element_id(control);
     html! {
-        <div class="control">
-            <label for={id.clone()} title={control.title}>{ &control.label }</label>
-            <select {id} data-setting={control.key.clone()} {onchange}>
-                if !is_listed {
-                    <option value={current.to_owned()} selected=true>
-                        { if current.is_empty() { t!("controls-differs") } else { current } }
-                    </option>
-                }
-                { for choices.iter().map(|ControlChoice { value, name, .. }| html! {
-                    <option key={value.clone()} value={value.clone()} selected={value == current}>{ name }</option>
-                }) }
-            </select>
-        </div>
+        <button
+            type="button"
+            data-choice={label.to_ascii_lowercase()}
+            aria-pressed={is_current.to_string()}
+            onclick={(!is_current).then_some(onclick)}
+        >
+            { label }
+        </button>
     }
 }
 
-fn slider(
-    control: &Control,
-    (current, choices): (&str, &[ControlChoice]),
-    (dragged, set_dragged): (Option<usize>, UseStateSetter<Option<usize>>),
-    act: &Callback<String>,
-    debounced: &Callback<(usize, String)>,
-) -> Html {
-    let (values, index) = slider_values(current, choices);
-    let shown = dragged.unwrap_or(index).min(values.len() - 1);
-    let value = values[shown].clone();
-    let onchange = {
-        let (act, before) = (act.clone(), current.to_owned());
-        Callback::from(move |event: Event| {
-            let input = event.target_dyn_into::<HtmlInputElement>();
-            let typed_value = input.map_or(String::new(), |input| input.value().trim().to_owned());
-            if typed_value != before && !typed_value.is_empty() {
-                act.emit(typed_value);
-            }
-        })
-    };
-    let slider_index = |input: Option<HtmlInputElement>| {
-        let index = input.and_then(|input| input.value().parse::<usize>().ok());
-        index.unwrap_or_default()
-    };
-    let oninput = Callback::from(move |event: InputEvent| {
-        set_dragged.set(Some(slider_index(event.target_dyn_into())));
+/// Renders the hint that a scenario line can be typed. A click opens the search with `example` in
+/// it, since a phone has no `/` key.
+pub(super) fn line_hint(ui: &UiContext, example: &str) -> Html {
+    if ui.state.is_embed() {
+        return Html::default();
+    }
+    let line = example.to_owned();
+    let onclick = ui.run.reform(move |_: MouseEvent| {
+        platform::start_type_ahead(&line);
+        UiCommand::Ui(UiChange::OpenDialog(Dialog::Palette))
     });
-    let on_release = {
-        let (debounced, values) = (debounced.clone(), values.clone());
-        Callback::from(move |event: Event| {
-            let index = slider_index(event.target_dyn_into());
-            if let Some(value) = values.get(index) {
-                debounced.emit((index, value.clone()));
-            }
-        })
-    };
-    let (id, last) = (element_id(control), values.len() - 1);
     html! {
-        <div class="control turn">
-            <label for={id.clone()} title={control.title}>{ &control.label }</label>
-            <input
-                type="text"
-                id={id.clone()}
-                data-setting={control.key.clone()}
-                value={platform::value_unless_focused(&id, &value)}
-                size="12"
-                placeholder={t!("controls-differs")}
-                autocomplete="off"
-                spellcheck="false"
-                {onchange}
-            />
-            <input
-                type="range"
-                data-control={control.key.clone()}
-                aria-label={control.label.clone()}
-                min="0"
-                max={last.to_string()}
-                step="1"
-                value={shown.to_string()}
-                aria-valuetext={value}
-                {oninput}
-                onchange={on_release}
-            />
-        </div>
+        <button type="button" class="line-hint" data-control="type-line" {onclick}>
+            { t!("selected-type-line") }{ " " }<code>{ example }</code>
+        </button>
     }
 }

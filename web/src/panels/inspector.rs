@@ -1,14 +1,49 @@
-//! The inspector: details and controls for the selected server, client, message or link.
+//! The panel of the selected server, link, message or client, and the cluster's settings.
 
-use raftworks_sim::ServerId;
-use raftworks_view::controls::{self, ControlGroup, LINK_SCOPES, LinkScope};
-use raftworks_view::panels::inspector;
-use raftworks_view::panels::inspector::{InspectorField, InspectorView};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Host, ServerId, Time};
+use raftworks_view::app::commands::selection_buttons;
+use raftworks_view::app::state::UiChange;
+use raftworks_view::controls::{Picker, Prominence, example_line, pickers};
+use raftworks_view::explain::selection::selection_caption;
+use raftworks_view::panels::inspector::{InspectorField, fields};
+use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
 
+use super::controls::{ButtonView, button_row, line_hint, picker};
 use crate::components::{UiContext, use_view_model};
 use crate::player::UpdateRate;
+
+#[derive(PartialEq)]
+struct InspectorView {
+    headline: String,
+    details: String,
+    buttons: Vec<ButtonView>,
+    pickers: Vec<Picker>,
+    fields: Vec<InspectorField>,
+    /// The links of a selected server, each with the server at its other end.
+    links: Vec<(ServerId, Selection)>,
+    example_line: Option<String>,
+}
+
+impl InspectorView {
+    fn new(world: &ScenarioWorld, now: Time, selection: Selection) -> InspectorView {
+        let (headline, details) = selection_caption(world, now, selection);
+        let buttons = selection_buttons(world, selection).into_iter();
+        InspectorView {
+            headline,
+            details,
+            buttons: buttons
+                .map(|button| ButtonView::new(world, button))
+                .collect(),
+            pickers: pickers(world, selection),
+            fields: fields(world, selection),
+            links: links(world, selection),
+            example_line: example_line(world, selection),
+        }
+    }
+}
 
 /// The inspector panel.
 #[component]
@@ -17,131 +52,73 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
         &ui.player,
         UpdateRate::Throttled,
         ui.state.selection,
-        |selection, run, playhead| inspector::inspector(run.world(), playhead.time_us, *selection),
+        |selection, run, playhead| {
+            InspectorView::new(run.world(), Time(playhead.time_us), *selection)
+        },
     );
-    let scope = use_state_eq(LinkScope::default);
-    let key = (ui.state.selection, *scope);
-    let groups = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        key,
-        |(selection, scope), run, _| controls::controls(run, *selection, *scope),
-    );
+    let kind = match ui.state.selection {
+        Selection::Server(_) => "of-server",
+        Selection::Link(..) | Selection::Message(_) | Selection::Client(_) => "of-traffic",
+        Selection::Cluster | Selection::Nothing => "of-cluster",
+    };
     html! {
-        <section class="inspector" data-part="inspector" aria-label={t!("inspector-title")}>
-            { body(ui, &view, &groups, &scope) }
+        <section class={classes!("inspector", kind)} data-part="inspector" aria-label={t!("inspector-title")}>
+            <div class="inspector-text">
+                <h2>{ &view.headline }</h2>
+                <p>{ &view.details }</p>
+            </div>
+            { button_row(ui, &view.buttons, Prominence::Major) }
+            { for view.pickers.iter().map(|setting| picker(ui, setting)) }
+            if !view.fields.is_empty() {
+                <dl class="facts">
+                    { for view.fields.iter().map(|field| html! {
+                        <div><dt>{ &*field.name }</dt><dd>{ &field.value }</dd></div>
+                    }) }
+                </dl>
+            }
+            <div class="text-links">
+                { button_row(ui, &view.buttons, Prominence::Request) }
+                { button_row(ui, &view.buttons, Prominence::Minor) }
+                { link_row(ui, &view.links) }
+            </div>
+            { view.example_line.as_ref().map(|line| line_hint(ui, line)) }
         </section>
     }
 }
 
-/// Renders the details and controls of the selection.
-fn body(
-    ui: &UiContext,
-    view: &InspectorView,
-    groups: &[ControlGroup],
-    scope: &UseStateHandle<LinkScope>,
-) -> Html {
-    match view {
-        InspectorView::Nothing => Html::default(),
-        InspectorView::Gone { title } => html! {
-            <>{ heading(title, None) }<p class="quiet">{ t!("inspector-gone") }</p></>
-        },
-        InspectorView::Server {
-            title,
-            term_class,
-            fields,
-            state,
-            ..
-        } => {
-            html! {
-                <>
-                    { heading(title, Some(term_class)) }
-                    { controls_and_fields(ui, groups, fields) }
-                    { state_list(state) }
-                </>
-            }
+fn links(world: &ScenarioWorld, selection: Selection) -> Vec<(ServerId, Selection)> {
+    match selection {
+        Selection::Server(id) if selection.exists_in(world) && !world.is_recording() => {
+            let peers = world
+                .hosts()
+                .iter()
+                .map(Host::id)
+                .filter(|peer| *peer != id);
+            peers
+                .map(|peer| (peer, Selection::Link(id.min(peer), id.max(peer))))
+                .collect()
         }
-        InspectorView::Message { title, fields } | InspectorView::Client { title, fields } => {
-            html! { <>{ heading(title, None) }{ controls_and_fields(ui, groups, fields) }</> }
-        }
-        InspectorView::Link { a, b } => html! {
-            <>
-                { heading(&t!("inspector-link-title", a, b), None) }
-                { scope_selector(scope, *a, *b) }
-                { controls_and_fields(ui, groups, &[]) }
-            </>
-        },
-        InspectorView::Cluster => html! {
-            <>{ heading(t!("controls-cluster"), None) }{ controls_and_fields(ui, groups, &[]) }</>
-        },
+        _ => Vec::new(),
     }
 }
 
-/// Renders the heading, with an optional swatch in the term's color.
-fn heading(title: &str, term_class: Option<&String>) -> Html {
+/// Renders buttons that select a server's links, which are hard to hit with a finger in the picture.
+fn link_row(ui: &UiContext, links: &[(ServerId, Selection)]) -> Html {
     html! {
-        <h2>
-            if let Some(term_class) = term_class {
-                <span class={classes!("swatch", term_class.clone())}></span>
-            }
-            { title }
-        </h2>
-    }
-}
-
-/// Renders the common controls, then the fields, then the collapsed control groups.
-fn controls_and_fields(ui: &UiContext, groups: &[ControlGroup], fields: &[InspectorField]) -> Html {
-    html! {
-        <>
-            { super::controls::groups(ui, groups, true) }
-            { field_list(fields) }
-            { super::controls::groups(ui, groups, false) }
-        </>
-    }
-}
-
-/// Renders the selector for the links that the sliders apply to.
-fn scope_selector(chosen: &UseStateHandle<LinkScope>, a: ServerId, b: ServerId) -> Html {
-    html! {
-        <div class="scopes">
-            <span class="quiet">{ t!("controls-scope") }</span>
-            <div class="joined" role="group" aria-label={t!("controls-scope")}>
-                { for LINK_SCOPES.into_iter().map(|scope| {
-                    let setter = chosen.setter();
-                    let onclick = Callback::from(move |_: MouseEvent| setter.set(scope));
-                    let label = controls::labels::scope(scope, a.0, b.0);
-                    html! {
-                        <button type="button" key={label.clone()} class="button" data-scope={scope.key()}
-                            aria-pressed={(**chosen == scope).to_string()} {onclick}>{ label }</button>
-                    }
+        if !links.is_empty() {
+            <div class="peers" role="group" aria-label={t!("selected-link-to")}>
+                <span aria-hidden="true">{ t!("selected-link-to") }</span>
+                { for links.iter().map(|&(server, link)| html! {
+                    <button
+                        type="button"
+                        class="plain"
+                        data-peer={server.to_string()}
+                        onclick={ui.change_on_click(UiChange::ShowControls(link))}
+                    >
+                        { t!("panel-server", server) }
+                    </button>
                 }) }
             </div>
-        </div>
-    }
-}
-fn field_list(fields: &[InspectorField]) -> Html {
-    html! {
-        <dl class="fields">
-            { for fields.iter().map(|field| html! {
-                <div key={&*field.name}><dt>{ &*field.name }</dt><dd>{ &field.value }</dd></div>
-            }) }
-        </dl>
-    }
-}
-
-fn state_list(state: &[(String, String)]) -> Html {
-    html! {
-        <div class="state">
-            <h3>{ t!("inspector-state") }</h3>
-            if state.is_empty() {
-                <p class="quiet">{ t!("inspector-empty") }</p>
-            } else {
-                <ul>
-                    { for state.iter().map(|(key, value)| html! {
-                        <li key={key.clone()}><b>{ key }</b>{ " = " }{ value }</li>
-                    }) }
-                </ul>
-            }
-        </div>
+        }
     }
 }

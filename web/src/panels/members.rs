@@ -1,218 +1,99 @@
-//! Form for adding a server, and for changing the membership and quorum sizes by joint consensus.
+//! The panel that changes the roles of several servers at once, by joint consensus.
 
-use std::rc::Rc;
-
-use raftworks_sim::{Action, MemberChange, MemberSettings, ServerId};
+use raftworks_sim::ServerId;
+use raftworks_view::app::commands::UiCommand;
+use raftworks_view::controls::refusal;
+use raftworks_view::describe::capitalize;
 use raftworks_view::explain::health_check::health_note;
-use raftworks_view::panels::members::{MEMBER_ROLES, MemberRole, members, parse_members};
-use raftworks_view::{panels, t};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
+use raftworks_view::panels::members::{
+    MEMBER_ROLES, MemberRole, member_role_name, members, reconfiguration, summary,
+};
+use raftworks_view::t;
 use yew::prelude::*;
 
-use crate::components::{button, button_if, menu, use_view_model};
-use crate::player::{Player, UpdateRate};
+use super::controls::{line_hint, segment};
+use crate::components::{UiContext, use_view_model};
+use crate::player::UpdateRate;
 
-/// Properties of [`MembersForm`].
-#[derive(Properties, PartialEq)]
-pub(crate) struct MembersProps {
-    pub player: Player,
-}
+type Roles = Vec<(ServerId, MemberRole)>;
 
 /// Shows the current configuration and lets the user propose a new one.
 #[component]
-pub(crate) fn MembersForm(props: &MembersProps) -> Html {
-    let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
+pub(crate) fn MembersForm(ui: &UiContext) -> Html {
+    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
         members(run.world())
     });
-    let draft = use_state(|| None::<Vec<(ServerId, MemberRole)>>);
-    let result = use_state(|| None::<Result<(), String>>);
-    let typed_election = use_state(|| None::<String>);
-    let typed_commit = use_state(|| None::<String>);
-    let stay = use_node_ref();
-    // A draft is void once a server has been added, or the run is rewound to before its addition.
-    let edited = draft
-        .as_ref()
-        .filter(|roles| roles.len() == view.roles.len());
-    let roles = edited.unwrap_or(&view.roles);
-    let size_text = |typed: Option<&String>, size: usize| match typed {
-        Some(text) => text.clone(),
-        None if view.majority => String::new(),
-        None => size.to_string(),
-    };
-    let election = size_text(typed_election.as_ref(), view.quorums.election);
-    let commit = size_text(typed_commit.as_ref(), view.quorums.commit);
-    let proposal = parse_members(roles, (election.trim(), commit.trim()));
-    let note = use_health_note(&props.player, proposal.clone().ok());
+    let draft = use_state(Roles::new);
 
-    let discard = {
-        let (draft, election, commit) = (
-            draft.setter(),
-            typed_election.setter(),
-            typed_commit.setter(),
-        );
-        Callback::from(move |()| {
-            draft.set(None);
-            election.set(None);
-            commit.set(None);
+    // A draft is void once a server has been added, or the run is rewound to before its addition.
+    let is_edited = draft.len() == view.roles.len() && *draft != view.roles;
+    let roles = if is_edited { &*draft } else { &view.roles };
+    let proposal = is_edited.then(|| reconfiguration(roles));
+    let verdict = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        proposal,
+        |proposal, run, _| {
+            let actions = match proposal.clone() {
+                None => return (None, None),
+                Some(Err(error)) => return (None, Some(error)),
+                Some(Ok(action)) => vec![action],
+            };
+            if let Some(reason) = refusal(run.world(), &actions) {
+                return (None, Some(reason.to_string()));
+            }
+            let note = health_note(run.world(), &actions);
+            (Some(UiCommand::Act(actions)), note)
+        },
+    );
+    let (command, note) = &*verdict;
+
+    let apply = command.clone().map(|command| {
+        let draft = draft.setter();
+        ui.run.reform(move |_: MouseEvent| {
+            draft.set(Roles::new());
+            command.clone()
         })
-    };
-    let propose = {
-        let (player, result) = (props.player.clone(), result.setter());
-        Callback::from(move |change: Result<MemberChange, String>| {
-            let done = change.and_then(|change| {
-                let outcome = player.try_action(Action::Change { change, by: None });
-                outcome.map_err(|reason| reason.to_string())
-            });
-            result.set(Some(done));
-        })
-    };
-    let replace = {
-        let (propose, discard, stay) = (propose.clone(), discard.clone(), stay.clone());
-        Callback::from(move |()| {
-            let stay = stay.cast::<HtmlInputElement>().is_some_and(|b| b.checked());
-            propose.emit(
-                proposal
-                    .clone()
-                    .map(|members| MemberChange::Replace { members, stay }),
-            );
-            discard.emit(());
-        })
-    };
-    let leave = propose.reform(|()| Ok(MemberChange::Leave));
-    let add_server = {
-        let (player, result) = (props.player.clone(), result.setter());
-        Callback::from(move |()| {
-            player.act(Action::AddServer);
-            result.set(None);
-        })
+    });
+    let example = if view.outgoing.is_empty() {
+        "reconfigure 1 2 3 stay"
+    } else {
+        "leave"
     };
     html! {
         <div class="members" data-part="members">
-            <p>{ panels::members::summary(&view) }</p>
-            <div class="actions">
-                { button(t!("command-add-server"), "add-member", t!("members-add-server-title"), add_server) }
+            { for (0..roles.len()).map(|index| role_picker(roles, index, &draft.setter())) }
+            <div class="control-row">
+                <button
+                    type="button"
+                    class="tool"
+                    data-action="reconfigure"
+                    aria-disabled={apply.is_none().then_some("true")}
+                    onclick={apply}
+                >
+                    { t!("members-change-jointly") }
+                </button>
+                <p class="health-note" data-part="health-note" aria-live="polite">{ note.as_deref().map(capitalize) }</p>
             </div>
-            <table>
-                <thead>
-                    <tr>
-                        <th scope="col">{ t!("members-server") }</th>
-                        <th scope="col">{ t!("members-new-role") }</th>
-                    </tr>
-                </thead>
-                <tbody>
-                    { for roles.iter().map(|&(id, role)| {
-                        row(id, role, &{
-                            let (roles, draft) = (roles.clone(), draft.setter());
-                            Callback::from(move |role: MemberRole| {
-                                let mut roles = roles.clone();
-                                for (_, old) in roles.iter_mut().filter(|(other, _)| *other == id) {
-                                    *old = role;
-                                }
-                                draft.set(Some(roles));
-                            })
-                        })
-                    }) }
-                </tbody>
-            </table>
-            <div class="quorums">
-                <label>
-                    { t!("members-voters-elect") }
-                    <input
-                        type="text"
-                        oninput={store_input(typed_election.setter())}
-                        name="election"
-                        size="3"
-                        placeholder={t!("members-majority")}
-                        value={election}
-                        autocomplete="off"
-                    />
-                </label>
-                <label>
-                    { t!("members-voters-commit") }
-                    <input
-                        type="text"
-                        oninput={store_input(typed_commit.setter())}
-                        name="commit"
-                        size="3"
-                        placeholder={t!("members-majority")}
-                        value={commit}
-                        autocomplete="off"
-                    />
-                </label>
-                <label><input type="checkbox" ref={stay} name="stay" />{ t!("members-stay-joint") }</label>
-            </div>
-            <p class="members-note" aria-live="polite">{ menu::health_note(note.as_deref()) }</p>
-            <div class="actions">
-                {
-                    button_if(
-                        edited.is_some() || view.leader.is_some(),
-                        t!("members-change-jointly"),
-                        "reconfigure",
-                        t!("members-change-jointly-title"),
-                        replace,
-                    )
-                }
-                { button_if(!view.outgoing.is_empty(), t!("members-leave-joint"), "leave-joint", "", leave) }
-                if edited.is_some() {
-                    { button(t!("members-undo-choice"), "undo-members", "", discard) }
-                }
-            </div>
-            <div role="status" data-part="members-said">
-                { match &*result {
-                    None => Html::default(),
-                    Some(Ok(())) => html! { <p>{ t!("members-change-taken") }</p> },
-                    Some(Err(message)) => html! { <p class="notice">{ message }</p> },
-                } }
-            </div>
-            <p class="quiet">{ t!("members-one-at-a-time") }</p>
+            <p aria-live="polite">{ summary(&view) }</p>
+            { line_hint(ui, example) }
         </div>
     }
 }
 
-/// Returns the health check's note about changing the membership to `members`.
-#[hook]
-fn use_health_note(player: &Player, members: Option<MemberSettings>) -> Rc<Option<String>> {
-    use_view_model(player, UpdateRate::Throttled, members, |members, run, _| {
-        let change = MemberChange::Replace {
-            members: members.clone()?,
-            stay: false,
-        };
-        health_note(run.world(), &[Action::Change { change, by: None }])
-    })
-}
-
-fn store_input(text: UseStateSetter<Option<String>>) -> Callback<InputEvent> {
-    Callback::from(move |event: InputEvent| {
-        let field = event.target_dyn_into::<HtmlInputElement>();
-        text.set(field.map(|field| field.value()));
-    })
-}
-
-fn row(id: ServerId, role: MemberRole, set: &Callback<MemberRole>) -> Html {
-    let set = set.clone();
-    let onchange = Callback::from(move |event: Event| {
-        let select = event.target_dyn_into::<HtmlSelectElement>();
-        let chosen =
-            select.and_then(|select| MEMBER_ROLES.get(select.selected_index() as usize).copied());
-        if let Some(role) = chosen {
-            set.emit(role);
-        }
+fn role_picker(roles: &Roles, index: usize, draft: &UseStateSetter<Roles>) -> Html {
+    let (server, current) = roles[index];
+    let segments = MEMBER_ROLES.map(|role| {
+        let mut changed = roles.clone();
+        changed[index].1 = role;
+        let draft = draft.clone();
+        let onclick = Callback::from(move |_| draft.set(changed.clone()));
+        segment(member_role_name(role), role == current, onclick)
     });
     html! {
-        <tr key={id.0.to_string()}>
-            <th scope="row">{ format!("S{id}") }</th>
-            <td>
-                <select
-                    aria-label={t!("members-server-new-role", server = id)}
-                    data-member={id.0.to_string()}
-                    {onchange}
-                >
-                { for MEMBER_ROLES.iter().map(|&other| html! {
-                    <option key={panels::members::member_role_name(other)} selected={other == role}>
-                        { panels::members::member_role_name(other) }
-                    </option>
-                }) }
-            </select></td>
-        </tr>
+        <div class="member" data-member={server.to_string()} role="group" aria-label={t!("members-server-new-role", server)}>
+            <b>{ t!("panel-server", server) }</b>
+            <div class="segments">{ for segments }</div>
+        </div>
     }
 }

@@ -11,9 +11,7 @@ pub(crate) mod events;
 mod inspector;
 mod members;
 mod operations;
-mod options;
 mod properties;
-mod request_form;
 mod sequence;
 mod state;
 mod steps;
@@ -24,7 +22,6 @@ use events::EventList;
 pub(crate) use inspector::Inspector;
 use members::MembersForm;
 use operations::OperationsPanel;
-use options::SettingsForm;
 use raftworks_view::app::state::Panel;
 use raftworks_view::explain::why::{WhyStep, answer};
 use sequence::SequenceDiagram;
@@ -44,11 +41,8 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
         Panel::Values => html! { <StateMachinePanel {player} {selection} {select} /> },
         Panel::Requests => html! { <OperationsPanel {player} {selection} {select} /> },
         Panel::Next => html! { <UpcomingEvents {player} {selection} {select} /> },
-        Panel::Controls => {
-            html! { <><request_form::RequestForm ..ui.clone() /><Inspector ..ui.clone() /></> }
-        }
-        Panel::Members => html! { <MembersForm {player} /> },
-        Panel::Options => html! { <SettingsForm ..ui.clone() /> },
+        Panel::Controls => html! { <Inspector ..ui.clone() /> },
+        Panel::Members => html! { <MembersForm ..ui.clone() /> },
         Panel::Properties => html! { <properties::PropertiesPanel ..ui.clone() /> },
         // A recording and Explore render these themselves.
         Panel::Steps | Panel::More => Html::default(),

@@ -1,7 +1,8 @@
 //! Panel that shows whether each correctness property of Raft has held so far.
 
-use raftworks_view::panels::properties;
-use raftworks_view::panels::properties::PropertyView;
+use raftworks_check::Property;
+use raftworks_view::describe::property_meaning;
+use raftworks_view::panels::properties::{PropertyStatus, properties};
 use raftworks_view::t;
 use yew::prelude::*;
 
@@ -14,31 +15,40 @@ use crate::player::{Player, UpdateRate};
 pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
     let player = &ui.player;
     let views = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
-        properties::properties(run.world())
+        properties(run.world())
     });
     html! {
         <>
-            <p class="quiet">{ t!("label-properties-note") }</p>
-            <ul class="properties">{ for views.iter().map(|view| property_row(player, view)) }</ul>
+            <p class="quiet">{ t!("properties-note") }</p>
+            <ul class="properties">{ for views.iter().map(|(property, status)| row(player, *property, status)) }</ul>
         </>
     }
 }
 
-fn property_row(player: &Player, view: &PropertyView) -> Html {
-    let (class, glyph, status) = match &view.first_violation {
-        None => ("holds", Icon::Check, t!("label-holds")),
-        Some(_) if view.is_warning => ("warns", Icon::Cross, t!("label-warns")),
-        Some(_) => ("is-bad", Icon::Cross, t!("label-violated")),
+fn row(player: &Player, property: Property, status: &PropertyStatus) -> Html {
+    let (class, glyph, verdict) = match status {
+        PropertyStatus::Holds => ("holds", Some(Icon::Check), t!("properties-holds")),
+        PropertyStatus::NotChecked => ("unchecked", None, t!("properties-not-checked")),
+        PropertyStatus::Violated { .. } => ("is-bad", Some(Icon::Cross), t!("properties-violated")),
     };
-    let seek_button = view.first_violation.as_ref().map(|(event, detail)| {
-        let (player, event) = (player.clone(), *event);
-        let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
-        html! { <button type="button" class="moment" {onclick}>{ detail }</button> }
-    });
     html! {
-        <li key={view.number} {class}>
-            { icon(glyph) }<b>{ view.name }</b><span class="hidden">{ status }</span>
-            <p>{ view.meaning }</p>{ seek_button.unwrap_or_default() }
+        <li key={property.key()} {class}>
+            <b>{ property.name() }</b>{ " " }<span>{ glyph.map(icon) }{ verdict }</span>
+            <p>
+                { property_meaning(property) }
+                if property == Property::Linearizability {
+                    { " " }{ t!("properties-stale-reads") }
+                }
+            </p>
+            if let PropertyStatus::Violated { event, detail } = status {
+                { violation(player, *event, detail) }
+            }
         </li>
     }
+}
+
+fn violation(player: &Player, event: u64, detail: &str) -> Html {
+    let player = player.clone();
+    let onclick = move |_: MouseEvent| player.pause_after_event(event);
+    html! { <button type="button" class="moment" {onclick}>{ detail }</button> }
 }

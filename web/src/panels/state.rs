@@ -1,8 +1,7 @@
 //! Renders the panel that compares the servers' state machines. Its tables have one row per server,
-//! and show that server's key-value data and client sessions.
+//! and show that server's key-value data and indexes.
 
-use raftworks_view::panels::logs::{LogsView, NUMBER_HEADINGS, logs, number_label};
-use raftworks_view::panels::state::{ServerHeading, StateCell, StateRow, state};
+use raftworks_view::panels::state::{ServerHeading, StateCell, StateColumn, state};
 use raftworks_view::selection::hover::HoverTarget;
 use raftworks_view::selection::{Selection, lane_of};
 use raftworks_view::{describe, panels, t};
@@ -15,69 +14,44 @@ use crate::player::UpdateRate;
 /// Compares the state machines of all servers.
 #[component]
 pub(crate) fn StateMachinePanel(props: &SelectablePanelProps) -> Html {
-    let view = use_view_model(&props.player, UpdateRate::Throttled, (), |(), run, _| {
-        state(run)
-    });
-    let logs = use_view_model(
+    let view = use_view_model(
         &props.player,
         UpdateRate::Throttled,
         props.selection,
-        |selection, run, _| logs(run.world(), *selection, None, 1, &(0..0)),
+        |selection, run, _| state(run, *selection),
     );
-    let more = [
-        (t!("panel-sessions"), &view.sessions),
-        (t!("panel-followers"), &view.followers),
-        (t!("panel-detection"), &view.failure_detection),
-    ];
     html! {
         <section class="panel state-panel" data-part="state" aria-label={t!("panel-state")}>
             if view.keys.is_empty() {
                 <p class="quiet">{ t!("panel-no-keys") }</p>
             } else {
-                { table(props, &view.servers, &view.keys) }
+                { table(props, t!("panel-state"), &view.servers, &view.keys) }
                 if view.omitted_keys > 0 { <p class="quiet">{ t!("panel-more-keys", count = view.omitted_keys) }</p> }
                 <p class="panel-foot quiet">{ t!("panel-state-hint") }</p>
             }
-            { indexes(props, &view.servers, &logs) }
-            { for more.into_iter().filter(|(_, columns)| !columns.is_empty()).map(|(title, columns)| html! {
-                <details key={title} class="folded">
-                    <summary>{ title }</summary>
-                    { table(props, &view.servers, columns) }
+            <div data-part="indexes">
+                { table(props, t!("panel-indexes"), &view.servers, &view.indexes) }
+                <p class="panel-foot quiet" data-part="log-note">{ &view.leader_note }</p>
+            </div>
+            if !view.failure_detection.is_empty() {
+                <details class="folded">
+                    <summary>{ t!("panel-detection") }</summary>
+                    { table(props, t!("panel-detection"), &view.servers, &view.failure_detection) }
                 </details>
-            }) }
+            }
         </section>
     }
 }
 
-/// Renders each server's `commitIndex`, and the leader's `matchIndex` and `nextIndex` for it.
-fn indexes(props: &SelectablePanelProps, servers: &[ServerHeading], logs: &LogsView) -> Html {
+/// Renders a table with one row per server.
+fn table(
+    props: &SelectablePanelProps,
+    label: &'static str,
+    servers: &[ServerHeading],
+    columns: &[StateColumn],
+) -> Html {
     html! {
-        <div data-part="indexes">
-            <table class="state-table">
-                <thead>
-                    <tr>
-                        <td></td>
-                        { for NUMBER_HEADINGS.map(|parts| html! { <th scope="col">{ parts.concat() }</th> }) }
-                    </tr>
-                </thead>
-                <tbody>
-                    { for servers.iter().zip(&logs.rows).map(|(server, row)| html! {
-                        <tr key={server.id.0.to_string()}>
-                            { server_header(props, server) }
-                            { for row.numbers.map(|number| html! { <td class="number">{ number_label(number) }</td> }) }
-                        </tr>
-                    }) }
-                </tbody>
-            </table>
-            <p class="log-note" data-part="log-note">{ &logs.note }</p>
-        </div>
-    }
-}
-
-/// Renders a table with one row per server and one column per key or client.
-fn table(props: &SelectablePanelProps, servers: &[ServerHeading], columns: &[StateRow]) -> Html {
-    html! {
-        <div class="table-scroll" tabindex="0" role="group" aria-label={t!("panel-state")}>
+        <div class="table-scroll" tabindex="0" role="group" aria-label={label}>
             <table class="state-table">
                 <thead>
                     <tr>

@@ -19,8 +19,10 @@ thread_local! {
 }
 
 /// Starts buffering typed characters for an input field that is about to appear.
-pub fn start_type_ahead() {
-    TYPE_AHEAD.set(Some(String::new()));
+///
+/// The buffer starts with `text`.
+pub fn start_type_ahead(text: &str) {
+    TYPE_AHEAD.set(Some(text.to_owned()));
 }
 
 /// Returns whether typed characters are being buffered.

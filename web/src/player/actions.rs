@@ -89,10 +89,4 @@ impl Player {
         self.0.time_us.set(self.0.time_us.get().max(now));
         self.mark_changed();
     }
-
-    /// Performs an action at the playhead. Returns the reason if the simulator skips it.
-    pub fn try_action(&self, action: Action) -> Result<(), SkipReason> {
-        self.act(action);
-        self.last_skip_reason().map_or(Ok(()), Err)
-    }
 }

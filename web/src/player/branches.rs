@@ -1,16 +1,10 @@
 //! Manages a run's alternative histories, called *branches*. If the user rewinds the run and then
 //! changes something, such as crashing a server, a new branch starts. The old branch keeps the
 //! original events.
-//!
-//! Rerunning the same seed with a different setting also creates a branch.
 
-use std::sync::Arc;
-
-use raftworks_scenario::{ParseError, Run, Scenario};
-use raftworks_sim::Time;
+use raftworks_scenario::Run;
 use raftworks_view::app::branches::{Branch, BranchTree, SavedRun};
 use raftworks_view::app::share_link::{ScenarioSource, ShareLink};
-use raftworks_view::controls::SetupChange;
 use raftworks_view::markup;
 
 use super::Player;
@@ -95,51 +89,10 @@ impl Player {
         }
     }
 
-    /// Renames a branch. A blank name is ignored.
-    pub fn rename_branch(&self, id: u32, name: &str) {
-        let name = name.trim();
-        if !name.is_empty() {
-            self.0
-                .tree
-                .borrow_mut()
-                .rename(id, shorten(name.to_owned()));
-            self.mark_changed();
-        }
-    }
-
     /// Deletes an inactive branch.
     pub fn remove_branch(&self, id: u32) {
         self.0.tree.borrow_mut().remove(id);
         self.mark_changed();
-    }
-
-    /// Reruns the same seed and actions with a changed setup, up to the current time, on a new
-    /// branch.
-    ///
-    /// Actions keep their simulated times, so their event indexes may change. Returns an error if
-    /// `change` cannot be applied to the scenario.
-    pub fn rerun_with(&self, change: SetupChange, name: String) -> Result<(), ParseError> {
-        let scenario = self.with(|run, _| change.apply(run.scenario()))?;
-        self.rerun_on_new_branch(scenario, shorten(name));
-        Ok(())
-    }
-
-    /// Runs `scenario` on a new branch with the current seed and actions, up to the current time.
-    fn rerun_on_new_branch(&self, scenario: Scenario, name: String) {
-        let now = self.playhead().time_us;
-        let run = self.0.run.borrow();
-        let source = ScenarioSource::Text(scenario.to_string());
-        let mut rerun = Run::new(Arc::new(scenario), run.seed()).with_event_index();
-        for action in run.actions() {
-            rerun.seek_time(action.time);
-            rerun.act(action.time, action.action.clone());
-        }
-        rerun.seek_time(Time(now));
-        let stored = self.to_saved_run(&run);
-        drop(run);
-        self.0.tree.borrow_mut().fork(name, 0, stored);
-        self.replace_run(SavedRun::new(rerun, source));
-        self.seek_time(now);
     }
 
     /// Replaces the current run, its source and its redo stack.
@@ -158,7 +111,6 @@ fn shorten(name: String) -> String {
 #[cfg(test)]
 pub(super) mod tests {
     use raftworks_scenario::parse_action;
-    use raftworks_sim::Setting;
     use raftworks_view::app::branches::list::branches;
     use raftworks_view::app::share_link::encode;
     use raftworks_view::t;
@@ -231,25 +183,6 @@ pub(super) mod tests {
         assert_eq!((count(&reloaded), link(&reloaded)), (2, here));
         reloaded.open_text(TEXT).unwrap();
         assert_eq!(reloaded.save_branches(), None);
-    }
-
-    #[test]
-    fn rerun_with_changed_setting_updates_the_scenario_text() {
-        let player = player();
-        player.seek_time(700_000);
-        player.act(parse_action("crash leader").unwrap());
-        player.seek_time(1_500_000);
-        let change = SetupChange::Setting(Setting::PreVote(true));
-        player.rerun_with(change, "PreVote".to_owned()).unwrap();
-        assert_eq!(player.playhead().time_us, 1_500_000);
-        assert!(player.with(|run, _| run.world().settings().options.pre_vote));
-        assert!(player.scenario_text().contains("pre-vote"));
-        let crashed = player.with(|run, _| run.actions().len());
-        assert_eq!(crashed, 1, "the user's actions should be replayed");
-        let reparsed = raftworks_scenario::Scenario::parse(&player.scenario_text());
-        let same = player
-            .with(|run, _| **run.scenario() == reparsed.expect("the run should be shareable"));
-        assert!(same, "the printed scenario should be equivalent");
     }
 
     #[test]

@@ -54,7 +54,7 @@ fn observation(call: Option<&Record>, violation: &Violation) -> Story {
         step: t!("violation.step").to_owned(),
         mark: t!("violation.label").to_owned(),
         question: t!("violation.question").to_owned(),
-        rule: describe::property_text(violation.property).meaning,
+        rule: describe::property_meaning(violation.property),
         details,
         ..Story::default()
     }

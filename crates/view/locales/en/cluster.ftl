@@ -51,10 +51,6 @@ label-corrupt = corrupted in flight
 label-link-full = will be dropped: the link is full
 label-link-refused = This link cannot be opened: { $error }. The current run is unchanged.
 label-embed-refused = This player cannot start: { $error }.
-label-properties-note = These properties are checked after every event. Section (
-label-holds = { " " }holds
-label-warns = { " " }has a warning
-label-violated = { " " }is violated
 
 ## Labels in the cluster view; keep them to a word or two
 
@@ -117,21 +113,12 @@ cluster-held = , held
 cluster-will-not-arrive = , will not arrive
 cluster-forged = , from an attacker
 cluster-logs = Logs
-cluster-first-entries = First entries
-cluster-earlier-entries = Earlier entries
-cluster-later-entries = Later entries
-cluster-latest-entries = Follow the latest entries
-cluster-range = { $first } to { $last } of { $total }
-log-index = index
 cluster-short-candidate = cand.
 cluster-short-pre-candidate = pre-c.
 cluster-committed = committed
 cluster-uncommitted = not known to be committed
 cluster-unsynced = not yet persisted
 cluster-entry = entry { $index } of term { $term }: { $payload }, { $state }
-cluster-voter = voter
-cluster-learner = learner
-cluster-outside = non-member
 
 ## Legend
 

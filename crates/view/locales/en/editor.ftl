@@ -24,8 +24,6 @@ editor-save-title = Download this scenario as a file
 editor-load = Open file…
 editor-as-scenario = As a scenario
 editor-as-scenario-title = Replace the editor's contents with the current run, including its seed and your actions
-editor-as-test = As a Rust test
-editor-as-test-title = Save a test that replays this run and compares its digest
 editor-errors =
     { $count ->
         [one] One error: { $error }.

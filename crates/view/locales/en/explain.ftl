@@ -294,6 +294,7 @@ report-line-downtime =
        *[other] Writes were unavailable for { $duration } in total.
     }
 report-line-slow-request = A request waited { $duration } for its response.
+report-line-action = Your last action: { $action }.
 report-line-ongoing = Writes have been unavailable for { $duration } so far.
 report-title = After “{ $action }”
 report-and-others = { $action }, among other actions

@@ -31,7 +31,6 @@ external-links-cut = Some links are cut.
 external-no-log = The servers do not report their logs.
 external-no-progress = The servers do not report matchIndex and nextIndex.
 external-server = server { $server }, { $role } in term { $term }{ $status }
-external-running = running
 external-membership-change = membership change
 external-contents = contents
 

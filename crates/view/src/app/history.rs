@@ -1,6 +1,6 @@
 //! The steps that Undo and Redo move through.
 
-use raftworks_sim::{Action, MemberChange, Selector};
+use raftworks_sim::{Action, DiskFault, Fault, MemberChange, Selector};
 
 use crate::describe::action_label;
 use crate::t;
@@ -34,9 +34,20 @@ impl HistoryStep {
     }
 }
 
-fn actions_label(mut actions: &[Action]) -> String {
+/// Returns the label of the command that performs `actions`, such as "Isolate: S2".
+pub fn actions_label(mut actions: &[Action]) -> String {
     // These only prepare the action that the user asked for.
-    while let [Action::TakeOver | Action::Abandon(_), _, ..] = actions {
+    while let [
+        Action::TakeOver
+        | Action::Abandon(_)
+        | Action::Fault(Fault::Disk {
+            fault: DiskFault::Healthy,
+            ..
+        }),
+        _,
+        ..,
+    ] = actions
+    {
         actions = &actions[1..];
     }
     if let [_, .., Action::StopRetrying] = actions {
@@ -64,10 +75,10 @@ fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
     let name = match action {
         Action::Cut { .. } if is_all_links => t!("command-isolate"),
         Action::Cut { .. } if is_two_way => t!("command-cut"),
-        Action::Cut { .. } => t!("command-one-way"),
+        Action::Cut { .. } => t!("history-one-way"),
         Action::Restore { .. } if is_all_links => t!("command-rejoin"),
         Action::Restore { .. } => t!("command-restore"),
-        Action::SetLink { .. } => t!("command-links"),
+        Action::SetLink { .. } => t!("history-network"),
         Action::Partition(sides, _) if sides.len() == 1 => t!("command-isolate"),
         Action::Partition(..) => t!("command-partition"),
         Action::Change { change, by: None } => match change {

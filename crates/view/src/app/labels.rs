@@ -26,7 +26,6 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
         Panel::Requests => t!("player-requests"),
         Panel::Next => t!("player-pending"),
         Panel::Members => t!("player-members"),
-        Panel::Options => t!("player-options"),
         Panel::Properties => t!("player-properties"),
         Panel::Steps => t!("recording-steps"),
         Panel::Controls => {
@@ -35,7 +34,7 @@ pub fn panel(panel: Panel, selection: Selection) -> String {
                 Selection::Link(a, b) => t!("inspector-link-title", a, b),
                 Selection::Message(id) => describe::message(id),
                 Selection::Client(id) => describe::client_lane(id),
-                Selection::Cluster | Selection::Nothing => t!("controls-cluster").to_owned(),
+                Selection::Cluster | Selection::Nothing => t!("command-settings").to_owned(),
             };
         }
     };

@@ -83,7 +83,7 @@ pub enum Panel {
     More,
     /// A searchable list of all events.
     Events,
-    /// Each server's state machine and client sessions.
+    /// Each server's state machine and indexes.
     Values,
     /// Client requests and their responses.
     Requests,
@@ -93,8 +93,6 @@ pub enum Panel {
     Controls,
     /// Cluster membership.
     Members,
-    /// Raft options.
-    Options,
     /// The checked properties and their status.
     Properties,
     /// The steps that led to the failure in a recording.
@@ -123,7 +121,6 @@ impl Panel {
             Panel::Next => "next",
             Panel::Controls => "controls",
             Panel::Members => "members",
-            Panel::Options => "options",
             Panel::Properties => "properties",
             Panel::Steps => "steps",
         }

@@ -44,7 +44,7 @@ pub use phrases::{capitalize, number_word, servers_or_count};
 pub use planned_actions::{
     action_title, is_reverse, planned_action, planned_join_step, planned_step, without_effect,
 };
-pub use properties::{PropertyText, property_text};
+pub use properties::property_meaning;
 pub use rules::{RuleText, fault_text, rule_group, rule_text, starter_rules};
 pub use sentence::Sentence;
 pub use words::{
@@ -55,7 +55,6 @@ pub use words::{
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::controls::labels::control_text;
     use crate::run_of;
 
     #[test]
@@ -77,14 +76,7 @@ mod tests {
     #[test]
     fn keywords_include_common_symptoms() {
         let rules = raftworks_sim::Rule::all().into_iter();
-        let controls = crate::controls::ControlId::ALL.iter();
-        let lists: [Vec<&str>; 3] = [
-            rules.map(|rule| rule_text(rule).keywords).collect(),
-            raftworks_check::PROPERTIES
-                .map(|property| property_text(property).keywords)
-                .to_vec(),
-            controls.map(|&id| control_text(id).keywords).collect(),
-        ];
+        let list: Vec<&str> = rules.map(|rule| rule_text(rule).keywords).collect();
         for symptom in [
             "two leaders",
             "split brain",
@@ -93,9 +85,7 @@ mod tests {
             "power loss",
             "stuck",
         ] {
-            for list in &lists {
-                assert!(list.iter().any(|text| text.contains(symptom)), "{symptom}");
-            }
+            assert!(list.iter().any(|text| text.contains(symptom)), "{symptom}");
         }
     }
 }

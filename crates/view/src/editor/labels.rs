@@ -7,9 +7,6 @@ use crate::t;
 /// File name for a downloaded scenario.
 pub const SCENARIO_FILE: &str = "scenario.raft";
 
-/// File name for a run that is exported as a Rust test.
-pub const TEST_FILE: &str = "raftworks_run.rs";
-
 /// Returns the editor's status line: the number of parse errors, and the first of them.
 pub fn errors(errors: &[ParseError]) -> String {
     match errors {

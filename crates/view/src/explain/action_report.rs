@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart};
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::{Run, RunAction};
-use raftworks_sim::{Action, Event, EventKind, Time};
+use raftworks_sim::{Action, Event, EventKind, Fault, Time};
 
 use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
 use crate::i18n::duration;
@@ -27,8 +27,30 @@ pub fn action_report(reporter: &ActionReporter, run: &Run, now: Time) -> Option<
     Some(report_card(&title, &report))
 }
 
-/// Returns the main finding of [`action_report`] as one sentence, if there is any.
+/// Returns the main finding of [`action_report`] as one sentence, if there is any. Otherwise,
+/// confirms a snapshot or a delay, which leave the cluster's status unchanged.
 pub fn report_line(reporter: &ActionReporter, run: &Run, now: Time) -> Option<String> {
+    main_finding(reporter, run, now).or_else(|| confirmation(run))
+}
+
+fn confirmation(run: &Run) -> Option<String> {
+    let last = run
+        .actions()
+        .iter()
+        .rfind(|action| action.number < run.moment())?;
+    if !matches!(
+        last.action,
+        Action::Snapshot(_) | Action::Fault(Fault::Delay(..))
+    ) {
+        return None;
+    }
+    Some(t!(
+        "report-line-action",
+        action = action_title(std::slice::from_ref(&last.action))
+    ))
+}
+
+fn main_finding(reporter: &ActionReporter, run: &Run, now: Time) -> Option<String> {
     let (_, report) = measure(reporter, run, now)?;
     if let Some(outage) = report.ongoing_outage() {
         return Some(t!(
@@ -129,7 +151,6 @@ fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
     });
     InfoCard {
         title: title.to_owned(),
-        term_class: String::new(),
         fields: fields.collect(),
     }
 }
@@ -193,6 +214,17 @@ mod tests {
 
     fn report_line(reporter: &ActionReporter, run: &Run) -> Option<String> {
         super::report_line(reporter, run, run.world().now())
+    }
+
+    #[test]
+    fn a_snapshot_is_confirmed_at_once() {
+        let mut run = run_of("servers 3\n", 1_000_000);
+        run.act(Time(1_000_000), parse_action("snapshot 2").unwrap());
+        let line = report_line(&ActionReporter::default(), &run).unwrap();
+        assert_eq!(
+            line,
+            "Your last action: Take a snapshot on S2 and compact the log."
+        );
     }
 
     #[test]

@@ -4,6 +4,7 @@
 //! - `news`: the latest significant event, such as a deposed leader, combined with the status.
 //! - `request_result`: the outcome of the user's latest read or write.
 //! - `narration`: the caption next to the cluster view.
+//! - `selection`: the caption about a selected server, link, message or client.
 //! - `answer_feedback`: feedback on answers to questions and bets.
 //! - `safety`: the limits of the safety checks.
 //! - `why`: the recorded causes of a selected event.
@@ -21,6 +22,7 @@ pub mod news;
 pub mod request_result;
 pub mod run_history;
 pub mod safety;
+pub mod selection;
 pub mod status;
 pub mod why;
 mod write_fates;

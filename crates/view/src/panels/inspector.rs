@@ -1,21 +1,15 @@
-//! View model of the inspector panel, which lists the fields of the selected server, message or
-//! client.
+//! The facts that the inspector lists about the selected server, link, message or client.
 
 use std::borrow::Cow;
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::MessageInfo;
-use raftworks_sim::{
-    Body, Command, DeliveryOutcome, Host, InFlightMessage, Index, Invocation, Packet, Role,
-    ServerId, Time,
-};
+use raftworks_sim::notation::Percent;
+use raftworks_sim::{Body, Client, Command, Host, InFlightMessage, Invocation, Packet, ServerId};
 
-use super::members::role_in_cluster;
-use super::upcoming::is_receiver_down;
 use crate::markup::shorten;
-use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
-use crate::{describe, i18n, t};
+use crate::{describe, t};
 
 /// Maximum length of an external message's own text, in characters.
 const MAX_MESSAGE_CHARS: usize = 240;
@@ -36,303 +30,115 @@ fn field(name: &'static str, value: &(impl ToString + ?Sized)) -> InspectorField
     }
 }
 
-/// The contents of the inspector panel.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum InspectorView {
-    /// Nothing is selected.
-    Nothing,
-    /// The selected message is no longer in flight.
-    Gone {
-        /// Description of the message.
-        title: String,
-    },
-    /// A server.
-    Server {
-        /// The server's id.
-        id: ServerId,
-        /// Heading with the server's id and status.
-        title: String,
-        /// CSS class for the color of the server's term.
-        term_class: String,
-        /// The server's Raft state.
-        fields: Vec<InspectorField>,
-        /// The key-value pairs in the server's state machine.
-        state: Vec<(String, String)>,
-    },
-    /// An in-flight message.
-    Message {
-        /// Heading with the message's kind and number.
-        title: String,
-        /// The message's fields.
-        fields: Vec<InspectorField>,
-    },
-    /// A link between two servers.
-    Link {
-        /// The first endpoint.
-        a: ServerId,
-        /// The second endpoint.
-        b: ServerId,
-    },
-    /// A client.
-    Client {
-        /// The client's name.
-        title: String,
-        /// The client's state.
-        fields: Vec<InspectorField>,
-    },
-    /// The whole cluster.
-    Cluster,
-}
-
 /// A compact card with a title and a few fields.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InfoCard {
     /// The card's heading.
     pub title: String,
-    /// CSS class for the term color, or empty if no term applies.
-    pub term_class: String,
     /// The fields to show.
     pub fields: Vec<InspectorField>,
 }
 
-/// Returns a short summary of the selected server, message or client, or `None` for any other
-/// selection.
-pub fn selection_summary(
-    world: &ScenarioWorld,
-    now_us: u64,
-    selection: Selection,
-) -> Option<InfoCard> {
-    let (title, term_class, fields) = match inspector(world, now_us, selection) {
-        InspectorView::Server {
-            title,
-            term_class,
-            fields,
-            ..
-        } => {
-            let in_summary = |field: &InspectorField| SUMMARY_FIELDS.contains(&&*field.name);
-            let (first, _): (Vec<InspectorField>, Vec<InspectorField>) =
-                fields.into_iter().partition(in_summary);
-            (title, term_class, first)
-        }
-        InspectorView::Message { title, fields } | InspectorView::Client { title, fields } => {
-            (title, String::new(), fields)
-        }
-        InspectorView::Gone { title } => (title, String::new(), Vec::new()),
-        InspectorView::Link { .. } | InspectorView::Nothing | InspectorView::Cluster => {
-            return None;
-        }
+/// Returns the facts about `selection`, or none if it does not exist in `world`.
+pub fn fields(world: &ScenarioWorld, selection: Selection) -> Vec<InspectorField> {
+    let fields = match selection {
+        Selection::Server(id) => world.host(id).map(server),
+        Selection::Link(a, b) => link(world, a, b),
+        Selection::Message(id) => world.in_flight_message(id).map(message),
+        Selection::Client(id) => world.clients().get(id as usize).map(client),
+        Selection::Cluster | Selection::Nothing => None,
     };
-    Some(InfoCard {
-        title,
-        term_class,
-        fields,
-    })
+    fields.unwrap_or_default()
 }
 
-/// The server fields included in a summary, by their names in the paper.
-const SUMMARY_FIELDS: [&str; 4] = ["currentTerm", "votedFor", "commitIndex", "lastApplied"];
-
-/// Returns the inspector's contents for `selection` at virtual time `now_us`.
-pub fn inspector(world: &ScenarioWorld, now_us: u64, selection: Selection) -> InspectorView {
-    match selection {
-        Selection::Nothing => InspectorView::Nothing,
-        Selection::Server(id) => match world.host(id) {
-            Some(host) => server(world, host, now_us),
-            None => InspectorView::Nothing,
-        },
-        Selection::Message(id) => match world.in_flight_message(id) {
-            Some(in_flight) => message(world, in_flight, now_us),
-            None => InspectorView::Gone {
-                title: describe::message(id),
-            },
-        },
-        Selection::Link(a, b) => InspectorView::Link { a, b },
-        Selection::Cluster => InspectorView::Cluster,
-        Selection::Client(id) => client(world, id),
-    }
-}
-
-/// Returns the fields that every server has, except those that an external one does not report.
-fn state_fields(host: &Host) -> Vec<InspectorField> {
+/// Returns a server's persistent state, except what an external one does not report.
+fn server(host: &Host) -> Vec<InspectorField> {
     let node = host.node();
-    let (has_status, has_log) = (node.reports_status(), node.reports_log());
-    // A library may not reveal its vote or its leader.
-    let server = |name, id: Option<ServerId>| match id {
-        Some(id) => Some(field(name, &id)),
-        None => (!node.is_external()).then(|| field(name, t!("inspector-none"))),
-    };
-    // Volatile state is lost in a crash.
-    let in_memory = |index: Index| {
-        if host.is_up() {
-            index.to_string()
-        } else {
-            t!("inspector-lost").to_owned()
-        }
-    };
-    let last = node.log().last();
-    let log = t!("inspector-position", index = last.index, term = last.term);
-    let on_disk = t!("inspector-to-index", index = node.stable_index());
-    let voters = describe::configuration(node.configuration());
-    let fields = [
-        has_status.then(|| field("currentTerm", &node.term())),
-        server("votedFor", node.voted_for()),
-        server(t!("inspector-leader"), node.leader()),
-        has_log.then(|| field(t!("inspector-log"), &log)),
-        has_status.then(|| field("commitIndex", &in_memory(node.commit_index()))),
-        Some(field("lastApplied", &in_memory(node.last_applied()))),
-        // The contents of an external node's disk are opaque.
-        (!node.is_external()).then(|| field(t!("inspector-on-disk"), &on_disk)),
-        Some(field(
-            t!("inspector-pending"),
-            &host.disk().pending().count(),
-        )),
-        Some(field(t!("inspector-starts"), &(host.incarnation() + 1))),
-        has_status.then(|| field(t!("inspector-voters"), &voters)),
-    ];
-    fields.into_iter().flatten().collect()
-}
-
-fn server(world: &ScenarioWorld, host: &Host, now_us: u64) -> InspectorView {
-    let node = host.node();
-    let mut fields = state_fields(host);
-    if let Some(snapshot) = node.snapshot() {
-        let (last, size) = (snapshot.last.index, snapshot.size_bytes);
-        let value = if node.is_external() {
-            t!("inspector-to-index", index = last)
-        } else {
-            t!("inspector-snapshot-to", last, size)
-        };
-        fields.push(field(t!("inspector-snapshot"), &value));
+    let mut fields = Vec::new();
+    if node.reports_status() {
+        fields.push(field(t!("inspector-current-term"), &node.term()));
     }
-    if let Some(snapshot) = node.incoming_snapshot() {
-        let (received, size) = (snapshot.received_bytes, snapshot.size_bytes);
+    if let Some(server) = node.voted_for() {
         fields.push(field(
-            t!("inspector-receives"),
-            &&t!("inspector-bytes-of", received, size),
+            t!("inspector-voted-for"),
+            &t!("panel-server", server),
         ));
+    } else if !node.is_external() {
+        fields.push(field(t!("inspector-voted-for"), describe::NO_VALUE));
     }
-    if let Some(target) = node.transfer_target() {
-        fields.push(field(
-            t!("inspector-transfers-to"),
-            &t!("inspector-server", server = target),
-        ));
+    if node.reports_log() {
+        fields.push(field(t!("inspector-last-entry"), &node.log().last().index));
     }
-    if let Some(until) = node.lease_until() {
-        let lease = match remaining_ms(host, until, now_us) {
-            _ if until <= host.clock().local_time(Time(now_us)) => {
-                t!("inspector-lease-expired").to_owned()
-            }
-            Some(ms) => t!("inspector-lease-for", ms),
-            None => t!("inspector-clock-stopped").to_owned(),
-        };
-        fields.push(field(t!("inspector-lease"), &lease));
-    }
-    if host.is_up() && !host.is_paused() {
-        fields.extend(timer(host, now_us));
-    }
-    if node.role() == Role::Leader && host.is_up() {
-        for progress in node.followers() {
-            let match_index = progress.match_index;
-            let mode = match describe::replication_mode(&progress) {
-                Some(label) => format!(", {label}"),
-                None => String::new(),
-            };
-            fields.push(InspectorField {
-                name: t!("inspector-server", server = progress.id).into(),
-                value: match node.next_index(progress.id) {
-                    Some(next_index) => t!("inspector-progress", match_index, next_index, mode),
-                    None => format!("match {match_index}"),
-                },
-            });
-        }
-    }
-    let state = match (host.is_up(), host.is_paused()) {
-        (false, _) => t!("inspector-down").to_owned(),
-        (true, true) if !node.reports_status() => t!("drawing-paused").to_owned(),
-        (true, false) if !node.reports_status() => t!("external-running").to_owned(),
-        (true, true) => t!("inspector-paused", role = role_in_cluster(world, host)),
-        (true, false) => t!(
-            "inspector-in-term",
-            role = role_in_cluster(world, host),
-            term = node.term()
-        ),
-    };
-    let values = host.store().values();
-    InspectorView::Server {
-        id: host.id(),
-        title: t!("inspector-server-title", server = host.id(), state),
-        term_class: term_class(node.term()),
-        fields,
-        state: values.map(|(k, v)| (k.to_owned(), v.to_owned())).collect(),
-    }
-}
 
-/// Returns the time until the next heartbeat or election timeout, or `None` if the server has no
-/// timer running.
-fn timer(host: &Host, now_us: u64) -> Option<InspectorField> {
-    let node = host.node();
-    let remaining = match remaining_ms(host, node.timer()?, now_us) {
-        Some(ms) => t!("inspector-in-ms", ms),
-        None => t!("inspector-clock-stopped").to_owned(),
-    };
-    let name = if node.is_leader() {
-        t!("inspector-next-heartbeat")
+    // The contents of an external node's disk are opaque.
+    if node.is_external() {
+        fields.extend(volatile_state(host));
+    } else if host.disk().is_lying() || host.disk().is_corrupt() {
+        fields.push(field(t!("inspector-on-disk"), t!("inspector-unknown")));
     } else {
-        t!("inspector-election-timeout")
-    };
-    Some(field(name, &remaining))
+        fields.push(field(t!("inspector-on-disk"), &host.disk().last().index));
+    }
+    fields
 }
 
-/// Returns the simulated time until the clock of `host` reads `deadline`, or `None` if it never
-/// will.
-fn remaining_ms(host: &Host, deadline: Time, now_us: u64) -> Option<u64> {
-    let at = host.clock().virtual_time(deadline)?;
-    // Round down to 10 ms. The ring around the server shows finer progress.
-    Some(at.0.saturating_sub(now_us) / 10_000 * 10)
+/// Returns the indexes that are otherwise in the State panel, which a recording does not have.
+fn volatile_state(host: &Host) -> Vec<InspectorField> {
+    if !host.is_up() {
+        return Vec::new();
+    }
+    let node = host.node();
+    let mut fields = vec![field("lastApplied", &node.last_applied())];
+    for follower in node.followers() {
+        let next_index = node.next_index(follower.id);
+        for (name, index) in [
+            ("matchIndex", Some(follower.match_index)),
+            ("nextIndex", next_index),
+        ] {
+            fields.extend(index.map(|index| InspectorField {
+                name: format!("{name}[S{}]", follower.id).into(),
+                value: index.to_string(),
+            }));
+        }
+    }
+    fields
 }
 
-fn client(world: &ScenarioWorld, id: u32) -> InspectorView {
-    let Some(client) = world.clients().get(id as usize) else {
-        return InspectorView::Nothing;
-    };
-    let hint = t!("inspector-server", server = client.leader_hint());
+fn link(world: &ScenarioWorld, a: ServerId, b: ServerId) -> Option<Vec<InspectorField>> {
+    let mut fields = Vec::new();
+    for (from, to) in [(a, b), (b, a)] {
+        let settings = world.link(from, to)?.settings;
+        fields.push(InspectorField {
+            name: format!("S{from} → S{to}").into(),
+            value: t!(
+                "inspector-link",
+                latency = settings.latency,
+                loss = Percent(settings.loss_ppm)
+            ),
+        });
+    }
+    Some(fields)
+}
+
+fn client(client: &Client) -> Vec<InspectorField> {
+    let leader = t!("panel-server", server = client.leader_hint());
     let mut fields = vec![
         field(t!("inspector-completed"), &client.completed()),
-        field(t!("inspector-assumed-leader"), &hint),
+        field(t!("inspector-assumed-leader"), &leader),
     ];
+    if let Some((invocation, response)) = client.last_completed() {
+        let result = format!("{invocation}: {}", describe::response_name(response));
+        fields.push(field(t!("inspector-last"), &result));
+    }
     if let Some(operation) = client.current() {
-        fields.push(field(t!("inspector-waits-for"), &operation.invocation));
-        fields.push(field(
-            t!("inspector-sent-to"),
-            &t!("inspector-server", server = operation.target),
-        ));
+        let target = t!("panel-server", server = operation.target);
+        fields.push(field(t!("inspector-sent-to"), &target));
         fields.push(field(t!("inspector-attempts"), &operation.attempts));
     }
-    if let Some((invocation, response)) = client.last_completed() {
-        fields.push(field(
-            t!("inspector-last"),
-            &&format!("{invocation}: {}", describe::response_name(response)),
-        ));
-    }
-    let waiting = client.queued().count();
-    if waiting > 0 {
-        fields.push(field(
-            t!("inspector-queued"),
-            &t!("inspector-more", count = waiting),
-        ));
-    }
-    InspectorView::Client {
-        title: describe::client_name(id),
-        fields,
-    }
+    fields
 }
 
-fn message(world: &ScenarioWorld, in_flight: &InFlightMessage, now_us: u64) -> InspectorView {
-    let id = in_flight.id;
-    let mut fields = vec![
-        field(t!("inspector-from"), &describe::address(id.from)),
-        field(t!("inspector-to"), &describe::address(id.to)),
-    ];
+fn message(in_flight: &InFlightMessage) -> Vec<InspectorField> {
+    let mut fields = Vec::new();
     match &in_flight.packet {
         Packet::Raft(message) => {
             fields.push(field(t!("inspector-term"), &message.term));
@@ -366,45 +172,7 @@ fn message(world: &ScenarioWorld, in_flight: &InFlightMessage, now_us: u64) -> I
             fields.push(field(t!("external-contents"), &text));
         }
     }
-    let transit_us = in_flight.arrives_at.0.saturating_sub(in_flight.sent_at.0);
-    let elapsed_us = now_us.min(in_flight.held_at.map_or(now_us, |at| at.0));
-    let elapsed_us = elapsed_us
-        .saturating_sub(in_flight.sent_at.0)
-        .min(transit_us);
-    fields.push(field(
-        t!("inspector-sent-at"),
-        &i18n::time(in_flight.sent_at.0),
-    ));
-    let progress = elapsed_us * 10 / transit_us.max(1) * 10;
-    fields.push(field(
-        t!("inspector-latency"),
-        &t!(
-            "inspector-percent-done",
-            duration = i18n::duration(transit_us),
-            percent = progress
-        ),
-    ));
-    let fate = match in_flight.outcome {
-        DeliveryOutcome::Arrives if is_receiver_down(world, in_flight) => t!("panel-receiver-down"),
-        outcome => describe::delivery_name(outcome),
-    };
-    fields.push(field(t!("inspector-outcome"), fate));
-    if let Some(original) = in_flight.copy_of {
-        fields.push(field(
-            t!("inspector-copy-of"),
-            &t!("inspector-number", number = original),
-        ));
-    }
-    let held = in_flight.held_at.is_some();
-    let name = describe::message_name(id.kind);
-    InspectorView::Message {
-        title: format!(
-            "{name} {}{}",
-            id.number,
-            if held { t!("inspector-held") } else { "" }
-        ),
-        fields,
-    }
+    fields
 }
 
 fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
@@ -585,44 +353,23 @@ fn yes_or_no(yes: bool) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use raftworks_sim::MessageId;
-
     use super::*;
     use crate::run_of;
 
-    fn value(fields: &[InspectorField], name: &str) -> Option<String> {
-        fields
-            .iter()
-            .find(|f| f.name == name)
-            .map(|f| f.value.clone())
-    }
-
     #[test]
-    fn a_server_shows_its_whole_state() {
-        let run = run_of("servers 3\nclient pause 50ms\n", 1_000_000);
-        let leader = run.world().leader().unwrap();
-        let view = inspector(run.world(), 1_000_000, Selection::Server(leader));
-        let InspectorView::Server {
-            title,
-            fields,
-            state,
-            ..
-        } = view
-        else {
-            panic!("no server");
-        };
-        assert!(title.contains("leader in term 1"), "{title}");
-        assert_eq!(value(&fields, "currentTerm").as_deref(), Some("1"));
-        assert_eq!(value(&fields, "votedFor"), Some(leader.to_string()));
-        assert!(value(&fields, "next heartbeat").is_some());
-        assert_eq!(
-            fields
-                .iter()
-                .filter(|f| f.value.starts_with("match "))
-                .count(),
-            2
+    fn a_server_shows_what_its_stuck_disk_lacks() {
+        let run = run_of(
+            "at 1ms campaign 1\nat 500ms disk 4 stuck\nthen write x=1\n",
+            1_000_000,
         );
-        assert!(!state.is_empty());
+        let fields = fields(run.world(), Selection::Server(ServerId(4)));
+        let expected = [
+            ("Term", "1"),
+            ("Voted for", "S1"),
+            ("Last entry", "2"),
+            ("On disk", "1"),
+        ];
+        assert_eq!(fields, expected.map(|(name, value)| field(name, value)));
     }
 
     #[test]
@@ -631,16 +378,8 @@ mod tests {
         let mut names = std::collections::BTreeSet::new();
         for _ in 0..600 {
             run.step_forward();
-            let world = run.world();
-            for in_flight in world.in_flight_messages() {
-                let selection = Selection::Message(in_flight.id);
-                match inspector(world, world.now().0, selection) {
-                    InspectorView::Message { fields, .. } => {
-                        names.extend(fields.into_iter().map(|f| f.name));
-                    }
-                    other => panic!("{other:?}"),
-                }
-            }
+            let fields = run.world().in_flight_messages().flat_map(message);
+            names.extend(fields.map(|field| field.name));
         }
         for name in [
             "lastLogIndex",
@@ -652,57 +391,5 @@ mod tests {
         ] {
             assert!(names.contains(name), "{name} was never shown");
         }
-    }
-
-    #[test]
-    fn message_no_longer_in_flight_is_shown_as_gone() {
-        let run = run_of("servers 3\n", 1_100_000);
-        let in_flight = run.world().in_flight_messages().next().unwrap().id;
-        let gone = MessageId {
-            number: 9_999,
-            ..in_flight
-        };
-        let view = inspector(run.world(), 0, Selection::Message(gone));
-        assert!(matches!(view, InspectorView::Gone { .. }));
-    }
-
-    #[test]
-    fn lease_time_follows_the_clock_of_the_leader() {
-        let lease = |run: &raftworks_scenario::Run, id, now_us| {
-            let view = inspector(run.world(), now_us, Selection::Server(id));
-            let InspectorView::Server { fields, .. } = view else {
-                panic!("no server");
-            };
-            value(&fields, "lease").unwrap()
-        };
-        let isolated_with = |fault: &str| {
-            let head = "servers 3\noption lease drift 1%\n";
-            run_of(
-                &format!("{head}at 500ms clock leader {fault}\nat 585ms isolate leader\n"),
-                600_000,
-            )
-        };
-        for fault in ["rate 50%", "rate 150%", "ahead 10s"] {
-            let mut run = isolated_with(fault);
-            let id = run.world().leader().unwrap();
-            let text = lease(&run, id, 600_000);
-            let ms: u64 = text.split(' ').next().unwrap().parse().unwrap();
-            // The remaining time is rounded down to 10 ms.
-            for (after_ms, is_valid) in [(ms - 1, true), (ms + 11, false)] {
-                let now = Time(600_000 + after_ms * 1_000);
-                run.seek_time(now);
-                let host = run.world().host(id).unwrap();
-                let until = host.node().lease_until().unwrap();
-                assert_eq!(
-                    host.clock().local_time(now) < until,
-                    is_valid,
-                    "{fault}: {text}"
-                );
-                assert_eq!(lease(&run, id, now.0) != "expired", is_valid);
-            }
-        }
-        let stopped = isolated_with("rate 0%");
-        let id = stopped.world().leader().unwrap();
-        assert!(lease(&stopped, id, 600_000).starts_with("frozen"));
     }
 }

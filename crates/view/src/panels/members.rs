@@ -1,7 +1,7 @@
 //! Computes the contents of the membership panel, which shows whether each server is a voter or a
-//! learner. This module also parses the form in which the user changes the membership.
+//! learner. This module also builds the change that the user has chosen there.
 
-use raftworks_scenario::{ScenarioWorld, parse_action};
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
     Action, Configuration, Host, MemberChange, MemberSettings, Members, Mode, Quorums, Role,
     ServerId,
@@ -121,41 +121,26 @@ pub fn members(world: &ScenarioWorld) -> MembersView {
     }
 }
 
-/// Builds a configuration from the roles that the user chose and the quorum sizes as typed. If both
-/// sizes are empty, majorities are used.
+/// Returns the action that gives the servers these `roles`, with majorities as quorums.
 ///
 /// # Errors
 ///
-/// Returns a message if the sizes do not parse or the configuration is invalid.
-pub fn parse_members(
-    roles: &[(ServerId, MemberRole)],
-    (election, commit): (&str, &str),
-) -> Result<MemberSettings, String> {
-    let list = |wanted: &[MemberRole]| -> Vec<ServerId> {
-        let matching = roles
-            .iter()
-            .filter(|(_, member_role)| wanted.contains(member_role));
-        matching.map(|(id, _)| *id).collect()
-    };
-    let typed = !(election.is_empty() && commit.is_empty());
-    let quorums = typed.then(|| parse_action(&format!("quorums {election} {commit}")));
-    let quorums = match quorums.transpose() {
-        Ok(Some(Action::Change {
-            change: MemberChange::Quorums(quorums),
-            ..
-        })) => Some(quorums),
-        Ok(_) => None,
-        Err(error) => return Err(error.message()),
-    };
-    let members = MemberSettings {
-        voters: list(&[MemberRole::Voter]),
-        learners: list(&[MemberRole::Learner]),
-        quorums,
-    };
-    match members.build() {
-        Ok(_) => Ok(members),
-        Err(error) => Err(error.to_string()),
+/// Returns a message if the configuration is invalid.
+pub fn reconfiguration(roles: &[(ServerId, MemberRole)]) -> Result<Action, String> {
+    let mut members = MemberSettings::default();
+    for &(id, role) in roles {
+        match role {
+            MemberRole::Voter => members.voters.push(id),
+            MemberRole::Learner => members.learners.push(id),
+            MemberRole::NonMember => {}
+        }
     }
+    members.build().map_err(|error| error.to_string())?;
+    let change = MemberChange::Replace {
+        members,
+        stay: false,
+    };
+    Ok(Action::Change { change, by: None })
 }
 
 /// Describes the current quorum sizes, or the outgoing voters during joint consensus, and names the
@@ -165,24 +150,24 @@ pub fn summary(view: &MembersView) -> String {
         Some(leader) => t!("members-leader", leader),
         None => t!("members-no-leader").to_owned(),
     };
-    if view.outgoing.is_empty() {
-        let quorums = view.quorums;
-        return t!(
-            "members-quorums",
-            election = quorums.election,
-            commit = quorums.commit,
-            leader
-        );
+    if !view.outgoing.is_empty() {
+        return t!("members-joint", servers = servers(&view.outgoing), leader);
     }
-    t!("members-joint", servers = servers(&view.outgoing), leader)
+    let Quorums { election, commit } = view.quorums;
+    let sizes = t!("members-quorums", election, commit, leader);
+    if view.majority {
+        sizes
+    } else {
+        sizes + " " + t!("members-custom-quorums")
+    }
 }
 
 /// Returns the name of a membership role.
 pub fn member_role_name(role: MemberRole) -> &'static str {
     match role {
-        MemberRole::Voter => t!("cluster-voter"),
-        MemberRole::Learner => t!("cluster-learner"),
-        MemberRole::NonMember => t!("cluster-outside"),
+        MemberRole::Voter => t!("members-voter"),
+        MemberRole::Learner => t!("members-learner"),
+        MemberRole::NonMember => t!("members-outside"),
     }
 }
 
@@ -193,17 +178,14 @@ mod tests {
 
     #[test]
     fn membership_round_trips_through_the_form() {
-        let line = "1 2 3 learners 4 quorums 2 2";
+        let line = "1 2 3 learners 4 quorums 3 1";
         let run = run_of(&format!("servers 5\nmembers {line}\n"), 0);
         let view = members(run.world());
         assert_eq!(view.roles[3], (ServerId(4), MemberRole::Learner));
         assert_eq!(view.roles[4], (ServerId(5), MemberRole::NonMember));
-        let chosen = |quorums| parse_members(&view.roles, quorums);
-        assert_eq!(chosen(("2", "2")).unwrap().to_string(), line);
-        let majorities = chosen(("", "")).unwrap();
-        assert_eq!(majorities.quorums, None);
-        let refused = chosen(("1", "1")).unwrap_err();
-        assert!(refused.contains("quorum"), "{refused}");
-        assert!(chosen(("two", "2")).is_err());
+        let action = reconfiguration(&view.roles).unwrap();
+        assert_eq!(action.to_string(), "reconfigure 1 2 3 learners 4");
+        assert!(summary(&view).ends_with("resets both quorums to a majority."));
+        assert!(reconfiguration(&view.roles[3..]).is_err());
     }
 }

@@ -1,76 +1,97 @@
-//! Computes the contents of the properties panel. The panel lists each property that the simulator
-//! checks, such as Election Safety, with its first violation if there is one.
+//! View model of the Properties panel: the five guarantees of the paper's Figure 3, and
+//! linearizability. The invariants that support them appear only once they are violated.
 
+use raftworks_check::LinearizabilityResult;
+use raftworks_check::{PROPERTIES, Property};
 use raftworks_scenario::ScenarioWorld;
 
-use crate::describe;
+/// The steps that each update of the panel may spend on the search for a linearization.
+const SEARCH_BUDGET: u64 = 10_000;
 
-/// A checked property and its status, for display.
+/// The result of checking a property up to the playhead.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct PropertyView {
-    /// The property's identifying number.
-    pub number: &'static str,
-    /// The property's name.
-    pub name: &'static str,
-    /// Explanation of the property.
-    pub meaning: &'static str,
-    /// Additional search keywords.
-    pub keywords: &'static str,
-    /// Whether this is one of the guarantees that the Raft paper names. These are shown by name;
-    /// the supporting invariants are shown by number.
-    pub is_theorem: bool,
-    /// Whether a violation is only a warning.
-    pub is_warning: bool,
-    /// The first violation, as the index of the event that caused it and a description.
-    pub first_violation: Option<(u64, String)>,
+pub enum PropertyStatus {
+    /// The property has been evaluated, and has always held.
+    Holds,
+    /// Nothing has happened that the property is about, or its check has reached no result.
+    NotChecked,
+    /// The property has been violated.
+    Violated {
+        /// The number of the first event that violated it.
+        event: u64,
+        /// A sentence that states what was observed.
+        detail: String,
+    },
 }
 
-/// Returns every checked property with its status in `world`.
-pub fn properties(world: &ScenarioWorld) -> Vec<PropertyView> {
-    let properties = raftworks_check::PROPERTIES.into_iter();
-    properties
-        .filter(|property| property.is_checked())
-        .map(|property| {
-            let mut violations = world.violations().iter().chain(world.warnings());
-            let first = violations.find(|v| v.property == property);
-            let text = describe::property_text(property);
-            PropertyView {
-                number: property.number(),
-                is_theorem: property.is_theorem(),
-                is_warning: property.severity() == raftworks_check::Severity::Warning,
-                name: property.name(),
-                meaning: text.meaning,
-                keywords: text.keywords,
-                first_violation: first.map(|v| (v.event, v.detail.to_string())),
-            }
-        })
-        .collect()
+/// Returns the properties to show for `world`, starting with the violated ones.
+pub fn properties(world: &ScenarioWorld) -> Vec<(Property, PropertyStatus)> {
+    let mut violated = Vec::new();
+    let mut others = Vec::new();
+    for property in PROPERTIES {
+        match status(world, property) {
+            status @ PropertyStatus::Violated { .. } => violated.push((property, status)),
+            status if property.is_theorem() => others.push((property, status)),
+            _ => {}
+        }
+    }
+    violated.append(&mut others);
+    violated
+}
+
+fn status(world: &ScenarioWorld, property: Property) -> PropertyStatus {
+    let mut violations = world.violations().iter();
+    if let Some(first) = violations.find(|violation| violation.property == property) {
+        return PropertyStatus::Violated {
+            event: first.event,
+            detail: first.detail.to_string(),
+        };
+    }
+
+    // The search runs only if a response has contradicted the log.
+    let is_undecided = property == Property::Linearizability
+        && world.linearizability(SEARCH_BUDGET).result != LinearizabilityResult::Linearizable;
+    if is_undecided || world.evaluations(property) == 0 {
+        return PropertyStatus::NotChecked;
+    }
+    PropertyStatus::Holds
 }
 
 #[cfg(test)]
 mod tests {
+    use super::PropertyStatus::*;
     use super::*;
     use crate::run_of;
 
     #[test]
-    fn properties_hold_until_one_is_violated() {
-        let run = run_of("servers 3\n", 1_000_000);
-        let checked = raftworks_check::PROPERTIES
-            .into_iter()
-            .filter(|p| p.is_checked());
-        assert_eq!(properties(run.world()).len(), checked.count());
-        assert!(
-            properties(run.world())
-                .iter()
-                .all(|p| p.first_violation.is_none())
+    fn a_property_holds_only_once_it_has_been_checked() {
+        let statuses = |time_us| {
+            let run = run_of("at 500ms read x stale\nat 1s write x=1\n", time_us);
+            let all = properties(run.world()).into_iter();
+            all.map(|(_, status)| status).collect::<Vec<_>>()
+        };
+        assert_eq!(statuses(0), vec![NotChecked; 6]);
+        assert_eq!(
+            statuses(900_000),
+            [Holds, Holds, Holds, Holds, Holds, NotChecked]
         );
-        // No Raft execution can produce these two initial logs.
-        let broken = run_of("servers 3\nlog 1: 1 2\nlog 2: 2 2\n", 0);
-        let views = properties(broken.world());
-        let bad = views
-            .iter()
-            .filter(|p| p.first_violation.is_some())
-            .map(|p| p.name);
-        assert_eq!(bad.collect::<Vec<_>>(), ["Log Matching"]);
+        assert_eq!(statuses(2_000_000), vec![Holds; 6]);
+    }
+
+    #[test]
+    fn a_supporting_invariant_appears_when_it_is_violated() {
+        let run = run_of(
+            "servers 3\nrule one-vote off\nat 1ms campaign 1 2\n",
+            100_000,
+        );
+        let all = properties(run.world());
+        assert!(matches!(
+            all[0],
+            (Property::ElectionSafety, Violated { .. })
+        ));
+        assert!(matches!(
+            all[1],
+            (Property::OneVotePerTerm, Violated { .. })
+        ));
     }
 }

@@ -4,7 +4,7 @@
 
 pub mod hover;
 
-use raftworks_sim::{MessageId, ServerId};
+use raftworks_sim::{MessageId, ServerId, World};
 
 /// The element that the user has selected. All views share one selection.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -25,6 +25,19 @@ pub enum Selection {
 }
 
 impl Selection {
+    /// Returns whether the element exists in `world`. Since it was selected, a message may have
+    /// arrived, or the run may have been rewound to before a server was added.
+    pub fn exists_in(self, world: &World) -> bool {
+        match self {
+            Selection::Nothing => false,
+            Selection::Server(id) => world.host(id).is_some(),
+            Selection::Message(id) => world.in_flight_message(id).is_some(),
+            Selection::Link(a, b) => world.link(a, b).is_some(),
+            Selection::Client(id) => (id as usize) < world.clients().len(),
+            Selection::Cluster => true,
+        }
+    }
+
     /// Returns the server or client that owns `lane`. The first `servers` lanes belong to servers.
     pub fn from_lane(lane: usize, servers: usize) -> Selection {
         match lane.checked_sub(servers) {

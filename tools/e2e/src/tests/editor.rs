@@ -251,9 +251,6 @@ fn export_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait("the editor", &format!("return {FIELD}?.value.length > 0"))?;
     browser.click("[data-action=run-as-text]")?;
     browser.wait("the actions to appear in the text", &format!("const t = {FIELD}.value; return t.includes('at 900ms crash 2') && t.includes('at 1300ms partition 1 | rest')"))?;
-    browser.run("const make = URL.createObjectURL; URL.createObjectURL = b => { b.text().then(t => { window.savedText = t; }); return make.call(URL, b); }; HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }")?;
-    browser.click("[data-action=run-as-test]")?;
-    browser.wait("the test to be downloaded", "return window.saved === 'raftworks_run.rs' && window.savedText?.includes('#[test]') && window.savedText.includes('crash 2')")?;
     browser.run(&format!("{FIELD}.focus()"))?;
     browser.press(&["Ctrl+Enter"])?;
     browser.wait(

@@ -1,4 +1,4 @@
-//! Tests the side panels: event list and filter, upcoming events, sequence diagram and forms.
+//! Tests the side panels: event list and filter, upcoming events and sequence diagram.
 
 use serde_json::json;
 
@@ -56,32 +56,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
             sequence_by_touch,
         )
     },
-    test(
-        "a_network_link_can_be_configured_by_slider_and_text",
-        RUN,
-        link_settings,
-    ),
-    chromium_only(test(
-        "membership_can_be_changed_by_joint_consensus",
-        RUN,
-        members,
-    )),
-    chromium_only(test(
-        "the_options_panel_applies_changes_and_explains_errors",
-        RUN,
-        options,
-    )),
-    chromium_only(test(
-        "reads_and_writes_can_be_sent_to_a_chosen_server",
-        RUN,
-        requests,
-    )),
-    test(
-        "a_crash_that_leaves_no_majority_has_a_note",
-        RUN,
-        health_note,
-    ),
-    test("acting_never_resumes_playback", RUN, acting_while_paused),
     journey(test(
         "a_run_fails_only_while_a_rule_is_disabled",
         "index.html",
@@ -115,14 +89,6 @@ fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResul
         "return [...document.querySelectorAll({selector:?})].some(element => element.innerText.includes({text:?}))"
     );
     browser.wait(text, &script).map(drop)
-}
-
-/// Waits until the run's share link contains the action.
-pub(super) fn wait_for_action(browser: &Browser<'_>, action: &str) -> TestResult {
-    let script = format!(
-        "return new URLSearchParams(raftworks.link().split('#')[1]).getAll('do').some(line => line.includes({action:?}))"
-    );
-    browser.wait(action, &script).map(drop)
 }
 
 fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -337,77 +303,13 @@ fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .map(drop)
 }
 
-fn link_settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.click("[data-key=link-1-2]")?;
-    browser.wait(
-        "the link's menu",
-        "return !!document.querySelector('[data-part=verbs]')",
-    )?;
-    browser.press(&["Enter"])?;
-    let slider = "[data-control=loss]";
-    let (x, y) = browser.center_of(slider)?;
-    let width = browser.run(&format!(
-        "return document.querySelector('{slider}').getBoundingClientRect().width"
-    ))?;
-    browser.drag(&[(x + width.as_f64().unwrap_or_default() / 4.0, y)])?;
-    wait_for_action(browser, "set 1 -> 2 loss")?;
-    browser.click("[data-scope=both]")?;
-    browser.wait_for_render()?;
-    set_field(browser, "[data-setting=latency]", "80ms..120ms")?;
-    wait_for_action(browser, "set 2 -> 1 latency 80ms..120ms")?;
-    set_field(browser, "[data-setting=jitter]", "soon")?;
-    browser
-        .wait(
-            "the validation error",
-            "return !!document.querySelector('[data-part=inspector] [role=alert]')",
-        )
-        .map(drop)
-}
-
-/// Positions in the list of a server's roles.
-const VOTER: u32 = 0;
-const NON_MEMBER: u32 = 2;
-
-fn choose_role(browser: &Browser<'_>, id: u32, role: u32) -> TestResult {
-    browser.wait("the form", &format!("const f = document.querySelector('[data-member=\"{id}\"]'); if (!f) return false; f.selectedIndex = {role}; f.dispatchEvent(new Event('change', {{ bubbles: true }})); return true"))?;
-    browser.wait_for_render()?;
-    Ok(())
-}
-
-fn members(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    open(
-        browser,
-        "servers 5\nseed 3\nmembers 1 2 3\noption catch-up off\n",
-        1_000,
-    )?;
-    run_command(browser, "change membership")?;
-    for id in [4, 5] {
-        choose_role(browser, id, VOTER)?;
-    }
-    browser.click("[name=stay]")?;
-    browser.click("[data-action=reconfigure]")?;
-    browser.wait(
-        "the joint configuration",
-        "return raftworks.state().servers.some(s => s.configuration.outgoing.length === 3)",
-    )?;
-    let advance = "raftworks.seekTime(raftworks.state().time_us + 1000000)";
-    browser.run(advance)?;
-    browser.click("[data-action=leave-joint]")?;
-    browser.run(advance)?;
-    browser.wait(
-        "all servers to leave the joint configuration",
-        "return raftworks.state().servers.every(s => s.configuration.outgoing.length === 0 && s.configuration.voters.length === 5)",
-    )?;
-    check_eq("violations", &browser.state()?["violations"], &json!([]))
-}
-
 fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, "servers 5\nseed 3\nclient pause 100ms\n", 1_000)?;
-    run_command(browser, "change membership")?;
-    browser.click("[data-action=add-member]")?;
+    browser.click("[data-command=add-server]")?;
     wait_for_text(browser, ".headline", "S6 started with an empty log.")?;
     browser.run("raftworks.seekTime(2000000)")?;
     wait_for_text(browser, ".headline", "S6 became a voter.")?;
+    run_command(browser, "change membership")?;
     browser.wait(
         "a sixth row",
         "return !!document.querySelector('[data-member=\"6\"]')",
@@ -428,56 +330,6 @@ fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         }
     }
     check_eq("violations", &browser.state()?["violations"], &json!([]))
-}
-
-fn options(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.press(&["o"])?;
-    browser.click("[data-setting=pre-vote]")?;
-    wait_for_action(browser, "switch pre-vote on")?;
-    // An invalid value shows an error next to the field and changes nothing.
-    let events = browser.state()?["events"].clone();
-    set_field(browser, "[data-setting=lease]", "drif 1%")?;
-    wait_for_text(browser, ".sidebar", "did you mean \u{201c}drift\u{201d}?")?;
-    check_eq("events", &browser.state()?["events"], &events)?;
-    set_field(browser, "[data-setting=heartbeat]", "140ms")?;
-    wait_for_action(browser, "switch heartbeat 140ms")?;
-    // An option that is applied from the start creates a branch.
-    browser.click("[data-action=switch-from-start]")?;
-    browser.click("[data-setting=check-quorum]")?;
-    wait_for_text(browser, "[data-action=branches]", "check-quorum")
-}
-
-fn requests(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    open(browser, "servers 3\nseed 3\n", 1_000)?;
-    let follower = "return raftworks.state().servers.find(s => s.role === 'follower').id";
-    let follower = browser.run(follower)?;
-    browser.press(&[&follower.to_string()])?;
-    browser.press(&["Enter"])?;
-    set_field(browser, "[name=key]", "colour")?;
-    set_field(browser, "[name=value]", "deep blue")?;
-    browser.click("[data-action=send-write]")?;
-    browser.wait(
-        "the request",
-        &format!("return raftworks.state().clients[0].asked === {follower}"),
-    )?;
-    browser.run("raftworks.seekTime(raftworks.state().time_us + 500000)")?;
-    browser.wait(
-        "all servers to apply the write",
-        "return raftworks.state().servers.every(s => s.state.colour === 'deep blue')",
-    )?;
-    browser.press(&["Escape", "Escape"])?;
-    browser.wait_for_render()?;
-    browser.press(&["w"])?;
-    browser.wait("the form", "const f = document.querySelector('[name=ask]'); if (!f) return false; f.selectedIndex = 1; f.dispatchEvent(new Event('change', { bubbles: true })); return true")?;
-    browser.wait_for_render()?;
-    set_field(browser, "[name=key]", "colour")?;
-    browser.click("[data-action=send-write]")?;
-    browser.run("raftworks.seekTime(raftworks.state().time_us + 500000)")?;
-    check_eq(
-        "completed requests",
-        &browser.state()?["clients"][0]["completed"],
-        &json!(2),
-    )
 }
 
 /// On a slow machine, Yew yields between rendering the menu and the effect that positions it.
@@ -521,52 +373,6 @@ fn outdated_answer(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser
         .wait("the answer to close", &format!("return !{answer}"))
         .map(drop)
-}
-
-const SERVERS_UP: &str = "return raftworks.state().servers.filter(server => server.up).length";
-
-/// The note appears in the context menu without resizing it, in the membership panel and in the
-/// palette.
-fn health_note(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    open(browser, "servers 5\nat 1s crash 5\n", 2_000)?;
-    browser.click("[data-key=server-2] .body")?;
-    let crash = "[data-part=verbs] [data-command=Crash]";
-    wait_for_text(browser, crash, "Crash")?;
-    let notes = "return document.querySelectorAll('[data-part=health-note]').length";
-    check_eq("the number of notes", browser.run(notes)?, json!(0))?;
-    let size = format!(
-        "const button = document.querySelector({crash:?}); return [button.offsetWidth, button.offsetHeight]"
-    );
-    let size_before = browser.run(&size)?;
-    browser.run("raftworks.act('crash 4')")?;
-    wait_for_text(browser, crash, "Leaves no majority")?;
-    check_eq("the size of the button", browser.run(&size)?, size_before)?;
-
-    run_command(browser, "change membership")?;
-    for id in [1, 2] {
-        choose_role(browser, id, NON_MEMBER)?;
-    }
-    wait_for_text(browser, "[data-part=members]", "Leaves no joint majority")?;
-
-    browser.press(&["/"])?;
-    wait_for_text(browser, "[data-part=find] li", "Leaves no majority")
-}
-
-/// Every way of acting performs the action at once, even if it leaves no majority.
-fn acting_while_paused(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let check_paused = |servers_up: u32| {
-        browser.wait("the action", &format!("{SERVERS_UP} === {servers_up}"))?;
-        browser.wait_for_render()?;
-        check_eq("playing", &browser.state()?["playing"], &json!(false))
-    };
-    open(browser, "servers 5\nat 1s crash 4\nat 1s crash 5\n", 2_000)?;
-    browser.click("[data-key=server-2] .body")?;
-    browser.click("[data-part=verbs] button")?;
-    check_paused(2)?;
-    browser.press(&["c"])?;
-    check_paused(3)?;
-    run_command(browser, "crash 3")?;
-    check_paused(2)
 }
 
 /// Checks that one run violates a property with the rule disabled and passes with it enabled.

@@ -165,13 +165,6 @@ impl<R> BranchTree<R> {
         Ok(taken)
     }
 
-    /// Renames a branch. Does nothing if it does not exist.
-    pub fn rename(&mut self, id: u32, name: String) {
-        if let Some(branch) = self.get_mut(id) {
-            branch.name = name;
-        }
-    }
-
     /// Removes a branch and attaches its children to its parent. Does nothing for the current
     /// branch.
     pub fn remove(&mut self, id: u32) {
@@ -237,8 +230,6 @@ mod tests {
             Err("lost?"),
             "it is played already"
         );
-        tree.rename(two, "mine".to_owned());
-        assert_eq!(tree.get(two).unwrap().name, "mine");
     }
 
     #[test]

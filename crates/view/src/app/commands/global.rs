@@ -1,14 +1,16 @@
 //! Lists the playground commands that work even when nothing is selected, such as Undo. Each has a
 //! label, a keyboard shortcut and a category.
 
+use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::Action;
 
 use super::{CommandCategory, CommandItem, PlaybackCommand, UiCommand};
 use crate::app::sandbox::DEFAULT_SERVERS;
 use crate::app::state::{Dialog, MainView, Panel, Tab, UiChange};
-use crate::command_name;
+use crate::controls::button_shortcuts;
 use crate::describe::CommandName;
 use crate::selection::Selection;
+use crate::{command_name, t};
 
 /// Returns the commands that are available regardless of the selection.
 pub fn global_commands() -> Vec<CommandItem> {
@@ -23,11 +25,7 @@ pub fn global_commands() -> Vec<CommandItem> {
     let action_item =
         |label, key, command| CommandItem::new(label, key, CommandCategory::Action, command);
     vec![
-        action_item(
-            &command_name!("command-write"),
-            "W",
-            UiCommand::OpenWriteForm,
-        ),
+        action_item(&command_name!("command-write"), "W", UiCommand::Write),
         action_item(
             &command_name!("command-partition"),
             "X",
@@ -59,20 +57,15 @@ pub fn global_commands() -> Vec<CommandItem> {
             "",
             UiCommand::OpenInExplore,
         ),
-        action_item(
-            &command_name!("command-links"),
-            "N",
+        view_item(
+            &command_name!("command-settings"),
+            "O",
             UiCommand::Ui(UiChange::ShowControls(Selection::Cluster)),
         ),
         ui_item(
             &command_name!("command-members"),
             "",
             UiChange::ShowPanel(Panel::Members),
-        ),
-        ui_item(
-            &command_name!("command-options"),
-            "O",
-            UiChange::ShowPanel(Panel::Options),
         ),
         playback_item(
             &command_name!("command-play"),
@@ -247,4 +240,27 @@ pub fn select_global_commands(names: &[CommandName]) -> Vec<CommandItem> {
         .iter()
         .filter_map(|label| all.iter().find(|item| item.name == label.name));
     found.cloned().collect()
+}
+
+/// Returns every keyboard shortcut with its effect, for the help dialog.
+pub fn shortcuts(world: &ScenarioWorld) -> Vec<(&'static str, String)> {
+    // The front end binds these itself, because they depend on the focus or are second keys.
+    let unlisted = [
+        ("/, Ctrl+K", t!("keys-search")),
+        ("Ctrl+Z", t!("command-undo")),
+        ("PageDown", t!("command-forward")),
+        ("PageUp", t!("command-back")),
+        ("1 … 9", t!("keys-select-server")),
+        ("L", t!("keys-next-link")),
+        ("M", t!("keys-next-message")),
+        ("Enter", t!("keys-confirm")),
+        ("Escape", t!("keys-close")),
+    ];
+    global_commands()
+        .into_iter()
+        .filter(|item| !item.shortcut.is_empty() && item.command.is_supported(world))
+        .map(|item| (item.shortcut, item.name))
+        .chain(unlisted.map(|(key, effect)| (key, effect.to_owned())))
+        .chain(button_shortcuts())
+        .collect()
 }

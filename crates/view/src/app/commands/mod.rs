@@ -16,9 +16,9 @@ mod global;
 mod palette;
 
 pub use clients::{ClientButtons, client_buttons, confine_user, next_write};
-pub use context_menu::{context_commands, has_cut_links};
-pub use global::{global_commands, select_global_commands};
-pub use palette::{all_commands, matching_commands};
+pub use context_menu::{context_commands, has_cut_links, selection_buttons};
+pub use global::{global_commands, select_global_commands, shortcuts};
+pub use palette::{SearchResults, all_commands, matching_commands, search};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, InFlightPolicy, Rule};
 
@@ -55,8 +55,8 @@ pub enum UiCommand {
     CycleTheme,
     /// Opens the book.
     OpenDocs,
-    /// Opens the form for submitting a client write.
-    OpenWriteForm,
+    /// Presses the first client's Write button.
+    Write,
     /// Closes the recording and returns to the user's own run.
     CloseRecording,
     /// Switches to the *Build* tab, and does something there.
@@ -102,7 +102,7 @@ impl UiCommand {
             | UiCommand::OpenInExplore
             | UiCommand::Restart { .. }
             | UiCommand::SwitchBranch(_)
-            | UiCommand::OpenWriteForm
+            | UiCommand::Write
             | UiCommand::Playback(PlaybackCommand::Undo | PlaybackCommand::Redo)
             | UiCommand::Ui(
                 UiChange::StartPartition
@@ -125,14 +125,14 @@ impl UiCommand {
             _ if world.scenario().is_challenge() => self.is_permitted_in_challenge(world),
             _ if !world.is_live_external() => true,
             UiCommand::Act(actions) => actions.iter().all(|action| world.supports(action)),
-            UiCommand::OpenWriteForm
+            UiCommand::Write
             | UiCommand::Ui(UiChange::ShowPanel(Panel::Values | Panel::Requests)) => has_writes(),
             UiCommand::NewCluster(_)
             | UiCommand::Playback(PlaybackCommand::NextChange)
             | UiCommand::OpenInExplore
             | UiCommand::DisableRule(_)
             | UiCommand::Ui(
-                UiChange::ShowPanel(Panel::Members | Panel::Options)
+                UiChange::ShowPanel(Panel::Members)
                 | UiChange::TogglePresentation
                 | UiChange::OpenDialog(Dialog::Edit),
             ) => false,
@@ -148,7 +148,7 @@ impl UiCommand {
             UiCommand::Ui(UiChange::StartPartition) => {
                 challenge.permits(&Action::Partition(Vec::new(), InFlightPolicy::Drop))
             }
-            UiCommand::OpenWriteForm
+            UiCommand::Write
             | UiCommand::Ui(
                 UiChange::ShowControls(_) | UiChange::ShowPanel(_) | UiChange::TogglePresentation,
             ) => false,
@@ -222,7 +222,7 @@ pub enum CommandCategory {
     Rule,
     /// Opens an example scenario.
     Scenario,
-    /// Opens the controls that contain a setting of a server.
+    /// Changes a setting of a server or of the cluster.
     Setting,
 }
 

@@ -1,15 +1,16 @@
 //! The command palette (`/`): collects all available commands and filters them by a search query.
 
-use raftworks_scenario::{Run, ScenarioWorld, parse_action};
-use raftworks_sim::{Action, Rule, Selector, ServerId, Setting};
+use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_sim::{Action, Rule, ServerId, Setting};
 
-use super::{CommandCategory, CommandItem, UiCommand, context_commands, global_commands};
+use super::context_menu::{possible_commands, selection_buttons};
+use super::{CommandCategory, CommandItem, UiCommand, global_commands, select_global_commands};
 use crate::app::state::{Tab, UiChange};
-use crate::controls::{ControlEffect, ControlInput, LinkScope, controls};
+use crate::controls::{LineError, parse_line, pickers, refusal};
 use crate::explain::why;
 use crate::scenarios::{ScenarioCategory, ScenarioFile};
 use crate::selection::Selection;
-use crate::{describe, scenarios, t};
+use crate::{command_name, describe, scenarios, t};
 
 /// Returns every command that the palette can offer for the current state of `run` and `selection`.
 ///
@@ -20,10 +21,10 @@ pub fn all_commands(
     labs: fn() -> Vec<CommandItem>,
 ) -> Vec<CommandItem> {
     let world = run.world();
-    let mut items: Vec<CommandItem> = context_commands(world, selection);
-    items.retain(|item| matches!(item.command, UiCommand::Act(_)));
+    let mut items = possible_commands(world, selection_buttons(world, selection));
     for host in world.hosts() {
-        let server_items = context_commands(world, Selection::Server(host.id())).into_iter();
+        let buttons = selection_buttons(world, Selection::Server(host.id()));
+        let server_items = possible_commands(world, buttons).into_iter();
         items.extend(server_items.map(|item| CommandItem {
             name: label_with_server(&item.name, host.id()),
             shortcut: "",
@@ -38,7 +39,6 @@ pub fn all_commands(
     {
         item.name = t!("command-add-numbered-server", server);
     }
-    items.extend(cluster_commands(run));
     // The commands that open a lab follow the one that opens the Labs tab.
     let labs_tab = UiCommand::Ui(UiChange::SwitchTab(Tab::Labs));
     let index = items.iter().position(|item| item.command == labs_tab);
@@ -72,46 +72,41 @@ pub fn all_commands(
         category: file.command_category(),
         command: UiCommand::OpenScenario(file.key),
     }));
+    items.extend(choice_commands(world, Selection::Cluster));
     for host in world.hosts() {
-        items.extend(server_settings(run, host.id()));
+        items.extend(choice_commands(world, Selection::Server(host.id())));
     }
     items.retain(|item| item.command.is_available(world.is_recording()));
     items.retain(|item| item.command.is_supported(world));
     items
 }
 
-/// Returns the enabled buttons among the cluster-wide controls, such as preset partitions.
-fn cluster_commands(run: &Run) -> Vec<CommandItem> {
-    let groups = controls(run, Selection::Cluster, LinkScope::default()).into_iter();
-    let all_controls = groups.flat_map(|group| group.controls);
-    let buttons = all_controls.filter_map(|control| match control.input {
-        ControlInput::Button(ControlEffect::Act(actions)) if control.enabled => Some(CommandItem {
-            name: control.label,
-            keywords: control.keywords,
-            shortcut: "",
-            category: CommandCategory::Action,
-            command: UiCommand::Act(actions),
-        }),
-        _ => None,
-    });
-    // Healing is already a global command with a keyboard shortcut.
-    let heal = UiCommand::Act(vec![Action::Heal]);
-    buttons.filter(|item| item.command != heal).collect()
-}
-
-/// Returns a command for each setting of a server, which opens the controls that contain it.
-fn server_settings(run: &Run, id: ServerId) -> impl Iterator<Item = CommandItem> {
-    let groups = controls(run, Selection::Server(id), LinkScope::default()).into_iter();
-    groups
-        .flat_map(|group| group.controls)
-        .filter(|control| !matches!(control.input, ControlInput::Button(_)))
-        .map(move |control| CommandItem {
-            name: label_with_server(&control.label, id),
-            keywords: control.keywords,
-            shortcut: "",
-            category: CommandCategory::Setting,
-            command: UiCommand::Ui(UiChange::ShowControls(Selection::Server(id))),
-        })
+/// Returns a command for each choice that `selection` does not have now, such as "Disk of S2: Full".
+fn choice_commands(world: &ScenarioWorld, selection: Selection) -> Vec<CommandItem> {
+    let mut items = Vec::new();
+    for setting in pickers(world, selection) {
+        let picker = setting.name.name;
+        for option in setting
+            .choices
+            .into_iter()
+            .filter(|option| !option.is_current)
+        {
+            let choice = option.label;
+            items.push(CommandItem {
+                name: match selection {
+                    Selection::Server(server) => {
+                        t!("choice-server-command", picker, server, choice)
+                    }
+                    _ => t!("choice-command", picker, choice),
+                },
+                keywords: setting.name.keywords,
+                shortcut: "",
+                category: CommandCategory::Setting,
+                command: UiCommand::Act(option.actions),
+            });
+        }
+    }
+    items
 }
 
 /// Returns the command that toggles `rule`. Its keywords are the symptoms of disabling the rule.
@@ -134,20 +129,83 @@ fn rule_command(world: &ScenarioWorld, rule: Rule) -> CommandItem {
 /// Maximum number of search results.
 const MAX_RESULTS: usize = 60;
 
+/// The palette's response to a query.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SearchResults {
+    /// The commands. Enter runs the first.
+    pub items: Vec<CommandItem>,
+    /// The reason why the query cannot be performed, if it was meant as a scenario line.
+    pub problem: Option<String>,
+}
+
+/// Reads `query` both as a scenario line and as a search among `commands`.
+pub fn search(world: &ScenarioWorld, commands: &[CommandItem], query: &str) -> SearchResults {
+    let mut items = matching_commands(commands, query);
+    let line = parse_line(query);
+
+    // "wipe disk" is a search, although it parses. "pause 1" is not, and must never run "Pause: S10".
+    let has_number = query
+        .split_whitespace()
+        .any(|word| word.parse::<u64>().is_ok());
+    let is_line = items.is_empty() || (line.is_ok() && has_number);
+
+    let mut remedies = Vec::new();
+    let problem = match line {
+        Ok(actions) => {
+            let problem = obstacle(world, &actions);
+            if problem.is_none() {
+                items.insert(
+                    0,
+                    CommandItem {
+                        name: query.trim().to_owned(),
+                        keywords: "",
+                        shortcut: "",
+                        category: CommandCategory::Action,
+                        command: UiCommand::Act(actions),
+                    },
+                );
+            }
+            problem
+        }
+        Err(LineError::NotALine) => None,
+        Err(LineError::Syntax(error)) => Some(describe::capitalize(&error.message())),
+        Err(LineError::NeedsEditor) => {
+            remedies = select_global_commands(&[command_name!("command-edit")]);
+            Some(t!("line-needs-editor").to_owned())
+        }
+    };
+    if is_line && problem.is_some() {
+        return SearchResults {
+            items: remedies,
+            problem,
+        };
+    }
+    SearchResults {
+        items,
+        problem: None,
+    }
+}
+
+/// Returns the reason why typed `actions` cannot be performed now, if there is one.
+fn obstacle(world: &ScenarioWorld, actions: &[Action]) -> Option<String> {
+    let challenge = &world.scenario().challenge;
+    if world.is_recording() {
+        return Some(t!("recording-note").to_owned());
+    }
+    if !actions.iter().all(|action| challenge.permits(action)) {
+        return Some(t!("challenge-not-permitted").to_owned());
+    }
+    refusal(world, actions).map(|reason| t!("line-refused", reason))
+}
+
 /// Returns the items whose label or keywords contain every word of `query`, ignoring case.
-///
-/// If `query` parses as an action of the scenario language, that action is the first result, or
-/// the last if it refers to a server by name.
 pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem> {
     let needle = query.trim().to_ascii_lowercase();
     let words = search_words(&needle);
-    // Only a form can take an amount, as in "loss 50%".
-    let has_amount = needle.split_whitespace().any(is_amount);
-    let is_form = |item: &CommandItem| matches!(item.command, UiCommand::Ui(_));
     let is_match = |item: &CommandItem| {
         let haystacks = [&*item.name, item.keywords].map(str::to_ascii_lowercase);
         let is_found = |word: &&str| haystacks.iter().any(|text| text.contains(word));
-        words.iter().all(is_found) && (is_form(item) || !has_amount)
+        words.iter().all(is_found)
     };
     // Rules are too numerous to list for an empty query.
     let listed = |item: &CommandItem| !needle.is_empty() || item.category != CommandCategory::Rule;
@@ -173,32 +231,14 @@ pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem>
         )
     });
     results.truncate(MAX_RESULTS);
-    if let Ok(action) = parse_action(query.trim()) {
-        // A label such as "Wipe disk" parses as an action on a named server.
-        let has_name = matches!(action.selectors()[0], Some(Selector::Named(_)));
-        let item = CommandItem {
-            name: query.trim().to_owned(),
-            keywords: "",
-            shortcut: "",
-            category: CommandCategory::Action,
-            command: UiCommand::Act(vec![action]),
-        };
-        results.insert(if has_name { results.len() } else { 0 }, item);
-    }
     results
-}
-
-/// Returns whether `word` is a number with a unit, such as `50%` or `90ms`.
-fn is_amount(word: &str) -> bool {
-    let unit = word.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == '.');
-    unit.len() < word.len() && matches!(unit, "%" | "us" | "ms" | "s")
 }
 
 /// Returns the words of `query` that a label must contain. Labels say "S2" for "server 2".
 fn search_words(query: &str) -> Vec<&str> {
     let mut words: Vec<&str> = query.split_whitespace().collect();
     let has_number = words.iter().any(|word| word.parse::<u64>().is_ok());
-    words.retain(|word| !(is_amount(word) || (has_number && *word == "server")));
+    words.retain(|word| !(has_number && *word == "server"));
     words
 }
 

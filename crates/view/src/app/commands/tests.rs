@@ -23,10 +23,42 @@ fn search_finds_adding_a_server_by_its_number() {
 }
 
 #[test]
-fn label_that_parses_as_an_action_finds_its_command() {
-    let all = palette_items("servers 3\nat 0s crash 2\n");
-    let first = matching_commands(&all, "wipe disk").remove(0);
-    assert_eq!(first.name, "Wipe disk: S2");
+fn a_query_is_a_line_a_search_or_an_explained_error() {
+    let run = run_of("servers 10\nat 0s pause 1\n", 1_000_000);
+    let all = all_commands(&run, selection::Selection::Nothing, Vec::new);
+    for (query, first, problem) in [
+        ("partition 1 | 2 3", Some("partition 1 | 2 3"), None),
+        ("loss 50%", Some("loss 50%"), None),
+        ("wipe disk", Some("Wipe disk: S1"), None),
+        ("crash S3", Some("Crash: S3"), None),
+        ("no such thing", None, None),
+        ("crsh 3", None, Some("did you mean “crash”?")),
+        ("option lease drif 1%", None, Some("did you mean “drift”?")),
+        ("set 1 -> 2 jitter soon", None, Some("found “soon”")),
+        ("crash 11", None, Some("has no effect now")),
+        ("pause 1", None, Some("has no effect now")),
+        ("heartbeat 1s", None, Some("heartbeat")),
+        ("servers 7", Some("Edit scenario"), Some("in the editor")),
+    ] {
+        let results = search(run.world(), &all, query);
+        assert_eq!(
+            results.items.first().map(|item| &*item.name),
+            first,
+            "{query}"
+        );
+        assert_eq!(results.problem.is_some(), problem.is_some(), "{query}");
+        let text = results.problem.unwrap_or_default();
+        assert!(text.contains(problem.unwrap_or_default()), "{text}");
+    }
+}
+
+#[test]
+fn help_lists_the_shortcuts_of_a_selection() {
+    let all = shortcuts(run_of("", 0).world());
+    for key in ["1 … 9", "L", "M", "I", "T", "P", "G", "D"] {
+        assert_eq!(all.iter().filter(|(other, _)| *other == key).count(), 1);
+    }
+    assert!(all.contains(&("C", "Crash / Restart (selected server)".to_owned())));
 }
 
 #[test]
@@ -42,15 +74,13 @@ fn search_matches_common_terms_and_symptoms() {
         ("partition", command_name!("command-partition")),
         ("RECONNECT ALL", command_name!("command-reconnect")),
         ("seed", command_name!("command-other-timing")),
-        ("prevote", command_name!("command-options")),
-        ("packet loss 50%", command_name!("command-links")),
-        ("loss 50%", command_name!("command-links")),
-        ("latency 90ms", command_name!("command-links")),
+        ("prevote", command_name!("command-settings")),
+        ("packet loss", command_name!("command-settings")),
     ] {
         assert_eq!(first(query).as_deref(), Some(expected.name), "{query}");
     }
-    assert_eq!(first("slow disk 1").unwrap(), "Write latency: S1");
-    assert_eq!(first("slow disk server 3").unwrap(), "Write latency: S3");
+    assert_eq!(first("slow disk 1").unwrap(), "Disk of S1: Slow");
+    assert_eq!(first("slow disk server 3").unwrap(), "Disk of S3: Slow");
     let restart = matching_commands(&all, "restart 2");
     let is_restart = |item: &CommandItem| matches!(&item.command, UiCommand::Act(actions) if actions[0].to_string() == "restart 2");
     assert!(restart.iter().any(is_restart), "{restart:?}");
@@ -94,9 +124,6 @@ fn search_matches_common_terms_and_symptoms() {
             "{query}"
         );
     }
-    let query = matching_commands(&all, "partition 1 | 2 3");
-    assert_eq!(query[0].name, "partition 1 | 2 3");
-    assert!(matching_commands(&all, "no such thing").is_empty());
 }
 
 #[test]
@@ -178,23 +205,31 @@ fn offered_server_actions_are_not_skipped() {
 fn server_menu_offers_only_what_is_possible() {
     let names = |text: &str, id| {
         let run = run_of(text, 1_000_000);
-        let menu = context_commands(run.world(), selection::Selection::Server(ServerId(id)));
-        let names: Vec<String> = menu.into_iter().map(|item| item.name).collect();
-        names.join(", ")
+        let mut buttons =
+            selection_buttons(run.world(), selection::Selection::Server(ServerId(id)));
+        buttons.retain(|button| crate::controls::refusal(run.world(), &button.actions).is_none());
+        crate::i18n::join(buttons.iter().map(|button| button.key), " ")
     };
     let text = "servers 4\nmembers 1 2 3\nat 1ms campaign 1\n";
-    let common = "Crash, Write here, Pause, Isolate";
-    assert_eq!(names(text, 1), format!("{common}, Remove, Take snapshot"));
-    assert_eq!(names(text, 2), format!("{common}, Remove, Start election"));
-    assert_eq!(names(text, 4), format!("{common}, Add as learner"));
-    let compacted = format!("{text}at 900ms snapshot 1\n");
-    assert_eq!(names(&compacted, 1), format!("{common}, Remove"));
-    let leaderless = format!("{text}at 990ms crash 1\nat 990ms isolate 2\n");
-    assert_eq!(names(&leaderless, 1), "Restart, Wipe disk");
-    assert_eq!(
-        names(&leaderless, 2),
-        "Crash, Write here, Pause, Reconnect, Start election"
-    );
+    let compacted = &format!("{text}at 900ms snapshot 1\n");
+    let leaderless = &format!("{text}at 990ms crash 1\nat 990ms isolate 2\n");
+    for (text, id, keys) in [
+        (text, 1, "isolate snapshot wipe remove"),
+        (
+            text,
+            2,
+            "isolate start-election snapshot wipe remove transfer",
+        ),
+        (text, 4, "isolate wipe add-learner"),
+        (compacted, 1, "isolate wipe remove"),
+        (leaderless, 2, "rejoin start-election snapshot wipe"),
+    ] {
+        assert_eq!(
+            names(text, id),
+            format!("crash pause {keys} write-here read-here")
+        );
+    }
+    assert_eq!(names(leaderless, 1), "restart isolate wipe");
 }
 
 #[test]
@@ -202,7 +237,7 @@ fn delivered_message_has_no_commands() {
     let mut run = crate::run_of("servers 3\nat 1ms campaign 1\n", 6_000);
     let message =
         selection::Selection::Message(run.world().in_flight_messages().next().unwrap().id);
-    assert_eq!(context_commands(run.world(), message).len(), 4);
+    assert_eq!(context_commands(run.world(), message).len(), 3);
     run.seek_time(raftworks_sim::Time(100_000));
     assert_eq!(context_commands(run.world(), message).len(), 0);
 }

@@ -184,7 +184,7 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     let lie_event = events
         .iter()
         .find(|key_event| lie == Some(key_event.event.number));
-    let meaning = describe::property_text(violation.property).meaning;
+    let meaning = describe::property_meaning(violation.property);
     let (explanation, fault, objection) = match (disabled_rule, lie_event) {
         (Some((rule, _)), _) => {
             let (server, fault, label) = fault(&events, decisive_event, rule);

@@ -1,14 +1,15 @@
-//! View model of the state panel, which compares the servers' key-value stores, client sessions,
-//! replication progress and failure detection.
+//! View model of the state panel, which compares the servers' key-value stores, indexes and
+//! failure detection.
 
-mod replication_and_failure_detection;
+mod failure_detection;
+mod indexes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raftworks_scenario::{Run, ScenarioWorld};
-use raftworks_sim::{ClientId, CommandKind, Host, Index, ServerId};
+use raftworks_scenario::Run;
+use raftworks_sim::{CommandKind, Host, Index, Role, ServerId};
 
-use crate::panels::logs::role_label;
+use crate::selection::Selection;
 use crate::{describe, t};
 
 /// Maximum number of keys to show.
@@ -38,7 +39,7 @@ pub struct UnappliedWrite {
     pub committed: bool,
 }
 
-/// The value of one row on one server.
+/// The value of one column on one server.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct StateCell {
     /// The formatted value, if the server has one.
@@ -50,13 +51,27 @@ pub struct StateCell {
     pub pending: Option<UnappliedWrite>,
 }
 
-/// One key, client or statistic across all servers.
+/// One key, index or statistic across all servers.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct StateRow {
-    /// The row's label.
+pub struct StateColumn {
+    /// The column's label.
     pub name: String,
     /// One cell per server.
     pub cells: Vec<StateCell>,
+}
+
+impl StateColumn {
+    /// Builds a column whose values are not compared between servers.
+    fn plain(name: &str, values: impl Iterator<Item = Option<String>>) -> StateColumn {
+        let cells = values.map(|value| StateCell {
+            value,
+            ..StateCell::default()
+        });
+        StateColumn {
+            name: name.to_owned(),
+            cells: cells.collect(),
+        }
+    }
 }
 
 /// The contents of the state panel.
@@ -64,20 +79,20 @@ pub struct StateRow {
 pub struct StateView {
     /// The server headings.
     pub servers: Vec<ServerHeading>,
-    /// One row per key in the key-value store.
-    pub keys: Vec<StateRow>,
+    /// One column per key in the key-value store.
+    pub keys: Vec<StateColumn>,
     /// Number of further keys that are not shown.
     pub omitted_keys: usize,
-    /// One row per client session, with its last applied command and the result.
-    pub sessions: Vec<StateRow>,
-    /// The leader's replication progress for each follower.
-    pub followers: Vec<StateRow>,
+    /// `commitIndex`, `lastApplied`, `matchIndex` and `nextIndex`.
+    pub indexes: Vec<StateColumn>,
+    /// A sentence that says which leader `matchIndex` and `nextIndex` come from.
+    pub leader_note: String,
     /// Statistics on which servers suspected the leader of having failed.
-    pub failure_detection: Vec<StateRow>,
+    pub failure_detection: Vec<StateColumn>,
 }
 
 /// Returns the state of all servers at the playhead.
-pub fn state(run: &Run) -> StateView {
+pub fn state(run: &Run, selection: Selection) -> StateView {
     let (world, hosts) = (run.world(), run.world().hosts());
     let reference = hosts
         .iter()
@@ -93,49 +108,49 @@ pub fn state(run: &Run) -> StateView {
     // Sort by length first, so that `x2` comes before `x10`.
     names.sort_by_key(|name| (name.len(), *name));
     let omitted_keys = names.len().saturating_sub(MAX_KEYS);
-    let keys = names.iter().take(MAX_KEYS).map(|name| StateRow {
+    let keys = names.iter().take(MAX_KEYS).map(|name| StateColumn {
         name: (*name).to_owned(),
-        cells: row(
-            hosts,
-            reference,
-            |host| host.store().get(name).map(str::to_owned),
-            |position| pending[position].get(*name).cloned(),
-        ),
+        cells: hosts
+            .iter()
+            .zip(&pending)
+            .map(|(host, pending)| cell(host, reference, name, pending.get(*name)))
+            .collect(),
     });
+    let (indexes, leader_note) = indexes::indexes(world, selection);
     StateView {
         servers: hosts.iter().map(server).collect(),
         keys: keys.collect(),
         omitted_keys,
-        sessions: sessions(world, reference),
-        followers: replication_and_failure_detection::replication_rows(world),
-        failure_detection: replication_and_failure_detection::failure_detection_rows(run),
+        indexes,
+        leader_note,
+        failure_detection: failure_detection::columns(run),
     }
 }
 
 fn server(host: &Host) -> ServerHeading {
     ServerHeading {
         id: host.id(),
-        role: role_label(host),
+        role: match host.node().role() {
+            _ if !host.is_up() => t!("panel-down"),
+            Role::Follower => "",
+            role => describe::role_name(role),
+        },
         up: host.is_up(),
     }
 }
 
-fn row(
-    hosts: &[Host],
+fn cell(
+    host: &Host,
     reference: Option<&Host>,
-    value: impl Fn(&Host) -> Option<String>,
-    pending: impl Fn(usize) -> Option<UnappliedWrite>,
-) -> Vec<StateCell> {
-    let expected = reference.map(&value);
-    let cells = hosts.iter().enumerate().map(|(position, host)| {
-        let value = value(host);
-        StateCell {
-            differs: host.is_up() && expected.as_ref().is_some_and(|expected| *expected != value),
-            value,
-            pending: pending(position),
-        }
-    });
-    cells.collect()
+    key: &str,
+    pending: Option<&UnappliedWrite>,
+) -> StateCell {
+    let value = host.store().get(key);
+    StateCell {
+        value: value.map(str::to_owned),
+        differs: host.is_up() && reference.is_some_and(|other| other.store().get(key) != value),
+        pending: pending.cloned(),
+    }
 }
 
 /// Returns the last unapplied write to each key in the server's log.
@@ -160,29 +175,6 @@ fn pending_writes(host: &Host) -> BTreeMap<String, UnappliedWrite> {
     pending
 }
 
-fn sessions(world: &ScenarioWorld, reference: Option<&Host>) -> Vec<StateRow> {
-    let hosts = world.hosts();
-    let clients = hosts.iter().flat_map(|host| host.store().sessions());
-    let clients: BTreeSet<ClientId> = clients.map(|(client, _)| client).collect();
-    let session_text = |host: &Host, client: ClientId| {
-        let mut sessions = host.store().sessions();
-        let (_, last) = sessions.find(|(id, _)| *id == client)?;
-        let result = host.store().cached_results(client).last();
-        let result = result.map(|(_, outcome)| describe::outcome(outcome));
-        Some(session_label(last, result.as_deref()))
-    };
-    let rows = clients.into_iter().map(|client| StateRow {
-        name: describe::client_name(client.0),
-        cells: row(
-            hosts,
-            reference,
-            |host| session_text(host, client),
-            |_| None,
-        ),
-    });
-    rows.collect()
-}
-
 /// Returns the label of an unapplied command: the value that it writes, with a question mark for a
 /// compare-and-set, or a note that it is a read.
 fn pending_label(kind: &CommandKind) -> String {
@@ -199,14 +191,6 @@ pub fn pending_title(index: u64, committed: bool) -> String {
         t!("panel-pending-committed", index)
     } else {
         t!("panel-pending", index)
-    }
-}
-
-/// Formats a client session as its last sequence number and the cached result, if any.
-fn session_label(last: u64, result: Option<&str>) -> String {
-    match result {
-        Some(result) => format!("{last}: {result}"),
-        None => last.to_string(),
     }
 }
 
@@ -227,13 +211,13 @@ mod tests {
         );
         let mut uncommitted = false;
         for _ in 0..200 {
-            let view = state(&run);
-            let Some(row) = view.keys.first() else {
+            let view = state(&run, Selection::Nothing);
+            let Some(column) = view.keys.first() else {
                 run.step_forward();
                 continue;
             };
-            assert_eq!((row.name.as_str(), row.cells.len()), ("colour", 3));
-            for (cell, host) in row.cells.iter().zip(run.world().hosts()) {
+            assert_eq!((column.name.as_str(), column.cells.len()), ("colour", 3));
+            for (cell, host) in column.cells.iter().zip(run.world().hosts()) {
                 if let Some(pending) = &cell.pending {
                     assert!(pending.text.contains("blue") && cell.value.is_none());
                     assert!(host.node().last_applied().0 < pending.index);
@@ -241,15 +225,15 @@ mod tests {
                 }
             }
             // The followers differ until they have applied the write as well.
-            if row.cells[leader].value.is_some() {
-                assert!(row.cells.iter().any(|cell| cell.differs));
+            if column.cells[leader].value.is_some() {
+                assert!(column.cells.iter().any(|cell| cell.differs));
                 break;
             }
             run.step_forward();
         }
         assert!(uncommitted);
         run.seek_time(raftworks_sim::Time(2_000_000));
-        let view = state(&run);
+        let view = state(&run, Selection::Nothing);
         let cells = &view.keys[0].cells;
         assert!(
             cells
@@ -257,34 +241,26 @@ mod tests {
                 .all(|c| c.value.as_deref() == Some("blue") && !c.differs)
         );
         assert!(cells.iter().all(|cell| cell.pending.is_none()));
-        assert_eq!(view.sessions.len(), 1);
-        let session_text: Vec<_> = view.sessions[0]
-            .cells
-            .iter()
-            .map(|cell| &cell.value)
-            .collect();
-        assert!(
-            session_text
-                .iter()
-                .all(|text| text.is_some() && *text == session_text[0]),
-            "{session_text:?}"
-        );
     }
 
     #[test]
     fn crashed_server_is_never_marked_as_differing() {
         let text = "servers 3\nclient pause 2ms keys 30\nat 700ms crash leader\n";
         let run = run_of(text, 900_000);
-        let view = state(&run);
+        let view = state(&run, Selection::Nothing);
         let down: Vec<_> = view.servers.iter().filter(|server| !server.up).collect();
         assert_eq!(down.len(), 1);
         let position = down[0].id.0 as usize - 1;
-        assert!(view.keys.iter().all(|row| !row.cells[position].differs));
+        assert!(
+            view.keys
+                .iter()
+                .all(|column| !column.cells[position].differs)
+        );
         assert!(view.keys.len() > 3, "{}", view.keys.len());
         let names: Vec<_> = view
             .keys
             .iter()
-            .map(|row| (row.name.len(), &row.name))
+            .map(|column| (column.name.len(), &column.name))
             .collect();
         assert!(names.is_sorted());
     }

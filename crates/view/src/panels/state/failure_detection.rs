@@ -1,67 +1,10 @@
-//! Builds two groups of rows for the table of server state. One shows how far the leader has
-//! replicated its log to each follower. The other shows how accurately followers detect that the
-//! leader has failed.
+//! Measures how quickly and how accurately followers detect that the leader has failed.
 
-use raftworks_scenario::{EventTag, RoleChange, Run, ScenarioWorld};
-use raftworks_sim::{FollowerProgress, Host, Role, ServerId, Time};
+use raftworks_scenario::{EventTag, RoleChange, Run};
+use raftworks_sim::{Host, Role, ServerId, Time};
 
-use super::{StateCell, StateRow};
-use crate::{describe, i18n, t};
-
-/// Builds a row of plain values, with no comparison between servers.
-fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> StateRow {
-    let cell = |value| StateCell {
-        value,
-        ..StateCell::default()
-    };
-    StateRow {
-        name: name.to_owned(),
-        cells: cells.map(cell).collect(),
-    }
-}
-
-/// Returns a short label for the leader's replication mode for a follower.
-fn mode_label(progress: &FollowerProgress) -> String {
-    describe::replication_mode(progress).unwrap_or_else(|| t!("panel-replicates").to_owned())
-}
-
-/// Returns the leader's replication progress for each follower, or no rows if there is no leader.
-pub(super) fn replication_rows(world: &ScenarioWorld) -> Vec<StateRow> {
-    let hosts = world.hosts();
-    let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
-        return Vec::new();
-    };
-    let (node, last) = (leader.node(), leader.node().log().last().index.0);
-    let progress = |host: &Host| node.follower(host.id());
-    let per_follower = |value: &dyn Fn(&FollowerProgress) -> String| {
-        let cells = hosts.iter().map(|host| progress(host).as_ref().map(value));
-        cells.collect::<Vec<Option<String>>>().into_iter()
-    };
-    let match_index = row(
-        "matchIndex",
-        per_follower(&|progress| progress.match_index.to_string()),
-    );
-    if node.is_external() {
-        let next_index = |host: &Host| Some(node.next_index(host.id())?.to_string());
-        return vec![match_index, row("nextIndex", hosts.iter().map(next_index))];
-    }
-    vec![
-        match_index,
-        row(
-            "nextIndex",
-            per_follower(&|progress| progress.next_index.to_string()),
-        ),
-        row(
-            t!("panel-behind"),
-            per_follower(&|progress| last.saturating_sub(progress.match_index.0).to_string()),
-        ),
-        row(
-            t!("panel-in-flight"),
-            per_follower(&|progress| progress.messages_in_flight.to_string()),
-        ),
-        row(t!("panel-sending"), per_follower(&mode_label)),
-    ]
-}
+use super::StateColumn;
+use crate::{i18n, t};
 
 /// A follower's election timeout, viewed as a suspicion that the leader has failed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -119,9 +62,9 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
     (all, campaigning.collect())
 }
 
-/// Returns rows for each server's current suspicion, false alarms and latest detection time.
-/// Returns no rows until some server has suspected a leader.
-pub(super) fn failure_detection_rows(run: &Run) -> Vec<StateRow> {
+/// Returns columns for each server's current suspicion, false alarms and latest detection time.
+/// Returns no columns until some server has suspected a leader.
+pub(super) fn columns(run: &Run) -> Vec<StateColumn> {
     let (all, campaigning) = suspicions(run);
     if all.is_empty() {
         return Vec::new();
@@ -147,9 +90,9 @@ pub(super) fn failure_detection_rows(run: &Run) -> Vec<StateRow> {
         last.map(i18n::duration)
     });
     vec![
-        row(t!("panel-suspects"), now),
-        row(t!("panel-false-alarms"), wrong),
-        row(t!("panel-detection-time"), delay),
+        StateColumn::plain(t!("panel-suspects"), now),
+        StateColumn::plain(t!("panel-false-alarms"), wrong),
+        StateColumn::plain(t!("panel-detection-time"), delay),
     ]
 }
 
@@ -158,29 +101,16 @@ mod tests {
     use super::*;
     use crate::run_of;
 
-    fn value(rows: &[StateRow], name: &str, position: usize) -> Option<String> {
-        let row = rows.iter().find(|row| row.name == name).unwrap();
-        row.cells[position].value.clone()
-    }
-
-    #[test]
-    fn rows_show_how_far_each_follower_lags() {
-        let text = "servers 3\nclient pause 20ms\nserver 3 campaign off\nat 1s crash 3\n";
-        let run = run_of(text, 2_000_000);
-        let rows = replication_rows(run.world());
-        let leader = run.world().leader().unwrap().0 as usize - 1;
-        assert_eq!(value(&rows, "matchIndex", leader), None);
-        let behind = |position| value(&rows, t!("panel-behind"), position).unwrap();
-        assert!(behind(2).parse::<u32>().unwrap() > 10, "{rows:?}");
-        assert!(behind(1 - leader).parse::<u32>().unwrap() < 3, "{rows:?}");
-        assert!(replication_rows(run_of("servers 3\n", 0).world()).is_empty());
+    fn value(columns: &[StateColumn], name: &str, position: usize) -> Option<String> {
+        let column = columns.iter().find(|column| column.name == name).unwrap();
+        column.cells[position].value.clone()
     }
 
     #[test]
     fn distinguishes_detected_failures_from_false_alarms() {
         let quiet = run_of("servers 3\n", 2_000_000);
         assert_eq!(
-            failure_detection_rows(&quiet),
+            columns(&quiet),
             [],
             "there is no leader before the first election"
         );
@@ -200,7 +130,7 @@ mod tests {
             "{all:?}"
         );
         assert_eq!(campaigning, [false, true, false]);
-        let text = value(&failure_detection_rows(&run), t!("panel-suspects"), 1).unwrap();
+        let text = value(&columns(&run), t!("panel-suspects"), 1).unwrap();
         assert!(text.starts_with("S1, since 1."), "{text}");
     }
 }

@@ -1,0 +1,85 @@
+//! Reads a scenario line that the user has typed, for the faults and settings without a control.
+//!
+//! An action is performed as it stands. A setting becomes the action that changes it in a running
+//! cluster: `loss 5%` is `set all -> all loss 5%`.
+
+use raftworks_scenario::{ParseError, ScenarioWorld, complete, parse_action};
+use raftworks_sim::Action;
+
+use super::target::Target;
+use crate::selection::Selection;
+
+/// The reason why a typed line cannot be performed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum LineError {
+    /// The first word neither is nor resembles a keyword.
+    NotALine,
+    /// The line has a syntax error.
+    Syntax(ParseError),
+    /// The line can only be part of a scenario, like `servers 7`.
+    NeedsEditor,
+}
+
+/// Returns the actions that `line` stands for.
+///
+/// # Errors
+///
+/// Fails unless the line is an action, or a setting that can change during a run.
+pub fn parse_line(line: &str) -> Result<Vec<Action>, LineError> {
+    let line = line.trim();
+    let (keyword, rest) = line.split_once(' ').unwrap_or((line, ""));
+    let rest = rest.trim_start();
+    // `disk` and `duplicate` start both a setting and an action.
+    let is_amount = rest.starts_with(|letter: char| letter.is_ascii_digit())
+        && rest.ends_with(['s', '%'])
+        && !rest.contains(' ');
+
+    let action = match keyword {
+        "option" => format!("switch {rest}"),
+        "election-timeout" | "heartbeat" | "server" | "rule" => format!("switch {line}"),
+        "latency" | "loss" => format!("set all -> all {line}"),
+        "duplicate" if is_amount => format!("set all -> all {line}"),
+        "disk" if is_amount => format!("disk all latency {rest}"),
+        "link" => return parse_link(rest),
+        _ => line.to_owned(),
+    };
+    match parse_action(&action) {
+        Ok(action) => Ok(vec![action]),
+        Err(error) if error.column > 1 => Err(LineError::Syntax(error)),
+        Err(_) if is_statement(keyword) => Err(LineError::NeedsEditor),
+        Err(error) if error.suggestion.is_some() => Err(LineError::Syntax(error)),
+        Err(_) => Err(LineError::NotALine),
+    }
+}
+
+/// Returns a line for `selection` that has no control, as an example of what can be typed.
+pub fn example_line(world: &ScenarioWorld, selection: Selection) -> Option<String> {
+    let line = match selection {
+        Selection::Server(_) => "clock {server} ahead 200ms",
+        Selection::Link(..) => "flap {a} -> {b} every 400ms up 50%",
+        Selection::Message(_) => "delay {message} by 1s",
+        Selection::Client(_) => "write y=7",
+        Selection::Cluster | Selection::Nothing => "option batch 1",
+    };
+    let target = Target::new(world, selection)?;
+    target.actions(line).map(|_| target.fill(line))
+}
+
+/// Parses the arguments of `link`. Unlike `set`, it can name both directions with `<->`.
+fn parse_link(arguments: &str) -> Result<Vec<Action>, LineError> {
+    let one_way = arguments.replacen("<->", "->", 1);
+    let there = parse_action(&format!("set {one_way}")).map_err(LineError::Syntax)?;
+    if one_way == arguments {
+        return Ok(vec![there]);
+    }
+    let mut back = there.clone();
+    if let Action::SetLink { from, to, .. } = &mut back {
+        std::mem::swap(from, to);
+    }
+    Ok(vec![there, back])
+}
+
+/// Returns whether a line of a scenario can start with `keyword`.
+fn is_statement(keyword: &str) -> bool {
+    complete("").words.iter().any(|word| word == keyword)
+}
