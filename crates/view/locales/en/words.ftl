@@ -16,7 +16,6 @@ says-no-because = no: { $reason }
 says-heartbeat = heartbeat
 says-ok = ok
 says-leader = I lead
-says-probe = have entry { $index }?
 says-entry = entry { $index }
 says-entry-range = entries { $first }–{ $last }
 says-entries = { $count ->
@@ -89,10 +88,10 @@ does-ask-pre-votes = times out, asks pre-votes
 does-pre-vote = would vote for S{ $candidate }
 does-vote = votes for S{ $candidate }
 does-win = wins with { $votes } of { $voters } votes
-does-win-by-count = counts { $count ->
-    [1] 1 vote
-   *[other] { $count } votes
-} and wins
+does-win-by-count = { $count ->
+    [1] counts 1 vote and wins
+   *[other] counts { $count } votes and wins
+}
 does-step-down = steps down
     .term = sees term { $term }, steps down
     .outdated = is out of date, steps down

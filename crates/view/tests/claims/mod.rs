@@ -15,6 +15,7 @@
 //! - `violations`: the oracles for the steps of a violation.
 //! - `health_check`: the oracles for the note beside an action.
 //! - `history`: the oracles for the report of `raftworks run --explain`.
+//! - `words`: the oracles for the words on messages and labels, at every event.
 //! - `reports`: the oracles for everything else.
 
 mod fork;
@@ -27,6 +28,7 @@ mod runs;
 mod status;
 mod violations;
 mod why;
+mod words;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

@@ -32,7 +32,7 @@ pub enum WordsKind {
     Heartbeat,
     /// An acknowledgment that tells the leader nothing new.
     HeartbeatReply,
-    /// Log entries, or a leader's search for the place where they fit.
+    /// Log entries.
     Entries,
     /// An acknowledgment of entries or of snapshot data.
     Stored,

@@ -10,7 +10,7 @@ use raftworks_sim::external::MessageInfo;
 use raftworks_sim::host::host_index;
 use raftworks_sim::{
     Address, Body, Command, CommandResult, DeliveryOutcome, Entry, EventKind, Host,
-    InFlightMessage, Index, Note, Packet, ResponseBody, Role, Round, ServerId, Tampering, Term,
+    InFlightMessage, Index, Packet, ResponseBody, Role, Round, ServerId, Tampering, Term,
 };
 
 use super::entries::{EntryCell, Interest, cell_text, main_entry, range_text};
@@ -118,6 +118,10 @@ fn refuse(kind: Kind, text: impl Into<Cow<'static, str>>) -> MessageWords {
 fn response_words(world: &ScenarioWorld, to: Address, body: &ResponseBody) -> MessageWords {
     if matches!(to, Address::Client(client) if !world.is_manual_client(client)) {
         return match body {
+            ResponseBody::Done {
+                outcome: CommandResult::Mismatch { .. },
+                ..
+            } => refuse(Kind::LoadReply, t!("says-no")),
             ResponseBody::Done { .. } | ResponseBody::Value { .. } => {
                 say(Kind::LoadReply, t!("says-reply"))
             }
@@ -185,11 +189,8 @@ impl<'a> Exchange<'a> {
             Body::RequestVote { .. } => say(Kind::VoteRequest, t!("says-vote")),
             Body::RequestVoteReply { granted } => self.vote_reply(granted),
             Body::AppendEntries {
-                previous,
-                ref entries,
-                round,
-                ..
-            } => self.append(previous.index, entries, round),
+                ref entries, round, ..
+            } => self.append(entries, round),
             Body::AppendEntriesAccepted { match_index, round } => {
                 let words = self.acknowledgment(match_index);
                 if words.kind.is_routine() && self.confirms_read(self.to, round) {
@@ -302,15 +303,12 @@ impl<'a> Exchange<'a> {
                 .any(|counted| counted == (voter, true))
     }
 
-    fn append(&self, previous: Index, entries: &[Entry<Command>], round: Round) -> MessageWords {
+    fn append(&self, entries: &[Entry<Command>], round: Round) -> MessageWords {
         let interests = entries.iter().map(|entry| Interest::of(self.world, entry));
         match interests.max() {
             Some(Interest::Noop | Interest::Content) => entry_words(self.world, entries),
             _ if self.confirms_read(self.from, round) => {
                 say(Kind::ReadCheck, t!("says-still-leader"))
-            }
-            None if self.is_probe() && self.world.details().contains(Details::INDEXES) => {
-                say(Kind::Entries, t!("says-probe", index = previous))
             }
             interest => self.routine_append(interest),
         }
@@ -342,28 +340,16 @@ impl<'a> Exchange<'a> {
     /// Returns whether the message will reach a server that does not follow its sender.
     fn announces_leader(&self) -> bool {
         let receiver = self.to.node();
+        let before = self.narrator.before.get(host_index(self.from.id()));
+        let is_new_leader =
+            self.from.is_leader() && before.is_some_and(|before| before.role != Role::Leader);
         let follows = match receiver.leader() {
             Some(leader) => leader == self.from.id(),
             // Another implementation need not report its leader.
-            None => {
-                receiver.is_external()
-                    && !self.has_note(|note| matches!(note, Note::LeaderElected { .. }))
-            }
+            None => receiver.is_external() && !is_new_leader,
         };
         let arrives = self.message.outcome == DeliveryOutcome::Arrives && self.to.is_running();
         arrives && (!follows || receiver.term() != self.message.id.term)
-    }
-
-    fn is_probe(&self) -> bool {
-        self.has_note(|note| matches!(note, Note::NextMovedBack { follower, .. } if *follower == self.to.id()))
-    }
-
-    fn has_note(&self, is_wanted: impl Fn(&Note) -> bool) -> bool {
-        self.world
-            .event()
-            .notes
-            .iter()
-            .any(|(_, note)| is_wanted(note))
     }
 
     fn acknowledgment(&self, last: Index) -> MessageWords {
@@ -379,7 +365,36 @@ impl<'a> Exchange<'a> {
         let known = leader
             .follower(self.from.id())
             .map_or(last, |progress| progress.match_index);
-        self.acknowledgment_of(known.max(leader.commit_index()).next().min(last), last)
+        let first = known.max(leader.commit_index()).next().min(last);
+        let words = self.acknowledgment_of(first, last);
+        if words.kind.is_routine() {
+            return words;
+        }
+
+        // Only the first of several acknowledgments on their way brings that news.
+        let earlier = self
+            .world
+            .in_flight_messages()
+            .filter_map(|other| self.acknowledged_earlier(other));
+        match earlier.max() {
+            Some(index) if index >= last => say(Kind::HeartbeatReply, t!("says-ok")),
+            Some(index) => self.acknowledgment_of(first.max(index.next()), last),
+            None => words,
+        }
+    }
+
+    /// Returns the index that `other` acknowledges, if it is ahead of this message on the same link.
+    fn acknowledged_earlier(&self, other: &InFlightMessage) -> Option<Index> {
+        let id = self.message.id;
+        if (other.id.from, other.id.to, other.id.term) == (id.from, id.to, id.term)
+            && other.id.number < id.number
+            && other.outcome == DeliveryOutcome::Arrives
+            && let Packet::Raft(reply) = &other.packet
+            && let Body::AppendEntriesAccepted { match_index, .. } = reply.body
+        {
+            return Some(match_index);
+        }
+        None
     }
 
     fn acknowledgment_of(&self, first: Index, last: Index) -> MessageWords {

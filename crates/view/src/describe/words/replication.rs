@@ -104,23 +104,39 @@ fn holders(step: &Step<'_>, index: Index) -> Vec<ServerId> {
 /// Returns the label of a server that has removed the entries `first..=last`, unless the picture
 /// showed none of them.
 pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<Label> {
-    let mut count = last.0.saturating_sub(first.0) + 1;
-    let mut names = Vec::new();
-    for removed in step.world.overwritten_entries() {
-        if removed.server == step.host.id() && (first..=last).contains(&removed.entry.index) {
-            count -= u64::from(Interest::of(step.world, &removed.entry) == Interest::Hidden);
-            names.extend(write_name(step, &removed.entry));
+    let log = step.host.node().log();
+    let mut removed = Vec::new();
+    for record in step.world.overwritten_entries() {
+        if record.server == step.host.id() && (first..=last).contains(&record.entry.index) {
+            removed.push(&record.entry);
         }
     }
+
+    // Only the end of a long log is remembered.
+    let mut count = last.0.saturating_sub(first.0) as usize + 1;
+    if removed.len() == count {
+        // With a rule disabled, a follower removes matching entries and appends them again.
+        removed.retain(|&entry| log.get(entry.index) != Some(entry));
+        removed.retain(|entry| Interest::of(step.world, entry) != Interest::Hidden);
+        count = removed.len();
+    }
+    let first = match removed.first() {
+        Some(entry) if removed.len() == count => entry.index,
+        _ => first,
+    };
+    let names: Vec<_> = removed
+        .iter()
+        .filter_map(|entry| write_name(step, entry))
+        .collect();
     let what = match count {
         0 => return None,
-        1 | 2 if names.len() as u64 == count => names.join(", "),
+        1 | 2 if names.len() == count => names.join(", "),
         1 => range_text(step.world, first, first),
         _ => t!("says-entries", count),
     };
 
-    // With a bug, a server can remove entries and put nothing in their place.
-    let is_replaced = step.host.node().log().get(first).is_some();
+    // The leader's entries may end before those that were removed.
+    let is_replaced = log.get(first).is_some();
     let mut text = if is_replaced {
         t!("does-overwrite", what)
     } else {
