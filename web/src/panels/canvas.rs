@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use raftworks_scenario::Run;
 use raftworks_view::sequence::display_list::{
-    DiagramShape, DisplayList, LabelBackground, PAINTS, Paint, TextLabel,
+    DiagramShape, DisplayList, LabelBackground, PAINTS, Paint,
 };
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
@@ -128,9 +128,8 @@ pub(super) fn paint(
 ) -> Option<()> {
     let context = canvas.get_context("2d").ok().flatten()?;
     let context: CanvasRenderingContext2d = context.dyn_into().ok()?;
-    let total_width = list.width + list.margin;
     let (width, height) = (
-        (total_width * ratio).round() as u32,
+        (list.width * ratio).round() as u32,
         (list.height * ratio).round() as u32,
     );
     // Resizing clears and reallocates the canvas, so only do it when necessary.
@@ -142,8 +141,7 @@ pub(super) fn paint(
     let _ = context.set_transform(ratio, 0.0, 0.0, ratio, 0.0, 0.0);
     context.set_global_alpha(1.0);
     context.set_fill_style_str(color(Paint::Surface));
-    context.fill_rect(0.0, 0.0, total_width, list.height);
-    let _ = context.translate(list.margin, 0.0);
+    context.fill_rect(0.0, 0.0, list.width, list.height);
     let (solid, dashed) = (dashes(&[]), dashes(&[4.0, 3.0]));
     for (style, shapes) in list.batches() {
         context.set_global_alpha(f64::from(style.opacity_percent) / 100.0);
@@ -169,12 +167,6 @@ pub(super) fn paint(
     context.set_stroke_style_str(color(Paint::Surface));
     for label in &list.labels {
         context.set_text_align(if label.centred { "center" } else { "start" });
-        if let Some([x, y, width, height]) = label.plate_rect() {
-            context.set_global_alpha(f64::from(TextLabel::PLATE_OPACITY_PERCENT) / 100.0);
-            context.set_fill_style_str(color(Paint::Surface));
-            context.fill_rect(x, y, width, height);
-            context.set_global_alpha(1.0);
-        }
         if label.background != LabelBackground::Transparent {
             let _ = context.stroke_text(&label.text, label.x, label.y);
         }

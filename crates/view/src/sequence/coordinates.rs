@@ -1,36 +1,30 @@
 //! Computes the pixel position of each event in the sequence diagram, and finds the event that is
 //! under the pointer.
 
-use raftworks_scenario::{EventIndex, EventSummary, EventTag};
+use raftworks_scenario::{EventIndex, EventSummary, EventTag, Run};
 use raftworks_sim::Time;
 
 use super::viewport::ViewWindow;
-use super::{DiagramFilter, DiagramPlayhead, EventCategory, category_of};
 
 /// Look-ahead past the end of the window, in microseconds, for messages that were sent inside it.
 const LOOKAHEAD_US: f64 = 200_000.0;
-/// The look-ahead for a compact window, in events.
-const LOOKAHEAD_EVENTS: f64 = 400.0;
 
 /// Maps the visible part of a run to pixel coordinates.
 pub struct Plot<'a> {
+    pub(super) run: &'a Run,
     /// Index of the run's events.
     pub event_index: &'a EventIndex,
     /// The visible range.
     pub window: ViewWindow,
-    /// The lanes and events to show.
-    pub filter: &'a DiagramFilter,
-    /// The selected lane, used if the filter shows only events that involve it.
-    pub selected_lane: Option<usize>,
+    /// Whether to draw an arrow for each idle heartbeat, rather than only count them.
+    pub unfolds_heartbeats: bool,
     /// Width of the drawing area, in pixels.
     pub width: f64,
     /// Height of the drawing area, in pixels.
     pub height: f64,
     /// The y coordinate where the lanes begin, below the axis.
     pub top: f64,
-    /// Row of each lane, or `None` if the lane is hidden.
-    rows: Vec<Option<usize>>,
-    row_height: f64,
+    lane_count: usize,
 }
 
 /// The position of an event in the diagram, in pixels.
@@ -50,77 +44,52 @@ pub enum EventGeometry {
 }
 
 impl<'a> Plot<'a> {
-    /// Creates a plot with `lanes` lanes. The visible ones share the height below `top` equally.
+    /// Creates a plot whose lanes share the height below `top`, if the run has an event index.
     pub fn new(
-        event_index: &'a EventIndex,
+        run: &'a Run,
         window: ViewWindow,
-        filter: &'a DiagramFilter,
-        lanes: usize,
         (width, height, top): (f64, f64, f64),
-    ) -> Plot<'a> {
-        let mut rows = vec![None; lanes];
-        let mut shown = 0;
-        for (lane, row) in rows.iter_mut().enumerate() {
-            if !filter.hidden_lanes.contains(&lane) {
-                *row = Some(shown);
-                shown += 1;
-            }
-        }
-        Plot {
-            event_index,
+    ) -> Option<Plot<'a>> {
+        Some(Plot {
+            run,
+            event_index: run.event_index()?,
             window,
-            filter,
-            selected_lane: None,
+            unfolds_heartbeats: false,
             width,
             height,
             top,
-            rows,
-            row_height: (height - top) / shown.max(1) as f64,
-        }
+            lane_count: run.server_lanes() + run.world().clients().len(),
+        })
     }
 
     /// Returns the height of a lane, in pixels.
     pub fn row_height(&self) -> f64 {
-        self.row_height
+        (self.height - self.top) / self.lane_count as f64
     }
 
-    /// Returns the index and y coordinate of each visible lane.
+    /// Returns the index and y coordinate of each lane.
     pub fn lanes(&self) -> impl Iterator<Item = (usize, f64)> {
-        (0..self.rows.len()).filter_map(|lane| Some((lane, self.y_of(lane)?)))
+        (0..self.lane_count).filter_map(|lane| Some((lane, self.y_of(lane)?)))
     }
 
-    /// Returns the y coordinate of a lane's centre line, or `None` if the lane is not shown.
+    /// Returns the y coordinate of a lane's centre line, or `None` if it does not exist yet.
     pub fn y_of(&self, lane: usize) -> Option<f64> {
-        let row = (*self.rows.get(lane)?)?;
-        Some(self.top + (row as f64 + 0.5) * self.row_height)
+        (lane < self.lane_count).then(|| self.top + (lane as f64 + 0.5) * self.row_height())
     }
 
-    /// Converts an axis position, in the window's unit, to an x coordinate.
+    /// Converts microseconds to an x coordinate.
     pub fn x_of(&self, position: f64) -> f64 {
         (position - self.window.from) / self.window.span * self.width
     }
 
-    /// Converts an x coordinate to an axis position, in the window's unit.
-    fn position_at(&self, x: f64) -> f64 {
+    /// Converts an x coordinate to microseconds.
+    pub fn position_at(&self, x: f64) -> f64 {
         self.window.from + x / self.width.max(1.0) * self.window.span
     }
 
-    /// Returns the x coordinate of the event with this index and time.
-    pub fn x_at(&self, number: u64, time: Time) -> f64 {
-        self.x_of(if self.window.compact {
-            number as f64 + 0.5
-        } else {
-            time.0 as f64
-        })
-    }
-
-    /// Returns the x coordinate of the playhead.
-    pub fn playhead_x(&self, now: DiagramPlayhead) -> f64 {
-        self.x_of(if self.window.compact {
-            now.moment as f64
-        } else {
-            now.time_us as f64
-        })
+    /// Returns the x coordinate of `time`.
+    pub fn x_at(&self, time: Time) -> f64 {
+        self.x_of(time.0 as f64)
     }
 
     /// Returns the half-open range of event indexes inside the window.
@@ -133,22 +102,12 @@ impl<'a> Plot<'a> {
     /// that were sent inside the window but arrive after it.
     pub fn range_with_lookahead(&self) -> (u64, u64) {
         let ViewWindow { from, span, .. } = self.window;
-        let lookahead = if self.window.compact {
-            LOOKAHEAD_EVENTS
-        } else {
-            LOOKAHEAD_US
-        };
-        let end = self.number_at(from + span + lookahead);
+        let end = self.number_at(from + span + LOOKAHEAD_US);
         (self.number_at(from), end.min(self.range().1 + 2_000))
     }
 
     fn number_at(&self, position: f64) -> u64 {
-        let position = position.max(0.0) as u64;
-        if self.window.compact {
-            position.min(self.event_index.summaries().len() as u64)
-        } else {
-            self.event_index.moment_at(Time(position))
-        }
+        self.event_index.moment_at(Time(position.max(0.0) as u64))
     }
 
     /// Returns whether the window holds more than one event per pixel.
@@ -157,36 +116,9 @@ impl<'a> Plot<'a> {
         (end - first) as f64 > self.width
     }
 
-    /// Returns the event's category, or `None` if it cannot be hidden.
-    pub fn category(&self, summary: &EventSummary) -> Option<EventCategory> {
-        let answers_heartbeat = || {
-            let cause = summary
-                .cause()
-                .and_then(|cause| self.event_index.summaries().get(cause as usize));
-            cause.is_some_and(|cause| {
-                category_of(cause, || false) == Some(EventCategory::Heartbeats)
-            })
-        };
-        category_of(summary, answers_heartbeat)
-    }
-
-    /// Returns whether the event passes the category and selected-lane filters.
-    pub fn shows(&self, summary: &EventSummary) -> bool {
-        let category = self.category(summary);
-        if category.is_some_and(|category| !self.filter.shows(category)) {
-            return false;
-        }
-        let is_selected = |lane: Option<usize>| lane.is_some() && lane == self.selected_lane;
-        !self.filter.selected_lane_only
-            || self.selected_lane.is_none()
-            || summary.lane().is_none()
-            || is_selected(summary.lane())
-            || is_selected(summary.sender_lane())
-    }
-
-    /// Returns the event's geometry, or `None` if one of its lanes is hidden.
-    pub fn geometry(&self, number: u64, summary: &EventSummary) -> Option<EventGeometry> {
-        let x = self.x_at(number, summary.time);
+    /// Returns the event's geometry, or `None` if one of its lanes does not exist yet.
+    pub fn geometry(&self, summary: &EventSummary) -> Option<EventGeometry> {
+        let x = self.x_at(summary.time);
         let Some(lane) = summary.lane() else {
             return Some(EventGeometry::ClusterWide(x));
         };
@@ -195,7 +127,7 @@ impl<'a> Plot<'a> {
             return Some(EventGeometry::Mark(x, y));
         };
         let send_event = self.event_index.summaries().get(cause as usize)?;
-        let from = (self.x_at(cause, send_event.time), self.y_of(other)?);
+        let from = (self.x_at(send_event.time), self.y_of(other)?);
         // A lost message stops half a row short of its receiver. Halfway there, it could end on the
         // lane of a server in between.
         let to = match summary.tag {
@@ -224,10 +156,10 @@ impl<'a> Plot<'a> {
             let Some(summary) = self.event_index.summaries().get(number as usize) else {
                 break;
             };
-            if !self.shows(summary) || self.is_folded(summary) {
+            if self.is_folded(summary) {
                 continue;
             }
-            let Some(geometry) = self.geometry(number, summary) else {
+            let Some(geometry) = self.geometry(summary) else {
                 continue;
             };
             let distance = distance(geometry, x, y);

@@ -32,10 +32,9 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>) {
         let Some(summary) = plot.event_index.summaries().get(number as usize) else {
             break;
         };
-        let x = plot.x_at(number, summary.time);
+        let x = plot.x_at(summary.time);
         let bin_index = (x / BIN_WIDTH) as usize;
         if let Some(lane) = summary.lane()
-            && plot.shows(summary)
             && lane < lane_count
             && bin_index < columns
         {

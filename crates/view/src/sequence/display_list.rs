@@ -144,38 +144,15 @@ pub enum LabelBackground {
     Transparent,
     /// An outline in the surface colour around each glyph.
     Halo,
-    /// A halo plus a translucent rectangle, which also masks lines between the glyphs.
-    Plate,
-}
-
-impl TextLabel {
-    /// Opacity of the background rectangle, in percent.
-    pub const PLATE_OPACITY_PERCENT: u8 = 85;
-
-    /// Returns the background rectangle as `[left, top, width, height]`, if the label has one.
-    ///
-    /// The width is estimated from the number of characters.
-    pub fn plate_rect(&self) -> Option<[f64; 4]> {
-        let width = 6.2 * self.text.chars().count() as f64 + 2.0;
-        let left = if self.centred { width / 2.0 } else { 1.0 };
-        (self.background == LabelBackground::Plate).then_some([
-            self.x - left,
-            self.y - 9.5,
-            width,
-            12.0,
-        ])
-    }
 }
 
 /// The shapes and labels of a diagram.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct DisplayList {
-    /// Width in pixels, excluding the margin.
+    /// Width in pixels.
     pub width: f64,
     /// Height in pixels.
     pub height: f64,
-    /// Left margin in pixels, which holds the lane names in an exported file.
-    pub margin: f64,
     batches: Vec<(ShapeStyle, Vec<DiagramShape>)>,
     /// Text labels, drawn on top of all shapes.
     pub labels: Vec<TextLabel>,
@@ -229,23 +206,8 @@ impl DisplayList {
         self.batches.iter().map(|(_, shapes)| shapes.len()).sum()
     }
 
-    /// Renders a standalone SVG document. `colours` holds a CSS colour for each entry of
-    /// [`PAINTS`].
-    pub fn to_svg(&self, colours: &[String]) -> String {
-        let (width, height) = (tenths(self.width + self.margin), tenths(self.height));
-        let colour = |paint: Paint| colours.get(paint.index()).map_or("black", String::as_str);
-        let mut svg = format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" font-family=\"Inter, Arial, sans-serif\">\n<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>\n",
-            colour(Paint::Surface)
-        );
-        let margin = tenths(self.margin);
-        let _ = writeln!(svg, "<g transform=\"translate({margin} 0)\">");
-        svg.push_str(&self.to_svg_fragment(colours));
-        svg.push_str("</g>\n</svg>\n");
-        svg
-    }
-
-    /// Renders the shapes and labels as SVG elements, without the enclosing `<svg>`.
+    /// Renders the shapes and labels as SVG elements, without the enclosing `<svg>`. `colours` holds
+    /// a CSS colour for each entry of [`PAINTS`].
     pub fn to_svg_fragment(&self, colours: &[String]) -> String {
         let colour = |paint: Paint| colours.get(paint.index()).map_or("black", String::as_str);
         let mut svg = String::new();
@@ -290,7 +252,8 @@ fn write_path(svg: &mut String, shape: &DiagramShape) {
         }
         DiagramShape::Dot([x, y, r]) => {
             let (left, y, d, r) = (tenths(x - r), tenths(*y), tenths(2.0 * r), tenths(*r));
-            write!(svg, "M{left} {y}a{r} {r} 0 1 0 {d} 0a{r} {r} 0 1 0 -{d} 0")
+            // Clockwise like a rectangle, or their overlap would be a hole.
+            write!(svg, "M{left} {y}a{r} {r} 0 1 1 {d} 0a{r} {r} 0 1 1 -{d} 0")
         }
         DiagramShape::Poly(corners) => {
             for (index, (x, y)) in corners.iter().enumerate() {
@@ -305,13 +268,6 @@ fn write_path(svg: &mut String, shape: &DiagramShape) {
 fn write_label(svg: &mut String, label: &TextLabel, paint: &str, surface: &str) {
     let (x, y) = (tenths(label.x), tenths(label.y));
     let anchor = if label.centred { "middle" } else { "start" };
-    if let Some([x, y, width, height]) = label.plate_rect().map(|rect| rect.map(tenths)) {
-        let opacity_percent = TextLabel::PLATE_OPACITY_PERCENT;
-        let _ = writeln!(
-            svg,
-            "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" fill=\"{surface}\" opacity=\"0.{opacity_percent}\"/>"
-        );
-    }
     let _ = write!(
         svg,
         "<text x=\"{x}\" y=\"{y}\" font-size=\"11\" text-anchor=\"{anchor}\" fill=\"{paint}\""

@@ -1,79 +1,110 @@
 //! Draws individual events in the sequence diagram when it is zoomed in far enough to tell them
-//! apart. Messages are drawn as arrows, and other important events as markers.
+//! apart. Messages are drawn as arrows, and decisions as labels.
 
 use raftworks_scenario::{EventFlags, EventSummary, EventTag};
-use raftworks_sim::MessageKind;
+use raftworks_sim::{DeliveryOutcome, InFlightMessage, Term, Time};
 
 use super::display_list::{DiagramShape, DisplayList, Paint, ShapeStyle};
 use super::heartbeats::Folds;
-use super::placement::{LabelPlacer, along_arrow};
-use super::{
-    DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot, labels,
-    term_paint,
-};
-use crate::selection::hover::HoverTarget;
+use super::placement::{Badge, LabelPlacer, along_arrow, badge_width};
+use super::transcript::Replay;
+use super::{EventGeometry, Highlight, Plot, term_paint};
+use crate::describe::{Label, MessageWords, Tone, WordsKind};
+use crate::selection::hover::{HoverTarget, lane_of_address};
+use crate::t;
 
-/// Maximum number of arrows in view for which labels are drawn.
+/// Maximum number of arrows in view that get their words.
 const MAX_LABELLED_ARROWS: usize = 200;
+/// Distance from a lane to the middle of a decision's label, in pixels.
+const LABEL_OFFSET: f64 = 17.0;
 
 /// A message and the ends of its arrow.
-type Arrow<'a> = (&'a EventSummary, (f64, f64), (f64, f64));
+struct Arrow<'a> {
+    words: &'a MessageWords,
+    sent_in: Option<u64>,
+    from: (f64, f64),
+    to: (f64, f64),
+}
 
 pub(super) fn draw(
     list: &mut DisplayList,
     plot: &Plot<'_>,
+    replay: &Replay,
     highlight: Highlight,
-    now: DiagramPlayhead,
-    in_flight: &[InFlightArrow],
+    now: Time,
 ) {
+    let mut folds = Folds::default();
+    let mut arrows = draw_events(list, plot, replay, highlight, &mut folds);
+    // After a rewind, the index already has the ends of the messages in flight.
+    if plot.run.moment() == plot.run.frontier() {
+        let messages = plot.run.world().in_flight_messages();
+        arrows.extend(
+            messages.filter_map(|message| draw_in_flight(list, plot, replay, message, now)),
+        );
+    }
+
+    // The most important words get the first choice of room.
+    let mut placer = LabelPlacer::default();
+    label_decisions(list, plot, replay, &mut placer);
+    label_arrows(list, plot, &mut placer, &arrows);
+    folds.draw(list, plot, &mut placer);
+}
+
+/// Draws the events without their words, and returns the arrows that start before the playhead.
+fn draw_events<'a>(
+    list: &mut DisplayList,
+    plot: &Plot<'_>,
+    replay: &'a Replay,
+    highlight: Highlight,
+    folds: &mut Folds,
+) -> Vec<Arrow<'a>> {
+    let mut arrows = Vec::new();
     let (first, end) = plot.range_with_lookahead();
-    let (mut arrows, mut folds) = (Vec::new(), Folds::default());
     for number in first..end {
-        let Some(summary) = plot.event_index.summaries().get(number as usize) else {
+        let (Some(summary), Some(event)) = (
+            plot.event_index.summaries().get(number as usize),
+            replay.event(number),
+        ) else {
             break;
         };
-        if !plot.shows(summary) {
-            continue;
-        }
-        match plot.geometry(number, summary) {
-            Some(EventGeometry::Arrow { from, to }) => {
+        draw_divider(list, plot, summary);
+        match (plot.geometry(summary), &event.message) {
+            (Some(EventGeometry::Arrow { from, to }), Some(words)) if from.0 < plot.width => {
                 let is_highlighted = is_highlighted(plot, number, summary, highlight);
                 let is_chosen = is_highlighted && highlight.external_hover.is_none();
                 if plot.is_folded(summary) && !is_chosen {
-                    if number < now.moment && to.0 <= plot.width {
+                    if number < plot.run.moment() && to.0 <= plot.width {
                         folds.add(summary, from.0, to.0);
                     }
                     continue;
                 }
-                draw_arrow(list, summary, from, to, is_highlighted);
-                if number < now.moment && from.0 < plot.width {
-                    arrows.push((summary, from, to));
-                }
-                if summary.lane().is_some() && to.0 <= plot.width {
-                    draw_marks(list, plot, summary, to);
+                let arrow = Arrow {
+                    words,
+                    sent_in: summary.cause(),
+                    from,
+                    to,
+                };
+                draw_arrow(list, summary, &arrow, is_highlighted);
+                if arrow.sent_in < Some(plot.run.moment()) {
+                    arrows.push(arrow);
                 }
             }
-            Some(EventGeometry::Mark(x, y)) if x <= plot.width => {
-                if highlight.hover == Some(number) {
-                    list.dot(ShapeStyle::stroke(6, Paint::Accent, 20, 100), x, y, 10.0);
-                }
-                draw_marks(list, plot, summary, (x, y));
+            (Some(EventGeometry::Mark(x, y)), _) if highlight.hover == Some(number) => {
+                list.dot(ShapeStyle::stroke(6, Paint::Accent, 20, 100), x, y, 10.0);
             }
-            Some(EventGeometry::ClusterWide(x)) => draw_cluster_event(list, plot, summary, x),
             _ => {}
         }
     }
-    for arrow in in_flight
-        .iter()
-        .filter(|arrow| !plot.folds_in_flight(arrow))
-    {
-        draw_in_flight(list, plot, arrow, now);
+    arrows
+}
+
+/// Returns the colour of a message or label. Refusals and clients have that of no term.
+fn paint_of(tone: Tone, term: Term) -> Paint {
+    if tone == Tone::Refusal || term == Term(0) {
+        Paint::Ink
+    } else {
+        term_paint(term.0)
     }
-    let mut placer = LabelPlacer::new(list);
-    if arrows.len() <= MAX_LABELLED_ARROWS {
-        label_arrows(list, plot, &mut placer, &arrows);
-    }
-    folds.draw(list, plot, &mut placer);
 }
 
 fn is_highlighted(
@@ -104,30 +135,26 @@ fn is_highlighted(
         })
 }
 
-/// Draws a message arrow. Replies and heartbeats are fainter than requests; lost messages are
-/// dashed and end in a cross.
+/// Draws a message arrow. Routine messages are faint; lost ones are dashed and end in a cross.
 fn draw_arrow(
     list: &mut DisplayList,
     summary: &EventSummary,
-    from: (f64, f64),
-    to: (f64, f64),
+    arrow: &Arrow<'_>,
     is_highlighted: bool,
 ) {
-    let kind = summary.message();
-    let client = matches!(kind, Some(MessageKind::Request | MessageKind::Response));
-    let heartbeat = kind == Some(MessageKind::AppendEntries) && summary.count() == 0;
-    let reply = kind.is_some_and(MessageKind::is_reply);
+    let &Arrow {
+        words, from, to, ..
+    } = arrow;
     let lost = matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown);
-    let paint = match (is_highlighted, client, lost) {
-        (true, ..) => Paint::Accent,
-        (_, true, _) => Paint::Ink,
-        (_, _, true) => Paint::Muted,
-        _ => term_paint(summary.term().0),
+    let paint = match (is_highlighted, lost) {
+        (true, _) => Paint::Accent,
+        (_, true) => Paint::Muted,
+        _ => paint_of(words.tone, words.term),
     };
-    let percent = match (is_highlighted, heartbeat || reply) {
-        (true, _) => 100,
-        (false, true) => 50,
-        (false, false) => 90,
+    let percent = if words.kind.is_routine() && !is_highlighted {
+        35
+    } else {
+        90
     };
     let level = if is_highlighted { 6 } else { 3 };
     let width = if is_highlighted { 24 } else { 12 };
@@ -149,7 +176,7 @@ fn draw_arrow(
         return;
     }
     let (ux, uy) = (dx / length, dy / length);
-    let size = if heartbeat || reply { 5.0 } else { 7.0 };
+    let size = if words.kind.is_routine() { 5.0 } else { 7.0 };
     let base = (to.0 - ux * size, to.1 - uy * size);
     let half = size * 0.42;
     let head = vec![
@@ -157,213 +184,149 @@ fn draw_arrow(
         (base.0 - uy * half, base.1 + ux * half),
         (base.0 + uy * half, base.1 - ux * half),
     ];
-    let style = if reply {
-        ShapeStyle::stroke(level, paint, 10, percent)
-    } else {
-        ShapeStyle::fill(level, paint, percent)
-    };
-    list.add(style, DiagramShape::Poly(head));
+    list.add(
+        ShapeStyle::fill(level, paint, percent),
+        DiagramShape::Poly(head),
+    );
 }
 
-/// Labels as many arrows as there is room for: first requests, then replies, then heartbeats.
-/// Identical messages that one event sent share a label.
+/// Draws a line across all lanes if the event violates a property, or cuts or restores links.
+fn draw_divider(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary) {
+    let style = if summary.flags.intersects(EventFlags::VIOLATION) {
+        ShapeStyle::stroke(6, Paint::Bad, 25, 100)
+    } else if matches!(summary.tag, EventTag::Cut | EventTag::Heal) {
+        ShapeStyle::stroke(4, Paint::Muted, 14, 100).dashed()
+    } else {
+        return;
+    };
+    let x = plot.x_at(summary.time);
+    list.line(style, [x, plot.top, x, plot.height]);
+}
+
+/// Draws the part of its way that a message has travelled by `now`.
+fn draw_in_flight<'a>(
+    list: &mut DisplayList,
+    plot: &Plot<'_>,
+    replay: &'a Replay,
+    message: &InFlightMessage,
+    now: Time,
+) -> Option<Arrow<'a>> {
+    if plot.folds_in_flight(message) {
+        return None;
+    }
+    let words = replay.in_flight(message.id)?;
+    let servers = plot.run.server_lanes();
+    let from_y = plot.y_of(lane_of_address(message.id.from, servers))?;
+    let to_y = plot.y_of(lane_of_address(message.id.to, servers))?;
+    let mut progress = message.progress_permille(now) as f64 / 1000.0;
+    if message.outcome != DeliveryOutcome::Arrives {
+        progress = progress.min(0.5);
+    }
+
+    let from = (plot.x_at(message.sent_at), from_y);
+    let to = (plot.x_at(now), from_y + (to_y - from_y) * progress);
+    let paint = paint_of(words.tone, words.term);
+    list.line(
+        ShapeStyle::stroke(3, paint, 12, 90),
+        [from.0, from.1, to.0, to.1],
+    );
+    list.dot(ShapeStyle::fill(8, paint, 100), to.0, to.1, 3.0);
+    Some(Arrow {
+        words,
+        sent_in: Some(message.sent_in),
+        from,
+        to,
+    })
+}
+
+/// Labels the decisions and partitions before the playhead.
+fn label_decisions(
+    list: &mut DisplayList,
+    plot: &Plot<'_>,
+    replay: &Replay,
+    placer: &mut LabelPlacer,
+) {
+    let (first, end) = plot.range();
+    for number in first..end.min(plot.run.moment()) {
+        let (Some(summary), Some(event)) = (
+            plot.event_index.summaries().get(number as usize),
+            replay.event(number),
+        ) else {
+            break;
+        };
+        let x = plot.x_at(summary.time);
+        for label in &event.labels {
+            if let Some(y) = plot.y_of(lane_of_address(label.at, plot.run.server_lanes())) {
+                pin_label(list, placer, label, (x, y));
+            }
+        }
+        let text = match summary.tag {
+            EventTag::Cut => t!("sequence-cut"),
+            EventTag::Heal => t!("sequence-healed"),
+            _ => continue,
+        };
+        placer.place(list, text, Badge::Note, &[(x, plot.height - 9.0)]);
+    }
+}
+
+/// Pins a label to a point of its lane. If there is no room for the words, only the pin is drawn.
+fn pin_label(list: &mut DisplayList, placer: &mut LabelPlacer, label: &Label, (x, y): (f64, f64)) {
+    let paint = paint_of(label.tone, label.term);
+    let badge = match label.tone {
+        Tone::Refusal => Badge::Refusal,
+        _ => Badge::Filled(paint),
+    };
+    // Prefer the left, which leaves room for the consequences.
+    let reach = badge_width(&label.text) / 2.0 - 8.0;
+    let (left, right) = ((x - reach).max(0.0), (x + reach).min(list.width));
+    let rows = [y - LABEL_OFFSET, y + LABEL_OFFSET];
+    let positions = rows.map(|row| [(left, row), (x, row), (right, row)]);
+    let placed = placer.place(list, &label.text, badge, positions.as_flattened());
+
+    let head_y = placed.map_or(y - LABEL_OFFSET / 2.0, |(_, row)| row);
+    list.line(ShapeStyle::stroke(5, paint, 20, 100), [x, y, x, head_y]);
+    list.dot(ShapeStyle::fill(5, paint, 100), x, head_y, 3.0);
+}
+
+/// Labels as many arrows as there is room for, heartbeats last. Identical messages that one event
+/// sent share a label.
 fn label_arrows(
     list: &mut DisplayList,
     plot: &Plot<'_>,
     placer: &mut LabelPlacer,
     arrows: &[Arrow<'_>],
 ) {
-    let is_reply = |summary: &EventSummary| summary.message().is_some_and(MessageKind::is_reply);
-    let rank = |summary: &EventSummary| match plot.category(summary) {
-        Some(EventCategory::Heartbeats) => 2 + usize::from(is_reply(summary)),
-        _ => usize::from(is_reply(summary)),
-    };
-    // Replies to heartbeats, which rank last, stay unlabelled.
-    let ranked =
-        (0..3).flat_map(|wanted| arrows.iter().filter(move |arrow| rank(arrow.0) == wanted));
+    let important = arrows.iter().filter(|arrow| !arrow.words.kind.is_routine());
+    let heartbeats = arrows
+        .iter()
+        .filter(|arrow| arrow.words.kind == WordsKind::Heartbeat);
     let mut labelled = Vec::new();
-    for &(summary, from, to) in ranked {
-        let broadcast = (summary.cause(), labels::arrow_label(summary));
-        if labelled.contains(&broadcast) {
+    for &Arrow {
+        words,
+        sent_in,
+        from,
+        to,
+    } in important.chain(heartbeats).take(MAX_LABELLED_ARROWS)
+    {
+        if labelled.contains(&(sent_in, &words.text)) {
             continue;
         }
         // The arrows of a broadcast and of its replies are furthest apart at the followers.
-        let (near, far) = if is_reply(summary) {
-            (from, to)
+        let positions = if words.kind.is_reply() {
+            along_arrow(plot, from, to)
         } else {
-            (to, from)
+            along_arrow(plot, to, from)
         };
-        let positions = along_arrow(plot, near, far);
-        let paint = match summary.message() {
-            Some(MessageKind::Request | MessageKind::Response) => Paint::Ink,
-            _ if summary.tag != EventTag::Delivered => Paint::Muted,
-            _ => term_paint(summary.term().0),
+        let badge = match words.kind {
+            WordsKind::Heartbeat => Badge::Note,
+            _ => Badge::of(words.tone, paint_of(words.tone, words.term)),
         };
-        if placer.place(list, &broadcast.1, paint, &positions) {
-            labelled.push(broadcast);
-        } else {
-            placer.place(list, &labels::short_arrow_label(summary), paint, &positions);
+        if placer.place(list, &words.text, badge, &positions).is_some()
+            || placer
+                .place(list, &words.short_text, badge, &positions)
+                .is_some()
+        {
+            labelled.push((sent_in, &words.text));
         }
     }
-}
-
-/// Draws the markers for an event's effects, such as an election or a commit, on its lane.
-fn draw_marks(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary, (x, y): (f64, f64)) {
-    let Some(y) = summary.lane().and_then(|lane| plot.y_of(lane)).or(Some(y)) else {
-        return;
-    };
-    let term = term_paint(summary.term().0);
-    let flags = summary.flags;
-    let line = |paint| ShapeStyle::stroke(5, paint, 18, 100);
-    if flags.intersects(EventFlags::ELECTION) {
-        let corners = |r: f64| vec![(x, y - r), (x + r, y), (x, y + r), (x - r, y)];
-        list.add(
-            ShapeStyle::fill(4, Paint::Surface, 100),
-            DiagramShape::Poly(corners(7.0)),
-        );
-        list.add(line(term), DiagramShape::Poly(corners(7.0)));
-    }
-    if flags.intersects(EventFlags::LEADER) {
-        let corner = |(a, b): (f64, f64)| (x + a * 8.0, y + b * 8.0);
-        let hexagon = [
-            (0.0, -1.0),
-            (0.87, -0.5),
-            (0.87, 0.5),
-            (0.0, 1.0),
-            (-0.87, 0.5),
-            (-0.87, -0.5),
-        ];
-        list.add(
-            ShapeStyle::fill(5, term, 100),
-            DiagramShape::Poly(hexagon.into_iter().map(corner).collect()),
-        );
-    }
-    if flags.intersects(EventFlags::COMMIT) {
-        let above = vec![(x - 4.5, y - 15.0), (x + 4.5, y - 15.0), (x, y - 8.0)];
-        list.add(
-            ShapeStyle::fill(5, Paint::Ok, 100),
-            DiagramShape::Poly(above),
-        );
-    }
-    if flags.intersects(EventFlags::STEP_DOWN) {
-        let below = vec![(x - 5.0, y - 1.0), (x + 5.0, y - 1.0), (x, y + 7.0)];
-        list.add(
-            ShapeStyle::fill(4, Paint::Surface, 100),
-            DiagramShape::Poly(below.clone()),
-        );
-        list.add(line(term), DiagramShape::Poly(below));
-    }
-    if flags.intersects(EventFlags::VOTE) {
-        list.dot(ShapeStyle::fill(5, Paint::Ink, 100), x, y, 3.4);
-    }
-    if flags.intersects(EventFlags::REFUSED) {
-        list.line(line(Paint::Ink), [x - 5.0, y - 8.0, x + 5.0, y - 8.0]);
-    }
-    if flags.intersects(EventFlags::REMOVED) {
-        list.rect(line(Paint::Ink), [x - 4.0, y + 6.0, 8.0, 8.0]);
-    }
-    if flags.intersects(EventFlags::REPLY) {
-        list.dot(ShapeStyle::fill(5, Paint::Ok, 100), x, y, 4.0);
-    }
-    if flags.intersects(EventFlags::VIOLATION) {
-        list.line(
-            ShapeStyle::stroke(6, Paint::Bad, 25, 100),
-            [x, plot.top, x, plot.height],
-        );
-    }
-    match summary.tag {
-        EventTag::Written => {
-            list.rect(
-                ShapeStyle::fill(4, Paint::Muted, 80),
-                [x - 2.0, y + 5.0, 4.0, 4.0],
-            );
-        }
-        EventTag::Deadline if flags == EventFlags::default() => {
-            list.line(
-                ShapeStyle::stroke(4, term, 12, 80),
-                [x, y - 5.0, x, y + 5.0],
-            );
-        }
-        EventTag::Client => {
-            list.dot(ShapeStyle::stroke(4, Paint::Ink, 14, 100), x, y, 3.6);
-        }
-        _ => draw_fault(list, summary, x, y),
-    }
-}
-
-fn draw_fault(list: &mut DisplayList, summary: &EventSummary, x: f64, y: f64) {
-    let strong = ShapeStyle::stroke(5, Paint::Ink, 24, 100);
-    match summary.tag {
-        EventTag::Crash => {
-            list.line(strong, [x - 5.5, y - 5.5, x + 5.5, y + 5.5]);
-            list.line(strong, [x - 5.5, y + 5.5, x + 5.5, y - 5.5]);
-        }
-        EventTag::Restart | EventTag::Resume => {
-            let corners = vec![(x - 4.5, y - 6.0), (x + 6.5, y), (x - 4.5, y + 6.0)];
-            list.add(
-                ShapeStyle::fill(5, Paint::Ink, 100),
-                DiagramShape::Poly(corners),
-            );
-        }
-        EventTag::Pause => {
-            list.line(strong, [x - 2.6, y - 6.0, x - 2.6, y + 6.0]);
-            list.line(strong, [x + 2.6, y - 6.0, x + 2.6, y + 6.0]);
-        }
-        EventTag::Acted => list.dot(ShapeStyle::fill(5, Paint::Ink, 100), x, y, 3.6),
-        _ => {}
-    }
-}
-
-/// Draws an event that affects several lanes or the whole cluster.
-fn draw_cluster_event(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary, x: f64) {
-    if x > plot.width {
-        return;
-    }
-    if summary.flags.intersects(EventFlags::VIOLATION) {
-        list.line(
-            ShapeStyle::stroke(6, Paint::Bad, 25, 100),
-            [x, plot.top, x, plot.height],
-        );
-    }
-    let targets = summary.target_mask();
-    if matches!(summary.tag, EventTag::Cut | EventTag::Heal) {
-        let divider = ShapeStyle::stroke(4, Paint::Muted, 14, 100).dashed();
-        list.line(divider, [x, plot.top, x, plot.height]);
-        let text = labels::partition_label(summary.tag == EventTag::Cut);
-        LabelPlacer::new(list).place(list, text, Paint::Muted, &[(x, plot.height - 9.0)]);
-        return;
-    }
-    for lane in (0..32).filter(|lane| targets & (1 << lane) != 0) {
-        if let Some(y) = plot.y_of(lane) {
-            draw_fault(list, summary, x, y);
-        }
-    }
-}
-
-fn draw_in_flight(
-    list: &mut DisplayList,
-    plot: &Plot<'_>,
-    arrow: &InFlightArrow,
-    now: DiagramPlayhead,
-) {
-    let send_event = plot.event_index.summaries().get(arrow.cause as usize);
-    let (Some(send_event), Some(a), Some(b)) =
-        (send_event, plot.y_of(arrow.from), plot.y_of(arrow.to))
-    else {
-        return;
-    };
-    let x = plot.x_at(arrow.cause, send_event.time);
-    let y = a + (b - a) * arrow.progress;
-    let client = matches!(arrow.kind, MessageKind::Request | MessageKind::Response);
-    let paint = if client {
-        Paint::Ink
-    } else {
-        term_paint(arrow.term)
-    };
-    let tip = plot.playhead_x(now);
-    list.line(
-        ShapeStyle::stroke(3, paint, 12, 90).dashed(),
-        [x, a, tip, y],
-    );
-    list.dot(ShapeStyle::fill(5, paint, 100), tip, y, 3.0);
 }

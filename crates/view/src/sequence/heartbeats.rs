@@ -5,11 +5,12 @@
 //! them instead.
 
 use raftworks_scenario::{EventFlags, EventSummary, EventTag};
-use raftworks_sim::MessageKind;
+use raftworks_sim::{InFlightMessage, MessageKind};
 
+use super::Plot;
 use super::display_list::{DisplayList, Paint, ShapeStyle};
-use super::placement::LabelPlacer;
-use super::{InFlightArrow, Plot, labels};
+use super::placement::{Badge, LabelPlacer};
+use crate::t;
 
 /// The effects that make a heartbeat or its reply worth drawing.
 const NOTABLE: [EventFlags; 8] = [
@@ -36,13 +37,17 @@ impl Plot<'_> {
     }
 
     /// Returns whether a message that is still in flight is folded.
-    pub(super) fn folds_in_flight(&self, arrow: &InFlightArrow) -> bool {
-        self.folds(arrow.kind, arrow.has_entries, arrow.cause)
+    pub(super) fn folds_in_flight(&self, message: &InFlightMessage) -> bool {
+        self.folds(
+            message.id.kind,
+            message.packet.entry_range().is_some(),
+            message.sent_in,
+        )
     }
 
     fn folds(&self, kind: MessageKind, has_entries: bool, cause: u64) -> bool {
         let cause = self.event_index.summaries().get(cause as usize);
-        let Some(cause) = cause.filter(|_| !self.filter.unfolds_heartbeats) else {
+        let Some(cause) = cause.filter(|_| !self.unfolds_heartbeats) else {
             return false;
         };
         match kind {
@@ -107,8 +112,8 @@ impl Folds {
                 .map(|fraction| (left + (right - left) * fraction, y));
             placer.place(
                 list,
-                &labels::fold_label(fold.count),
-                Paint::Muted,
+                &t!("sequence-folded", count = fold.count),
+                Badge::Note,
                 &positions,
             );
         }

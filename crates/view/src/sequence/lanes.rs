@@ -6,11 +6,11 @@ use raftworks_sim::{Role, Time};
 
 use super::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
 use super::viewport::axis_step;
-use super::{Highlight, Plot, labels, term_paint};
-use crate::describe;
+use super::{Highlight, Plot, term_paint};
 use crate::selection::lane_of;
+use crate::{describe, t};
 
-pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight) {
+pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight, now: Time) {
     draw_axis(list, plot);
     for (lane, y) in plot.lanes() {
         let height = plot.row_height();
@@ -23,7 +23,7 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight
             [0.0, y, plot.width, y],
         );
     }
-    draw_roles(list, plot);
+    draw_roles(list, plot, now);
 }
 
 fn draw_axis(list: &mut DisplayList, plot: &Plot<'_>) {
@@ -36,11 +36,7 @@ fn draw_axis(list: &mut DisplayList, plot: &Plot<'_>) {
             ShapeStyle::stroke(0, Paint::Line, 10, 60),
             [x, plot.top, x, plot.height],
         );
-        let text = if window.compact {
-            labels::event_number(position as u64)
-        } else {
-            describe::axis_time(position as u64, step as u64)
-        };
+        let text = describe::axis_time(position as u64, step as u64);
         list.labels.push(TextLabel {
             x,
             y: 14.0,
@@ -55,22 +51,12 @@ fn draw_axis(list: &mut DisplayList, plot: &Plot<'_>) {
 
 /// Draws each server's role as a bar along its lane: thick for a leader, medium for a candidate,
 /// thin for a follower, and dashed while the server is down.
-fn draw_roles(list: &mut DisplayList, plot: &Plot<'_>) {
+fn draw_roles(list: &mut DisplayList, plot: &Plot<'_>, now: Time) {
     let index = plot.event_index;
-    let count = index.summaries().len() as u64;
-    let last_time = index
-        .summaries()
-        .last()
-        .map_or(Time(0), |summary| summary.time);
     let mut open: Vec<Option<RoleChange>> = Vec::new();
     let end_of_window = plot.window.from + plot.window.span;
     for change in index.role_changes().iter() {
-        let position = if plot.window.compact {
-            change.number as f64
-        } else {
-            change.time.0 as f64
-        };
-        if position > end_of_window {
+        if change.time.0 as f64 > end_of_window {
             break;
         }
         let lane = lane_of(change.server);
@@ -78,23 +64,17 @@ fn draw_roles(list: &mut DisplayList, plot: &Plot<'_>) {
             open.resize(lane + 1, None);
         }
         if let Some(before) = open[lane].replace(*change) {
-            draw_role_span(list, plot, &before, plot.x_at(change.number, change.time));
+            draw_role_span(list, plot, &before, plot.x_at(change.time));
         }
     }
-    let end = plot.x_at(count, last_time).min(plot.width);
+    let end = plot.x_at(plot.run.frontier_time().max(now)).min(plot.width);
     for change in open.into_iter().flatten() {
         draw_role_span(list, plot, &change, end);
     }
 }
 
 fn draw_role_span(list: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, to: f64) {
-    // The initial role precedes the first event, so it starts at the origin.
-    let is_initial = change.time == Time(0) && change.number == 0;
-    let from = if is_initial {
-        plot.x_of(0.0)
-    } else {
-        plot.x_at(change.number, change.time)
-    };
+    let from = plot.x_at(change.time);
     let (left, right) = (from.max(0.0), to.min(plot.width));
     let Some(y) = plot.y_of(lane_of(change.server)) else {
         return;
@@ -113,7 +93,7 @@ fn draw_role_span(list: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, 
             );
             return;
         }
-        Some(Role::Leader) => (9.0, 100),
+        Some(Role::Leader) => (13.0, 100),
         Some(Role::Candidate | Role::PreCandidate) => (5.0, 70),
         Some(Role::Follower) => (2.6, 60),
     };
@@ -122,15 +102,15 @@ fn draw_role_span(list: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, 
         ShapeStyle::fill(2, paint, percent),
         [left, y - height / 2.0, right - left, height],
     );
-    let wide = right - left > 96.0 && plot.row_height() > 26.0;
+    let wide = right - left > 96.0 && !change.paused;
     if change.role == Some(Role::Leader) && wide {
         list.labels.push(TextLabel {
             x: left + 6.0,
-            y: y - 8.0,
-            text: labels::leader_label(change.term.0),
-            paint,
+            y: y + 4.0,
+            text: t!("sequence-leads", term = change.term),
+            paint: Paint::Surface,
             centred: false,
-            background: LabelBackground::Plate,
+            background: LabelBackground::Transparent,
         });
     }
 }

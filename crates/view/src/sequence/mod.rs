@@ -1,7 +1,7 @@
 //! The sequence (space-time) diagram: one lane per server and client, with arrows for messages and
-//! markers for other events.
+//! labels for decisions, in the words of the cluster view.
 //!
-//! A [`ViewWindow`] selects the visible part of the run, and a [`Plot`] maps it to pixels. [`draw`]
+//! A [`viewport::ViewWindow`] selects the visible part of the run, and a [`Plot`] maps it to pixels. [`draw`]
 //! reads the run's event index and produces a [`DisplayList`], which can be painted on a canvas or
 //! written as SVG. If there is more than one event per pixel, it draws a histogram of activity
 //! instead of individual events.
@@ -9,7 +9,7 @@
 //! - `lanes`, `events`, `density`: the background, the detailed view and the zoomed-out view.
 //! - `viewport`, `coordinates`: zoom and pan, and the mapping to pixels.
 //! - `display_list`: the output.
-//! - `labels`, `placement`: text and legend, and the positions of labels.
+//! - `transcript`, `placement`: the words, and their positions and shapes.
 //! - `heartbeats`: the folding of heartbeats that change nothing.
 
 mod coordinates;
@@ -17,9 +17,9 @@ mod density;
 pub mod display_list;
 mod events;
 mod heartbeats;
-pub mod labels;
 mod lanes;
 mod placement;
+mod transcript;
 pub mod viewport;
 
 #[cfg(test)]
@@ -27,76 +27,11 @@ mod tests;
 
 pub use coordinates::{EventGeometry, Plot};
 use display_list::{DisplayList, Paint, ShapeStyle};
-use raftworks_scenario::{EventFlags, EventSummary, EventTag};
-use raftworks_sim::{MessageKind, Term};
-use viewport::ViewWindow;
+use raftworks_sim::{Term, Time};
+pub use transcript::Transcript;
 
 use crate::markup::term_colours;
 use crate::selection::hover::HoverTarget;
-
-/// All event categories.
-pub const EVENT_CATEGORIES: [EventCategory; 7] = [
-    EventCategory::Votes,
-    EventCategory::Entries,
-    EventCategory::Heartbeats,
-    EventCategory::Snapshots,
-    EventCategory::Reads,
-    EventCategory::Clients,
-    EventCategory::Disks,
-];
-
-/// A category of events that the user can hide.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[repr(u8)]
-pub enum EventCategory {
-    /// Election messages: `RequestVote`, `RequestPreVote`, their replies, and `TimeoutNow`.
-    Votes,
-    /// `AppendEntries` requests that carry entries, and their replies.
-    Entries,
-    /// Empty `AppendEntries` requests and their replies.
-    Heartbeats,
-    /// `InstallSnapshot` requests and their replies.
-    Snapshots,
-    /// `ReadIndex` requests and their replies.
-    Reads,
-    /// Client requests and responses.
-    Clients,
-    /// Completed disk writes, except those that advance the commit index.
-    Disks,
-}
-
-/// The user's choice of which lanes and events to show.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct DiagramFilter {
-    /// Indexes of the hidden lanes.
-    pub hidden_lanes: Vec<usize>,
-    /// Bit set of the hidden categories, indexed by [`EventCategory`].
-    pub hidden_categories: u8,
-    /// Whether to show only events that involve the selected lane.
-    pub selected_lane_only: bool,
-    /// Whether to draw an arrow for each idle heartbeat, rather than only count them.
-    pub unfolds_heartbeats: bool,
-}
-
-impl DiagramFilter {
-    /// Returns whether events in this category are shown.
-    pub fn shows(&self, category: EventCategory) -> bool {
-        self.hidden_categories & (1 << category as u8) == 0
-    }
-
-    /// Toggles the visibility of a category.
-    pub fn toggle(&mut self, category: EventCategory) {
-        self.hidden_categories ^= 1 << category as u8;
-    }
-
-    /// Toggles the visibility of a lane.
-    pub fn toggle_lane(&mut self, lane: usize) {
-        match self.hidden_lanes.iter().position(|&hidden| hidden == lane) {
-            Some(index) => drop(self.hidden_lanes.remove(index)),
-            None => self.hidden_lanes.push(lane),
-        }
-    }
-}
 
 /// The selected and hovered elements, which the diagram emphasizes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -113,47 +48,20 @@ pub struct Highlight {
     pub external_hover: Option<HoverTarget>,
 }
 
-/// Position of the playhead on both kinds of axis.
-#[derive(Clone, Copy, Debug)]
-pub struct DiagramPlayhead {
-    /// Number of events before the playhead.
-    pub moment: u64,
-    /// Simulated time, in microseconds.
-    pub time_us: u64,
-}
-
-/// A message that is still in flight after the last indexed event.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct InFlightArrow {
-    /// Index of the event that sent the message.
-    pub cause: u64,
-    /// The sender's lane.
-    pub from: usize,
-    /// The receiver's lane.
-    pub to: usize,
-    /// Fraction of the way travelled, from 0 to 1.
-    pub progress: f64,
-    /// Message type.
-    pub kind: MessageKind,
-    /// Whether the message carries log entries.
-    pub has_entries: bool,
-    /// The message's term, which determines its colour.
-    pub term: u64,
-}
-
-/// Renders the visible part of the run.
+/// Renders the visible part of the run, with the playhead at `now`.
 pub fn draw(
     plot: &Plot<'_>,
+    transcript: &mut Transcript,
     highlight: Highlight,
-    now: DiagramPlayhead,
-    in_flight: &[InFlightArrow],
+    now: Time,
 ) -> DisplayList {
     let mut list = DisplayList::new(plot.width, plot.height);
-    lanes::draw(&mut list, plot, highlight);
+    lanes::draw(&mut list, plot, highlight, now);
     if plot.is_dense() {
         density::draw(&mut list, plot);
     } else {
-        events::draw(&mut list, plot, highlight, now, in_flight);
+        let replay = transcript.cover(plot.run, plot.range_with_lookahead());
+        events::draw(&mut list, plot, replay, highlight, now);
     }
     draw_playhead(&mut list, plot, now);
     list.finish();
@@ -161,8 +69,8 @@ pub fn draw(
 }
 
 /// Draws the playhead and dims everything after it.
-fn draw_playhead(list: &mut DisplayList, plot: &Plot<'_>, now: DiagramPlayhead) {
-    let x = plot.playhead_x(now);
+fn draw_playhead(list: &mut DisplayList, plot: &Plot<'_>, now: Time) {
+    let x = plot.x_at(now);
     if x < plot.width {
         let left = x.max(0.0);
         let overlay = ShapeStyle::fill(7, Paint::Surface, 60);
@@ -183,39 +91,4 @@ fn draw_playhead(list: &mut DisplayList, plot: &Plot<'_>, now: DiagramPlayhead) 
 /// Returns the colour of a term.
 fn term_paint(term: u64) -> Paint {
     Paint::Term(term_colours::colour_index(Term(term)))
-}
-
-/// Returns the event's category, or `None` if it cannot be hidden. `heartbeat` is called for
-/// `AppendEntries` replies and reports whether the request was a heartbeat.
-fn category_of(summary: &EventSummary, heartbeat: impl FnOnce() -> bool) -> Option<EventCategory> {
-    let Some(message) = summary.message() else {
-        return (summary.tag == EventTag::Written && !summary.flags.intersects(EventFlags::COMMIT))
-            .then_some(EventCategory::Disks);
-    };
-    Some(match message {
-        MessageKind::RequestVote
-        | MessageKind::RequestVoteReply
-        | MessageKind::RequestPreVote
-        | MessageKind::RequestPreVoteReply
-        | MessageKind::TimeoutNow => EventCategory::Votes,
-        MessageKind::AppendEntries if summary.count() > 0 => EventCategory::Entries,
-        MessageKind::AppendEntries => EventCategory::Heartbeats,
-        MessageKind::AppendEntriesReply if heartbeat() => EventCategory::Heartbeats,
-        MessageKind::AppendEntriesReply => EventCategory::Entries,
-        MessageKind::InstallSnapshot | MessageKind::InstallSnapshotReply => {
-            EventCategory::Snapshots
-        }
-        MessageKind::ReadIndex | MessageKind::ReadIndexReply => EventCategory::Reads,
-        MessageKind::Request | MessageKind::Response => EventCategory::Clients,
-        MessageKind::Other => return None,
-    })
-}
-
-/// Returns the end of the run in the window's unit: events or microseconds.
-pub fn axis_end(window: &ViewWindow, frontier: u64, frontier_us: u64) -> f64 {
-    if window.compact {
-        frontier as f64
-    } else {
-        frontier_us as f64
-    }
 }

@@ -1,7 +1,9 @@
 //! Places the labels of the sequence diagram so that none overlaps another.
 
 use super::Plot;
-use super::display_list::{DisplayList, LabelBackground, Paint, TextLabel};
+use super::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
+use crate::describe::Tone;
+use crate::markup::svg::text_width;
 
 /// Distance that an arrow's label keeps from the lanes and their markers, in pixels.
 const LANE_CLEARANCE: f64 = 15.0;
@@ -9,56 +11,117 @@ const LANE_CLEARANCE: f64 = 15.0;
 const STEP: f64 = 7.0;
 /// Minimum gap between two labels, in pixels.
 const GAP: f64 = 2.0;
+/// Font size of a label, in pixels.
+const FONT_SIZE: f64 = 11.0;
+/// Height of a label's badge, in pixels.
+const HEIGHT: f64 = 16.0;
+/// Stacking level of the badges, which is above the playhead.
+const LEVEL: u8 = 9;
+
+/// The shape behind a label, as in the cluster view.
+#[derive(Clone, Copy)]
+pub(super) enum Badge {
+    Filled(Paint),
+    Hollow(Paint),
+    Refusal,
+    /// Grey text without an outline.
+    Note,
+}
+
+impl Badge {
+    pub(super) fn of(tone: Tone, paint: Paint) -> Badge {
+        match tone {
+            Tone::Request => Badge::Filled(paint),
+            Tone::Agreement => Badge::Hollow(paint),
+            Tone::Refusal => Badge::Refusal,
+        }
+    }
+
+    /// Draws the badge, and returns the colour for its text.
+    fn draw(self, list: &mut DisplayList, rect: [f64; 4]) -> Paint {
+        match self {
+            Badge::Filled(paint) => {
+                draw_pill(list, ShapeStyle::fill(LEVEL, paint, 100), rect, 0.0);
+                Paint::Surface
+            }
+            Badge::Hollow(paint) => {
+                draw_pill(list, ShapeStyle::fill(LEVEL, paint, 100), rect, 0.0);
+                draw_pill(
+                    list,
+                    ShapeStyle::fill(LEVEL + 1, Paint::Surface, 100),
+                    rect,
+                    1.2,
+                );
+                paint
+            }
+            Badge::Refusal => {
+                list.rect(ShapeStyle::fill(LEVEL, Paint::Ink, 100), rect);
+                Paint::Surface
+            }
+            Badge::Note => {
+                list.rect(ShapeStyle::fill(LEVEL, Paint::Surface, 90), rect);
+                Paint::Muted
+            }
+        }
+    }
+}
+
+fn draw_pill(
+    list: &mut DisplayList,
+    style: ShapeStyle,
+    [x, y, width, height]: [f64; 4],
+    inset: f64,
+) {
+    let radius = height / 2.0;
+    list.rect(
+        style,
+        [x + radius, y + inset, width - height, height - 2.0 * inset],
+    );
+    list.dot(style, x + radius, y + radius, radius - inset);
+    list.dot(style, x + width - radius, y + radius, radius - inset);
+}
 
 /// The rectangles that labels occupy so far.
+#[derive(Default)]
 pub(super) struct LabelPlacer {
     taken: Vec<[f64; 4]>,
 }
 
 impl LabelPlacer {
-    /// Starts with the labels that are already in `list`.
-    pub(super) fn new(list: &DisplayList) -> LabelPlacer {
-        LabelPlacer {
-            taken: list
-                .labels
-                .iter()
-                .filter_map(TextLabel::plate_rect)
-                .collect(),
-        }
-    }
-
-    /// Centres `text` on the first of `positions` that is free, and returns whether there was one.
+    /// Centres `text` on the first of `positions` that is free, and returns that position.
     pub(super) fn place(
         &mut self,
         list: &mut DisplayList,
         text: &str,
-        paint: Paint,
+        badge: Badge,
         positions: &[(f64, f64)],
-    ) -> bool {
-        let mut label = TextLabel {
-            x: 0.0,
-            y: 0.0,
-            text: text.to_owned(),
-            paint,
-            centred: true,
-            background: LabelBackground::Plate,
-        };
-        let Some([left, top, width, height]) = label.plate_rect().filter(|_| !text.is_empty())
-        else {
-            return false;
-        };
-        let in_view = 0.0..=list.width;
-        for &(x, y) in positions.iter().filter(|(x, _)| in_view.contains(x)) {
-            (label.x, label.y) = (x.min(list.width - width / 2.0).max(width / 2.0), y + 4.0);
-            let rect = [label.x + left, label.y + top, width, height];
-            if !self.taken.iter().any(|other| overlap(rect, *other)) {
-                self.taken.push(rect);
-                list.labels.push(label);
-                return true;
+    ) -> Option<(f64, f64)> {
+        let width = badge_width(text);
+        for &(x, y) in positions {
+            let left = (x - width / 2.0).min(list.width - width).max(0.0);
+            let rect = [left, y - HEIGHT / 2.0, width, HEIGHT];
+            let is_in_view = (0.0..=list.width).contains(&x) && y + HEIGHT / 2.0 <= list.height;
+            if !is_in_view || self.taken.iter().any(|other| overlap(rect, *other)) {
+                continue;
             }
+            self.taken.push(rect);
+            let paint = badge.draw(list, rect);
+            list.labels.push(TextLabel {
+                x: left + width / 2.0,
+                y: y + 4.0,
+                text: text.to_owned(),
+                paint,
+                centred: true,
+                background: LabelBackground::Transparent,
+            });
+            return Some((x, y));
         }
-        false
+        None
     }
+}
+
+pub(super) fn badge_width(text: &str) -> f64 {
+    (text_width(text, FONT_SIZE) + 10.0).max(HEIGHT)
 }
 
 /// Returns whether two rectangles, each given as `[left, top, width, height]`, are too close.

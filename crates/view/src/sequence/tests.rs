@@ -1,40 +1,35 @@
 //! Tests that the sequence diagram matches the run it is drawn from.
 
 use raftworks_scenario::{EventTag, Run};
-use raftworks_sim::{EventKind, MessageKind, Time};
+use raftworks_sim::{Action, EventKind, Selector, Time};
 
-use super::display_list::{DiagramShape, DisplayList, LabelBackground, PAINTS, Paint};
+use super::display_list::{DiagramShape, DisplayList, PAINTS, Paint};
+use super::placement::{badge_width, overlap};
 use super::viewport::ViewWindow;
-use super::{
-    DiagramFilter, DiagramPlayhead, EventCategory, EventGeometry, Highlight, InFlightArrow, Plot,
-    draw,
-};
+use super::{EventGeometry, Highlight, Plot, Transcript, draw};
 use crate::run_of;
 
 const FAULTS: &str = "servers 3\nclient pause 20ms\nat 400ms crash leader\n\
                       at 900ms restart down\nat 1200ms partition 1 | rest\nat 1500ms heal\n";
 const SIZE: (f64, f64, f64) = (700.0, 420.0, 22.0);
-/// Three servers, the user's client and one simulated client.
-const LANES: usize = 5;
 
-fn playhead_of(run: &Run) -> DiagramPlayhead {
-    DiagramPlayhead {
-        moment: run.moment(),
-        time_us: run.world().now().0,
+fn plot(run: &Run, window: ViewWindow) -> Plot<'_> {
+    Plot::new(run, window, SIZE).unwrap()
+}
+
+fn render(plot: &Plot<'_>) -> DisplayList {
+    render_with(plot, &mut Transcript::default(), Highlight::default())
+}
+
+fn render_with(plot: &Plot<'_>, transcript: &mut Transcript, highlight: Highlight) -> DisplayList {
+    draw(plot, transcript, highlight, plot.run.world().now())
+}
+
+fn window_from(from: f64) -> ViewWindow {
+    ViewWindow {
+        from,
+        ..ViewWindow::default()
     }
-}
-
-fn plot<'a>(run: &'a Run, window: ViewWindow, filter: &'a DiagramFilter) -> Plot<'a> {
-    Plot::new(run.event_index().unwrap(), window, filter, LANES, SIZE)
-}
-
-fn render(
-    run: &Run,
-    window: ViewWindow,
-    filter: &DiagramFilter,
-    highlight: Highlight,
-) -> DisplayList {
-    draw(&plot(run, window, filter), highlight, playhead_of(run), &[])
 }
 
 fn window_around(time_us: f64) -> ViewWindow {
@@ -45,11 +40,9 @@ fn window_around(time_us: f64) -> ViewWindow {
     }
 }
 
-fn unfolded() -> DiagramFilter {
-    DiagramFilter {
-        unfolds_heartbeats: true,
-        ..DiagramFilter::default()
-    }
+fn unfolded(mut plot: Plot<'_>) -> Plot<'_> {
+    plot.unfolds_heartbeats = true;
+    plot
 }
 
 fn texts(list: &DisplayList) -> Vec<&str> {
@@ -64,8 +57,7 @@ fn count(list: &DisplayList, wanted: impl Fn(&DiagramShape) -> bool) -> usize {
 #[test]
 fn messages_are_arrows_from_sender_to_receiver() {
     let run = run_of(FAULTS, 2_000_000);
-    let (window, filter) = (window_around(300_000.0), unfolded());
-    let plot = plot(&run, window, &filter);
+    let plot = unfolded(plot(&run, window_around(300_000.0)));
     let (first, end) = plot.range();
     assert!(end - first > 10 && !plot.is_dense());
     let mut arrows = 0;
@@ -75,7 +67,7 @@ fn messages_are_arrows_from_sender_to_receiver() {
         let EventKind::Delivered { .. } = event.kind else {
             continue;
         };
-        let Some(EventGeometry::Arrow { from, to }) = plot.geometry(number, summary) else {
+        let Some(EventGeometry::Arrow { from, to }) = plot.geometry(summary) else {
             panic!("event {number} is a message");
         };
         arrows += 1;
@@ -92,24 +84,18 @@ fn messages_are_arrows_from_sender_to_receiver() {
         assert!(near.message().is_some());
     }
     assert!(arrows > 5);
-    let list = render(&run, window, &filter, Highlight::default());
+    let list = render(&plot);
     let lines = count(
         &list,
         |shape| matches!(shape, DiagramShape::Line([_, a, _, b]) if (a - b).abs() > 30.0),
     );
     assert!(lines >= arrows, "{lines} lines for {arrows} arrows");
-    assert!(
-        list.labels
-            .iter()
-            .any(|label| label.background == LabelBackground::Plate)
-    );
 }
 
 #[test]
 fn lost_message_stops_short_and_missed_message_ends_at_lane() {
     let run = run_of(FAULTS, 2_000_000);
-    let filter = DiagramFilter::default();
-    let plot = plot(&run, window_around(1_300_000.0), &filter);
+    let plot = plot(&run, window_around(1_300_000.0));
     let summaries = plot.event_index.summaries();
     let ends_at_lane = |tag: EventTag| {
         let found = summaries
@@ -117,7 +103,7 @@ fn lost_message_stops_short_and_missed_message_ends_at_lane() {
             .position(|b| b.tag == tag && b.lane().is_some())
             .unwrap();
         let summary = summaries.get(found).unwrap();
-        let Some(EventGeometry::Arrow { to, .. }) = plot.geometry(found as u64, summary) else {
+        let Some(EventGeometry::Arrow { to, .. }) = plot.geometry(summary) else {
             panic!("a message");
         };
         (to.1 - plot.y_of(summary.lane().unwrap()).unwrap()).abs() < 1e-9
@@ -130,12 +116,11 @@ fn lost_message_stops_short_and_missed_message_ends_at_lane() {
 fn lost_message_ends_beside_its_receiver_and_on_no_lane() {
     let text = "servers 5\nat 1ms timeout 3\nat 1s partition 2 3 | rest\n";
     let run = run_of(text, 1_100_000);
-    let filter = DiagramFilter::default();
-    let plot = plot(&run, window_around(1_050_000.0), &filter);
+    let plot = plot(&run, window_around(1_050_000.0));
     let mut receivers = std::collections::BTreeSet::new();
-    for (number, summary) in (0..).zip(plot.event_index.summaries().iter()) {
+    for summary in plot.event_index.summaries().iter() {
         let (EventTag::Lost, Some(EventGeometry::Arrow { to, .. })) =
-            (summary.tag, plot.geometry(number, summary))
+            (summary.tag, plot.geometry(summary))
         else {
             continue;
         };
@@ -149,54 +134,6 @@ fn lost_message_ends_beside_its_receiver_and_on_no_lane() {
 }
 
 #[test]
-fn filter_hides_lanes_and_categories() {
-    let run = run_of(FAULTS, 2_000_000);
-    let all = DiagramFilter::default();
-    let mut some = DiagramFilter::default();
-    some.toggle_lane(2);
-    some.toggle(EventCategory::Heartbeats);
-    let plot = plot(&run, window_around(300_000.0), &some);
-    assert_eq!(
-        plot.lanes().map(|(lane, _)| lane).collect::<Vec<_>>(),
-        [0, 1, 3, 4]
-    );
-    let (first, end) = plot.range();
-    for number in first..end {
-        let summary = plot.event_index.summaries().get(number as usize).unwrap();
-        let heartbeat =
-            summary.message() == Some(MessageKind::AppendEntries) && summary.count() == 0;
-        assert!(!(heartbeat && plot.shows(summary)));
-        if summary.lane() == Some(2) {
-            assert_eq!(plot.geometry(number, summary), None);
-        }
-    }
-    let fewer = render(&run, window_around(300_000.0), &some, Highlight::default());
-    let whole = render(&run, window_around(300_000.0), &all, Highlight::default());
-    assert!(fewer.shape_count() < whole.shape_count());
-    some.toggle(EventCategory::Heartbeats);
-    some.toggle_lane(2);
-    assert_eq!(some, all);
-    some.selected_lane_only = true;
-    let mut plot = super::Plot::new(
-        run.event_index().unwrap(),
-        window_around(300_000.0),
-        &some,
-        LANES,
-        SIZE,
-    );
-    plot.selected_lane = Some(1);
-    let shown = plot
-        .event_index
-        .summaries()
-        .iter()
-        .filter(|summary| plot.shows(summary));
-    let is_unrelated = |summary: &&raftworks_scenario::EventSummary| {
-        summary.lane().is_some() && summary.lane() != Some(1) && summary.sender_lane() != Some(1)
-    };
-    assert_eq!(shown.filter(is_unrelated).count(), 0);
-}
-
-#[test]
 fn shape_count_of_dense_plot_is_bounded_by_width() {
     let mut run = run_of(
         "servers 5\nclient pause 0ms\nclient pause 0ms\nloss 1%\n",
@@ -205,10 +142,9 @@ fn shape_count_of_dense_plot_is_bounded_by_width() {
     run.seek(100_000);
     let mut window = ViewWindow::default();
     window.fit(run.frontier_time().0 as f64);
-    let filter = DiagramFilter::default();
-    let plot = Plot::new(run.event_index().unwrap(), window, &filter, 8, SIZE);
+    let plot = Plot::new(&run, window, SIZE).unwrap();
     assert!(plot.is_dense());
-    let list = draw(&plot, Highlight::default(), playhead_of(&run), &[]);
+    let list = render(&plot);
     let columns = SIZE.0 / 2.0;
     assert!(
         list.shape_count() < (columns as usize) * 8 + 2_000,
@@ -220,15 +156,10 @@ fn shape_count_of_dense_plot_is_bounded_by_width() {
         |shape| matches!(shape, DiagramShape::Rect([_, _, w, _]) if (w - 2.0).abs() < 1e-9),
     );
     assert!(busy > 500, "{busy} columns");
-    // After switching to the compact axis, zooming in on the end shows individual arrows again.
-    window.set_compact(
-        true,
-        run.moment(),
-        run.world().now().0,
-        run.event_index().unwrap(),
-    );
-    window.zoom(1e-9, run.moment() as f64, run.moment() as f64);
-    let plot = Plot::new(run.event_index().unwrap(), window, &filter, 8, SIZE);
+    // Zooming in on the end shows individual arrows again.
+    let end = run.frontier_time().0 as f64;
+    window.zoom(1e-9, end, end);
+    let plot = Plot::new(&run, window, SIZE).unwrap();
     assert!(!plot.is_dense());
 }
 
@@ -237,131 +168,115 @@ fn future_is_dimmed_and_in_flight_messages_are_drawn() {
     let mut run = run_of(FAULTS, 2_000_000);
     run.seek_time(Time(300_000));
     let window = window_around(300_000.0);
-    let rewound = render(
-        &run,
-        window,
-        &DiagramFilter::default(),
-        Highlight::default(),
-    );
+    let rewound = render(&plot(&run, window));
     let overlay = rewound.batches().iter().find(|(style, _)| style.level == 7);
     let (_, overlay) = overlay.expect("an overlay");
-    let playhead_x = plot(&run, window, &DiagramFilter::default()).playhead_x(playhead_of(&run));
+    let playhead_x = plot(&run, window).x_at(run.world().now());
     assert!(matches!(overlay[0], DiagramShape::Rect([x, ..]) if (x - playhead_x).abs() < 1e-6));
-    let mut fresh = run_of(FAULTS, 0);
-    while fresh.world().in_flight_messages().next().is_none() {
-        fresh.step_forward();
-    }
-    let message = fresh.world().in_flight_messages().next().unwrap();
-    let in_flight = [InFlightArrow {
-        cause: message.sent_in,
-        from: 0,
-        to: 1,
-        progress: 0.5,
-        kind: message.id.kind,
-        has_entries: false,
-        term: 1,
-    }];
-    let window = window_around(fresh.world().now().0 as f64);
-    let filter = DiagramFilter::default();
-    let plot = plot(&fresh, window, &filter);
-    let with = draw(&plot, Highlight::default(), playhead_of(&fresh), &in_flight);
-    let without = draw(&plot, Highlight::default(), playhead_of(&fresh), &[]);
-    assert_eq!(with.shape_count(), without.shape_count() + 2);
+
+    let fresh = run_of("servers 3\nlatency 10ms\nat 20ms timeout 1\n", 28_000);
+    let plot = plot(&fresh, window_around(20_000.0));
+    let list = draw(
+        &plot,
+        &mut Transcript::default(),
+        Highlight::default(),
+        Time(28_000),
+    );
+    assert!(texts(&list).contains(&"vote?"));
 }
 
 #[test]
-fn selection_is_highlighted_and_svg_export_is_complete() {
+fn selection_is_highlighted_and_svg_is_complete() {
     let run = run_of(FAULTS, 2_000_000);
+    let plot = plot(&run, window_around(300_000.0));
     let highlight = Highlight {
         lane: Some(0),
         link: Some((0, 1)),
         ..Highlight::default()
     };
-    let accents = |highlight: Highlight| {
-        let list = render(
-            &run,
-            window_around(300_000.0),
-            &DiagramFilter::default(),
-            highlight,
-        );
+    let list = render_with(&plot, &mut Transcript::default(), highlight);
+    let has_accent = |list: &DisplayList| {
         list.batches()
             .iter()
-            .filter(|(style, _)| style.paint == Paint::Accent)
-            .count()
+            .any(|(style, _)| style.paint == Paint::Accent)
     };
-    assert!(accents(highlight) > 0);
-    assert_eq!(accents(Highlight::default()), 0);
-    let colours: Vec<String> = PAINTS
-        .iter()
-        .map(|name| format!("#{}", name.len()))
-        .collect();
-    let mut list = render(
-        &run,
-        window_around(300_000.0),
-        &DiagramFilter::default(),
-        highlight,
-    );
-    list.margin = 64.0;
-    let svg = list.to_svg(&colours);
-    assert!(svg.starts_with("<svg xmlns=") && svg.ends_with("</svg>\n"));
+    assert!(has_accent(&list) && !has_accent(&render(&plot)));
+
+    let svg = list.to_svg_fragment(&PAINTS.map(|name| format!("#{}", name.len())));
     assert_eq!(svg.matches("<text").count(), list.labels.len());
-    let plates = list
-        .labels
-        .iter()
-        .filter(|label| label.plate_rect().is_some());
-    assert_eq!(svg.matches("<rect").count(), 1 + plates.count());
     assert_eq!(svg.matches("<path").count(), list.batches().len());
-    assert!(svg.contains("width=\"764\"") && !svg.contains("NaN") && !svg.contains("--"));
+    assert!(!svg.contains("NaN") && !svg.contains("--"));
 }
 
 #[test]
-fn messages_are_labelled_with_their_names() {
+fn messages_and_decisions_have_the_words_of_the_cluster_view() {
     let run = run_of(
-        "servers 3\nat 10ms timeout 1\nat 200ms write x=1 to 1\n",
-        400_000,
+        "servers 3\nlog 3: 1\nlog 1: term 1\nat 30ms timeout 1\nat 150ms write x=1 to 1\n",
+        220_000,
     );
-    let list = render(
-        &run,
-        ViewWindow::default(),
-        &DiagramFilter::default(),
-        Highlight::default(),
-    );
+    let window = ViewWindow {
+        span: 220_000.0,
+        ..ViewWindow::default()
+    };
+    let list = render(&plot(&run, window));
     let texts = texts(&list);
-    for (label, expected) in [
-        ("RequestVote", 1),
-        ("vote granted", 2),
-        ("AppendEntries 2", 1),
-        ("ack 1", 2),
+    for label in [
+        "vote?",
+        "yes",
+        "no: log is behind",
+        "refuses: S1’s log is behind",
+        "wins with 2 of 3 votes",
+        "commits: majority has x=1",
+        "x=1 succeeded",
     ] {
         let count = texts.iter().filter(|text| **text == label).count();
-        assert_eq!(count, expected, "{label} in {texts:?}");
+        assert_eq!(count, 1, "{label} in {texts:?}");
     }
+}
+
+#[test]
+fn reused_transcript_follows_pans_and_a_rewritten_run() {
+    let mut run = run_of(FAULTS, 20_000_000);
+    let mut transcript = Transcript::default();
+    let mut check = |run: &Run, from| {
+        let plot = plot(run, window_from(from));
+        assert!(
+            render_with(&plot, &mut transcript, Highlight::default()) == render(&plot),
+            "{from}"
+        );
+    };
+    for from in [0.0, 3e5, 6e6, 12e6, 19e6, 3e5] {
+        check(&run, from);
+    }
+    run.seek_time(Time(350_000));
+    run.act(Time(350_000), Action::Crash(Selector::Follower));
+    run.seek_time(Time(2_000_000));
+    check(&run, 3e5);
 }
 
 #[test]
 fn labels_never_overlap() {
     let run = run_of(FAULTS, 2_000_000);
-    for (from, filter) in
-        (0..16).flat_map(|step| [(step, unfolded()), (step, DiagramFilter::default())])
-    {
-        let window = ViewWindow {
-            from: f64::from(from) * 100_000.0,
-            ..ViewWindow::default()
-        };
-        let list = render(&run, window, &filter, Highlight::default());
-        let plates: Vec<_> = list
+    for step in 0..16 {
+        let list = render(&unfolded(plot(
+            &run,
+            window_from(f64::from(step) * 100_000.0),
+        )));
+        let mut badges = Vec::new();
+        for label in list
             .labels
             .iter()
-            .filter_map(super::display_list::TextLabel::plate_rect)
-            .collect();
-        assert!(plates.len() > 3, "{:?}", texts(&list));
-        for (index, plate) in plates.iter().enumerate() {
-            let overlaps = |other: &[f64; 4]| super::placement::overlap(*plate, *other);
+            .filter(|label| label.centred && label.y > SIZE.2)
+        {
+            let width = badge_width(&label.text);
+            let badge = [label.x - width / 2.0, label.y, width, 15.0];
             assert!(
-                !plates[..index].iter().any(overlaps),
-                "{plate:?} in {window:?}"
+                !badges.iter().any(|other| overlap(badge, *other)),
+                "{label:?}"
             );
+            badges.push(badge);
         }
+        assert!(badges.len() > 3, "{:?}", texts(&list));
     }
 }
 
@@ -371,19 +286,10 @@ fn idle_heartbeats_are_folded_but_lost_ones_are_not() {
         "servers 3\nat 10ms timeout 1\nat 1s cut 1 -> 3\n",
         1_100_000,
     );
-    let draw = |from, filter| {
-        let window = ViewWindow {
-            from,
-            ..ViewWindow::default()
-        };
-        render(&run, window, &filter, Highlight::default())
-    };
     let arrow_heads =
         |list: &DisplayList| count(list, |shape| matches!(shape, DiagramShape::Poly(_)));
-    let (folded, all) = (
-        draw(500_000.0, DiagramFilter::default()),
-        draw(500_000.0, unfolded()),
-    );
+    let folded = render(&plot(&run, window_from(500_000.0)));
+    let all = render(&unfolded(plot(&run, window_from(500_000.0))));
     assert_eq!(arrow_heads(&folded), 0);
     // 400 ms hold eight heartbeats to each of two followers.
     assert!(
@@ -392,5 +298,5 @@ fn idle_heartbeats_are_folded_but_lost_ones_are_not() {
         texts(&folded)
     );
     assert!(arrow_heads(&all) >= 32 && !texts(&all).contains(&"16 heartbeats"));
-    assert!(texts(&draw(900_000.0, DiagramFilter::default())).contains(&"heartbeat"));
+    assert!(texts(&render(&plot(&run, window_from(900_000.0)))).contains(&"heartbeat"));
 }

@@ -1,27 +1,18 @@
 //! Zoom and pan state of the sequence diagram.
 //!
-//! The horizontal axis normally measures microseconds. In compact mode it counts events instead,
-//! which collapses idle periods. All positions here, including `end` (the end of the run), are in
-//! the current unit.
-
-use raftworks_scenario::EventIndex;
-use raftworks_sim::Time;
+//! All positions here, including `end` (the end of the run), are in microseconds.
 
 /// Minimum span of the time axis, in microseconds.
 const MIN_SPAN_US: f64 = 500.0;
-/// Minimum span of the compact axis, in events.
-const MIN_SPAN_EVENTS: f64 = 8.0;
 /// Initial span, in microseconds. It fits a few elections or several heartbeats.
 const INITIAL_SPAN_US: f64 = 400_000.0;
 
 /// Maximum span as a multiple of the run's length. The excess leaves space after the playhead.
 const MAX_SPAN_FACTOR: f64 = 1.15;
 
-/// The visible range of a run, in microseconds or events.
+/// The visible range of a run, in microseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ViewWindow {
-    /// Whether the axis counts events instead of microseconds.
-    pub compact: bool,
     /// Position of the left edge.
     pub from: f64,
     /// Length of the visible range.
@@ -33,7 +24,6 @@ pub struct ViewWindow {
 impl Default for ViewWindow {
     fn default() -> ViewWindow {
         ViewWindow {
-            compact: false,
             from: 0.0,
             span: INITIAL_SPAN_US,
             follows_playhead: true,
@@ -45,14 +35,8 @@ impl ViewWindow {
     /// Scales the span by `factor` while keeping the position `around` fixed on screen. A factor
     /// below 1 zooms in.
     pub fn zoom(&mut self, factor: f64, around: f64, end: f64) {
-        let min_span = if self.compact {
-            MIN_SPAN_EVENTS
-        } else {
-            MIN_SPAN_US
-        };
-        let max_span =
-            (end * MAX_SPAN_FACTOR).max(if self.compact { 60.0 } else { INITIAL_SPAN_US });
-        let span = (self.span * factor).clamp(min_span, max_span);
+        let max_span = (end * MAX_SPAN_FACTOR).max(INITIAL_SPAN_US);
+        let span = (self.span * factor).clamp(MIN_SPAN_US, max_span);
         self.from = around - (around - self.from) * span / self.span;
         self.span = span;
         self.clamp_to_run(end);
@@ -82,35 +66,6 @@ impl ViewWindow {
         }
     }
 
-    /// Switches between the event axis and the time axis, keeping a similar range around the
-    /// playhead.
-    pub fn set_compact(&mut self, compact: bool, moment: u64, time_us: u64, index: &EventIndex) {
-        if compact == self.compact {
-            return;
-        }
-        let after = |us: f64| index.moment_at(Time(us.max(0.0) as u64)) as f64;
-        let span = if compact {
-            (after(self.from + self.span) - after(self.from)).max(40.0)
-        } else {
-            let time = |number: f64| {
-                let summary = index.summaries().get(number.max(0.0) as usize);
-                summary
-                    .or(index.summaries().last())
-                    .map_or(0.0, |summary| summary.time.0 as f64)
-            };
-            (time(self.from + self.span) - time(self.from)).max(INITIAL_SPAN_US / 4.0)
-        };
-        self.compact = compact;
-        let position = if compact {
-            moment as f64
-        } else {
-            time_us as f64
-        };
-        self.span = span;
-        self.from = (position - span * 0.7).max(0.0);
-        self.follows_playhead = true;
-    }
-
     fn clamp_to_run(&mut self, end: f64) {
         let max_from = (end - self.span * 0.2).max(0.0);
         self.from = self.from.clamp(0.0, max_from);
@@ -134,7 +89,6 @@ pub fn axis_step(span: f64, max_ticks: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run_of;
 
     #[test]
     fn zoom_keeps_anchor_fixed_and_stays_within_run() {
@@ -175,21 +129,6 @@ mod tests {
         );
         window.reveal(0.0);
         assert!(window.from.abs() < 1e-6);
-    }
-
-    #[test]
-    fn switching_axis_keeps_a_similar_range() {
-        let run = run_of("servers 3\nclient pause 5ms\n", 2_000_000);
-        let index = run.event_index().unwrap();
-        let (moment, time) = (run.moment(), run.world().now().0);
-        let mut window = ViewWindow::default();
-        window.reveal(time as f64);
-        let before = window;
-        window.set_compact(true, moment, time, index);
-        assert!(window.from < moment as f64 && moment as f64 <= window.from + window.span);
-        window.set_compact(false, moment, time, index);
-        assert!(window.from < time as f64 && window.span > before.span * 0.5);
-        assert!(window.span < before.span * 2.0);
     }
 
     #[test]

@@ -221,29 +221,16 @@ fn show_sequence(browser: &Browser<'_>) -> TestResult {
 
 fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     show_sequence(browser)?;
-    for action in [
-        "unfold-heartbeats",
-        "zoom-in",
-        "zoom-out",
-        "zoom-all",
-        "by-event",
-        "by-time",
-    ] {
+    for action in ["unfold-heartbeats", "zoom-in", "zoom-out", "zoom-all"] {
         check_redraws(browser, action, || {
             browser.click(&format!("[data-action={action}]"))
         })?;
     }
     let (x, y) = browser.center_of(CANVAS)?;
     let event = browser.state()?["event"].clone();
-    let is_following = "document.querySelector('[data-action=follow]').ariaPressed === 'true'";
-    browser.wait("Follow to be pressed", &format!("return {is_following}"))?;
     check_redraws(browser, "dragging redraws the diagram", || {
         browser.drag(&[(x, y), (x + 90.0, y)])
     })?;
-    browser.wait(
-        "Follow to be released",
-        &format!("return !({is_following})"),
-    )?;
     check_eq(
         "the current event after a drag",
         &browser.state()?["event"],
@@ -278,13 +265,7 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // The selection is shared with the other views.
     browser.click("[data-lane='1']")?;
     browser.click("[data-tab=values]")?;
-    wait_for_text(browser, "[data-part=about]", "S2")?;
-    browser.run("window.saved = []; const make = URL.createObjectURL; URL.createObjectURL = blob => { window.saved.push(blob); return make.call(URL, blob); }")?;
-    browser.click("[data-action=save-svg]")?;
-    browser.wait("the export", "return window.saved.length > 0")?;
-    let text = browser.run("return window.saved[0].text()")?;
-    let is_svg = text.as_str().is_some_and(|text| text.starts_with("<svg"));
-    check("the export is an SVG", is_svg)
+    wait_for_text(browser, "[data-part=about]", "S2")
 }
 
 fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {

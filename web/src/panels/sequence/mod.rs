@@ -3,7 +3,6 @@
 //! Its canvas is repainted from the player's frame callback, outside the virtual DOM.
 
 mod surface;
-mod toolbar;
 
 use std::rc::Rc;
 
@@ -11,15 +10,13 @@ use raftworks_scenario::Run;
 use raftworks_sim::EventKind;
 use raftworks_view::selection::Selection;
 use raftworks_view::selection::hover::{HoverTarget, lane_of_address};
-use raftworks_view::sequence::EventCategory;
-use raftworks_view::{describe, sequence, t};
+use raftworks_view::{describe, i18n, t};
 use surface::{DiagramSurface, highlight_for};
 use web_sys::{Element, HtmlCanvasElement, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
-use super::canvas::{Drag, RedrawSubscriptions};
-use crate::components::hover;
-use crate::platform;
+use super::canvas::{Drag, RedrawSubscriptions, ZOOM_STEP};
+use crate::components::{button, hover};
 use crate::player::Player;
 
 /// Hit-test radius for a mouse, in CSS pixels.
@@ -42,20 +39,8 @@ pub(crate) enum DiagramMsg {
     Zoom(f64),
     /// Zooms around the pointer, or pans, in response to the mouse wheel.
     Wheel(WheelEvent),
-    /// Pans by this fraction of the visible range.
-    Pan(f64),
     /// Zooms to fit the whole run.
     Fit,
-    /// Toggles following the playhead.
-    ToggleFollow,
-    /// Sets the axis to event indexes (`true`) or time (`false`).
-    Compact(bool),
-    /// Toggles the visibility of an event category.
-    ToggleCategory(EventCategory),
-    /// Toggles the visibility of a lane.
-    ToggleLane(usize),
-    /// Toggles showing only the events that involve the selected server.
-    ToggleSelectedOnly,
     /// Folds or unfolds the idle heartbeats.
     ToggleHeartbeats,
     PointerDown(PointerEvent),
@@ -63,8 +48,6 @@ pub(crate) enum DiagramMsg {
     PointerUp(PointerEvent),
     /// The pointer left the diagram, or the browser canceled its gesture.
     PointerLeave,
-    /// Exports the visible range as SVG.
-    SaveSvg,
     /// The run has changed, and with it possibly the number of lanes.
     RunChanged,
 }
@@ -74,7 +57,7 @@ pub(crate) struct SequenceDiagram {
     surface: Rc<DiagramSurface>,
     drag: Option<Drag>,
     lanes: (usize, usize),
-    hovered: Option<(u64, String)>,
+    hovered: Option<String>,
     subscriptions: RedrawSubscriptions,
 }
 
@@ -128,19 +111,10 @@ impl Component for SequenceDiagram {
                 player.with(|run, playhead| surface.zoom(factor, None, run, playhead));
             }
             DiagramMsg::Wheel(event) => render = self.on_wheel(ctx, &event),
-            DiagramMsg::Pan(fraction) => player.with(|run, _| surface.pan(fraction, run)),
             DiagramMsg::Fit => player.with(|run, _| surface.fit(run)),
-            DiagramMsg::ToggleFollow => surface.toggle_follow(),
-            DiagramMsg::Compact(compact) => {
-                player.with(|run, playhead| surface.set_compact(compact, run, playhead));
-            }
-            DiagramMsg::ToggleCategory(kind) => surface.filter.borrow_mut().toggle(kind),
-            DiagramMsg::ToggleLane(lane) => surface.filter.borrow_mut().toggle_lane(lane),
-            DiagramMsg::ToggleSelectedOnly => {
-                let mut filter = surface.filter.borrow_mut();
-                filter.selected_lane_only = !filter.selected_lane_only;
-            }
-            DiagramMsg::ToggleHeartbeats => surface.filter.borrow_mut().unfolds_heartbeats ^= true,
+            DiagramMsg::ToggleHeartbeats => surface
+                .unfolds_heartbeats
+                .set(!surface.unfolds_heartbeats.get()),
             DiagramMsg::PointerDown(event) => render = self.on_pointer_down(&event),
             DiagramMsg::PointerMove(event) => render = self.on_pointer_move(ctx, &event),
             DiagramMsg::PointerUp(event) => render = self.on_pointer_up(ctx, &event),
@@ -149,10 +123,6 @@ impl Component for SequenceDiagram {
                 self.surface.hover.set(None);
                 hover::set_hovered(None);
                 render = self.hovered.take().is_some();
-            }
-            DiagramMsg::SaveSvg => {
-                let svg = player.with(|run, playhead| surface.svg(run, playhead.time_us));
-                platform::save_text("raftworks.svg", "image/svg+xml", &svg);
             }
             DiagramMsg::RunChanged => {
                 let lanes = player.with(|run, _| lane_counts(run));
@@ -167,21 +137,14 @@ impl Component for SequenceDiagram {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let (servers, clients) = self.lanes;
-        let hint = self
-            .hovered
-            .as_ref()
-            .map_or(t!("sequence-hint"), |(_, text)| text);
+        let hint = self.hovered.as_deref().unwrap_or(t!("sequence-hint"));
         let events = ctx.props().player.with(|run, _| run.frontier());
         html! {
             <section class="diagram" data-part="diagram" aria-label={t!("sequence-name")}>
-                { toolbar::toolbar(self, link) }
+                { self.toolbar(ctx) }
                 <div class="diagram-body">
                     <div class="lane-names">
-                        {
-                            for (0..servers + clients)
-                                .filter(|lane| !self.surface.is_hidden(*lane))
-                                .map(|lane| self.lane_name(ctx, lane))
-                        }
+                        { for (0..servers + clients).map(|lane| self.lane_name(ctx, lane)) }
                     </div>
                     <div
                         class="diagram-surface"
@@ -193,7 +156,7 @@ impl Component for SequenceDiagram {
                         onwheel={link.callback(wheel_message)}
                     >
                         <canvas ref={self.surface.canvas.clone()} role="img"
-                            aria-label={sequence::labels::aria_label(servers + clients, events)}></canvas>
+                            aria-label={t!("sequence-spoken", events, lanes = servers + clients)}></canvas>
                     </div>
                 </div>
                 <p class="diagram-hint quiet" data-part="diagram-hint">{ hint }</p>
@@ -203,6 +166,36 @@ impl Component for SequenceDiagram {
 }
 
 impl SequenceDiagram {
+    fn toolbar(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let zoom_out = link.callback(|()| DiagramMsg::Zoom(ZOOM_STEP));
+        let zoom_in = link.callback(|()| DiagramMsg::Zoom(1.0 / ZOOM_STEP));
+        let fit = link.callback(|()| DiagramMsg::Fit);
+        html! {
+            <div class="diagram-bar">
+                { button(t!("sequence-zoom-out"), "zoom-out", t!("sequence-zoom-out"), zoom_out) }
+                { button(t!("sequence-zoom-in"), "zoom-in", t!("sequence-zoom-in"), zoom_in) }
+                { button(t!("sequence-all"), "zoom-all", t!("sequence-zoom-all"), fit) }
+                <button
+                    type="button"
+                    class="button"
+                    data-action="unfold-heartbeats"
+                    title={t!("sequence-unfold-title")}
+                    aria-pressed={self.surface.unfolds_heartbeats.get().to_string()}
+                    onclick={link.callback(|_| DiagramMsg::ToggleHeartbeats)}
+                >
+                    { t!("sequence-unfold") }
+                </button>
+            </div>
+        }
+    }
+
+    /// Pans by a fraction of the visible range. Pauses, or the view would return to the playhead.
+    fn pan(&self, player: &Player, fraction: f64) {
+        player.pause();
+        player.with(|run, _| self.surface.pan(fraction, run));
+    }
+
     /// Highlights the application's current selection.
     fn sync_selection(&self, ctx: &Context<Self>) {
         let (player, selection) = (&ctx.props().player, ctx.props().selection);
@@ -255,8 +248,7 @@ impl SequenceDiagram {
             let x = f64::from(event.offset_x());
             player.with(|run, playhead| self.surface.zoom(factor, Some(x), run, playhead));
         } else if dx.abs() > dy.abs() {
-            player.with(|run, _| self.surface.pan(dx / width.max(1.0), run));
-            return true;
+            self.pan(player, dx / width.max(1.0));
         }
         false
     }
@@ -279,9 +271,8 @@ impl SequenceDiagram {
             let Some(fraction) = drag.move_to(x, self.surface.size.get().0) else {
                 return false;
             };
-            player.with(|run, _| self.surface.pan(fraction, run));
-            // Panning releases the Follow button.
-            return true;
+            self.pan(player, fraction);
+            return false;
         }
         let hit = player.with(|run, _| self.surface.nearest(run, x, y, HIT_RADIUS_PX));
         if self.surface.hover.replace(hit) == hit {
@@ -293,13 +284,14 @@ impl SequenceDiagram {
                 .with(|run, _| summary(run))
                 .map(|summary| HoverTarget::from_event(&summary, self.lanes.0))
         }));
-        self.hovered = hit.and_then(|number| {
-            player.with(|run, _| {
-                Some((
-                    number,
-                    sequence::labels::event_label(&run.event_at(number)?),
-                ))
-            })
+        let event = hit.and_then(|number| player.with(|run, _| run.event_at(number)));
+        self.hovered = event.map(|event| {
+            let sentence = describe::event_sentence(&event).text;
+            format!(
+                "#{} · {} · {sentence}",
+                event.number,
+                i18n::time(event.time.0)
+            )
         });
         true
     }

@@ -14,7 +14,7 @@ use crate::describe;
 use crate::markup::svg::Point;
 use crate::sequence::display_list::{LabelBackground, PAINTS, Paint, TextLabel};
 use crate::sequence::viewport::ViewWindow;
-use crate::sequence::{DiagramFilter, DiagramPlayhead, Highlight, Plot, draw};
+use crate::sequence::{Highlight, Plot, Transcript, draw};
 
 /// Width reserved for the lane names, in CSS pixels.
 const LANE_NAMES_WIDTH: f64 = 64.0;
@@ -133,26 +133,13 @@ impl Sequence {
     }
 
     fn draw(&self, run: &Run, height: f64) -> String {
-        let world = run.world();
-        let servers = world.hosts().len();
-        let lanes = servers + world.clients().len();
-        let Some(index) = run.event_index() else {
+        let servers = run.server_lanes();
+        let Some(plot) = Plot::new(run, self.window, (self.width, height, AXIS_HEIGHT)) else {
             return String::new();
         };
-        let filter = DiagramFilter::default();
-        let plot = Plot::new(
-            index,
-            self.window,
-            &filter,
-            lanes,
-            (self.width, height, AXIS_HEIGHT),
-        );
         // Put the diagram's own playhead out of view; the animated overlay replaces it.
-        let now = DiagramPlayhead {
-            moment: run.moment(),
-            time_us: u64::MAX,
-        };
-        let mut list = draw(&plot, Highlight::default(), now, &[]);
+        let now = Time((self.window.from + 2.0 * self.window.span) as u64);
+        let mut list = draw(&plot, &mut Transcript::default(), Highlight::default(), now);
         for (lane, y) in plot.lanes() {
             list.labels.push(TextLabel {
                 x: 12.0 - LANE_NAMES_WIDTH,
