@@ -297,7 +297,9 @@ impl Claim<'_> {
         (certainly_kept..=kept).any(|kept| {
             let mut removed = entries[kept..].to_vec();
             let counts_all = self.phrase.arguments[0] == format!("{} entries", removed.len());
-            removed.retain(|entry| is_shown(self.facts, entry));
+            removed.retain(|&entry| {
+                is_shown(self.facts, entry) && new.get(entry.index) != Some(entry)
+            });
             counts_all || names_entries(self.facts, self.phrase.arguments[0], &removed)
         })
     }
