@@ -36,7 +36,7 @@ export class RaftPlaygroundElement extends HTMLElement {
 
   /** Position in simulated seconds. Setting it seeks. */
   currentTime: number;
-  /** Simulated seconds per second, or `NaN` until the player is ready. */
+  /** The fixed rate in simulated seconds per second, or `NaN` while there is none. */
   playbackRate: number;
   /** End time in simulated seconds: `Infinity` without an end, `NaN` until the player is ready. */
   readonly duration: number;

@@ -37,7 +37,7 @@ mod recording;
 pub mod tabs;
 
 use app::{App, AppMode, AppProps, url_sync};
-use player::Player;
+use player::{Playback, Player};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{AppState, Tab, UiChange};
@@ -61,10 +61,8 @@ pub fn start() {
             Err(reason) => return platform::show_error(&root, &reason),
         };
         // Resume from the point that the placeholder animation has reached.
-        if let Some(elapsed_ms) =
-            platform::placeholder_elapsed_ms().filter(|_| player.playhead().playing)
-        {
-            player.catch_up(elapsed_ms);
+        if let Some(elapsed_ms) = platform::placeholder_elapsed_ms() {
+            player.advance(elapsed_ms);
         }
         if platform::was_placeholder_clicked() && player.shows_introduction() {
             tabs::introduction::crash_leader(&player);
@@ -110,9 +108,13 @@ async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String
         let mut embedding = embed.embedding;
         embedding.autoplay &= !platform::prefers_reduced_motion();
         let autoplay = embedding.autoplay;
-        player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));
+        player.after_replay(move |player| {
+            if autoplay && !player.read(Playback::awaits_answer) {
+                player.play();
+            }
+        });
         if embedding.controls == EmbedControls::Button {
-            player.after_replay(Player::first_step);
+            player.after_replay(|player| player.update(|playback| playback.seek_step(0)));
         }
         let state = AppState {
             embedding: Some(embedding),

@@ -73,7 +73,7 @@ impl Page {
     fn sync(&mut self) {
         loop {
             let shown = self.run.as_ref().map(|run| (run, run.world().now()));
-            match self.stream.poll(shown, 0) {
+            match self.stream.poll(shown) {
                 None => return,
                 Some(Output::Send(request)) => {
                     // Short time slices make the worker answer most requests only in part.
@@ -236,7 +236,7 @@ fn only_actions_that_run_a_handler_wait_for_the_worker() {
         let run = page.run.as_ref().unwrap();
         page.stream
             .submit(Command::Act(vec![parse_action(action).unwrap()]));
-        let output = page.stream.poll(Some((run, run.world().now())), 0);
+        let output = page.stream.poll(Some((run, run.world().now())));
         assert_eq!(matches!(output, Some(Output::Send(_))), waits);
         assert_eq!(page.stream.is_busy(), waits);
     }
@@ -438,12 +438,8 @@ fn the_caption_mentions_what_a_stage_lacks_once_that_shows() {
         for (stage, is_lacking) in [(stage, true), (stage.next().unwrap(), false)] {
             let mut page = Page::open(stage, stage.solution());
             let has_note = |page: &mut Page| {
-                let (time_us, playing, speed) = (0, true, 1.0);
-                let playhead = Playhead {
-                    time_us,
-                    playing,
-                    speed,
-                };
+                let (time_us, playing) = (0, true);
+                let playhead = Playhead { time_us, playing };
                 status(page.run().world(), playhead, stage).1.contains(note)
             };
             assert!(!has_note(&mut page));

@@ -25,7 +25,6 @@ fn caption(run: &Run, playing: bool) -> String {
     let playhead = Playhead {
         time_us: run.world().now().0 + 1,
         playing,
-        speed: 1.0,
     };
     let caption = narration(run, playhead, Audience::Explorer);
     match &caption.details[..] {

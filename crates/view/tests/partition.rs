@@ -33,7 +33,6 @@ fn headline(run: &Run) -> String {
     let playhead = Playhead {
         time_us: run.world().now().0,
         playing: true,
-        speed: 1.0,
     };
     narration(run, playhead, Audience::Explorer).headline
 }

@@ -50,7 +50,6 @@ fn paused(world: &ScenarioWorld) -> Playhead {
     Playhead {
         time_us: world.now().0,
         playing: false,
-        speed: 1.0,
     }
 }
 

@@ -17,7 +17,6 @@ use crate::components::cluster_pane::ClusterPane;
 use crate::components::figure_button::FigureButton;
 use crate::components::icons::{Icon, icon};
 use crate::components::playback_controls::PlaybackControls;
-use crate::components::timeline::Timeline;
 use crate::components::toolbar::Toolbar;
 use crate::components::{UiContext, action_bar, use_view_model};
 use crate::player::UpdateRate;
@@ -117,8 +116,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                     }
                 }
                 if has_controls && !is_challenge {
-                    <PlaybackControls ui={ui.clone()} />
-                    <Timeline ui={ui.clone()} steps={failure.steps.clone()} />
+                    <PlaybackControls ui={ui.clone()} steps={failure.steps.clone()} />
                     if has_playground {
                         <a
                             class="out"

@@ -1,14 +1,13 @@
 //! Executes the commands that buttons, menus, keyboard shortcuts and the command palette emit.
 
-use raftworks_view::app::commands::{BuildCommand, PlaybackCommand, UiCommand, client_buttons};
+use raftworks_view::app::commands::{PlaybackCommand, UiCommand, client_buttons};
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
 use raftworks_view::selection;
-use raftworks_view::timeline::playback_rate::{PlaybackRate, next_speed};
 use yew::prelude::*;
 
 use super::StateStore;
 use crate::platform;
-use crate::player::Player;
+use crate::player::{Playback, Player, Position};
 use crate::tabs::{self, lazy, lazy_build, learn};
 
 /// Executes a command.
@@ -28,7 +27,7 @@ pub(super) fn execute_command(
         UiCommand::Act(actions) => {
             // Acting never resumes a paused simulation. The action that a chapter waits for is its
             // Next button, though.
-            let continues_chapter = player.waits_for(&actions);
+            let continues_chapter = player.read(|playback| playback.waits_for(&actions));
             player.act_all(actions);
             if continues_chapter {
                 player.play();
@@ -43,7 +42,14 @@ pub(super) fn execute_command(
                 execute_command(player, state, dispatcher, recap);
             }
         }
-        UiCommand::Playback(command) => execute_playback_command(player, state, command),
+        UiCommand::Playback(PlaybackCommand::Back | PlaybackCommand::PreviousStep)
+            if state.tab == Tab::Learn =>
+        {
+            learn::back(player);
+        }
+        UiCommand::Playback(command) => {
+            player.update(|playback| execute_playback_command(playback, state, command));
+        }
         UiCommand::Ui(change) => {
             // A message would arrive before the user could read its fields.
             if matches!(change, UiChange::Select(selection::Selection::Message(_))) {
@@ -51,7 +57,7 @@ pub(super) fn execute_command(
             }
             let next = state.with_change(&change);
             if state.dialog.is_some() && next.dialog.is_none() {
-                player.resume();
+                player.update(Playback::resume);
             }
             if next.tab != state.tab || matches!(change, UiChange::SwitchTab(_)) {
                 tabs::enter(player, next.tab);
@@ -65,7 +71,7 @@ pub(super) fn execute_command(
         UiCommand::NewCluster(servers) => {
             tabs::enter(player, Tab::Explore);
             player.open_new_cluster(servers);
-            player.set_playing(!platform::prefers_reduced_motion());
+            player.autoplay();
             dispatcher.dispatch(UiChange::SwitchTab(Tab::Explore));
             dispatcher.dispatch(UiChange::EndPartition);
             dispatcher.dispatch(UiChange::Select(selection::Selection::Nothing));
@@ -76,7 +82,7 @@ pub(super) fn execute_command(
                 // The user may have switched tabs during the download.
                 if handle.tab() == from {
                     (panels.open_in_explore)(&handle);
-                    handle.set_playing(!platform::prefers_reduced_motion());
+                    handle.autoplay();
                 }
             };
             lazy::when_loaded(player, open);
@@ -90,7 +96,7 @@ pub(super) fn execute_command(
             player.restart(new_seed.then(platform::random_seed));
             learn::start_playback(player);
         }
-        UiCommand::SwitchBranch(id) => player.switch_branch(id),
+        UiCommand::SwitchBranch(id) => player.update(|playback| playback.switch_branch(id)),
         UiCommand::OpenDocs => platform::open_tab(platform::BOOK_URL),
         UiCommand::CycleTheme => platform::cycle_theme(),
         UiCommand::CloseRecording => {
@@ -113,56 +119,38 @@ pub(super) fn execute_command(
     }
 }
 
-fn execute_playback_command(player: &Player, state: &AppState, command: PlaybackCommand) {
-    let faster = |faster| {
-        let speed = next_speed(player.playhead().speed, faster);
-        player.set_playback_rate(PlaybackRate::Fixed(speed));
-    };
+fn execute_playback_command(playback: &mut Playback, state: &AppState, command: PlaybackCommand) {
     match command {
-        PlaybackCommand::Toggle if player.is_waiting_for_reading() => player.skip_reading_time(),
-        PlaybackCommand::Toggle => player.toggle(),
+        PlaybackCommand::Toggle => playback.toggle(),
         PlaybackCommand::Forward => {
-            if !(state.is_presenting && player.next_step()) {
-                player.step_forward();
+            if !(state.is_presenting && playback.next_step()) {
+                playback.step_by(1);
             }
         }
-        PlaybackCommand::Back | PlaybackCommand::PreviousStep if state.tab == Tab::Learn => {
-            learn::back(player);
+        PlaybackCommand::Back if !state.is_presenting => playback.step_by(-1),
+        PlaybackCommand::Back | PlaybackCommand::PreviousStep => {
+            playback.previous_step();
         }
-        PlaybackCommand::Back if state.is_presenting => player.previous_caption(),
-        PlaybackCommand::Back => player.step_back(),
-        PlaybackCommand::NextStep => next_step(player),
-        PlaybackCommand::PreviousStep => {
-            player.previous_step();
-        }
-        PlaybackCommand::NextChange => player.run_to_next_change(),
-        PlaybackCommand::ReplayStep => player.replay_step(),
-        PlaybackCommand::Next if state.tab == Tab::Build => {
-            lazy_build::execute(player, BuildCommand::NextStep);
-        }
-        PlaybackCommand::Previous if state.tab == Tab::Build => {
-            lazy_build::execute(player, BuildCommand::PreviousStep);
-        }
-        PlaybackCommand::Next => player.next_notable(),
-        PlaybackCommand::Previous => player.previous_notable(),
-        PlaybackCommand::First => player.seek_first(),
-        PlaybackCommand::Latest => player.seek_latest(),
-        PlaybackCommand::Undo => player.undo(),
-        PlaybackCommand::Redo => player.redo(),
-        PlaybackCommand::Faster => faster(true),
-        PlaybackCommand::Slower => faster(false),
-        PlaybackCommand::ReadingPace => player.set_playback_rate(PlaybackRate::Reading),
+        PlaybackCommand::NextStep => next_step(playback),
+        PlaybackCommand::NextChange => playback.run_to_next_change(),
+        PlaybackCommand::ReplayStep => playback.replay_step(),
+        PlaybackCommand::First => playback.seek(Position::Moment(0)),
+        PlaybackCommand::Latest => playback.seek(Position::Moment(playback.run().frontier())),
+        PlaybackCommand::Undo => playback.undo(),
+        PlaybackCommand::Redo => playback.redo(),
+        PlaybackCommand::Faster => playback.speed = playback.speed.faster(),
+        PlaybackCommand::Slower => playback.speed = playback.speed.slower(),
     }
 }
 
 /// Plays the next step outside the course. After the last one, the run plays on to its end.
-fn next_step(player: &Player) {
-    if player.next_step() {
+fn next_step(playback: &mut Playback) {
+    if playback.next_step() {
         return;
     }
-    if player.has_ended() {
-        player.start_over();
+    if playback.has_ended() {
+        playback.start_over();
     } else {
-        player.skip_prompt();
+        playback.skip_prompt();
     }
 }

@@ -7,13 +7,14 @@ use raftworks_scenario::analysis::report::{ServerReport, ViolationReport};
 use raftworks_scenario::{ParseError, parse_action};
 use raftworks_sim::{AbortReason, Action, EventKind, FailedPrecondition, SkipReason, Time};
 use raftworks_view::markup::emphasis;
+use raftworks_view::timeline::Speed;
 use serde::Serialize;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 
 use crate::platform;
-use crate::player::Player;
+use crate::player::{Origin, Playback, Player};
 use crate::tabs::lazy::{Build, Labs, LazyModule as _};
 
 /// The entry point of a Web Worker (`static/worker.js`): performs a request, and passes each
@@ -40,7 +41,7 @@ struct ApiState {
     version: u32,
     playing: bool,
     ended: bool,
-    speed: f64,
+    speed: Option<f64>,
     event: u64,
     time_us: u64,
     end_us: Option<u64>,
@@ -132,11 +133,11 @@ fn state(player: &Player) -> ApiState {
         ApiState {
             version: 1,
             playing: playhead.playing,
-            ended: player.has_ended(),
-            speed: playhead.speed,
+            ended: player.read(Playback::has_ended),
+            speed: player.read(|playback| playback.speed).fixed_rate(),
             event: run.moment(),
             time_us: playhead.time_us,
-            end_us: player.clip().end_us,
+            end_us: player.read(Playback::clip).end_us,
             events: run.frontier(),
             seed: run.seed().to_string(),
             scenario,
@@ -185,7 +186,7 @@ fn state(player: &Player) -> ApiState {
 /// Performs an action. It is tried on a copy first, so that an impossible action neither enters
 /// the run nor stops the scenario's script.
 fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
-    if player.is_read_only() {
+    if player.read(|playback| playback.origin) == Origin::Finished {
         return to_js(&ApiError {
             line: 1,
             column: 1,
@@ -230,7 +231,7 @@ fn methods() -> Vec<(&'static str, Method)> {
         ("state", method(|player, _| to_js(&state(player)))),
         ("play", simple(Player::play)),
         ("pause", simple(Player::pause)),
-        ("toggle", simple(Player::toggle)),
+        ("toggle", simple(|player| player.update(Playback::toggle))),
         (
             "act",
             method(
@@ -258,19 +259,23 @@ fn methods() -> Vec<(&'static str, Method)> {
             "step",
             method(|player, count| {
                 let count = count.as_f64().unwrap_or(1.0).clamp(-1e6, 1e6) as i64;
-                let moment = player.with(|run, _| run.moment());
-                player.pause();
-                player.seek(moment.saturating_add_signed(count));
+                player.update(|playback| playback.step_by(count));
                 Ok(JsValue::UNDEFINED)
             }),
         ),
         (
             "speed",
             method(|player, speed| {
-                let speed = speed.as_f64().filter(|speed| *speed > 0.0);
-                let speed =
-                    speed.ok_or_else(|| Error::new("the speed must be a positive number"))?;
-                player.set_speed(speed);
+                let speed = match speed.as_f64() {
+                    Some(rate) if rate > 0.0 => Speed::fixed(rate),
+                    None if speed.is_null() => Speed::Normal,
+                    _ => {
+                        return Err(
+                            Error::new("the speed must be a positive number or null").into()
+                        );
+                    }
+                };
+                player.update(|playback| playback.speed = speed);
                 Ok(JsValue::UNDEFINED)
             }),
         ),

@@ -27,7 +27,7 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{AppState, UiChange};
 use yew::prelude::*;
 
-use crate::components::status_bar::StatusBar;
+use crate::components::status_bar::{Announcements, StatusBar};
 use crate::components::{UiContext, use_view_model};
 use crate::player::{Player, UpdateRate};
 
@@ -87,7 +87,7 @@ pub fn App(props: &AppProps) -> Html {
         state: Rc::clone(&store.0),
         run,
     };
-    let status = html! { <StatusBar ..ui.clone() /> };
+    let status = html! { <><StatusBar ..ui.clone() /><Announcements ..ui.clone() /></> };
     let content = match &ui.state.embedding {
         None => html! { <Playground ..ui /> },
         Some(embedding) => {

@@ -16,7 +16,6 @@ use crate::components::header::header;
 use crate::components::hover::use_hover_highlighting;
 use crate::components::menu::use_menu_dismissal;
 use crate::components::playback_controls::{PlaybackControls, UndoButtons};
-use crate::components::timeline::Timeline;
 use crate::components::toolbar::Toolbar;
 use crate::components::{UiContext, action_bar, use_view_model};
 use crate::player::{LivePart, Player, UpdateRate};
@@ -194,16 +193,11 @@ impl RunLayout<'_> {
     fn playback(&self) -> Html {
         let ui = self.ui;
         html! {
-            <div class="playback">
-                if self.kind != RunKind::Challenge {
-                    <PlaybackControls ui={ui.clone()}>
-                        if ui.is_sandbox() {
-                            <UndoButtons ..ui.clone() />
-                        }
-                    </PlaybackControls>
+            <PlaybackControls ui={ui.clone()} steps={self.failure.steps.clone()}>
+                if ui.is_sandbox() && self.kind != RunKind::Challenge {
+                    <UndoButtons ..ui.clone() />
                 }
-                <Timeline ui={ui.clone()} steps={self.failure.steps.clone()} />
-            </div>
+            </PlaybackControls>
         }
     }
 }

@@ -18,6 +18,7 @@ use crate::components::UiContext;
 use crate::components::action_bar::apply_partition;
 use crate::platform;
 use crate::platform::Listener;
+use crate::player::Playback;
 
 /// Selectors for messages and links. There are too many of these for the Tab order, so they have
 /// their own shortcuts.
@@ -132,6 +133,8 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
         "Enter" if ui.state.partition_side.is_some() => apply_partition(ui),
         "Enter" if selection != Selection::Nothing => change(UiChange::ShowControls(selection)),
         "Enter" => perform_invited_action(ui),
+        "Shift+→" => run(UiCommand::Build(BuildCommand::NextStep)),
+        "Shift+←" => run(UiCommand::Build(BuildCommand::PreviousStep)),
         "PageDown" => run(UiCommand::Playback(
             raftworks_view::app::commands::PlaybackCommand::Forward,
         )),
@@ -159,8 +162,8 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
 /// targets. Returns whether it did.
 fn perform_invited_action(ui: &UiContext) -> bool {
     let invitation = ui.player.with(|run, _| run.world().invitation());
-    let invitation =
-        invitation.filter(|_| ui.state.tab == Tab::Learn && !ui.player.is_within_step());
+    let invitation = invitation
+        .filter(|_| ui.state.tab == Tab::Learn && !ui.player.read(Playback::is_within_step));
     let action = invitation.and_then(|invitation| match invitation.servers[..] {
         [] => Some(invitation.action),
         [server] => Some(invitation.action.with_target(server)),

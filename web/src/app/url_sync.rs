@@ -15,7 +15,7 @@ use yew::prelude::*;
 use crate::components::UiContext;
 use crate::platform;
 use crate::platform::{BRANCHES_KEY, EXPLORE_KEY, Listener, REDO_KEY, TaskTimer};
-use crate::player::{Player, UpdateRate};
+use crate::player::{Origin, Player, UpdateRate};
 use crate::tabs::{self, lazy, learn};
 
 /// Delay between a change and the URL update, in milliseconds.
@@ -56,7 +56,8 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
     let tab = if share_link::names_only_a_tab(fragment, &LAB_TABS) {
         named
     } else {
-        player.open_fragment(fragment)?;
+        let opened = player.open_link(fragment);
+        opened.map_err(|error| share_link::errors::invalid_link_notice(&error))?;
         if named.belongs_to(player.tab()) {
             named
         } else {
@@ -70,7 +71,7 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
     if share_link::requests_autoplay(fragment) {
         player.after_replay(learn::start_playback);
         if share_link::is_presentation(fragment) {
-            player.after_replay(|player| player.set_playing(!platform::prefers_reduced_motion()));
+            player.after_replay(Player::autoplay);
         }
     }
     let lab_query = matches!(tab.in_header(), Tab::Labs | Tab::Build).then(|| fragment.into());
@@ -99,15 +100,12 @@ fn open_recording(player: &Player, name: String) {
 fn save_session(player: &Player) {
     let is_hidden =
         player.tab() != Tab::Explore || player.shows_recording() || player.live().is_some();
-    player.in_explore(|player| {
-        let link = player.link();
-        let run = link
-            .split_once('#')
-            .filter(|_| is_hidden && player.is_visited());
-        let run = run.map(|(_, run)| [&platform::fragment(), "\n", run].concat());
+    player.in_explore(|explore| {
+        let needs_saving = is_hidden && explore.origin != Origin::Unused;
+        let run = needs_saving.then(|| [platform::fragment(), explore.fragment()].join("\n"));
         platform::store_for_session(EXPLORE_KEY, run.as_deref());
-        platform::store_for_session(BRANCHES_KEY, player.save_branches().as_deref());
-        platform::store_for_session(REDO_KEY, player.save_redo_stack().as_deref());
+        platform::store_for_session(BRANCHES_KEY, explore.save_branches().as_deref());
+        platform::store_for_session(REDO_KEY, explore.save_redo_stack().as_deref());
     });
 }
 
@@ -119,21 +117,21 @@ pub(crate) fn restore_explore_run(player: &Player, fragment: &str) {
     if let Some((at, run)) = saved.split_once('\n')
         && (at == fragment || platform::is_reload())
     {
-        player.in_explore(|player| player.restore_run(run));
+        player.in_explore(|explore| explore.restore_run(run));
     }
 }
 
 /// Restores Explore's branches and redo stack, if they belong to its run.
 pub(crate) fn restore_explore_history(player: &Player) {
-    player.in_explore(|player| {
-        if !player.is_visited() {
+    player.in_explore(|explore| {
+        if explore.origin == Origin::Unused {
             return;
         }
         if let Some(branches) = platform::load_for_session(BRANCHES_KEY) {
-            player.restore_branches(&branches);
+            explore.restore_branches(&branches);
         }
         if let Some(redo_stack) = platform::load_for_session(REDO_KEY) {
-            player.restore_redo_stack(&redo_stack);
+            explore.restore_redo_stack(&redo_stack);
         }
     });
 }
@@ -204,7 +202,7 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
         };
         follow();
         let subscription =
-            player.on_change(UpdateRate::Throttled, Callback::from(move |_| follow()));
+            player.on_change(UpdateRate::Throttled, Callback::from(move |()| follow()));
         move || drop(subscription)
     });
 }

@@ -193,16 +193,12 @@ pub(super) fn open_run(player: &Player) {
     change(|_| OPEN_RUN.set(Some(run_id(&state))));
 }
 
-/// Seeks to the next or previous numbered step. A run without steps has notable events instead.
+/// Seeks to the next or previous numbered step of a failed run.
 pub(super) fn seek_step(player: &Player, is_forward: bool) {
     let state = state();
     let run = state.result().and_then(|result| result.outcome.run());
     let Some(explanation) = run.and_then(|run| run.explanation()) else {
-        return if is_forward {
-            player.next_notable();
-        } else {
-            player.previous_notable();
-        };
+        return;
     };
     let now = player.with(|run, _| run.moment());
     let mut moments = explanation.steps.iter().map(|step| step.moment);

@@ -17,7 +17,6 @@ use raftworks_view::timeline::track_svg::StepMarker;
 
 use super::editor::Mark;
 use super::file::FILE_NAME;
-use crate::platform;
 use crate::player::Player;
 
 /// The language of all code in the playground.
@@ -77,13 +76,15 @@ impl TestedRun {
         if let Some(failure) = &self.replay.failure
             && let Some(explanation) = self.explanation()
         {
-            player.load_finished(self.run.fork(), last_us.max(failure.time.0));
+            player.update(|playback| {
+                playback.load_finished(self.run.fork(), last_us.max(failure.time.0));
+            });
             return player.seek(explanation.moment());
         }
         // The extra microsecond distinguishes playing to the end from stepping to the last event.
-        player.load_finished(self.run.fork(), last_us + 1);
+        player.update(|playback| playback.load_finished(self.run.fork(), last_us + 1));
         player.seek_time(last_us + 1);
-        player.set_playing(!platform::prefers_reduced_motion());
+        player.autoplay();
     }
 
     /// Returns the call of the event that ends at `moment`, or else the last call of `server` up to
@@ -152,7 +153,7 @@ pub(super) fn open_idle_cluster(player: &Player) {
         ..Scenario::default()
     };
     if let Some(recording) = Recording::from_world(&ScenarioWorld::new(Arc::new(scenario), 0)) {
-        player.load_finished(play(&recording), 0);
+        player.update(|playback| playback.load_finished(play(&recording), 0));
     }
 }
 
@@ -183,6 +184,7 @@ pub(super) mod tests {
     use raftworks_view::app::state::Tab;
 
     use super::*;
+    use crate::player::Playback;
 
     const SOURCE: &str = "function onStart() {\n}\nfunction onElectionTimeout() {\n  oops();\n}\n";
 
@@ -249,7 +251,9 @@ pub(super) mod tests {
     #[test]
     fn the_timeline_of_a_stuck_cluster_reaches_the_deadline() {
         let (_, player) = open(idle_failure());
-        assert!(player.clip().end_us >= Some(raftworks_stages::check::RECOVERY_LIMIT_US));
+        assert!(
+            player.read(Playback::clip).end_us >= Some(raftworks_stages::check::RECOVERY_LIMIT_US)
+        );
     }
 
     #[test]
@@ -258,8 +262,8 @@ pub(super) mod tests {
         player.switch_tab(Tab::Build);
         open_idle_cluster(&player);
         player.play();
-        player.step_forward();
-        player.toggle();
+        player.update(|playback| playback.step_by(1));
+        player.update(Playback::toggle);
         player.with(|run, playhead| {
             let world = run.world();
             assert_eq!((world.hosts().len(), world.node_error()), (3, None));

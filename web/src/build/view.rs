@@ -21,10 +21,9 @@ use super::text::rich;
 use super::{brief, call_panel, play, stage_menu};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::playback_controls::PlaybackControls;
-use crate::components::timeline::Timeline;
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Playback, Player, UpdateRate};
 
 /// The inputs of one rendering, which all parts of the tab share.
 pub(super) struct Frame<'a> {
@@ -113,7 +112,7 @@ impl Position {
                 .map(event_caption)
                 .unwrap_or_default(),
             is_playing: playhead.playing,
-            has_ended: player.has_ended(),
+            has_ended: player.read(Playback::has_ended),
             notice: player.notice(),
         }
     }
@@ -310,21 +309,16 @@ fn cluster(frame: &Frame<'_>) -> Html {
 
 fn transport(frame: &Frame<'_>) -> Html {
     let Position { moment, events, .. } = *frame.position;
-    let paused_label = match (moment, events) {
+    let position = match (moment, events) {
         (_, 0) => t!("tab-no-events").to_owned(),
         (0, _) => t!("tab-at-start").to_owned(),
         _ => t!("tab-at-event", moment, events),
     };
     let steps = frame.run().map(|run| Rc::new(run.step_markers()));
     html! {
-        <>
-            <PlaybackControls ui={frame.ui.clone()} paused_label={Some(paused_label)} is_disabled={events == 0} />
-            if let Some(steps) = steps {
-                <Timeline ui={frame.ui.clone()} {steps} />
-            } else {
-                <div class="time"><div class="empty-timeline" /></div>
-            }
-        </>
+        <PlaybackControls ui={frame.ui.clone()} steps={steps.unwrap_or_default()} is_disabled={events == 0}>
+            <p class="position" data-part="position">{ position }</p>
+        </PlaybackControls>
     }
 }
 

@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use super::step_controls::focus_next_button;
 use super::use_view_model;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Playback, Player, UpdateRate};
 
 /// Returns the topic of the current caption, and the servers that the user is invited to act on.
 pub fn topic_and_invited_servers(world: &ScenarioWorld) -> (Option<CaptionTopic>, Vec<ServerId>) {
@@ -26,16 +26,27 @@ pub fn pending_invitation(player: &Player, world: &ScenarioWorld) -> Option<Invi
     let question = world
         .caption()
         .and_then(|caption| caption.question.as_ref());
-    let is_answered = question.is_none_or(|question| player.answer(question).is_some());
+    let is_answered = question.is_none_or(|question| {
+        player
+            .read(|playback| playback.prompts.answer(question))
+            .is_some()
+    });
     world
         .invitation()
-        .filter(|_| is_answered && !player.is_within_step())
+        .filter(|_| is_answered && !player.read(Playback::is_within_step))
 }
 
 /// Returns whether the current caption asks for a bet that has not been placed.
 pub fn is_bet_open(player: &Player, world: &ScenarioWorld) -> bool {
-    let caption = world.caption().filter(|_| !player.is_within_step());
-    caption.is_some_and(|caption| caption.bet.is_some() && player.bet(caption.number).is_none())
+    let caption = world
+        .caption()
+        .filter(|_| !player.read(Playback::is_within_step));
+    caption.is_some_and(|caption| {
+        caption.bet.is_some()
+            && player
+                .read(|playback| playback.prompts.bet(caption.number))
+                .is_none()
+    })
 }
 
 /// Properties of [`BetOutcome`].
@@ -53,13 +64,14 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
         UpdateRate::Throttled,
         player.clone(),
         |player, run, _| {
-            let replayed = player.replayed_run();
+            let replayed = player.read(Playback::replayed_run);
             let run = replayed.as_deref().unwrap_or(run);
             let caption = run
                 .world()
                 .caption()
-                .filter(|_| !player.is_between_steps())?;
-            let bet = player.bet(caption.number.checked_sub(1)?)?;
+                .filter(|_| !player.read(Playback::is_between_steps))?;
+            let previous = caption.number.checked_sub(1)?;
+            let bet = player.read(|playback| playback.prompts.bet(previous))?;
             answer_feedback::bet_outcome(run.world(), bet)
         },
     );
@@ -133,7 +145,7 @@ pub fn choose_server(player: &Player, server: ServerId) -> bool {
     if let Some(action) = action {
         accept(player, action.with_target(server));
     } else {
-        player.set_bet(server);
+        player.update(|playback| playback.set_bet(server));
         focus_next_button();
     }
     true

@@ -23,7 +23,7 @@ use super::menu::menu;
 use super::step_controls::StepControls;
 use super::{UiContext, use_view_model};
 use crate::components::quiz_question::use_question;
-use crate::player::{Player, Playhead, UpdateRate};
+use crate::player::{Playback, Player, Playhead, UpdateRate};
 
 /// Length in characters above which a headline uses a smaller font.
 const LONG_HEADLINE_CHARS: usize = 74;
@@ -67,11 +67,13 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 run.world().abort_reason().map(ToString::to_string),
             );
             let header = header::header(run);
-            let replayed = player.replayed_run();
+            let replayed = player.read(Playback::replayed_run);
             let run = replayed.as_deref().unwrap_or(run);
             // A link to a caption shows that caption, not the last event of the same instant.
             let audience = match audience {
-                Audience::Explorer if player.is_at_linked_caption(run) || replayed.is_some() => {
+                Audience::Explorer
+                    if player.read(Playback::is_at_linked_caption) || replayed.is_some() =>
+                {
                     Audience::Guest
                 }
                 _ => *audience,
@@ -161,7 +163,7 @@ enum CaptionTiming {
 fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTiming {
     let (world, playing) = (run.world(), playhead.playing);
     match world.caption().map(|caption| caption.time.0) {
-        _ if player.is_between_steps() => {
+        _ if player.read(Playback::is_between_steps) => {
             let status = if playing {
                 what_to_watch(world)
             } else {

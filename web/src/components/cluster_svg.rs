@@ -132,7 +132,8 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
                 let (surface, player) = (Rc::clone(&surface), player.clone());
                 let reduced_motion = platform::prefers_reduced_motion();
                 let generation = move || player.generation();
-                Rc::new(move |run: &Run, now_us: u64| {
+                Rc::new(move |run: &Run, pacer: &raftworks_view::timeline::Pacer| {
+                    let now_us = pacer.now().0;
                     surface.render_frame(run, now_us, generation(), reduced_motion);
                 })
             };

@@ -7,8 +7,7 @@ use yew::prelude::*;
 use super::bets_and_invitations::pending_invitation;
 use super::caption::emphasized;
 use super::{UiContext, use_view_model};
-use crate::platform;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Playback, Player, UpdateRate};
 
 /// The button, and the outcome once it is on screen.
 #[component]
@@ -29,9 +28,11 @@ pub(crate) fn FigureButton(ui: &UiContext) -> Html {
     let (player, starts_over) = (player.clone(), *is_outcome);
     let onclick = Callback::from(move |_: MouseEvent| {
         if starts_over {
-            player.start_over();
-            player.first_step();
-        } else if !player.playhead().playing {
+            player.update(Playback::start_over);
+            player.update(|playback| playback.seek_step(0));
+        } else if player.is_playing() {
+            player.update(Playback::next_step);
+        } else {
             play(&player);
         }
     });
@@ -43,10 +44,9 @@ pub(crate) fn FigureButton(ui: &UiContext) -> Html {
                     type="button"
                     class={classes!("pill", is_outcome.then_some("is-line"))}
                     data-command="figure"
-                    aria-disabled={is_playing.then_some("true")}
                     {onclick}
                 >
-                    { if *is_outcome { t!("player-replay") } else { text } }
+                    { if *is_outcome { t!("player-replay") } else if *is_playing { t!("player-skip") } else { text } }
                 </button>
                 <p class="outcome" data-part="outcome" aria-live="polite">
                     if *is_outcome { { emphasized(text) } }
@@ -56,7 +56,7 @@ pub(crate) fn FigureButton(ui: &UiContext) -> Html {
     }
 }
 
-/// Performs the invitation and plays up to the outcome. With reduced motion, skips there.
+/// Performs the invitation and plays up to the outcome.
 fn play(player: &Player) {
     if let Some(invitation) = player.with(|run, _| pending_invitation(player, run.world())) {
         player.act(match invitation.servers.first() {
@@ -64,8 +64,5 @@ fn play(player: &Player) {
             None => invitation.action,
         });
     }
-    player.next_step();
-    if platform::prefers_reduced_motion() && player.playhead().playing {
-        player.next_step();
-    }
+    player.update(Playback::next_step);
 }

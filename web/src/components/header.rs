@@ -3,15 +3,13 @@
 use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
 use raftworks_view::app::header::NAME;
 use raftworks_view::app::state::{Dialog, HEADER_TABS, MainView, Tab, UiChange};
-use raftworks_view::timeline::playback_rate::{PRESET_SPEEDS, PlaybackRate, rate_label};
 use raftworks_view::{app, command_name, t};
 use yew::prelude::*;
 
+use super::UiContext;
 use super::icons::{Icon, icon, logo};
-use super::menu::{group, item, menu_with, on_choice};
-use super::{UiContext, use_view_model};
+use super::menu::{item, menu_with, on_choice};
 use crate::platform;
-use crate::player::UpdateRate;
 
 /// Renders the page header.
 pub fn header(ui: &UiContext) -> Html {
@@ -88,27 +86,6 @@ fn focus_first_server(_: MouseEvent) {
 /// The menu items for the controls that narrow screens have no room for.
 #[component]
 fn NarrowScreenItems(ui: &UiContext) -> Html {
-    let player = &ui.player;
-    let current = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, _, _| player.playback_rate(),
-    );
-    let speed = |rate: PlaybackRate| {
-        let (player, label) = (player.clone(), rate_label(rate));
-        let onclick = on_choice(Callback::from(move |()| player.set_playback_rate(rate)));
-        html! {
-            <button
-                type="button"
-                data-pace={label.clone()}
-                aria-pressed={(rate == *current).to_string()}
-                {onclick}
-            >
-                { label }
-            </button>
-        }
-    };
     let other_view = match ui.state.main_view {
         MainView::Ring => command_name!("command-sequence"),
         MainView::Sequence => command_name!("command-ring"),
@@ -132,7 +109,6 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
                 { t!("player-find") }
             </button>
             { items(select_global_commands(&[share, other_view])) }
-            { group("speeds", t!("player-pace"), PRESET_SPEEDS.map(PlaybackRate::Fixed).into_iter().map(speed).collect()) }
             <hr />
         </div>
     }

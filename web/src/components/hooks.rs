@@ -59,7 +59,7 @@ fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>
     let latest = use_mut_ref(|| None::<Rc<dyn Fn() -> bool>>);
     *latest.borrow_mut() = Some(is_stale);
     use_effect_with(player.clone(), move |player| {
-        let refresh = move |_: u64| {
+        let refresh = move |()| {
             let latest = latest.borrow().clone();
             if latest.is_some_and(|is_stale| is_stale()) {
                 update.force_update();
@@ -68,7 +68,7 @@ fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>
         let refresh = Callback::from(refresh);
         let subscription = player.on_change(rate, refresh.clone());
         // Catch up on changes between the first render and this subscription.
-        refresh.emit(0);
+        refresh.emit(());
         move || drop(subscription)
     });
 }

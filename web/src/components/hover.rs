@@ -99,7 +99,7 @@ pub fn use_hover_highlighting(player: &Player) {
         // Views re-render right after a change. Defer the update until their new elements exist.
         let subscription = player.on_change(
             UpdateRate::Throttled,
-            Callback::from(|_: u64| {
+            Callback::from(|()| {
                 if HOVER_TARGET.get().is_some() {
                     platform::queue_microtask(update_highlights);
                 }

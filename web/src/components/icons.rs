@@ -17,6 +17,8 @@ pub enum Icon {
     Back,
     /// A right-pointing triangle.
     Forward,
+    /// A triangle that points at a bar.
+    Skip,
     /// A counterclockwise arrow.
     Replay,
     /// An arrow that turns back.
@@ -44,6 +46,7 @@ impl Icon {
             Icon::Pause => "M4 3h3v10H4zM9 3h3v10H9z",
             Icon::Back => "M10.5 3.5v9L4.5 8Z",
             Icon::Forward => "M5.5 3.5v9l6-4.5Z",
+            Icon::Skip => "M3.5 3.5v9l6-4.5ZM10.5 3.5h2v9h-2Z",
             Icon::Replay => "M8 3V.8L4.4 3.8 8 6.8V4.6a4 4 0 1 1-4 4H2.4A5.6 5.6 0 1 0 8 3Z",
             Icon::Undo => {
                 "M6 5V2.2L1.6 5.8 6 9.4V6.6h3.5a2.7 2.7 0 0 1 0 5.4H5v1.6h4.5a4.3 4.3 0 0 0 0-8.6Z"

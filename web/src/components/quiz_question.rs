@@ -13,7 +13,7 @@ use super::caption::emphasized;
 use super::step_controls::focus_next_button;
 use super::use_view_model;
 use crate::platform;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Answer, Playback, Player, UpdateRate};
 
 /// Renders the choices for the current caption's question, if any. The question's text is the
 /// caption itself.
@@ -24,23 +24,21 @@ pub(crate) fn use_question(player: &Player) -> Html {
         UpdateRate::Throttled,
         player.clone(),
         |player, run, _| {
-            let replayed = player.replayed_run();
+            let replayed = player.read(Playback::replayed_run);
             let run = replayed.as_deref().unwrap_or(run);
             let caption = run
                 .world()
                 .caption()
-                .filter(|_| !player.is_between_steps())?;
+                .filter(|_| !player.read(Playback::is_between_steps))?;
             let question = caption.question.clone()?;
-            let chosen = player.answer(&question);
-            let state = (chosen, player.is_revealed(&question));
-            Some((question, state))
+            let answer = player.read(|playback| playback.prompts.answer(&question));
+            Some((question, answer))
         },
     );
     let container = use_node_ref();
     // Focus the first choice, unless the user is working elsewhere. Scroll to the explanation.
     let focus_key = view.as_ref().as_ref();
-    let focus_key =
-        focus_key.map(|(question, (chosen, _))| (Arc::clone(question), chosen.is_some()));
+    let focus_key = focus_key.map(|(question, answer)| (Arc::clone(question), answer.is_some()));
     {
         let container = container.clone();
         use_effect_with(focus_key, move |focus_key| {
@@ -61,7 +59,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
             }
         });
     }
-    let Some((question, (chosen, is_revealed))) = &*view else {
+    let Some((question, answer)) = &*view else {
         return html! { <div ref={container} class="question-place" /> };
     };
     let choices = question.choices.iter().enumerate();
@@ -69,12 +67,12 @@ pub(crate) fn use_question(player: &Player) -> Html {
         <div ref={container} class="question-place">
             <div class="question" data-part="question" role="group" aria-label={t!("editor-prediction")}>
                 <div class="choices">
-                    { for choices.map(|(index, text)| choice(player, question, index, text, *chosen, *is_revealed)) }
+                    { for choices.map(|(index, text)| choice(player, question, index, text, *answer)) }
                 </div>
                 <div role="status" class="verdict">
-                    if let Some(chosen) = chosen {
+                    if let Some(answer) = answer {
                         <p data-part="verdict">
-                            if !is_revealed {
+                            if let Answer::Chosen(chosen) = answer {
                                 <b>{ answer_feedback::feedback(*chosen == question.correct_index) }</b>{ " " }
                             }
                             { emphasized(&question.explanation) }
@@ -108,19 +106,22 @@ fn choice(
     question: &Arc<QuizQuestion>,
     index: usize,
     text: &str,
-    chosen: Option<usize>,
-    is_revealed: bool,
+    answer: Option<Answer>,
 ) -> Html {
     let onclick = {
         let (player, question) = (player.clone(), Arc::clone(question));
         Callback::from(move |_: MouseEvent| {
-            player.set_answer(&question, index);
+            player.update(|playback| {
+                playback
+                    .prompts
+                    .set_answer(&question, Answer::Chosen(index));
+            });
             focus_next_button();
         })
     };
     let is_correct = index == question.correct_index;
-    let is_chosen = chosen == Some(index) && !is_revealed;
-    let (class, mark) = match chosen {
+    let is_chosen = answer == Some(Answer::Chosen(index));
+    let (class, mark) = match answer {
         Some(_) if is_correct => ("choice right", "\u{2713}"),
         Some(_) if is_chosen => ("choice wrong", "\u{2717}"),
         _ => ("choice", ""),
@@ -128,12 +129,12 @@ fn choice(
     let letter = char::from(b'A' + index as u8);
     html! {
         <button type="button" key={index} {class} data-choice={index.to_string()}
-            disabled={chosen.is_some()} aria-pressed={chosen.map(|_| is_chosen.to_string())} {onclick}>
+            disabled={answer.is_some()} aria-pressed={answer.map(|_| is_chosen.to_string())} {onclick}>
             <span class="letter" aria-hidden="true">
                 { if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }
             </span>
             <span>{ emphasized(text) }</span>
-            if is_chosen || (chosen.is_some() && is_correct) {
+            if is_chosen || (answer.is_some() && is_correct) {
                 <span class="mine">{ answer_feedback::choice_note(is_chosen, is_correct) }</span>
             }
         </button>

@@ -35,3 +35,15 @@ pub fn StatusBar(ui: &UiContext) -> Html {
         </div>
     }
 }
+
+/// The live region from which screen readers get the decisive labels of the cluster view.
+#[component]
+pub fn Announcements(ui: &UiContext) -> Html {
+    let text = use_view_model(
+        &ui.player,
+        UpdateRate::Throttled,
+        ui.player.clone(),
+        |player, _, _| player.read(|playback| playback.announcer.text().to_owned()),
+    );
+    html! { <p class="hidden" role="status" data-part="decisions">{ &*text }</p> }
+}

@@ -9,7 +9,7 @@ use super::bets_and_invitations::{is_bet_open, pending_invitation};
 use super::icons::{Icon, icon};
 use super::{UiContext, use_view_model};
 use crate::platform;
-use crate::player::{Player, StepPosition, UpdateRate};
+use crate::player::{Playback, Player, StepPosition, UpdateRate};
 
 /// Moves the focus to Next. Call this when the user presses a button that is about to disappear.
 pub fn focus_next_button() {
@@ -43,13 +43,13 @@ struct StepView {
 }
 
 fn step_view(player: &Player) -> Option<StepView> {
-    let position = player.step_position();
+    let position = player.read(Playback::step_position);
     player.with(|run, playhead| {
         let world = run.world();
         let is_narrated = world.caption().is_some() || world.has_script();
-        let is_waiting = !playhead.playing && !player.is_within_step();
+        let is_waiting = !playhead.playing && !player.read(Playback::is_within_step);
         let is_invited = || {
-            player.is_interactive()
+            player.read(|playback| playback.prompts.is_interactive)
                 && (is_bet_open(player, world) || pending_invitation(player, world).is_some())
         };
         let has_question = world
@@ -60,10 +60,10 @@ fn step_view(player: &Player) -> Option<StepView> {
             position,
             last_label: match playhead.playing {
                 true => None,
-                false if player.has_ended() => Some(t!("player-start-over")),
+                false if player.read(Playback::has_ended) => Some(t!("player-start-over")),
                 false => Some(t!("player-play-on")),
             },
-            has_prompt: is_waiting && (player.awaits_answer() || is_invited()),
+            has_prompt: is_waiting && (player.read(Playback::awaits_answer) || is_invited()),
             is_paused_at_question: is_waiting && has_question,
         })
     })
@@ -86,7 +86,7 @@ pub fn StepControls(props: &StepControlsProps) -> Html {
     let next_class = classes!("step-next", "pill", view.has_prompt.then_some("is-line"));
     if !props.is_self_paced {
         let player = player.clone();
-        let onclick = move |_: MouseEvent| player.skip_prompt();
+        let onclick = move |_: MouseEvent| player.update(Playback::skip_prompt);
         return html! {
             if view.has_prompt || view.is_paused_at_question {
                 <div class="step-controls">

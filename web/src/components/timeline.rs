@@ -15,10 +15,14 @@ use yew::prelude::*;
 use super::timeline_playhead::{playhead_marker, use_playhead_marker};
 use super::{UiContext, use_size, use_view_model};
 use crate::platform;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Playback, Player, Position, UpdateRate};
 
 /// Unscaled height of the timeline, in CSS pixels.
-const HEIGHT_PX: f64 = 60.0;
+const HEIGHT_PX: f64 = 44.0;
+/// The part of the drawing that lies above the bar. Its labels overflow, so that the bands are centered.
+const OVERFLOW_PX: f64 = 10.0;
+/// Time budget for simulating during one movement of the pointer.
+const SCRUB_BUDGET_MS: f64 = 10.0;
 
 /// Properties of [`Timeline`].
 #[derive(Properties, PartialEq)]
@@ -41,7 +45,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         UpdateRate::Throttled,
         key,
         |(player, builder), run, _| {
-            builder.borrow_mut().set_clip(player.clip());
+            builder.borrow_mut().set_clip(player.read(Playback::clip));
             builder.borrow_mut().update(run, player.generation())
         },
     );
@@ -70,7 +74,8 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         // The numbers of steps replace the labels.
         let (view, has_labels) = (Rc::clone(&view), props.steps.is_empty());
         Callback::from(move |(x, y, width): (f64, f64, f64)| {
-            milestone_at(&view, width / scale, (x / scale, y / scale)).filter(|_| has_labels)
+            milestone_at(&view, width / scale, (x / scale, y / scale + OVERFLOW_PX))
+                .filter(|_| has_labels)
         })
     };
     let scrub = use_scrubbing(player, &bar, view.end_us, &label_at);
@@ -96,7 +101,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 onpointercancel={scrub.2}
                 {onkeydown}
             >
-                <svg aria-hidden="true" viewBox={format!("0 0 {} {HEIGHT_PX}", width.max(1.0))}>
+                <svg aria-hidden="true" viewBox={format!("0 {OVERFLOW_PX} {} {HEIGHT_PX}", width.max(1.0))}>
                     <defs>
                         <pattern
                             id="nobody"
@@ -114,6 +119,15 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             </div>
         </div>
     }
+}
+
+/// Seeks towards a time. Dragging past the simulated part of the run extends it gradually, instead
+/// of blocking the page.
+fn scrub_to(player: &Player, time_us: u64) {
+    player.cancel_replay();
+    let deadline_ms = platform::now_ms() + SCRUB_BUDGET_MS;
+    let is_over_budget = |_| platform::now_ms() > deadline_ms;
+    player.update(|playback| playback.seek_within(Position::Time(time_us), &is_over_budget));
 }
 
 type PointerHandler = Callback<PointerEvent>;
@@ -142,13 +156,16 @@ fn use_scrubbing(
             ))
         }
     };
-    let start_us = player.clip().start_us;
+    let start_us = player.read(Playback::clip).start_us;
     let length_us = end_us.saturating_sub(start_us) as f64;
     let seek = {
         let (player, pointer_position) = (player.clone(), pointer_position.clone());
         move |event: &PointerEvent| {
             if let Some((x, _, width)) = pointer_position(event) {
-                player.scrub_to(start_us + ((x / width).clamp(0.0, 1.0) * length_us) as u64);
+                scrub_to(
+                    &player,
+                    start_us + ((x / width).clamp(0.0, 1.0) * length_us) as u64,
+                );
             }
         }
     };
@@ -189,7 +206,7 @@ fn key_handler(player: &Player, end_us: u64) -> Callback<KeyboardEvent> {
     let player = player.clone();
     Callback::from(move |event: KeyboardEvent| {
         let now = player.playhead().time_us;
-        let step = end_us.saturating_sub(player.clip().start_us) / 10;
+        let step = end_us.saturating_sub(player.read(Playback::clip).start_us) / 10;
         let to = match event.key().as_str() {
             "PageUp" => now.saturating_sub(step),
             "PageDown" => now.saturating_add(step).min(end_us),
@@ -198,7 +215,7 @@ fn key_handler(player: &Player, end_us: u64) -> Callback<KeyboardEvent> {
         event.prevent_default();
         event.stop_propagation();
         player.pause();
-        player.scrub_to(to);
+        scrub_to(&player, to);
         platform::close_menus(None);
     })
 }

@@ -6,15 +6,16 @@ use std::rc::Rc;
 
 use raftworks_scenario::Run;
 use raftworks_view::markup::number::tenths;
+use raftworks_view::timeline::Pacer;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::player::Player;
+use crate::player::{Playback, Player};
 
-/// Renders the playhead as a line with a round handle.
+/// Renders the playhead.
 pub(super) fn playhead_marker(marker: NodeRef) -> Html {
     html! {
-        <g ref={marker} class="playhead"><line y1="20" y2="54" /><circle cy="54" r="6" /></g>
+        <g ref={marker} class="playhead"><line y1="19" y2="45" /></g>
     }
 }
 
@@ -24,13 +25,18 @@ pub(super) fn playhead_marker(marker: NodeRef) -> Html {
 pub(super) fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width: f64) {
     let marker = marker.clone();
     use_effect_with(
-        (player.clone(), player.clip().start_us, end_us, width),
+        (
+            player.clone(),
+            player.read(Playback::clip).start_us,
+            end_us,
+            width,
+        ),
         move |(player, start_us, end_us, width)| {
             let (start_us, end_us, width) = (*start_us, *end_us, *width);
             let length_us = end_us.saturating_sub(start_us).max(1) as f64;
             let last = Cell::new(-1.0_f64);
-            let sink = move |_: &Run, now_us: u64| {
-                let x = now_us.saturating_sub(start_us) as f64 / length_us * width;
+            let sink = move |_: &Run, pacer: &Pacer| {
+                let x = pacer.now().0.saturating_sub(start_us) as f64 / length_us * width;
                 let x = x.clamp(1.0, (width - 1.0).max(1.0));
                 // Compare with the drawn position, so that small movements add up.
                 if (last.get() - x).abs() > 0.04

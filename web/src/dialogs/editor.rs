@@ -166,7 +166,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
         let (close, draft) = (props.close.clone(), props.draft.clone());
         let open = move |state: &EditorState| {
             player.open_text(&state.text())?;
-            player.set_playing(!platform::prefers_reduced_motion());
+            player.autoplay();
             Ok::<(), ParseError>(())
         };
         Callback::from(move |()| match open(&state) {

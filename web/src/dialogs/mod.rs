@@ -27,7 +27,7 @@ use yew::prelude::*;
 use crate::components::UiContext;
 use crate::components::icons::{Icon, icon};
 use crate::platform;
-use crate::player::{LivePart, Player};
+use crate::player::{LivePart, Playback, Player};
 use crate::recording::open::Source;
 
 /// Properties of [`Dialogs`].
@@ -67,7 +67,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
                 return;
             };
             if shown.is_some() && !dialog.open() {
-                player.interrupt();
+                player.update(Playback::interrupt);
                 if !platform::has_visible_focus() {
                     // The browser would restore the focus to this button when the dialog closes.
                     platform::blur_focused_button();
@@ -263,7 +263,7 @@ async fn open_scenario_file(player: Player, file: web_sys::File) {
         return player.notify(t!("recording-error-read").to_owned());
     };
     match player.open_text(&String::from_utf8_lossy(&bytes)) {
-        Ok(()) => player.set_playing(!platform::prefers_reduced_motion()),
+        Ok(()) => player.autoplay(),
         Err(error) => player.notify(t!("player-dropped-scenario", name = file.name(), error)),
     }
 }

@@ -7,11 +7,12 @@ use raftworks_view::t;
 use yew::prelude::*;
 
 use crate::components::UiContext;
+use crate::player::Playback;
 
 /// Returns whether the last step of the last chapter is on screen.
 fn is_at_end_of_course(ui: &UiContext) -> bool {
     let chapter = ui.player.scenario_key().and_then(scenarios::chapter);
-    let position = ui.player.step_position();
+    let position = ui.player.read(Playback::step_position);
     chapter == Some(scenarios::chapter_count()) && Some(position.number) == position.count
 }
 

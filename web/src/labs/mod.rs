@@ -18,12 +18,10 @@ use raftworks_scenario::Scenario;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::share_link;
 use raftworks_view::app::state::{Tab, UiChange};
-use raftworks_view::timeline::playback_rate::PlaybackRate;
 use yew::prelude::*;
 
 use crate::components::caption::notices;
 use crate::components::{UiContext, use_view_model};
-use crate::platform::prefers_reduced_motion;
 use crate::player::UpdateRate;
 
 /// Renders the open lab, or else the gallery.
@@ -70,8 +68,7 @@ fn open_in_explore(ui: &UiContext, scenario: Scenario) {
     ui.run
         .emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
     ui.player.open_in_current_tab(scenario);
-    ui.player.set_playback_rate(PlaybackRate::Reading);
-    ui.player.set_playing(!prefers_reduced_motion());
+    ui.player.autoplay();
 }
 
 /// Shows the player's notice, such as an invalid link or a skipped action.

@@ -6,7 +6,7 @@ use raftworks_view::{app, t};
 use yew::prelude::*;
 
 use crate::components::{UiContext, button, use_view_model};
-use crate::player::{Player, UpdateRate};
+use crate::player::{Playback, Player, UpdateRate};
 
 /// The branch menu. Renders nothing until there are at least two branches.
 #[component]
@@ -16,7 +16,7 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
         player,
         UpdateRate::Throttled,
         player.clone(),
-        |player, run, _| player.with_tree(|tree| branches(tree, run)),
+        |player, run, _| player.read(|playback| branches(&playback.tree, run)),
     );
     if list.len() < 2 {
         return Html::default();
@@ -41,9 +41,9 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
 
 fn branch_row(player: &Player, branch: &BranchView) -> Html {
     let id = branch.id;
-    let act = |act: fn(&Player, u32)| {
+    let act = |act: fn(&mut Playback, u32)| {
         let player = player.clone();
-        Callback::from(move |()| act(&player, id))
+        Callback::from(move |()| player.update(|playback| act(playback, id)))
     };
     let play = if branch.current {
         t!("branch-current")
@@ -61,9 +61,9 @@ fn branch_row(player: &Player, branch: &BranchView) -> Html {
         >
             <b>{ &branch.name }</b>
             // The active branch keeps this button, so that switching does not lose the focus.
-            { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Player::switch_branch)) }
+            { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Playback::switch_branch)) }
             if !branch.current {
-                { button("✕", &format!("remove-branch-{id}"), t!("branch-delete-title"), act(Player::remove_branch)) }
+                { button("✕", &format!("remove-branch-{id}"), t!("branch-delete-title"), act(|playback, id| { playback.tree.remove(id); })) }
             }
             <span class="quiet branch-left">{ origin }</span>
         </li>

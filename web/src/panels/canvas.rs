@@ -73,7 +73,7 @@ impl RedrawSubscriptions {
     pub(super) fn new(
         player: &Player,
         draw: impl Fn(&Run, u64) + 'static,
-        changed: Callback<u64>,
+        changed: Callback<()>,
     ) -> RedrawSubscriptions {
         let theme = {
             let player = player.clone();
@@ -82,7 +82,7 @@ impl RedrawSubscriptions {
         RedrawSubscriptions {
             player: player.clone(),
             _subscriptions: [
-                player.on_frame(Rc::new(draw)),
+                player.on_frame(Rc::new(move |run, pacer| draw(run, pacer.now().0))),
                 player.on_change(UpdateRate::Throttled, changed),
             ],
             _theme: theme,

@@ -202,7 +202,7 @@ impl Component for OperationsPanel {
             let surface = Rc::clone(&surface);
             move |run: &Run, now_us: u64| surface.draw(run, now_us)
         };
-        let changed = ctx.link().callback(|_: u64| OperationsMsg::RunChanged);
+        let changed = ctx.link().callback(|()| OperationsMsg::RunChanged);
         OperationsPanel {
             surface,
             drag: None,

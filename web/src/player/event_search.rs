@@ -3,13 +3,10 @@
 //! The run is scanned in slices, so that the page stays responsive. The filter is kept here, so
 //! that it lasts while another panel is open.
 
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
-
 use raftworks_view::panels::events::filter::EventFilter;
 use raftworks_view::panels::events::search::EventSearch;
 
-use super::Player;
+use super::{Change, Player};
 use crate::platform::TaskTimer;
 
 /// Work units per scan slice, which amount to a few milliseconds.
@@ -18,16 +15,16 @@ const SLICE_WORK: u64 = 150_000;
 /// State of the event search.
 #[derive(Default)]
 pub(super) struct SearchState {
-    filter: RefCell<EventFilter>,
+    filter: EventFilter,
     /// The scan, or `None` if the filter is empty.
-    scan: RefCell<Option<EventSearch>>,
+    scan: Option<EventSearch>,
     /// Player generation that the scan belongs to.
-    generation: Cell<u64>,
-    visible: Cell<bool>,
+    generation: u64,
+    visible: bool,
     scheduler: TaskTimer,
     /// Runs one slice; set by the first search. The function pointer keeps the search out of the
     /// initial download.
-    slice_fn: Cell<Option<fn(&Player)>>,
+    slice_fn: Option<fn(&Player, ())>,
 }
 
 /// Status of the event search, for display.
@@ -45,12 +42,12 @@ pub struct SearchStatus {
 impl Player {
     /// Returns the status of the search.
     pub fn search_status(&self) -> SearchStatus {
-        let search = &self.0.search;
-        let scan = search.scan.borrow();
+        let search = self.0.search.borrow();
+        let scan = &search.scan;
         let frontier = self.with(|run, _| run.frontier());
         let scanned = scan.as_ref().map_or(frontier, EventSearch::checked_count);
         SearchStatus {
-            filter: search.filter.borrow().clone(),
+            filter: search.filter.clone(),
             match_count: scan.as_ref().map_or(0, |scan| scan.matches().len()),
             percent: (scanned * 100).checked_div(frontier).unwrap_or(100),
         }
@@ -58,61 +55,64 @@ impl Player {
 
     /// Calls `f` with the indexes of the matching events, or with `None` if the filter is empty.
     pub fn with_matches<T>(&self, f: impl FnOnce(Option<&[u32]>) -> T) -> T {
-        let scan = self.0.search.scan.borrow();
-        f(scan.as_ref().map(EventSearch::matches))
+        f(self
+            .0
+            .search
+            .borrow()
+            .scan
+            .as_ref()
+            .map(EventSearch::matches))
     }
 
     /// Changes the filter and starts the search again.
     pub fn edit_filter(&self, edit: impl FnOnce(&mut EventFilter)) {
-        let search = &self.0.search;
-        edit(&mut search.filter.borrow_mut());
-        let filter = search.filter.borrow().clone();
-        *search.scan.borrow_mut() = if filter.is_empty() {
+        let mut search = self.0.search.borrow_mut();
+        edit(&mut search.filter);
+        let filter = search.filter.clone();
+        search.scan = if filter.is_empty() {
             None
         } else {
             Some(EventSearch::new(filter))
         };
-        search.slice_fn.set(Some(Player::search_slice));
+        search.slice_fn = Some(|player, ()| player.search_slice());
+        drop(search);
         self.search_slice();
     }
 
     /// Sets whether the results are on screen. Hidden results are not updated.
     pub fn set_search_visible(&self, visible: bool) {
-        self.0.search.visible.set(visible);
+        self.0.search.borrow_mut().visible = visible;
         self.schedule_search();
     }
 
     /// Schedules another slice if the results are visible and there is work left.
     pub(super) fn schedule_search(&self) {
-        let search = &self.0.search;
-        let Some(slice) = search.slice_fn.get() else {
+        let search = self.0.search.borrow();
+        let (Some(slice), Some(scan)) = (search.slice_fn, &search.scan) else {
             return;
         };
-        let is_behind = search.scan.borrow().as_ref().is_some_and(|scan| {
-            let frontier = self.0.run.borrow().frontier();
-            scan.checked_count() < frontier || search.generation.get() != self.generation()
-        });
-        if is_behind && search.visible.get() && self.0.started.get() {
-            let weak = Rc::downgrade(&self.0);
-            search.scheduler.schedule(0, move || {
-                if let Some(inner) = weak.upgrade() {
-                    slice(&Player(inner));
-                }
-            });
+        let frontier = self.with(|run, _| run.frontier());
+        let is_behind = scan.checked_count() < frontier || search.generation != self.generation();
+        if is_behind && search.visible {
+            let slice = self.weak_callback(slice);
+            search.scheduler.schedule(0, move || slice(()));
         }
     }
 
     /// Scans one slice.
     fn search_slice(&self) {
-        let search = &self.0.search;
-        if let Some(scan) = &mut *search.scan.borrow_mut() {
+        let mut search = self.0.search.borrow_mut();
+        let is_outdated = search.generation != self.generation();
+        search.generation = self.generation();
+        if let Some(scan) = &mut search.scan {
             // The matches are event numbers, which mean other events in a new history.
-            if search.generation.replace(self.generation()) != self.generation() {
+            if is_outdated {
                 scan.restart();
             }
-            scan.advance(&self.0.run.borrow(), SLICE_WORK);
+            self.with(|run, _| scan.advance(run, SLICE_WORK));
         }
-        self.mark_changed();
+        drop(search);
+        self.mark_changed(Change::Progress);
         self.schedule_search();
     }
 }

@@ -4,164 +4,123 @@
 //! A link can point two million events into a run. The replay moves the real playhead, so
 //! the user sees it advance, and cancelling leaves the run at the event it has reached.
 
-use std::rc::Rc;
-
-use raftworks_scenario::Run;
-
-use super::{MAX_EVENTS, Player};
-use crate::platform;
+use super::{Change, Playback, Player, Position};
+use crate::platform::{self, TaskTimer};
 
 /// Number of events replayed synchronously, however slow the machine is. Most links need fewer.
 const IMMEDIATE_EVENTS: u64 = 5_000;
 /// Time budget of one slice, in milliseconds.
 pub(crate) const SLICE_MS: f64 = 30.0;
-/// Number of events between checks of the time budget.
-const BATCH_EVENTS: u64 = 64;
 
-/// The point at which a replay ends.
-#[derive(Clone, Copy)]
-pub(super) enum ReplayTarget {
-    /// After this many events.
-    Moment(u64),
-    /// After the last event at or before this time, in microseconds.
-    Time(u64),
+type Continuation = Box<dyn FnOnce(&Player)>;
+
+/// The slow work that the status bar reports, and that the user can cancel.
+#[derive(Default)]
+pub(super) struct Loader {
+    task: Option<Task>,
+    timer: TaskTimer,
+    /// Number of recordings that have begun to load, which is also the ID of the last.
+    recordings: u64,
 }
 
-impl ReplayTarget {
-    /// Replays at most `events` events. Returns whether the target was reached.
-    fn advance(self, run: &mut Run, events: u64) -> bool {
-        (0..events).any(|_| {
-            let is_reached = match self {
-                ReplayTarget::Moment(moment) => run.moment() >= moment,
-                ReplayTarget::Time(time_us) => run.next_time().is_none_or(|next| next.0 > time_us),
-            };
-            is_reached || run.moment() >= MAX_EVENTS || run.step_forward().is_none()
-        })
-    }
-
-    fn percent(self, run: &Run) -> u64 {
-        let (done, total) = match self {
-            ReplayTarget::Moment(moment) => (run.moment(), moment),
-            ReplayTarget::Time(time_us) => (run.world().now().0, time_us),
-        };
-        (done.saturating_mul(100) / total.max(1)).min(99)
-    }
-}
-
-type Callback = Box<dyn FnOnce(&Player)>;
-
-/// A replay in progress.
-pub(super) struct PendingReplay {
-    target: ReplayTarget,
-    /// Generation and moment after the last slice. If either has changed since, the user
-    /// has taken over.
-    position: (u64, u64),
-    /// Called when the target is reached.
-    on_arrival: Callback,
-    /// Called when the replay ends, also if it is cancelled.
-    on_end: Vec<Callback>,
+enum Task {
+    /// A recording is being read and verified.
+    Recording { percent: u64 },
+    /// The current playback is heading for its [seek target](Playback::seek_target).
+    Replay {
+        on_arrival: Continuation,
+        /// Called when the replay ends, also if it is cancelled.
+        on_end: Vec<Continuation>,
+    },
 }
 
 impl Player {
     /// Returns the progress of the current replay in percent, if there is one.
     pub fn replay_progress(&self) -> Option<u64> {
-        if let Some((_, percent)) = self.0.loading.get() {
-            return Some(percent);
-        }
-        let target = self.0.replay.borrow().as_ref()?.target;
-        Some(target.percent(&self.0.run.borrow()))
+        let (done, total) = match self.0.loader.borrow().task.as_ref()? {
+            Task::Recording { percent } => (*percent, 100),
+            Task::Replay { .. } => match self.read(Playback::seek_target)? {
+                Position::Moment(moment) => (self.with(|run, _| run.moment()), moment),
+                Position::Time(time_us) => (self.playhead().time_us, time_us),
+            },
+        };
+        Some((done.saturating_mul(100) / total.max(1)).min(99))
     }
 
     /// Stops the current replay at the event that it has reached, and stops loading a recording.
     pub fn cancel_replay(&self) {
-        if self.0.loading.take().is_some() {
-            self.mark_changed();
-        }
-        self.end_replay(false);
+        self.end_task(false);
     }
 
     /// Calls `then` once no replay is in progress, which is usually at once.
     pub fn after_replay(&self, then: impl FnOnce(&Player) + 'static) {
-        if let Some(replay) = &mut *self.0.replay.borrow_mut() {
-            return replay.on_end.push(Box::new(then));
+        if let Some(Task::Replay { on_end, .. }) = &mut self.0.loader.borrow_mut().task {
+            return on_end.push(Box::new(then));
         }
         then(self);
     }
 
-    /// Moves the playhead forward to `target`, then calls `on_arrival`.
-    pub(super) fn replay_to(
-        &self,
-        target: ReplayTarget,
-        on_arrival: impl FnOnce(&Player) + 'static,
-    ) {
+    /// Shows the progress of a recording, and cancels any earlier work. Returns the ID for
+    /// [`Player::continue_loading`].
+    pub fn begin_loading(&self) -> u64 {
         self.cancel_replay();
-        let is_reached = target.advance(&mut self.0.run.borrow_mut(), IMMEDIATE_EVENTS);
-        self.sync_playhead();
-        if is_reached {
-            return on_arrival(self);
+        let mut loader = self.0.loader.borrow_mut();
+        loader.task = Some(Task::Recording { percent: 0 });
+        loader.recordings += 1;
+        loader.recordings
+    }
+
+    /// Updates the progress. Returns `false` if the loading with this ID has been cancelled.
+    pub fn continue_loading(&self, id: u64, percent: u64) -> bool {
+        let mut loader = self.0.loader.borrow_mut();
+        if loader.recordings != id || !matches!(loader.task, Some(Task::Recording { .. })) {
+            return false;
         }
-        self.0.playing.set(false);
-        *self.0.replay.borrow_mut() = Some(PendingReplay {
-            target,
-            position: self.position(),
-            on_arrival: Box::new(on_arrival),
-            on_end: Vec::new(),
-        });
-        self.schedule_slice();
+        loader.task = Some(Task::Recording { percent });
+        self.mark_changed(Change::Progress);
+        true
     }
 
-    fn position(&self) -> (u64, u64) {
-        (self.generation(), self.0.run.borrow().moment())
+    /// Pauses and moves the playhead to `target`, then calls `on_arrival`.
+    pub(super) fn replay_to(&self, target: Position, on_arrival: Continuation) {
+        self.cancel_replay();
+        self.pause();
+        let on_end = Vec::new();
+        self.0.loader.borrow_mut().task = Some(Task::Replay { on_arrival, on_end });
+        self.replay_slice(target, &|events| events >= IMMEDIATE_EVENTS);
     }
 
-    fn schedule_slice(&self) {
-        let weak = Rc::downgrade(&self.0);
-        self.0.replay_scheduler.schedule(0, move || {
-            if let Some(inner) = weak.upgrade() {
-                Player(inner).replay_slice();
-            }
-        });
+    fn replay_slice(&self, target: Position, is_over_budget: &dyn Fn(u64) -> bool) {
+        self.update(|playback| playback.seek_within(target, is_over_budget));
+        if self.read(Playback::seek_target).is_none() {
+            return self.end_task(true);
+        }
+        let next = self.weak_callback(|player, ()| player.continue_replay());
+        self.0.loader.borrow().timer.schedule(0, move || next(()));
     }
 
-    fn replay_slice(&self) {
-        let replay = self
-            .0
-            .replay
-            .borrow()
-            .as_ref()
-            .map(|replay| (replay.target, replay.position));
-        let Some((target, position)) = replay else {
-            return;
-        };
-        if position != self.position() || self.0.playing.get() {
+    fn continue_replay(&self) {
+        // The target is gone if the user has moved the playhead, acted or pressed Play.
+        let Some(target) = self.read(Playback::seek_target) else {
             return self.cancel_replay();
-        }
-        let started = platform::now_ms();
-        let mut is_reached = false;
-        while !is_reached && platform::now_ms() - started < SLICE_MS {
-            is_reached = target.advance(&mut self.0.run.borrow_mut(), BATCH_EVENTS);
-        }
-        self.sync_playhead();
-        if is_reached {
-            return self.end_replay(true);
-        }
-        if let Some(replay) = &mut *self.0.replay.borrow_mut() {
-            replay.position = self.position();
-        }
-        self.schedule_slice();
+        };
+        let deadline_ms = platform::now_ms() + SLICE_MS;
+        self.replay_slice(target, &|_| platform::now_ms() > deadline_ms);
     }
 
-    fn end_replay(&self, has_arrived: bool) {
-        let Some(replay) = self.0.replay.take() else {
+    fn end_task(&self, has_arrived: bool) {
+        self.update(Playback::end_seek);
+        self.0.loader.borrow().timer.cancel();
+        let task = self.0.loader.borrow_mut().task.take();
+        let Some(Task::Replay { on_arrival, on_end }) = task else {
             return;
         };
-        self.restart_reading_time();
-        self.mark_changed();
         if has_arrived {
-            (replay.on_arrival)(self);
+            on_arrival(self);
         }
-        for callback in replay.on_end {
-            self.after_replay(callback);
+        // A continuation may start another replay, for which the remaining ones then wait.
+        for continuation in on_end {
+            self.after_replay(continuation);
         }
     }
 }

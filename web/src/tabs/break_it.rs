@@ -14,7 +14,7 @@ use raftworks_view::controls::rule_switches::rules;
 use raftworks_view::explain::counterexample::{Counterexample, failure_event, find_counterexample};
 use raftworks_view::markup::emphasis;
 use raftworks_view::scenarios::rule_examples::example;
-use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
+use raftworks_view::timeline::Stop;
 use raftworks_view::{describe, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -23,11 +23,8 @@ use crate::components::caption::CaptionPane;
 use crate::components::icons::{Icon, icon};
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Playback, Player, UpdateRate};
 use crate::tabs::counterexample::render_counterexample;
-
-/// Wall-clock playback time until the violation, in seconds.
-const PLAYBACK_SECS: f64 = 6.0;
 
 /// Properties of [`BreakIt`].
 #[derive(Properties, PartialEq)]
@@ -55,10 +52,11 @@ fn BreakIt(props: &BreakItProps) -> Html {
                 run.world().disabled_rules(),
                 introduction(run),
                 player.generation(),
+                player.read(Playback::has_stop),
             )
         },
     );
-    let (disabled, [title, description], generation) = &*view;
+    let (disabled, [title, description], generation, has_stop) = &*view;
     // The rule that the user has enabled again, and the generation of that rerun.
     let rerun = use_state(|| None::<(Rule, u64)>);
     if let Some((rule, _)) = rerun.filter(|(_, at)| at == generation) {
@@ -92,7 +90,13 @@ fn BreakIt(props: &BreakItProps) -> Html {
             { exit_buttons(ui) }
         </div>
     };
-    html! { <CaptionPane ui={ui.clone()} {replacement} {footer} /> }
+    html! {
+        <CaptionPane ui={ui.clone()} {replacement} {footer}>
+            if *has_stop {
+                <div class="button-row">{ skip_button(player) }</div>
+            }
+        </CaptionPane>
+    }
 }
 
 /// Returns the headline and the details to show while a run plays.
@@ -134,13 +138,19 @@ fn rule_enabled_caption(ui: &UiContext, rule: Rule) -> Html {
     html! { <CaptionPane ui={ui.clone()} {replacement} {footer} /> }
 }
 
+/// Renders the button that skips the rest of the story.
+fn skip_button(player: &Player) -> Html {
+    let player = player.clone();
+    let onclick = Callback::from(move |_: MouseEvent| player.update(Playback::skip));
+    html! { <button type="button" class="plain" data-command="skip" {onclick}>{ t!("break-it-skip") }</button> }
+}
+
 /// Renders the button that returns to a healthy cluster and the list of rules.
 fn another_rule_button(player: &Player, class: &'static str) -> Html {
     let player = player.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
         player.open_new_cluster(DEFAULT_SERVERS);
-        player.set_speed(DEFAULT_SPEED);
-        player.set_playing(!platform::prefers_reduced_motion());
+        player.autoplay();
     });
     html! {
         <button type="button" {class} data-command="another-rule" {onclick}>
@@ -181,11 +191,10 @@ fn rerun_with_rule(player: &Player, rule: Rule) -> bool {
     let off = Directive::Act(Action::Switch(Setting::Rule(rule, false)));
     scenario.cluster.set(Setting::Rule(rule, true));
     scenario.steps.retain(|step| step.directive != off);
-    let speed = scenario.until.0 as f64 / 1_000_000.0 / PLAYBACK_SECS;
+    let stop = Stop::Time(scenario.until);
     let holds = failure_event(&run_to_end(&scenario)).is_none();
     player.open_in_current_tab(scenario);
-    player.set_speed(speed);
-    player.set_playing(!platform::prefers_reduced_motion());
+    player.update(|playback| playback.play_to(stop));
     holds
 }
 
@@ -195,7 +204,7 @@ fn run_to_end(scenario: &Scenario) -> Run {
     run
 }
 
-/// Plays the counterexample for `rule`, at a speed that reaches the violation in a few seconds.
+/// Plays the counterexample for `rule` up to its violation.
 ///
 /// If the user prefers reduced motion, seeks straight to the violation.
 pub(crate) fn disable_rule(player: &Player, rule: Rule) {
@@ -214,11 +223,14 @@ pub(crate) fn disable_rule(player: &Player, rule: Rule) {
         scenario.expectations.clear();
     }
     player.open_in_current_tab(scenario);
-    player.set_speed(time_us as f64 / 1_000_000.0 / PLAYBACK_SECS);
     if platform::prefers_reduced_motion() {
         player.pause_after_event(event);
     } else {
-        player.play();
+        let stop = Stop::Event {
+            moment: event + 1,
+            time: Time(time_us),
+        };
+        player.update(|playback| playback.play_to(stop));
     }
 }
 

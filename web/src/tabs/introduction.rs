@@ -16,7 +16,7 @@ use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
 
-/// Crashes the leader and plays the recovery. With reduced motion, skips to its end.
+/// Crashes the leader and plays the recovery.
 pub(crate) fn crash_leader(player: &Player) {
     if player.with(|run, _| !run.actions().is_empty()) {
         open_introduction(player);
@@ -29,16 +29,10 @@ pub(crate) fn crash_leader(player: &Player) {
 }
 
 fn perform(player: &Player, actions: Vec<raftworks_sim::Action>) {
-    /// Simulated time after which nothing more changes, in microseconds.
-    const OUTCOME_US: u64 = 500_000;
     for action in actions {
-        player.apply_action(action);
+        player.update(|playback| playback.apply_action(action));
     }
-    if platform::prefers_reduced_motion() {
-        player.seek_time(player.playhead().time_us + OUTCOME_US);
-    } else {
-        player.play();
-    }
+    player.play();
 }
 
 /// The text, the buttons and the cluster. `crates/view/tests/first_picture.rs` generates the same

@@ -9,7 +9,6 @@ use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::Tab;
 use raftworks_view::scenarios::{self, ScenarioFile, challenges, chapter, chapter_file};
 use raftworks_view::selection::Selection;
-use raftworks_view::timeline::playback_rate::PlaybackRate;
 use raftworks_view::{describe, t};
 use yew::prelude::*;
 
@@ -20,7 +19,7 @@ use crate::components::step_controls::focus_next_button;
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::platform::CHAPTER_KEY;
-use crate::player::{Player, UpdateRate};
+use crate::player::{Playback, Player, UpdateRate};
 
 /// Returns the chapter that the user last reached, or the first one.
 pub fn saved_chapter() -> &'static ScenarioFile {
@@ -32,8 +31,7 @@ pub fn saved_chapter() -> &'static ScenarioFile {
 pub fn open_introduction(player: &Player) {
     player.switch_tab(Tab::Learn);
     player.open_introduction();
-    player.set_playback_rate(PlaybackRate::Reading);
-    player.set_playing(!platform::prefers_reduced_motion());
+    player.autoplay();
 }
 
 /// Opens and starts a built-in scenario: a chapter in Learn, any other in Explore. For a chapter,
@@ -41,7 +39,7 @@ pub fn open_introduction(player: &Player) {
 pub fn open(player: &Player, key: &str) {
     player.switch_tab(chapter(key).map_or(Tab::Explore, |_| Tab::Learn));
     player.open_scenario(key);
-    player.set_interactive(chapter(key).is_some());
+    player.update(|playback| playback.prompts.is_interactive = chapter(key).is_some());
     if chapter(key).is_some() {
         platform::store(CHAPTER_KEY, key);
     }
@@ -52,10 +50,10 @@ pub fn open(player: &Player, key: &str) {
 /// user prefers reduced motion.
 pub fn start_playback(player: &Player) {
     if current_chapter(player).is_none() {
-        return player.set_playing(!platform::prefers_reduced_motion());
+        return player.autoplay();
     }
-    if player.step_position().number == 0 {
-        player.first_step();
+    if player.read(Playback::step_position).number == 0 {
+        player.update(|playback| playback.seek_step(0));
     }
 }
 
@@ -65,7 +63,7 @@ pub fn next(player: &Player) -> bool {
         open(player, saved_chapter().key);
         return true;
     };
-    if player.next_step() || resume_chapter(player) {
+    if player.update(Playback::next_step) || resume_chapter(player) {
         return true;
     }
     let next = chapter_file(number + 1);
@@ -77,13 +75,13 @@ pub fn back(player: &Player) {
     let Some(number) = current_chapter(player) else {
         return;
     };
-    if resume_chapter(player) || player.previous_step() {
+    if resume_chapter(player) || player.update(Playback::previous_step) {
         return;
     }
     match chapter_file(number - 1) {
         Some(file) => {
             open(player, file.key);
-            player.last_step();
+            player.update(|playback| playback.seek_step(u64::MAX));
         }
         None => open_introduction(player),
     }
@@ -109,8 +107,8 @@ fn resume_chapter(player: &Player) -> bool {
     let Some(moment) = player.with(|run, _| takeover(run)) else {
         return false;
     };
-    player.undo_since(moment);
-    player.current_step();
+    player.update(|playback| playback.undo_since(moment));
+    player.update(|playback| playback.seek_step(playback.run().moment()));
     true
 }
 
@@ -135,8 +133,9 @@ struct CourseState {
 }
 
 fn course_state(player: &Player, run: &Run) -> CourseState {
-    let (position, takeover) = (player.step_position(), takeover(run));
-    let is_last = Some(position.number) == position.count && !player.is_between_steps();
+    let (position, takeover) = (player.read(Playback::step_position), takeover(run));
+    let is_last =
+        Some(position.number) == position.count && !player.read(Playback::is_between_steps);
     CourseState {
         chapter: current_chapter(player),
         step: position.number,

@@ -11,24 +11,21 @@ pub mod learn;
 
 use raftworks_sim::Rule;
 use raftworks_view::app::state::Tab;
-use raftworks_view::timeline::playback_rate::DEFAULT_SPEED;
 
-use crate::platform;
-use crate::player::Player;
+use crate::player::{Playback, Player};
 
 /// Switches the player to a tab's run. On the first visit, Learn shows the first screen, Build waits
 /// for its tests, and Explore and "Break it" start their cluster.
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
-    player.set_interactive(tab == Tab::Learn);
-    if !player.mark_visited() {
+    player.update(|playback| playback.prompts.is_interactive = tab == Tab::Learn);
+    if !player.update(Playback::mark_visited) {
         return;
     }
     if tab == Tab::Learn {
         learn::open_introduction(player);
     } else if matches!(tab, Tab::Explore | Tab::BreakIt) {
-        player.set_speed(DEFAULT_SPEED);
-        player.set_playing(!platform::prefers_reduced_motion());
+        player.autoplay();
     }
 }
 

@@ -71,5 +71,5 @@ tab-idle = Your cluster
     .status = not running yet
 tab-before-edit = before your edit
 tab-no-events = no events yet
-tab-at-start = paused at the start
-tab-at-event = paused at event { $moment } of { $events }
+tab-at-start = at the start
+tab-at-event = event { $moment } of { $events }

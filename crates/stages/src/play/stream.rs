@@ -127,13 +127,13 @@ impl Stream {
     /// Returns the next thing to do, if any.
     ///
     /// `shown` is the current run and the time of its playhead, once there is a run. Events are
-    /// requested ahead of its frontier, or of the moment `wanted` if that is later.
-    pub fn poll(&mut self, shown: Option<(&Run, Time)>, wanted: u64) -> Option<Output> {
+    /// requested ahead of its frontier.
+    pub fn poll(&mut self, shown: Option<(&Run, Time)>) -> Option<Output> {
         self.keep_failed_calls();
         match (self.commands.front().cloned(), shown) {
             (Some(Command::Start(seed)), _) => self.start(seed),
             (Some(Command::Act(actions)), Some((run, at))) => self.act(run, at, actions),
-            (None, Some((run, _))) => self.look_ahead(run, wanted.max(run.frontier())),
+            (None, Some((run, _))) => self.look_ahead(run, run.frontier()),
             (_, None) => None,
         }
     }

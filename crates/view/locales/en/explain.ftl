@@ -508,6 +508,7 @@ break-it-invitation = Disable a rule to see why Raft needs it.
 break-it-what-happens = A short simulation runs with the rule disabled and stops when the failure occurs.
 break-it-find = Search rules
 break-it-none = No matches.
+break-it-skip = Skip to the failure
 break-it-enable = Enable rule
 break-it-holds = With the rule enabled, no failure occurs.
 break-it-holds-more = This is the same scenario, with the rule enforced.

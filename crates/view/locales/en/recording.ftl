@@ -70,7 +70,6 @@ recording-events = { $count ->
         [one] 1 recorded event
        *[other] { $count } recorded events
     }
-recording-end = end of recording
 recording-steps = Steps
 recording-no-violation = No violation was found.
 recording-unchecked-note = { $count } of { $total } properties could not be checked.

@@ -348,7 +348,6 @@ mod tests {
         let playhead = Playhead {
             time_us: run.world().now().0,
             playing,
-            speed: 1.0,
         };
         narration(run, playhead, Audience::Explorer)
     }
@@ -379,7 +378,6 @@ mod tests {
             let playhead = Playhead {
                 time_us: run.world().now().0,
                 playing: false,
-                speed: 1.0,
             };
             narration(run, playhead, Audience::Guest).headline
         };
@@ -411,7 +409,6 @@ mod tests {
         let playhead = Playhead {
             time_us: 1_000,
             playing: false,
-            speed: 1.0,
         };
         let shown = narration(&run, playhead, Audience::Learner);
         assert_eq!(shown.headline, "It is **elected.**");

@@ -25,11 +25,6 @@ pub fn decimal(value: f64, digits: u32) -> String {
     Fixed(value, digits).to_string()
 }
 
-/// Formats a playback speed: `0.05×`.
-pub fn speed(speed: f64) -> String {
-    decimal(speed, 4) + "×"
-}
-
 /// Formats `items` with `separator` between them.
 pub fn join(items: impl IntoIterator<Item: Display>, separator: &str) -> String {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();

@@ -19,7 +19,7 @@ mod catalog;
 mod format;
 
 pub use catalog::{Catalog, Signature};
-pub use format::{decimal, duration, join, speed, time};
+pub use format::{decimal, duration, join, time};
 
 include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 

@@ -54,7 +54,6 @@ impl RecordedRun {
         let playhead = Playhead {
             time_us: world.now().0,
             playing: false,
-            speed: 1.0,
         };
         let (caption, failure) = (self.caption(&world, playhead), self.counterexample());
         let observation = self.failure.as_ref().map(RecordedFailure::observation);

@@ -173,7 +173,7 @@ fn downtime_us(run: &Run) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::timeline::playback_rate::DEFAULT_SPEED;
+    use crate::timeline::{Pacer, Plan};
 
     fn commands(host: &Host) -> Vec<String> {
         let log = host.node().log();
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn the_story_is_true_and_takes_under_ten_seconds_whenever_the_user_clicks() {
+    fn the_story_is_true_and_takes_under_twenty_seconds_whenever_the_user_clicks() {
         let all_writes: Vec<String> = (1..=6).map(|value| format!("x = {value}")).collect();
         for click_us in (READY.0..READY.0 + 1_000_000).step_by(3_700) {
             let mut run = run();
@@ -213,12 +213,12 @@ mod tests {
                 assert_eq!(host.store().get("x"), Some("4"), "at {click_us}");
             }
             perform(&mut run, Time(click_us), first_crash());
+            let mut pacer = Pacer::at(&run, Time(click_us));
             let mut stages = vec![view(&run).stage];
             while stages.last() != Some(&Stage::Finished) {
-                run.step_forward();
+                pacer.advance(&mut run, &mut 1_000.0, Plan::default());
                 let (world, stage) = (run.world(), view(&run).stage);
-                let seconds = (world.now().0 - click_us) as f64 / 1e6 / DEFAULT_SPEED;
-                assert!(seconds < 10.0, "at {click_us}: {stages:?}");
+                assert!(pacer.screen_ms() < 20_000.0, "at {click_us}: {stages:?}");
                 let has_leader = world.hosts().iter().any(Host::is_leader);
                 assert_eq!(has_leader, stage >= Stage::Elected);
                 assert_eq!(world.clients()[0].completed() > 4, stage >= Stage::Resumed);

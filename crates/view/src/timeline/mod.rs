@@ -6,9 +6,11 @@
 //! - `builder`: collects the terms, outages and events.
 //! - `track_svg`: draws them. The playhead is in `web/src/components/timeline_playhead.rs`.
 //! - [`pacer`]: maps virtual time to screen time, at the chosen [`speed`].
+//! - `announcer`: the labels that screen readers get.
 //! - `steps`: the captions at which Back and Next stop.
 //! - `reading`: the reading time of a caption.
 
+mod announcer;
 mod builder;
 pub mod caption_pacing;
 pub mod pacer;
@@ -18,6 +20,7 @@ pub mod speed;
 pub mod steps;
 pub mod track_svg;
 
+pub use announcer::Announcer;
 pub use builder::TimelineBuilder;
 pub use pacer::{Loss, Pacer, Plan, Progress, ShownLabel, ShownMessage, Stop};
 use raftworks_scenario::Run;
@@ -144,8 +147,6 @@ pub struct Playhead {
     pub time_us: u64,
     /// Whether playback is running.
     pub playing: bool,
-    /// Playback speed, in simulated seconds per wall-clock second.
-    pub speed: f64,
 }
 
 /// The time range to which playback and the timeline are limited. The default is unlimited.

@@ -4,9 +4,6 @@
 //! Speeds are in simulated seconds per wall-clock second. The functions are pure, so they can be
 //! tested without a browser.
 
-use crate::i18n::decimal;
-use crate::t;
-
 /// Minimum playback speed, five orders of magnitude below [`MAX_SPEED`].
 const MIN_SPEED: f64 = 0.001;
 /// Maximum playback speed.
@@ -105,24 +102,6 @@ pub fn next_speed(speed: f64, faster: bool) -> f64 {
     } else {
         let next = STEPS.into_iter().rev().find(|&step| step < speed - epsilon);
         next.unwrap_or(MIN_SPEED)
-    }
-}
-
-/// Describes a playback rate relative to real time, or as reading pace.
-pub fn rate_label(rate: PlaybackRate) -> String {
-    match rate {
-        PlaybackRate::Reading => t!("player-reading-pace").to_owned(),
-        PlaybackRate::Fixed(factor) if (factor - 1.0).abs() < 0.01 => {
-            t!("player-real-time").to_owned()
-        }
-        PlaybackRate::Fixed(factor) if factor < 1.0 => {
-            let times = 1.0 / factor;
-            let digits = u32::from(times < 3.0);
-            t!("player-slower", times = decimal(times, digits))
-        }
-        PlaybackRate::Fixed(factor) => {
-            t!("player-faster", speed = decimal(factor, 4))
-        }
     }
 }
 

@@ -11,8 +11,6 @@ use super::Clip;
 const MAX_LOOK_AHEAD_EVENTS: u64 = 20_000;
 /// Simulated time that is replayed before a caption that has no predecessor, in microseconds.
 const LEAD_IN_US: u64 = 100_000;
-/// Maximum playback time of a step, in seconds.
-const MAX_STEP_S: f64 = 12.0;
 
 /// The position in a run at which a caption appears.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -112,15 +110,6 @@ impl Steps {
         let lead_in = (lead_in_us < hold.time_us).then_some(ReplayStart::Time(lead_in_us));
         earlier.copied().map(ReplayStart::Hold).or(lead_in)
     }
-}
-
-/// Returns the speed at which a step of `length_us` plays, in simulated seconds per second.
-///
-/// Playback time grows with the square root of the length: a single message (10 ms) takes over a
-/// second, and an election timeout (200 ms) under six.
-pub fn step_speed(length_us: u64) -> f64 {
-    let length_ms = length_us.max(1_000) as f64 / 1_000.0;
-    length_ms / 1_000.0 / (0.4 * length_ms.sqrt()).min(MAX_STEP_S)
 }
 
 /// Simulates a copy of `run` until no further caption is expected. Returns it, and whether it got

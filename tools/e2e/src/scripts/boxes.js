@@ -10,7 +10,7 @@ const record = (name, selector, format) => {
 const bounds = (box) => round(box.left, box.top, box.width, box.height);
 record("the first line", ".headline", (box) => round(box.left, box.top));
 record("the cluster view", ".stage", bounds);
-record("the transport", ".transport", bounds);
+record("the transport", ".playback", bounds);
 record("the bar", ".bar", bounds);
 for (const { dataset } of document.querySelectorAll(".stage [data-key^=server]")) {
   // Measure the server's name, because its bounding box changes with its timer ring and labels.

@@ -192,7 +192,11 @@ fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // Neither a fault nor a restart is possible.
     browser.press(&["1", "c", "r", "v", "Left"])?;
     let before = failure["event"].as_u64().unwrap_or_default() - 1;
-    wait_for_text(browser, ".clock", &format!("paused at event {before} of"))?;
+    wait_for_text(
+        browser,
+        "[data-part=position]",
+        &format!("event {before} of"),
+    )?;
     check_eq(
         "the last action",
         &browser.state()?["last_action"],

@@ -85,7 +85,7 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the sequence diagram",
         "return !!document.querySelector('.diagram canvas')",
     )?;
-    let transport = browser.run("return document.querySelectorAll('.transport, .time').length")?;
+    let transport = browser.run("return document.querySelectorAll('.playback').length")?;
     check_eq("playback controls with controls=none", transport, 0.into())
 }
 

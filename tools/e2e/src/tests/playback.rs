@@ -1,4 +1,4 @@
-//! Tests playback: timed captions, stepping and scrubbing, undo, idling and
+//! Tests playback: stepping and scrubbing, undo, idling and
 //! reduced motion.
 
 use serde_json::json;
@@ -8,16 +8,6 @@ use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
 use crate::server::{SUB_FOLDER, TestServer};
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test(
-        "an_autoplaying_embed_shows_captions_long_enough_to_be_read",
-        "embed.html?scenario=welcome",
-        caption_pacing,
-    ),
-    test(
-        "presentation_mode_shows_captions_long_enough_to_be_read",
-        "index.html#v=2&scenario=welcome&present=1",
-        caption_pacing,
-    ),
     test(
         "stepping_and_scrubbing_move_the_playhead",
         "index.html#v=2&scenario=leader-crash&at=224",
@@ -50,40 +40,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         )
     },
 ];
-
-/// Script that plays from the start until playback pauses for user input, and returns how long each
-/// caption was shown. Like the player, it uses the frames' timestamps, which do not include the time
-/// that drawing takes.
-const CAPTION_DURATIONS: &str = "
-const stood = []; let [said, since] = ['', 0];
-raftworks.open(`servers 3
-at 10ms say \"The first caption is here.\"
-at 11ms say \"And the second.\"
-at 12ms ask \"Done?\" right \"Yes\" wrong \"No\" because \"It is.\"`);
-raftworks.speed(1); raftworks.play();
-return new Promise(done => { const look = now => {
-  const { caption, playing } = raftworks.state();
-  if (caption !== said) { if (said) stood.push([said, now - since]); [said, since] = [caption, now]; }
-  if (!playing) return done(stood);
-  requestAnimationFrame(look);
-}; requestAnimationFrame(look); })";
-
-fn caption_pacing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let durations = browser.run(CAPTION_DURATIONS)?;
-    let durations = durations.as_array().cloned().unwrap_or_default();
-    check_eq("captions that were replaced", durations.len(), 2)?;
-    for caption in &durations {
-        let text = caption[0].as_str().unwrap_or_default();
-        let words = text.split_whitespace().count();
-        let reading_ms = 1_000.0 + 250.0 * words as f64;
-        let shown_ms = caption[1].as_f64().unwrap_or_default();
-        check(
-            &format!("“{text}” is shown for {reading_ms:.0} ms (found {shown_ms:.0} ms)"),
-            shown_ms > 0.95 * reading_ms,
-        )?;
-    }
-    Ok(())
-}
 
 fn stepping_and_scrubbing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let event = browser.state()?["event"].as_u64().unwrap_or_default();

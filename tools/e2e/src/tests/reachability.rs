@@ -166,11 +166,10 @@ const ROUTES: &[Route] = &[
     // Playback.
     route("start playback", &["[data-command=play]"], &["Space"], "raftworks.state().playing"),
     route("step back", &["[data-command=back]"], &["Left"], "raftworks.state().event === before.event - 1"),
-    route("step forward", &["[data-command=forward]"], &["Right"], "raftworks.state().event === before.event + 1"),
+    route("step forward", &["[data-command=forward]"], &["Right"], "raftworks.state().event === before.event + 1").on_a_phone(&["[data-menu=pace] summary", ".pace [data-command=forward]"]),
     route("start the course", &["[data-command=start-course]"], &["Right"], "!!raftworks.state().caption && !raftworks.state().playing").on_first_visit().changing_layout(),
-    route("jump to the previous notable event", &[FIND, ">previous notable event"], &["Shift+Left"], "raftworks.state().event < before.event").on_a_phone(&[MORE, FIND_IN_MENU, ">previous notable event"]),
     route("jump to the start", &[FIND, ">jump to start"], &["Home"], "raftworks.state().event === 0").on_a_phone(&[MORE, FIND_IN_MENU, ">jump to start"]),
-    route("change the playback speed", &["[data-menu=pace] summary", "[data-pace='5× slower']"], &["]"], "raftworks.state().speed > 0.01").on_a_phone(&[MORE, "[data-pace='5× slower']"]),
+    route("change the playback speed", &["[data-menu=pace] summary", "[data-pace='2×']"], &["]"], "document.querySelector('[data-menu=pace] summary').innerText === '2×'"),
 ];
 
 /// Script that saves the initial state in `window.before` and records downloads.

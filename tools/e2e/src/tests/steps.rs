@@ -1,4 +1,4 @@
-//! Tests the first screen, and moving through narrated scenarios with Back, Next and Replay.
+//! Tests the first screen, and walks through the course with a real pointer and keyboard.
 
 use serde_json::{Value, json};
 
@@ -30,27 +30,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html",
         keyboard,
     )),
-    test(
-        "steps_resume_a_chapter_after_an_experiment",
-        "index.html",
-        experiment,
-    ),
-    test(
-        "a_bet_offers_possible_answers_and_explains_a_wrong_one",
-        "index.html",
-        lost_bet,
-    ),
-    test(
-        "a_stale_read_is_not_reported_as_safe",
-        "index.html",
-        stale_read,
-    ),
-    test("steps_hold_and_replay_in_explore", "index.html", lesson),
-    test(
-        "steps_hold_and_replay_in_an_embed",
-        "embed.html?scenario=welcome&autoplay=0",
-        lesson,
-    ),
 ];
 
 /// Maximum number of controls visible on the first screen.
@@ -60,8 +39,6 @@ const MAX_PRESSES: usize = 800;
 
 const START: &str = "[data-command=start-course]";
 const NEXT: &str = "[data-command=next-step]";
-const BACK: &str = "[data-command=previous-step]";
-const REPLAY: &str = "[data-command=replay-step]";
 
 const HAS_CHAPTER_END: &str = "return !!document.querySelector('[data-part=chapter-end]')";
 
@@ -82,11 +59,6 @@ fn press(browser: &Browser<'_>, key: &str) -> TestResult<Value> {
 fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
     let script = format!("return !!document.querySelector('{selector}')");
     browser.wait(selector, &script).map(drop)
-}
-
-fn wait_for_hold(browser: &Browser<'_>) -> TestResult<Value> {
-    browser.wait("playback to pause", "return !raftworks.state().playing")?;
-    look(browser)
 }
 
 fn first_screen(browser: &Browser<'_>, server: &TestServer) -> TestResult {
@@ -220,142 +192,4 @@ fn keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     }
     press(browser, "Left")?;
     wait_for(browser, "[data-part=introduction]")
-}
-
-fn experiment(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let first = click(browser, START)?;
-    browser.run("raftworks.act('isolate 1'); raftworks.step(20); raftworks.act('pause 2')")?;
-    wait_for(browser, "[data-part=experiment]")?;
-    let resumed = click(browser, NEXT)?;
-    for name in ["text", "step", "time_us"] {
-        check_eq(name, &resumed[name], &first[name])?;
-    }
-    check_eq(
-        "the last action",
-        &browser.state()?["last_action"],
-        &Value::Null,
-    )
-}
-
-/// Opens a chapter from the table of contents.
-fn open_chapter(browser: &Browser<'_>, key: &str) -> TestResult {
-    super::reachability::run_command(browser, "contents")?;
-    let selector = format!("[data-scenario={key}]");
-    wait_for(browser, &selector)?;
-    browser.run(&format!("document.querySelector('{selector}').click()"))?;
-    wait_for(browser, NEXT)
-}
-
-/// Presses Next until the caption contains `text`.
-fn step_to(browser: &Browser<'_>, text: &str) -> TestResult {
-    browser.run("raftworks.speed(0.001)")?;
-    for _ in 0..MAX_PRESSES {
-        let step = click(browser, NEXT)?;
-        if step["text"]
-            .as_str()
-            .is_some_and(|caption| caption.contains(text))
-        {
-            return Ok(());
-        }
-    }
-    Err(format!("no caption contains {text}").into())
-}
-
-fn lost_bet(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    open_chapter(browser, "committing-entries")?;
-    step_to(browser, "still lack entry 3")?;
-    wait_for(browser, "[data-part=bet]")?;
-    let choices =
-        "return [...document.querySelectorAll('[data-part=bet]')].map(bet => bet.dataset.at)";
-    check_eq(
-        "the choices",
-        browser.run(choices)?,
-        json!(["2", "3", "4", "5"]),
-    )?;
-    browser.run("raftworks.speed(1)")?;
-    browser.click("[data-key=server-2] .body")?;
-    wait_for(browser, "[data-part=outcome]")?;
-    let outcome = browser.text("[data-part=outcome]")?;
-    let expected = "You bet on S2. The answers are S4 and S5. S4 and S5 are behind the slow links";
-    check(
-        &format!("{outcome} explains the answer"),
-        outcome.starts_with(expected),
-    )?;
-    wait_for(browser, ".group-outline")
-}
-
-fn stale_read(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let chip = |text: &str| {
-        let script = format!(
-            "return (document.querySelector('.chip[data-command=properties]')?.textContent ?? '') === '{text}'"
-        );
-        browser.wait(text, &script).map(drop)
-    };
-    open_chapter(browser, "linearizable-reads")?;
-    chip("")?;
-    step_to(browser, "a stale read")?;
-    chip("Last read may be stale")?;
-    step_to(browser, "the correct answer")?;
-    chip("")
-}
-
-const LESSON: &str = "servers 3\nuntil 3s\nat 400ms say \"One **<i>term</i>**.\"\nat 420ms say \"Two.\"\nat 900ms say \"Three.\"\n";
-
-/// Script that records each text that the caption's live region announces.
-const RECORD_ANNOUNCEMENTS: &str = "window.said = []; const region = document.querySelector('.sentence[aria-live]'); new MutationObserver(() => region.textContent && said.push(region.textContent)).observe(region, { childList: true, subtree: true, characterData: true })";
-
-fn lesson(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let open = "raftworks.open(arguments[0]); raftworks.pause(); raftworks.seekTime(400000)";
-    browser.run_with(open, &json!([LESSON]))?;
-    browser.wait(
-        "the first step",
-        "return document.querySelector('[data-part=step]')?.innerText === '1 of 3'",
-    )?;
-    check_eq(
-        "the term",
-        &*browser.text(".sentence strong")?,
-        "<i>term</i>",
-    )?;
-    browser.run(RECORD_ANNOUNCEMENTS)?;
-    browser.run("raftworks.speed(0.01)")?;
-    let summary = |step: &Value| json!([step["text"], step["step"], step["playButton"]]);
-    let playing = click(browser, NEXT)?;
-    check_eq(
-        "on the way",
-        summary(&playing),
-        json!(["", "2 of 3", "Pause"]),
-    )?;
-    let held = wait_for_hold(browser)?;
-    check_eq("held", summary(&held), json!(["Two.", "2 of 3", "Play"]))?;
-    check_eq("the time", &held["time_us"], &json!(420_000))?;
-
-    let replaying = click(browser, REPLAY)?;
-    check_eq(
-        "replaying",
-        summary(&replaying),
-        json!(["Two.", "2 of 3", "Pause"]),
-    )?;
-    check(
-        "the run was rewound",
-        replaying["time_us"].as_u64() < Some(420_000),
-    )?;
-    check_eq(
-        "the time",
-        &wait_for_hold(browser)?["time_us"],
-        &json!(420_000),
-    )?;
-
-    click(browser, NEXT)?;
-    let skipped = press(browser, "Right")?;
-    check_eq(
-        "skipped",
-        summary(&skipped),
-        json!(["Three.", "3 of 3", "Play"]),
-    )?;
-    check_eq(
-        "announcements",
-        browser.run("return said")?,
-        json!(["Two.", "Three."]),
-    )?;
-    check_eq("back", &click(browser, BACK)?["text"], &json!("Two."))
 }

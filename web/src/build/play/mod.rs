@@ -7,20 +7,20 @@
 
 mod parts;
 
-use std::any::Any;
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
-use js_sys::{Function, Promise};
 use raftworks_scenario::Run;
 use raftworks_sim::{Action, Time};
 use raftworks_stages::play::{Batch, Command, Ending, Output, Request, Stream, StreamError};
 use raftworks_stages::{Stage, t};
+use raftworks_view::app::branches::SavedRun;
 use raftworks_view::app::commands::UiCommand;
+use raftworks_view::app::history::HistoryStep;
+use raftworks_view::app::share_link::ScenarioSource;
 use raftworks_view::app::state::{AppState, Tab};
 use raftworks_view::explain::counterexample::Counterexample;
-use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::spawn_local;
 use yew::{Callback, Html};
 
 use super::controller;
@@ -28,7 +28,9 @@ use super::state::Pane;
 use super::worker::{self, Worker, WorkerError};
 use crate::components::UiContext;
 use crate::platform;
-use crate::player::{LiveCluster, LivePart, Player, Subscription, UpdateRate};
+use crate::player::{
+    LiveCluster, LivePart, PendingDownload, Playback, Player, Subscription, UpdateRate,
+};
 
 /// The seed of the first run.
 const FIRST_SEED: u64 = 1;
@@ -38,14 +40,10 @@ const FIRST_SEED: u64 = 1;
 pub(super) fn open(ui: &UiContext, source: &str, stage: Stage) {
     let player = ui.player.clone();
     let play = Play::new(&player, source, stage);
-    let opened = Promise::new(&mut |resolve, _| drop(play.on_opened.replace(Some(resolve))));
-    // This task owns the cluster until the player does.
     spawn_local(async move {
         let load = async || platform::load_style_sheet(crate::recording::open::STYLE_SHEET).await;
         player.download(load, || {}).await;
         play.submit(Command::Start(FIRST_SEED));
-        let wait = async || JsFuture::from(opened.clone()).await.ok();
-        player.download(wait, || {}).await;
     });
 }
 
@@ -54,61 +52,56 @@ struct Play {
     player: Player,
     stage: Stage,
     stream: RefCell<Stream>,
-    /// The code, until it has been sent to the worker.
-    source: RefCell<Option<String>>,
     worker: Option<Worker>,
-    /// Resolves the promise that [`open`] waits for. It is `None` once that has happened.
-    on_opened: RefCell<Option<Function>>,
-    retry: RefCell<Option<Retry>>,
+    phase: RefCell<Phase>,
     _subscription: Subscription,
 }
 
-/// A seek that has to be repeated once more events have arrived.
-struct Retry {
-    /// The generation and moment of the player. If either changes, the user has moved on.
-    position: (u64, u64),
-    /// The moment at which the seek had to stop.
-    moment: u64,
-    seek: Box<dyn FnOnce(&Player)>,
+/// The phases of a cluster, in order.
+enum Phase {
+    /// The worker has yet to be sent this code.
+    Unsent(String),
+    /// The worker is loading the code and starting the servers, which the status bar reports. The
+    /// cluster keeps itself alive until the worker responds or fails.
+    Starting {
+        _play: Rc<Play>,
+        _status: PendingDownload,
+    },
+    /// The worker has responded. The cluster lives for as long as the player keeps it.
+    Started,
+}
+
+impl PartialEq for Play {
+    fn eq(&self, other: &Play) -> bool {
+        std::ptr::eq(self, other)
+    }
 }
 
 impl Play {
     fn new(player: &Player, source: &str, stage: Stage) -> Rc<Play> {
         Rc::new_cyclic(|play: &Weak<Play>| {
             let play = play.clone();
-            let on_change = Callback::from(move |_| play.upgrade().iter().for_each(Play::sync));
+            let on_change = Callback::from(move |()| play.upgrade().iter().for_each(Play::sync));
             Play {
                 player: player.clone(),
                 stage,
                 stream: RefCell::new(Stream::new(stage, "raft.js")),
-                source: RefCell::new(Some(source.to_owned())),
                 worker: Worker::start(),
-                on_opened: RefCell::default(),
-                retry: RefCell::default(),
+                phase: RefCell::new(Phase::Unsent(source.to_owned())),
                 _subscription: player.on_change(UpdateRate::EveryFrame, on_change),
             }
         })
     }
 
-    /// Returns the cluster that `player` shows, if any.
-    fn shown_by(player: &Player) -> Option<Rc<Play>> {
-        (player.live()? as Rc<dyn Any>).downcast().ok()
-    }
-
-    fn is_shown(self: &Rc<Self>) -> bool {
-        Play::shown_by(&self.player).is_some_and(|shown| Rc::ptr_eq(&shown, self))
+    fn is_shown(&self) -> bool {
+        self.player
+            .live()
+            .is_some_and(|shown| std::ptr::addr_eq(Rc::as_ptr(&shown), self))
     }
 
     /// Returns the reason why `run` cannot continue from its playhead, if it never will.
     fn ending(&self, run: &Run) -> Option<Ending> {
         self.stream.borrow_mut().ending(run)
-    }
-
-    fn position(&self) -> (u64, u64) {
-        (
-            self.player.generation(),
-            self.player.with(|run, _| run.moment()),
-        )
     }
 
     fn submit(self: &Rc<Self>, command: Command) {
@@ -119,15 +112,14 @@ impl Play {
     /// Does what the stream asks for. Only a change to the player or a response leads here, so
     /// nothing runs while playback is paused or the page is hidden.
     fn sync(self: &Rc<Self>) {
-        let is_opening = self.on_opened.borrow().is_some();
-        if !is_opening && !self.is_shown() {
+        if matches!(*self.phase.borrow(), Phase::Started) && !self.is_shown() {
             return;
         }
         while let Some(output) = self.poll() {
             match output {
                 Output::Send(request) => self.send(request),
                 Output::Open(run) => self.show(*run),
-                Output::Act(actions) => self.player.perform(actions),
+                Output::Act(actions) => self.player.update(|playback| playback.act(actions)),
                 Output::Refuse(ending) => self.refuse(ending),
             }
         }
@@ -137,35 +129,43 @@ impl Play {
         }
     }
 
-    fn poll(self: &Rc<Self>) -> Option<Output> {
+    fn poll(&self) -> Option<Output> {
         if !self.is_shown() {
-            return self.stream.borrow_mut().poll(None, 0);
+            return self.stream.borrow_mut().poll(None);
         }
         self.continue_seek();
-        let wanted = self.retry.borrow().as_ref().map_or(0, |retry| retry.moment);
         self.player.with(|run, playhead| {
             let shown = Some((run, Time(playhead.time_us)));
-            self.stream.borrow_mut().poll(shown, wanted)
+            self.stream.borrow_mut().poll(shown)
         })
     }
 
     /// Repeats the pending seek if it can get further, and drops it if it never will.
     fn continue_seek(&self) {
-        let Some(retry) = self
-            .retry
-            .take()
-            .filter(|retry| retry.position == self.position())
-        else {
+        let Some(target) = self.player.read(Playback::seek_target) else {
             return;
         };
-        let has_event = |run: &Run, _| self.stream.borrow().has_event(run, retry.moment);
-        if self.player.with(has_event) {
-            (retry.seek)(&self.player);
-        } else if self.stream.borrow().may_pass(retry.moment) {
-            self.retry.replace(Some(retry));
-        } else {
-            self.player.seek(retry.moment);
+        let stream = self.stream.borrow();
+        let moment = self.player.with(|run, _| run.moment());
+        if self.player.with(|run, _| stream.has_event(run, moment)) {
+            self.player.update(|playback| playback.seek(target));
+        } else if !stream.may_pass(moment) {
+            self.player.update(Playback::end_seek);
         }
+    }
+
+    /// Returns the code if the worker does not have it yet, and enters [`Phase::Starting`].
+    fn take_source(self: &Rc<Self>) -> Option<String> {
+        let mut phase = self.phase.borrow_mut();
+        let Phase::Unsent(source) = &mut *phase else {
+            return None;
+        };
+        let source = std::mem::take(source);
+        *phase = Phase::Starting {
+            _play: Rc::clone(self),
+            _status: self.player.begin_download(),
+        };
+        Some(source)
     }
 
     fn send(self: &Rc<Self>, request: Request) {
@@ -175,7 +175,7 @@ impl Play {
                 .borrow_mut()
                 .receive(StreamError::Unavailable.into());
         };
-        let code = self.source.take().map(|source| (source, self.stage));
+        let code = self.take_source().map(|source| (source, self.stage));
         let play = Rc::downgrade(self);
         worker.send(&worker::Request::Play { code, request }, move |response| {
             if let Some(play) = play.upgrade() {
@@ -194,16 +194,19 @@ impl Play {
     }
 
     fn show(self: &Rc<Self>, run: Run) {
-        if self.is_shown() {
-            self.player.restart_live(run);
-        } else if self.finish_opening() && self.player.tab() == Tab::Build {
-            self.player.open_live(Rc::clone(self) as _, run);
-            self.player.set_playing(!platform::prefers_reduced_motion());
+        let saved = SavedRun::new(run, ScenarioSource::Text(String::new()));
+        if let Phase::Started = self.phase.replace(Phase::Started) {
+            self.player
+                .update(|playback| playback.replace(saved, Some(HistoryStep::Restart)));
+        } else if self.player.tab() == Tab::Build {
+            self.player
+                .open_live(Rc::clone(self) as _, Playback::new(saved));
+            self.player.autoplay();
         }
     }
 
     fn refuse(&self, ending: Ending) {
-        let is_opening = self.finish_opening();
+        let is_opening = !matches!(self.phase.replace(Phase::Started), Phase::Started);
         if is_opening && self.player.tab() == Tab::Build {
             if matches!(ending, Ending::Error(StreamError::Load(_))) {
                 // The tests stop at the same error, and also mark it in the editor.
@@ -218,12 +221,6 @@ impl Play {
             t!("play-refused", reason)
         };
         self.player.notify(notice);
-    }
-
-    /// Ends the task of [`open`]. Returns `false` if it has ended already.
-    fn finish_opening(&self) -> bool {
-        let resolve = self.on_opened.take();
-        resolve.is_some_and(|resolve| resolve.call0(&JsValue::NULL).is_ok())
     }
 }
 
@@ -240,22 +237,18 @@ impl LiveCluster for Play {
         self.stream.borrow().is_busy()
     }
 
-    fn retry_after(&self, moment: u64, seek: Box<dyn FnOnce(&Player)>) {
-        let position = self.position();
-        self.retry.replace(Some(Retry {
-            position,
-            moment,
-            seek,
-        }));
-    }
-
     fn counterexample(&self, run: &Run) -> Option<Counterexample> {
         raftworks_stages::play::counterexample(run, self.stage)
     }
 
-    fn render(&self, part: LivePart, state: Rc<AppState>, run: Callback<UiCommand>) -> Html {
+    fn render(
+        self: Rc<Self>,
+        part: LivePart,
+        state: Rc<AppState>,
+        run: Callback<UiCommand>,
+    ) -> Html {
         let player = self.player.clone();
-        parts::render(UiContext { player, state, run }, part, self.stage)
+        parts::render(UiContext { player, state, run }, part, self)
     }
 }
 

@@ -1,5 +1,7 @@
 //! The parts of Explore that differ for a cluster of the learner's servers.
 
+use std::rc::Rc;
+
 use raftworks_stages::explain::Notice;
 use raftworks_stages::play::{hint, properties, status};
 use raftworks_stages::{Stage, t};
@@ -17,11 +19,11 @@ use crate::components::{UiContext, use_view_model};
 use crate::player::{LivePart, UpdateRate};
 use crate::{platform, recording};
 
-/// Renders a part of a cluster of `stage`.
-pub(super) fn render(ui: UiContext, part: LivePart, stage: Stage) -> Html {
+/// Renders a part of the cluster `play`.
+pub(super) fn render(ui: UiContext, part: LivePart, play: Rc<Play>) -> Html {
     match part {
-        LivePart::Caption(counterexample) => html! { <Caption {ui} {stage} {counterexample} /> },
-        LivePart::Hint => html! { <p class="quiet" data-part="play-hint">{ hint(stage) }</p> },
+        LivePart::Caption(counterexample) => html! { <Caption {ui} {play} {counterexample} /> },
+        LivePart::Hint => html! { <p class="quiet" data-part="play-hint">{ hint(play.stage) }</p> },
         LivePart::Properties => html! { <Verdicts ..ui /> },
         LivePart::Share => html! {
             <><p data-part="no-link">{ t!("play-share") }</p>{ back_button(&ui) }</>
@@ -32,7 +34,7 @@ pub(super) fn render(ui: UiContext, part: LivePart, stage: Stage) -> Html {
 #[derive(Properties, PartialEq)]
 struct CaptionProps {
     ui: UiContext,
-    stage: Stage,
+    play: Rc<Play>,
     counterexample: Option<Html>,
 }
 
@@ -43,14 +45,18 @@ fn Caption(props: &CaptionProps) -> Html {
     let view = use_view_model(
         player,
         UpdateRate::Throttled,
-        (player.clone(), props.stage),
-        |(player, stage), run, playhead| {
-            let ending = Play::shown_by(player).and_then(|play| play.ending(run));
+        Rc::clone(&props.play),
+        |play, run, playhead| {
+            let ending = if play.is_shown() {
+                play.ending(run)
+            } else {
+                None
+            };
             let ending = ending.map(|ending| ending.notice());
             (
                 ending,
-                status(run.world(), playhead, *stage),
-                player.notice(),
+                status(run.world(), playhead, play.stage),
+                play.player.notice(),
             )
         },
     );
@@ -65,7 +71,7 @@ fn Caption(props: &CaptionProps) -> Html {
     let (ending, (status, details), notice) = &*view;
     html! {
         <section ref={section} class="narration" tabindex="-1" data-part="play" aria-label={raftworks_view::t!("player-caption")}>
-            { title_bar(ui, props.stage) }
+            { title_bar(ui, props.play.stage) }
             <div class="narration-text" tabindex="0">
                 if let Some(counterexample) = props.counterexample.clone().filter(|_| ending.is_none()) {
                     { counterexample }

@@ -76,7 +76,7 @@ impl Component for SequenceDiagram {
             let surface = Rc::clone(&surface);
             move |run: &Run, now_us: u64| surface.draw(run, now_us)
         };
-        let changed = ctx.link().callback(|_: u64| DiagramMsg::RunChanged);
+        let changed = ctx.link().callback(|()| DiagramMsg::RunChanged);
         let diagram = SequenceDiagram {
             surface,
             drag: None,

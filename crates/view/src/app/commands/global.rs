@@ -84,16 +84,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             PlaybackCommand::NextChange,
         ),
         playback_item(
-            &command_name!("command-next"),
-            "Shift+→",
-            PlaybackCommand::Next,
-        ),
-        playback_item(
-            &command_name!("command-previous"),
-            "Shift+←",
-            PlaybackCommand::Previous,
-        ),
-        playback_item(
             &command_name!("command-first"),
             "Home",
             PlaybackCommand::First,
@@ -112,11 +102,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             &command_name!("command-slower"),
             "[",
             PlaybackCommand::Slower,
-        ),
-        playback_item(
-            &command_name!("command-reading-pace"),
-            "",
-            PlaybackCommand::ReadingPace,
         ),
         ui_item(
             &command_name!("command-learn"),

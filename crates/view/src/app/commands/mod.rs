@@ -189,10 +189,6 @@ pub enum PlaybackCommand {
     ReplayStep,
     /// Plays until a role, a log or a commit index changes.
     NextChange,
-    /// Jumps to the next notable event.
-    Next,
-    /// Jumps to the previous notable event.
-    Previous,
     /// Jumps to the start of the run.
     First,
     /// Jumps to the latest simulated event.
@@ -205,8 +201,6 @@ pub enum PlaybackCommand {
     Faster,
     /// Decreases the playback speed.
     Slower,
-    /// Adapts the playback speed to the reading time of each caption.
-    ReadingPace,
 }
 
 /// Category of a command. The palette sorts its results in the order of the variants.

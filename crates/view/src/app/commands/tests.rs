@@ -143,7 +143,7 @@ fn build_offers_playback_but_no_faults_or_panels() {
     let mut commands = global_commands();
     commands.retain(|item| item.command.is_available_in(Tab::Build) && !item.shortcut.is_empty());
     let keys: Vec<&str> = commands.iter().map(|item| item.shortcut).collect();
-    assert_eq!(keys.join(" "), "Space → ← Shift+→ Shift+← Home End ] [ S ?");
+    assert_eq!(keys.join(" "), "Space → ← Home End ] [ S ?");
     let run_tests = UiCommand::Build(BuildCommand::RunTests);
     assert!(run_tests.is_available_in(Tab::Build) && !run_tests.is_available_in(Tab::Explore));
 }

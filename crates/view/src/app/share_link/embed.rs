@@ -15,7 +15,7 @@ use crate::app::embedding::{
     without_pauses,
 };
 use crate::i18n;
-use crate::timeline::{Clip, playback_rate};
+use crate::timeline::{Clip, Speed};
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
@@ -37,8 +37,8 @@ pub struct EmbedSettings {
     pub end: Option<Time>,
     /// Whether playback starts over at the end.
     pub looping: bool,
-    /// Simulated seconds per second, or `None` to adapt the speed to each step.
-    pub speed: Option<f64>,
+    /// The initial speed. The `speed` parameter selects a fixed rate.
+    pub speed: Speed,
     /// `light` or `dark`; `None` follows the system.
     pub theme: Option<String>,
     /// The views and controls.
@@ -108,12 +108,10 @@ pub async fn decode_embed_with_pauses(
         ));
     }
     let speed = match value(&pairs, "speed") {
-        None if shows_crdt_view => {
-            playback_rate::clamp_speed(playback_rate::application_speed(&scenario))
-        }
-        None => playback_rate::DEFAULT_SPEED,
+        None if shows_crdt_view => Speed::for_scenario(&scenario),
+        None => Speed::Normal,
         Some(text) => match parse_thousandths(text) {
-            Some(speed) if speed > 0 => playback_rate::clamp_speed(f64::from(speed) / 1000.0),
+            Some(speed) if speed > 0 => Speed::fixed(f64::from(speed) / 1000.0),
             _ => {
                 return Err(bad_parameter(
                     "speed",
@@ -140,7 +138,7 @@ pub async fn decode_embed_with_pauses(
         end,
         looping,
         seed,
-        speed: (autoplay || shows_crdt_view || value(&pairs, "speed").is_some()).then_some(speed),
+        speed,
         theme: value(&pairs, "theme")
             .filter(|theme| *theme != "auto")
             .map(str::to_owned),

@@ -10,10 +10,9 @@ use raftworks_view::app::branches::{BranchTree, SavedRun};
 use raftworks_view::app::history::HistoryStep;
 use raftworks_view::app::share_link;
 use raftworks_view::app::share_link::ShareLink;
-use raftworks_view::app::state::Tab;
 use raftworks_view::t;
 
-use super::Player;
+use super::{Origin, Playback, Position};
 
 /// Maximum number of replaced runs that are kept.
 const MAX_REPLACED_RUNS: usize = 16;
@@ -37,19 +36,19 @@ struct ReplacedRun {
     saved: SavedRun,
     tree: BranchTree<SavedRun>,
     inherited: Vec<RunAction>,
-    time_us: f64,
+    time_us: u64,
 }
 
-impl Player {
-    /// Returns the step that [`Player::undo`] would undo.
+impl Playback {
+    /// Returns the step that [`Playback::undo`] would undo.
     pub fn undo_step(&self) -> Option<HistoryStep> {
-        let earlier = || Some(self.0.history.borrow().earlier.last()?.step.clone());
+        let earlier = || Some(self.history.earlier.last()?.step.clone());
         step_of(&self.undoable_actions()).or_else(earlier)
     }
 
-    /// Returns the step that [`Player::redo`] would redo.
+    /// Returns the step that [`Playback::redo`] would redo.
     pub fn redo_step(&self) -> Option<HistoryStep> {
-        let later = || Some(self.0.history.borrow().later.last()?.step.clone());
+        let later = || Some(self.history.later.last()?.step.clone());
         step_of(&self.redoable_actions()).or_else(later)
     }
 
@@ -57,28 +56,28 @@ impl Player {
     /// there is none, returns to the run that this one replaced.
     ///
     /// If there are actions after the playhead, the original run is kept in a separate branch.
-    pub fn undo(&self) {
+    pub fn undo(&mut self) {
         let actions = self.undoable_actions();
         let Some(last) = actions.last() else {
-            let earlier = self.0.history.borrow_mut().earlier.pop();
+            let earlier = self.history.earlier.pop();
             let current = earlier.map(|earlier| self.swap_run(earlier));
-            return self.0.history.borrow_mut().later.extend(current);
+            return self.history.later.extend(current);
         };
-        if self.with(|run, _| run.actions().last() != Some(last)) {
-            self.fork_if_in_past(t!("branch-without", action = last.action));
+        if self.run.actions().last() != Some(last) {
+            self.fork_if_in_past(&t!("branch-without", action = last.action));
             // The undone actions follow the later ones, so they stay with the old branch.
-            self.0.redo_stack.borrow_mut().clear();
+            self.undone.clear();
         }
         for _ in &actions {
-            let undone = self.0.run.borrow_mut().undo_action();
-            self.0.redo_stack.borrow_mut().extend(undone);
+            let undone = self.run.undo_action();
+            self.undone.extend(undone);
         }
         self.show_rewritten_run();
     }
 
     /// Removes all actions from event `moment` on, and rewinds to that point.
-    pub fn undo_since(&self, moment: u64) {
-        let mut run = self.0.run.borrow_mut();
+    pub fn undo_since(&mut self, moment: u64) {
+        let run = &mut self.run;
         let end = run.actions().last().map_or(0, |last| last.number + 1);
         run.seek(end);
         while run
@@ -87,36 +86,35 @@ impl Player {
             .is_some_and(|action| action.number >= moment)
             && run.undo_action().is_some()
         {}
-        drop(run);
+
         self.clear_redo();
         self.show_rewritten_run();
     }
 
     /// Reapplies the most recently undone step, at its original position.
-    pub fn redo(&self) {
+    pub fn redo(&mut self) {
         let actions = self.redoable_actions();
         let Some(first) = actions.first() else {
-            let later = self.0.history.borrow_mut().later.pop();
+            let later = self.history.later.pop();
             let current = later.map(|later| self.swap_run(later));
-            return self.0.history.borrow_mut().earlier.extend(current);
+            return self.history.earlier.extend(current);
         };
-        self.0.run.borrow_mut().seek(first.number);
+        self.run.seek(first.number);
         for action in actions {
-            self.0.redo_stack.borrow_mut().pop();
-            self.0.run.borrow_mut().act(action.time, action.action);
+            self.undone.pop();
+            self.run.act(action.time, action.action);
         }
         self.show_rewritten_run();
     }
 
-    fn show_rewritten_run(&self) {
+    fn show_rewritten_run(&mut self) {
         self.next_generation();
-        self.sync_playhead();
-        self.restart_reading_time();
+        self.seek(Position::Moment(self.run.moment()));
     }
 
     /// Returns the actions of the last command before the playhead.
     fn undoable_actions(&self) -> Vec<RunAction> {
-        let (run, history) = (self.0.run.borrow(), self.0.history.borrow());
+        let (run, history) = (&self.run, &self.history);
         let count = run
             .actions()
             .partition_point(|action| action.number < run.moment());
@@ -134,8 +132,8 @@ impl Player {
 
     /// Returns the actions of the most recently undone command.
     fn redoable_actions(&self) -> Vec<RunAction> {
-        let mut undone: Vec<_> = self.0.redo_stack.borrow().iter().rev().cloned().collect();
-        let history = self.0.history.borrow();
+        let mut undone: Vec<_> = self.undone.iter().rev().cloned().collect();
+        let history = &self.history;
         let group = history
             .groups
             .iter()
@@ -145,54 +143,54 @@ impl Player {
     }
 
     /// Makes the actions from event `moment` on a single step.
-    pub(super) fn group_actions_since(&self, moment: u64) {
-        let run = self.0.run.borrow();
+    pub(super) fn group_actions_since(&mut self, moment: u64) {
+        let run = &self.run;
         let first = run
             .actions()
             .partition_point(|action| action.number < moment);
         if let group @ [_, _, ..] = &run.actions()[first..] {
-            self.0.history.borrow_mut().groups.push(group.to_vec());
+            self.history.groups.push(group.to_vec());
         }
     }
 
     /// Forgets all undone steps.
-    pub(super) fn clear_redo(&self) {
-        self.0.redo_stack.borrow_mut().clear();
-        self.0.history.borrow_mut().later.clear();
+    pub(super) fn clear_redo(&mut self) {
+        self.undone.clear();
+        self.history.later.clear();
     }
 
-    /// Keeps Explore's run for Undo, before `step` replaces it with a run that has these actions.
-    pub(super) fn record_replacement(&self, step: HistoryStep, actions: &[RunAction]) {
+    /// Replaces the run and its branches. If there is a `step`, the user can undo it.
+    pub fn replace(&mut self, saved: SavedRun, step: Option<HistoryStep>) {
         self.clear_redo();
-        if self.tab() != Tab::Explore || self.0.is_embed.get() || !self.is_visited() {
-            return;
+        if let Some(step) = step
+            && self.origin != Origin::Unused
+        {
+            if self.history.earlier.len() == MAX_REPLACED_RUNS {
+                self.history.earlier.remove(0);
+            }
+            self.history.earlier.push(self.to_replaced_run(step));
+            self.history.inherited = saved.run.actions().to_vec();
         }
-        let replaced = self.to_replaced_run(step);
-        let mut history = self.0.history.borrow_mut();
-        if history.earlier.len() == MAX_REPLACED_RUNS {
-            history.earlier.remove(0);
-        }
-        history.earlier.push(replaced);
-        history.inherited = actions.to_vec();
+        self.load(saved);
     }
 
     fn to_replaced_run(&self, step: HistoryStep) -> ReplacedRun {
         ReplacedRun {
             step,
-            saved: self.to_saved_run(&self.0.run.borrow()),
-            tree: self.0.tree.borrow().clone(),
-            inherited: self.0.history.borrow().inherited.clone(),
-            time_us: self.0.time_us.get(),
+            saved: self.to_saved_run(),
+            tree: self.tree.clone(),
+            inherited: self.history.inherited.clone(),
+            time_us: self.pacer.now().0,
         }
     }
 
     /// Makes `other` the current run, and returns the run that it replaces.
-    fn swap_run(&self, other: ReplacedRun) -> ReplacedRun {
+    fn swap_run(&mut self, other: ReplacedRun) -> ReplacedRun {
         let current = self.to_replaced_run(other.step);
         self.load(other.saved);
-        self.0.tree.replace(other.tree);
-        self.0.history.borrow_mut().inherited = other.inherited;
-        self.0.time_us.set(other.time_us);
+        self.tree = other.tree;
+        self.history.inherited = other.inherited;
+        self.jump_to(other.time_us);
         current
     }
 
@@ -200,24 +198,23 @@ impl Player {
     ///
     /// The result is a share link to the run with all undone actions reapplied.
     pub fn save_redo_stack(&self) -> Option<String> {
-        let undone = self.0.redo_stack.borrow();
-        let mut full_link =
-            self.with(|run, _| ShareLink::from_run(run, self.0.source.borrow().clone(), 0));
+        let undone = &self.undone;
+        let mut full_link = ShareLink::from_run(&self.run, self.source.clone(), 0);
         full_link.actions.extend(undone.iter().rev().cloned());
         (!undone.is_empty()).then(|| share_link::encode(&full_link))
     }
 
-    /// Restores a stack from [`Player::save_redo_stack`], provided that it belongs to the current
+    /// Restores a stack from [`Playback::save_redo_stack`], provided that it belongs to the current
     /// run.
-    pub fn restore_redo_stack(&self, saved: &str) {
-        let (Ok(full_link), run) = (share_link::decode(saved), self.0.run.borrow()) else {
+    pub fn restore_redo_stack(&mut self, saved: &str) {
+        let Ok(full_link) = share_link::decode(saved) else {
             return;
         };
-        if full_link.source == *self.0.source.borrow()
-            && full_link.seed == run.seed()
-            && let Some(undone) = full_link.actions.strip_prefix(run.actions())
+        if full_link.source == self.source
+            && full_link.seed == self.run.seed()
+            && let Some(undone) = full_link.actions.strip_prefix(self.run.actions())
         {
-            *self.0.redo_stack.borrow_mut() = undone.iter().rev().cloned().collect();
+            self.undone = undone.iter().rev().cloned().collect();
         }
     }
 }
@@ -241,7 +238,8 @@ mod tests {
     use raftworks_scenario::parse_action;
 
     use super::*;
-    use crate::player::branches::tests::{digest, link, player};
+    use crate::player::Player;
+    use crate::player::playback::branches::tests::{digest, link, player};
 
     #[test]
     fn undo_removes_an_action_and_redo_reapplies_it() {
@@ -252,15 +250,15 @@ mod tests {
         player.act(parse_action("crash 1").unwrap());
         player.seek_time(900_000);
         let after = digest(&player);
-        player.undo();
+        player.update(Playback::undo);
         assert!(player.with(|run, _| run.world().hosts()[0].is_up()));
         player.seek_time(2_000_000);
         assert_eq!(digest(&player), untouched, "resuming should not repeat it");
-        player.redo();
+        player.update(Playback::redo);
         player.seek_time(900_000);
         assert_eq!(digest(&player), after);
-        player.seek_first();
-        player.undo();
+        player.seek(0);
+        player.update(Playback::undo);
         assert_eq!(player.with(|run, _| run.moment()), 0);
     }
 
@@ -277,11 +275,11 @@ mod tests {
         player.act_all(actions(&["crash 1"]));
         player.act_all(actions(&["crash 2", "pause 3"]));
         let step = Some(HistoryStep::Actions(actions(&["crash 2", "pause 3"])));
-        assert_eq!(player.undo_step(), step);
-        player.undo();
-        assert_eq!((count(), player.redo_step()), (1, step));
-        player.redo();
-        assert_eq!((count(), player.redo_step()), (3, None));
+        assert_eq!(player.read(Playback::undo_step), step);
+        player.update(Playback::undo);
+        assert_eq!((count(), player.read(Playback::redo_step)), (1, step));
+        player.update(Playback::redo);
+        assert_eq!((count(), player.read(Playback::redo_step)), (3, None));
     }
 
     #[test]
@@ -295,18 +293,18 @@ mod tests {
         player.act(parse_action("crash 7").unwrap());
         digests.push(digest(&player));
         for expected in digests.iter().rev().skip(1) {
-            player.undo();
+            player.update(Playback::undo);
             assert_eq!(digest(&player), *expected);
         }
-        assert_eq!(player.undo_step(), None);
+        assert_eq!(player.read(Playback::undo_step), None);
         for expected in &digests[1..] {
-            player.redo();
+            player.update(Playback::redo);
             assert_eq!(digest(&player), *expected);
         }
-        player.undo();
-        player.undo();
+        player.update(Playback::undo);
+        player.update(Playback::undo);
         player.act(parse_action("crash 2").unwrap());
-        assert_eq!(player.redo_step(), None);
+        assert_eq!(player.read(Playback::redo_step), None);
     }
 
     #[test]
@@ -316,21 +314,21 @@ mod tests {
             player.act(parse_action(action).unwrap());
         }
         let done = digest(&player);
-        player.undo();
-        player.undo();
-        let saved = player.save_redo_stack().unwrap();
+        player.update(Playback::undo);
+        player.update(Playback::undo);
+        let saved = player.read(Playback::save_redo_stack).unwrap();
         let reloaded = Player::new();
         reloaded.open_link(&link(&player)).unwrap();
-        reloaded.restore_redo_stack(&saved);
-        reloaded.redo();
-        reloaded.redo();
+        reloaded.update(|playback| playback.restore_redo_stack(&saved));
+        reloaded.update(Playback::redo);
+        reloaded.update(Playback::redo);
         assert_eq!(
-            (digest(&reloaded), reloaded.save_redo_stack()),
+            (digest(&reloaded), reloaded.read(Playback::save_redo_stack)),
             (done, None)
         );
         reloaded.restart(Some(77));
-        reloaded.restore_redo_stack(&saved);
-        assert_eq!(reloaded.save_redo_stack(), None);
+        reloaded.update(|playback| playback.restore_redo_stack(&saved));
+        assert_eq!(reloaded.read(Playback::save_redo_stack), None);
     }
 
     #[test]
@@ -338,20 +336,22 @@ mod tests {
         let player = player();
         player.seek_time(1_000_000);
         player.act(parse_action("crash 1").unwrap());
-        player.undo();
-        player.switch_branch(0);
-        player.redo();
+        player.update(Playback::undo);
+        player.update(|playback| playback.switch_branch(0));
+        player.update(Playback::redo);
         assert_eq!(player.with(|run, _| run.actions().len()), 0);
-        player.switch_branch(1);
-        player.redo();
+        player.update(|playback| playback.switch_branch(1));
+        player.update(Playback::redo);
         assert_eq!(player.with(|run, _| run.actions().len()), 1);
     }
 
     #[test]
     fn undo_in_the_past_keeps_later_actions_in_a_branch() {
         let names = |player: &Player| {
-            player.with_tree(|tree| {
-                tree.branches()
+            player.read(|playback| {
+                playback
+                    .tree
+                    .branches()
                     .iter()
                     .map(|branch| branch.name.clone())
                     .collect::<Vec<_>>()
@@ -362,15 +362,19 @@ mod tests {
         player.seek_time(2_500_000);
         player.act(parse_action("crash 2").unwrap());
         player.seek_time(1_000_000);
-        player.undo();
+        player.update(Playback::undo);
         assert_eq!(names(&player), [""], "there should be no earlier action");
         player.seek_time(2_800_000);
         player.act(parse_action("restart 2").unwrap());
-        player.undo();
+        player.update(Playback::undo);
         player.seek_time(2_200_000);
-        player.undo();
+        player.update(Playback::undo);
         assert_eq!(names(&player), ["", "without crash 1"]);
-        player.redo();
-        assert_eq!(player.redo_step(), None, "this branch never crashed 2");
+        player.update(Playback::redo);
+        assert_eq!(
+            player.read(Playback::redo_step),
+            None,
+            "this branch never crashed 2"
+        );
     }
 }

@@ -1,0 +1,158 @@
+//! Chooses the labels that a screen reader reads out during playback.
+//!
+//! Speech is slower than sight, and a live region queues whatever it is given. So labels are
+//! collected for a few seconds, and only the most decisive of them are announced.
+
+use super::Pacer;
+use crate::describe::LabelKind;
+
+/// Minimum wall-clock time between two announcements, which is enough to speak one.
+const INTERVAL_MS: f64 = 4_000.0;
+/// Maximum number of labels in one announcement.
+const MAX_LABELS: usize = 2;
+
+/// The outcomes, most decisive first. The cluster's status reports these too.
+const OUTCOMES: [LabelKind; 6] = [
+    LabelKind::Win,
+    LabelKind::ClientResult,
+    LabelKind::Overwrite,
+    LabelKind::Fault,
+    LabelKind::Recovery,
+    LabelKind::Election,
+];
+/// The decisions behind the outcomes, most decisive first. Only labels report these.
+const REASONS: [LabelKind; 8] = [
+    LabelKind::LogBehind,
+    LabelKind::CommitWithheld,
+    LabelKind::StepDown,
+    LabelKind::AttackRejected,
+    LabelKind::Commit,
+    LabelKind::Mismatch,
+    LabelKind::OldTerm,
+    LabelKind::VoteRefused,
+];
+
+/// The text of the live region for labels.
+#[derive(Clone, Debug, Default)]
+pub struct Announcer {
+    /// The first event whose labels have not been collected.
+    next_event: u64,
+    /// The latest label of each kind since the last announcement, oldest first.
+    collected: Vec<(LabelKind, String)>,
+    /// Time left until the next announcement may be made.
+    quiet_ms: f64,
+    text: String,
+}
+
+impl Announcer {
+    /// Creates an announcer that ignores the first `moment` events. A seek or a single step needs no
+    /// announcement, because the caption describes where it leads.
+    pub fn after(moment: u64) -> Announcer {
+        Announcer {
+            next_event: moment,
+            ..Announcer::default()
+        }
+    }
+
+    /// Collects the new labels after a frame of `wall_ms`, and announces them if it is time. If
+    /// `has_status` is set, another live region has the cluster's status, which is not repeated.
+    pub fn update(&mut self, pacer: &Pacer, wall_ms: f64, has_status: bool) {
+        let first_event = self.next_event;
+        for shown in pacer.labels().filter(|shown| shown.event >= first_event) {
+            self.next_event = self.next_event.max(shown.event + 1);
+            let kind = shown.label.kind;
+            if REASONS.contains(&kind) || (OUTCOMES.contains(&kind) && !has_status) {
+                self.collected.retain(|(other, _)| *other != kind);
+                self.collected.push((kind, shown.label.sentence()));
+            }
+        }
+
+        self.quiet_ms -= wall_ms;
+        if self.quiet_ms <= 0.0 {
+            self.flush();
+        }
+    }
+
+    /// Announces the collected labels at once. Call it when playback stops.
+    pub fn flush(&mut self) {
+        if self.collected.is_empty() {
+            return;
+        }
+        for kind in OUTCOMES.iter().chain(&REASONS).rev() {
+            if self.collected.len() > MAX_LABELS {
+                self.collected.retain(|(other, _)| other != kind);
+            }
+        }
+
+        self.text.clear();
+        for (_, sentence) in self.collected.drain(..) {
+            self.text.push_str(&sentence);
+            self.text.push(' ');
+        }
+        self.quiet_ms = INTERVAL_MS;
+    }
+
+    /// Returns the latest announcement.
+    pub fn text(&self) -> &str {
+        self.text.trim_end()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run_of;
+    use crate::timeline::{Plan, Speed};
+
+    const FRAME_MS: f64 = 100.0;
+    /// S3 misses an entry, and then stands for election before S2 does.
+    const STALE_CANDIDATE: &str = "servers 3\nat 0s timeout 1\nat 100ms crash 3\n\
+        at 110ms write x=1\nat 200ms crash 1\nthen restart 3\nat 220ms timeout 3\nat 280ms timeout 2\n";
+
+    /// Plays 20 seconds from 210 ms on, and returns the announcements.
+    fn listen(text: &str, speed: Speed, has_status: bool) -> Vec<String> {
+        let mut run = run_of(text, 210_000);
+        let mut pacer = Pacer::at(&run, run.world().now());
+        let mut announcer = Announcer::after(run.moment());
+        let plan = Plan {
+            speed,
+            ..Plan::default()
+        };
+        let mut heard = Vec::new();
+        for _ in 0..200 {
+            let mut left_ms = FRAME_MS;
+            while pacer.advance(&mut run, &mut left_ms, plan).can_continue() {}
+            announcer.update(&pacer, FRAME_MS, has_status);
+            heard.push(announcer.text().to_owned());
+        }
+        heard.dedup();
+        heard.retain(|text| !text.is_empty());
+        heard
+    }
+
+    #[test]
+    fn a_listener_learns_who_refused_and_who_won() {
+        let heard = listen(STALE_CANDIDATE, Speed::Normal, false).join(" ");
+        assert!(heard.contains("log is behind"), "{heard}");
+        assert!(heard.contains("S2 wins"), "{heard}");
+        assert!(!heard.contains("crash"), "that was earlier: {heard}");
+    }
+
+    #[test]
+    fn the_status_is_not_repeated() {
+        let heard = listen(STALE_CANDIDATE, Speed::Normal, true).join(" ");
+        assert!(heard.contains("log is behind"), "{heard}");
+        assert!(!heard.contains("wins"), "{heard}");
+    }
+
+    #[test]
+    fn a_busy_cluster_causes_no_flood_at_any_speed() {
+        let text = "servers 5\nclient pause 10ms\nat 300ms every 400ms crash leader\n\
+                    at 400ms every 400ms restart down\n";
+        for speed in Speed::CHOICES {
+            let heard = listen(text, speed, false);
+            assert!((1..=5).contains(&heard.len()), "{speed:?}: {heard:?}");
+            assert!(heard.iter().all(|text| text.len() < 90), "{heard:?}");
+        }
+    }
+}

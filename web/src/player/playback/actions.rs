@@ -1,0 +1,113 @@
+//! Applies the user's actions, such as crashing a server, to the current run.
+
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, EventKind, SkipReason};
+use raftworks_view::app::commands::confine_user;
+use raftworks_view::app::history::actions_label;
+use raftworks_view::t;
+
+use super::{Notice, Origin, Playback};
+
+/// Screen time for which the reason for skipping an action is shown.
+const SKIP_NOTICE_MS: f64 = 6_000.0;
+
+/// Returns whether the actions derail the scenario's script, by disturbing the cluster in a way
+/// that it did not invite.
+fn takes_over(world: &ScenarioWorld, actions: &[Action]) -> bool {
+    let disturbs = |action: &Action| {
+        let is_harmless =
+            action.is_request() || matches!(action, Action::Switch(_) | Action::TakeOver);
+        !is_harmless && !world.fulfills_invitation(action)
+    };
+    world.has_script() && actions.iter().any(disturbs)
+}
+
+impl Playback {
+    /// Performs the actions of one command at the playhead, and shows a notice if all of them are
+    /// skipped. Any later events are kept in a separate branch.
+    ///
+    /// An uninvited action that disturbs the cluster stops the scenario's script.
+    pub fn act(&mut self, actions: Vec<Action>) {
+        if actions.is_empty() || self.origin == Origin::Finished {
+            return;
+        }
+        let challenge = &self.run.scenario().challenge;
+        if !actions.iter().all(|action| challenge.permits(action)) {
+            self.notify(t!("challenge-not-permitted").to_owned());
+            return;
+        }
+        self.enter_challenge();
+        self.fork_if_in_past(&actions_label(&actions));
+        self.clear_redo();
+
+        let before = self.run.moment();
+        if takes_over(self.run.world(), &actions) {
+            self.apply_action(Action::TakeOver);
+        }
+        let mut has_effect = false;
+        for action in actions {
+            self.apply_action(action);
+            has_effect |= self.last_skip_reason().is_none();
+        }
+
+        // A notice about an earlier action would seem to concern this one.
+        self.notice = match self.last_skip_reason() {
+            Some(reason) if !has_effect => Some(Notice {
+                text: reason.to_string(),
+                expiry_ms: Some(self.pacer.screen_ms() + SKIP_NOTICE_MS),
+            }),
+            _ => None,
+        };
+
+        if let Some(action) = confine_user(self.run.world()) {
+            self.apply_action(action);
+        }
+        self.group_actions_since(before);
+    }
+
+    /// Applies an action to the run, without forking a branch or stopping the script.
+    pub fn apply_action(&mut self, action: Action) {
+        // A user who acts has finished reading.
+        self.pacer.skip_reading();
+        self.run.act(self.pacer.now(), action);
+        self.pacer.observe(&self.run);
+        self.mark_visited();
+
+        // The future has changed, and with it every position that playback was heading for.
+        self.end_seek();
+        self.destination = None;
+        self.steps.take();
+    }
+
+    /// Returns the reason why the last event was skipped, if it was an action.
+    fn last_skip_reason(&self) -> Option<SkipReason> {
+        match &self.run.world().last_event()?.kind {
+            EventKind::Acted { skipped, .. } => skipped.clone(),
+            _ => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_scenario::parse_action;
+
+    use super::*;
+    use crate::player::Player;
+
+    #[test]
+    fn the_notice_of_a_skipped_action_goes_when_the_run_moves_on() {
+        let player = Player::new();
+        player.act(parse_action("restart 1").unwrap());
+        player.play();
+        player.advance(SKIP_NOTICE_MS / 2.0);
+        assert!(player.notice().is_some());
+        player.advance(SKIP_NOTICE_MS);
+        player.advance(0.0);
+        assert_eq!(player.notice(), None);
+
+        player.act(parse_action("restart 1").unwrap());
+        player.seek(0);
+        assert_eq!(player.notice(), None);
+    }
+}

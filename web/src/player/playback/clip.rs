@@ -1,0 +1,131 @@
+//! Limits playback to part of a run. A recording ends with its last event. In an embed, the `start`
+//! and `end` settings select the time range, and `loop` repeats it.
+
+use std::sync::Arc;
+
+use raftworks_scenario::{Run, RunAction};
+use raftworks_sim::Time;
+use raftworks_view::app::branches::{BranchTree, SavedRun};
+use raftworks_view::app::share_link::{EmbedSettings, ScenarioSource};
+use raftworks_view::timeline::Clip;
+
+use super::{Origin, Playback, Position};
+
+/// The length of the timeline of a finished run whose events all happen at once.
+const MIN_LENGTH_US: u64 = 1_000;
+
+/// A clip and the state that playback returns to when it starts over.
+#[derive(Default)]
+pub(super) struct ClipState {
+    range: Clip,
+    /// The event count at the start, if `start` is a caption. Captions can share a time.
+    pub(super) start_moment: Option<u64>,
+    /// The event count and time of a share link, if playback begins there.
+    link_position: Option<(u64, u64)>,
+    /// The actions that came with the embed, as opposed to those of the user.
+    actions: Vec<RunAction>,
+}
+
+impl Playback {
+    /// Returns the range to which playback is limited.
+    pub fn clip(&self) -> Clip {
+        self.clip.range
+    }
+
+    /// Replaces the run with a finished one that ends at `end_us`, and pauses.
+    pub fn load_finished(&mut self, run: Run, end_us: u64) {
+        self.pause();
+        self.load(SavedRun::new(run, ScenarioSource::Text(String::new())));
+        self.origin = Origin::Finished;
+        self.clip.range.end_us = Some(end_us.max(MIN_LENGTH_US));
+    }
+
+    /// Returns whether playback has stopped at the end of a clip that does not loop.
+    pub fn has_ended(&self) -> bool {
+        self.is_at_end() && !self.playhead().playing && !self.clip().looping
+    }
+
+    /// Discards the user's actions and answers, and returns to the initial position.
+    pub fn start_over(&mut self) {
+        if self.run.actions() != self.clip.actions {
+            let scenario = Arc::clone(self.run.scenario());
+            let actions = self.clip.actions.clone();
+            self.run = Run::replay(scenario, self.run.seed(), actions).with_event_index();
+            self.tree = BranchTree::new("");
+            self.next_generation();
+        }
+        self.prompts.reset();
+        match self.clip.link_position {
+            Some((moment, time_us)) => {
+                self.run.seek(moment);
+                self.jump_to(time_us);
+            }
+            None => self.seek_start(),
+        }
+    }
+
+    /// Limits the run to the embed's range, once it has been replayed to the start. If the user
+    /// cancelled that replay, the range starts where it stopped.
+    pub(in crate::player) fn clip_run(&mut self, embed: &EmbedSettings) {
+        let time_us = self.pacer.now().0;
+        let has_arrived = time_us >= embed.start.0;
+        let starts_at_link = embed.link.is_some() && embed.start == Time(0);
+        self.clip = ClipState {
+            range: Clip {
+                start_us: embed.start.0.min(time_us),
+                ..embed.clip()
+            },
+            start_moment: embed.start_moment.filter(|_| has_arrived),
+            link_position: starts_at_link.then_some((self.run.moment(), time_us)),
+            actions: self.run.actions().to_vec(),
+        };
+        self.steps.take();
+        self.start_over();
+    }
+
+    /// Limits a recording to the range that an embed names.
+    pub(in crate::player) fn clip_recording(&mut self, embed: &EmbedSettings) {
+        let length_us = self.clip().end_us.unwrap_or(MIN_LENGTH_US);
+        let end_us = embed.end.map_or(length_us, |end| end.0.min(length_us));
+        self.clip.range = Clip {
+            start_us: embed.start.0.min(end_us.saturating_sub(1)),
+            end_us: Some(end_us),
+            looping: embed.looping,
+        };
+        self.seek(Position::Moment(self.run.moment()));
+    }
+
+    pub(super) fn is_at_end(&self) -> bool {
+        let end_us = self.clip().end_us;
+        end_us.is_some_and(|end_us| self.pacer.now().0 >= end_us)
+    }
+
+    /// Stops or loops at the end of the clip.
+    pub(super) fn finish_clip(&mut self) {
+        if self.clip().looping {
+            self.start_over();
+        }
+        if !self.clip().looping || self.awaits_answer() {
+            self.pause();
+        }
+    }
+
+    /// Moves to the start of the clip. An invited action that is due at exactly this time stays
+    /// pending, because the caption at the start asks the user to perform it.
+    pub(super) fn seek_start(&mut self) {
+        let start_us = self.clip().start_us;
+        let run = &mut self.run;
+        if let Some(moment) = self.clip.start_moment {
+            run.seek(moment);
+        } else if start_us == 0 {
+            run.seek(0);
+        } else {
+            run.seek_time(Time(start_us - 1));
+            while run.world().invitation().is_none() && run.next_event_by(Time(start_us)).is_some()
+            {
+            }
+        }
+        self.jump_to(start_us);
+        self.enter_challenge();
+    }
+}

@@ -1,0 +1,219 @@
+//! One run as the user sees it: its playhead, its speed, its branches and its undo history.
+//!
+//! The [`Pacer`] decides how fast time passes. A playback decides only whether it passes ([`Wait`])
+//! and where it will stop ([`Destination`]).
+//!
+//! - `play`, `seek`: move the playhead gradually, or at once.
+//! - `steps`, `prompts`: Next and Back; questions, bets and invitations.
+//! - `clip`: the range to which an embed or a recording is limited.
+//! - `actions`, `branches`, `undo`: changes to the run.
+//! - `link`: share links.
+
+mod actions;
+pub(super) mod branches;
+mod clip;
+mod link;
+mod play;
+mod prompts;
+mod seek;
+mod steps;
+mod undo;
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+pub use prompts::Answer;
+use raftworks_scenario::{Run, RunAction};
+use raftworks_view::app::branches::{BranchTree, SavedRun};
+use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
+use raftworks_view::app::share_link::ScenarioSource;
+use raftworks_view::timeline::steps::{Hold, Steps};
+use raftworks_view::timeline::{Announcer, Pacer, Playhead, Speed, Stop};
+pub use seek::Position;
+pub use steps::StepPosition;
+
+/// A run and the state of its playback.
+pub struct Playback {
+    run: Run,
+    pub(super) source: ScenarioSource,
+    /// Redo stack, with the most recently undone action last.
+    undone: Vec<RunAction>,
+    /// The branches, of which `run` is the current one.
+    pub tree: BranchTree<SavedRun>,
+    history: undo::History,
+    /// Identifies the event history. No two playbacks share a generation.
+    pub(super) generation: u64,
+    /// The way in which the run got here.
+    pub origin: Origin,
+
+    pacer: Pacer,
+    /// The speed that the user or the embedding page has chosen.
+    pub speed: Speed,
+    /// The reason why time stands still, if it does.
+    wait: Option<Wait>,
+    destination: Option<Destination>,
+    clip: clip::ClipState,
+
+    /// The user's answers and bets.
+    pub prompts: prompts::Prompts,
+    /// The text for screen readers.
+    pub announcer: Announcer,
+    pub(super) notice: Option<Notice>,
+    /// Cache of the steps. Finding them simulates ahead, so it waits until a view asks.
+    steps: RefCell<Option<Rc<Steps>>>,
+}
+
+/// The way in which a run got into its playback.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Origin {
+    /// It is a tab's initial cluster, which nobody has seen or changed.
+    Unused,
+    /// It is an ordinary run.
+    Opened,
+    /// It comes from a share link, which pointed to this moment.
+    Link(u64),
+    /// It was simulated elsewhere and takes no actions: a recording, or a test run in Build.
+    Finished,
+}
+
+/// The reason why playback waits.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Wait {
+    /// The user has paused, or has yet to go on from a caption, a prompt or the end.
+    User,
+    /// A dialog covers the run. Playback continues when it closes.
+    Dialog,
+    /// A seek needs events that take long to simulate, or that a worker has yet to deliver.
+    Seek { target: Position, then_plays: bool },
+}
+
+/// The point at which playback is going to pause. Any seek or action cancels it.
+enum Destination {
+    /// The next caption.
+    Step(Hold),
+    /// The caption whose step is being replayed, and the run as it is there.
+    Replay(Hold, Rc<Run>),
+    /// The next change, or the failure in "Break it".
+    Stop(Stop),
+}
+
+/// A message for the user.
+pub(super) struct Notice {
+    pub(super) text: String,
+    /// The screen time at which the notice goes, if it is true only around the playhead.
+    expiry_ms: Option<f64>,
+}
+
+impl Default for Playback {
+    fn default() -> Playback {
+        let mut playback = Playback::new(new_cluster(DEFAULT_SERVERS));
+        playback.origin = Origin::Unused;
+        playback
+    }
+}
+
+impl Playback {
+    /// Creates a paused playback.
+    pub fn new(saved: SavedRun) -> Playback {
+        Playback {
+            pacer: Pacer::at(&saved.run, saved.run.world().now()),
+            run: saved.run,
+            source: saved.source,
+            undone: saved.undone,
+            tree: BranchTree::new(""),
+            history: undo::History::default(),
+            generation: new_generation(),
+            origin: Origin::Opened,
+            speed: Speed::default(),
+            wait: Some(Wait::User),
+            destination: None,
+            clip: clip::ClipState::default(),
+            prompts: prompts::Prompts::default(),
+            announcer: Announcer::default(),
+            notice: None,
+            steps: RefCell::default(),
+        }
+    }
+
+    /// Returns the run.
+    pub fn run(&self) -> &Run {
+        &self.run
+    }
+
+    pub(super) fn pacer(&self) -> &Pacer {
+        &self.pacer
+    }
+
+    /// Returns the simulated time on display, and whether it is running.
+    pub fn playhead(&self) -> Playhead {
+        Playhead {
+            time_us: self.pacer.now().0,
+            playing: match self.wait {
+                None => true,
+                Some(Wait::Seek { then_plays, .. }) => then_plays,
+                Some(Wait::User | Wait::Dialog) => false,
+            },
+        }
+    }
+
+    /// Records that the user sees the run. Returns whether it was unused until now.
+    pub fn mark_visited(&mut self) -> bool {
+        let was_unused = self.origin == Origin::Unused;
+        if was_unused {
+            self.origin = Origin::Opened;
+        }
+        was_unused
+    }
+
+    pub(super) fn notify(&mut self, text: String) {
+        self.notice = Some(Notice {
+            text,
+            expiry_ms: None,
+        });
+    }
+
+    /// Replaces the run and its branches. The speed and the undo history stay.
+    pub(super) fn load(&mut self, saved: SavedRun) {
+        debug_assert!(saved.run.event_index().is_some(), "views need the index");
+        self.set_run(saved);
+        self.tree = BranchTree::new("");
+        self.origin = Origin::Opened;
+        self.notice = None;
+        self.clip = clip::ClipState::default();
+        self.prompts.reset();
+        // The dialog interrupted another run, so closing it must not start this one.
+        if self.wait == Some(Wait::Dialog) {
+            self.wait = Some(Wait::User);
+        }
+        self.jump_to(self.run.world().now().0);
+        self.enter_challenge();
+    }
+
+    /// Replaces the run, its source and its redo stack. The caller must set the playhead.
+    fn set_run(&mut self, saved: SavedRun) {
+        self.run = saved.run;
+        self.source = saved.source;
+        self.undone = saved.undone;
+        self.next_generation();
+    }
+
+    fn to_saved_run(&self) -> SavedRun {
+        SavedRun {
+            run: self.run.fork(),
+            source: self.source.clone(),
+            undone: self.undone.clone(),
+        }
+    }
+
+    /// Invalidates everything that was derived from the event history.
+    fn next_generation(&mut self) {
+        self.generation = new_generation();
+        self.steps.take();
+    }
+}
+
+fn new_generation() -> u64 {
+    static NEXT: AtomicU64 = AtomicU64::new(1);
+    NEXT.fetch_add(1, Ordering::Relaxed)
+}

@@ -1,0 +1,277 @@
+//! Starts and pauses playback, and lets the pacer advance the run in between.
+
+use raftworks_scenario::Run;
+use raftworks_sim::Time;
+use raftworks_view::app::state::Tab;
+use raftworks_view::markup::emphasis;
+use raftworks_view::timeline::{Announcer, Plan, Progress, Stop, reading_ms};
+
+use super::seek::BATCH_EVENTS;
+use super::{Destination, Origin, Playback, Wait};
+
+impl Playback {
+    /// Starts playback. At the end of a clip, starts over. An aborted run and a challenge stay
+    /// paused.
+    pub fn play(&mut self) {
+        if self.wait.is_some() && self.is_at_end() {
+            self.start_over();
+        }
+        if self.can_continue() && !self.run.scenario().is_challenge() {
+            self.wait = None;
+        }
+    }
+
+    /// Pauses playback. A seek in progress goes on.
+    pub fn pause(&mut self) {
+        match &mut self.wait {
+            Some(Wait::Seek { then_plays, .. }) => *then_plays = false,
+            wait => *wait = Some(Wait::User),
+        }
+    }
+
+    /// Presses the Play button. If the scenario is waiting for the user to perform an action, it
+    /// performs the action itself.
+    pub fn toggle(&mut self) {
+        if self.run.scenario().is_challenge() {
+            self.run_to_next_change();
+        } else if self.playhead().playing {
+            self.pause();
+        } else if self.is_invited() && !self.is_within_step() && !self.is_at_end() {
+            self.skip_prompt();
+        } else {
+            self.pacer.skip_reading();
+            self.play();
+        }
+    }
+
+    /// Pauses playback until [`Playback::resume`], while a dialog covers the run.
+    pub fn interrupt(&mut self) {
+        self.wait.get_or_insert(Wait::Dialog);
+    }
+
+    /// Continues playback if it was interrupted.
+    pub fn resume(&mut self) {
+        if self.wait == Some(Wait::Dialog) {
+            self.wait = None;
+        }
+    }
+
+    /// Plays up to `stop`, and pauses there.
+    pub fn play_to(&mut self, stop: Stop) {
+        self.head_for(Destination::Stop(stop));
+    }
+
+    /// Returns whether playback has yet to reach the stop given to [`Playback::play_to`].
+    pub fn has_stop(&self) -> bool {
+        matches!(self.destination, Some(Destination::Stop(_)))
+    }
+
+    /// Plays until a role, a log or a commit index changes, which is the only way in which time
+    /// passes in a challenge. If playback is already heading for a stop, skips to it.
+    pub fn run_to_next_change(&mut self) {
+        if self.has_stop() && self.playhead().playing {
+            return self.skip();
+        }
+        let change = self.run.next_change(self.pacer.now());
+        let end = Time(self.clip().end_us.unwrap_or(u64::MAX));
+        self.play_to(Stop::Time(change.min(end)));
+    }
+
+    /// Jumps to where playback is going to pause, if that is known.
+    pub fn skip(&mut self) {
+        if self.destination.is_some() {
+            // Playing without a time limit leaves the same picture as watching would.
+            self.wait = None;
+            self.advance(f64::INFINITY, false, &|| false);
+            self.announcer = Announcer::after(self.run.moment());
+        }
+    }
+
+    /// Lets `wall_ms` pass, unless playback stops or runs over its budget first. If `is_self_paced`
+    /// is set, it pauses at each caption. Otherwise each caption gets its reading time.
+    ///
+    /// The events of the run do not depend on where the frame boundaries fall.
+    pub(in crate::player) fn advance(
+        &mut self,
+        mut wall_ms: f64,
+        is_self_paced: bool,
+        is_over_budget: &dyn Fn() -> bool,
+    ) {
+        if is_self_paced && self.destination.is_none() {
+            self.destination = self.steps().next(self.run.moment()).map(Destination::Step);
+            // The user has read the caption before going on.
+            if self.run.world().caption().is_some() {
+                self.pacer.start_reading(0.0);
+            }
+        }
+
+        let now_ms = self.pacer.screen_ms();
+        self.notice
+            .take_if(|notice| notice.expiry_ms.is_some_and(|ms| ms <= now_ms));
+
+        while self.wait.is_none() {
+            let plan = self.plan();
+            match self.pacer.advance(&mut self.run, &mut wall_ms, plan) {
+                Progress::Event
+                    if self.run.moment().is_multiple_of(BATCH_EVENTS) && is_over_budget() =>
+                {
+                    break;
+                }
+                Progress::Moved | Progress::Changed | Progress::Event => {}
+                Progress::Caption => self.on_caption(is_self_paced),
+                Progress::Stopped if self.destination.is_none() => {
+                    self.finish_clip();
+                    break;
+                }
+                Progress::Stopped | Progress::Invitation => self.arrive(),
+                Progress::OutOfTime | Progress::Blocked => break,
+            }
+            if !self.can_continue() {
+                self.arrive();
+            }
+        }
+    }
+
+    /// Passes the labels of a frame of `wall_ms` to the announcer.
+    pub(in crate::player) fn announce(&mut self, wall_ms: f64, tab: Tab) {
+        // A loop would talk forever over the page that embeds it.
+        if self.clip().looping {
+            return;
+        }
+        let is_narrated = self.is_within_step() || self.run.world().caption().is_some();
+        let has_status = matches!(tab, Tab::Learn | Tab::Explore) && !is_narrated;
+        self.announcer.update(&self.pacer, wall_ms, has_status);
+        if self.wait.is_some() {
+            self.announcer.flush();
+        }
+    }
+
+    pub(super) fn head_for(&mut self, destination: Destination) {
+        self.destination = Some(destination);
+        self.wait = None;
+        self.pacer.skip_reading();
+    }
+
+    /// Starts the reading time of the current caption.
+    pub(super) fn start_reading(&mut self) {
+        if let Some(caption) = self.run.world().caption() {
+            let text = emphasis::plain(&caption.text);
+            self.pacer.start_reading(reading_ms(&text));
+        }
+    }
+
+    fn plan(&self) -> Plan {
+        let stop = match &self.destination {
+            Some(Destination::Step(hold) | Destination::Replay(hold, _)) => Some(Stop::Event {
+                moment: hold.moment,
+                time: Time(hold.time_us),
+            }),
+            Some(Destination::Stop(stop)) => Some(*stop),
+            None => self.clip().end_us.map(|end_us| Stop::End(Time(end_us))),
+        };
+        let is_replay = matches!(self.destination, Some(Destination::Replay(..)));
+        Plan {
+            speed: self.speed,
+            stop,
+            stops_at_invitation: self.prompts.waits_at_invitations() && !is_replay,
+        }
+    }
+
+    fn on_caption(&mut self, is_self_paced: bool) {
+        self.prompts.is_skipping = false;
+        // A step ends at its own caption, and a replay may pass others on the way.
+        if self.is_within_step() || self.run.world().caption().is_none() {
+            return;
+        }
+        if is_self_paced || self.awaits_answer() {
+            self.arrive();
+        } else if self.destination.is_none() {
+            self.start_reading();
+        }
+    }
+
+    /// Pauses where playback is. The pacer keeps its labels, so they stay readable.
+    fn arrive(&mut self) {
+        self.destination = None;
+        self.wait = Some(Wait::User);
+    }
+
+    fn can_continue(&self) -> bool {
+        // A finished run ends with an abort, but plays on to the end of its clip.
+        if self.origin == Origin::Finished {
+            return self.run.frontier() > 0;
+        }
+        self.run.world().abort_reason().is_none() && self.run.moment() < Run::MAX_EVENTS
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use raftworks_view::timeline::Speed;
+
+    use super::*;
+    use crate::player::Player;
+
+    const FRAME_MS: f64 = 50.0;
+
+    /// Plays a scenario, and returns each caption with its display time in milliseconds.
+    fn display_times(text: &str, speed: Speed) -> Vec<(String, f64)> {
+        let player = Player::new();
+        player.open_text(text).unwrap();
+        player.update(|playback| playback.speed = speed);
+        let mut times: Vec<(String, f64)> = Vec::new();
+        while player.with(|run, at| at.time_us < run.scenario().until.0) {
+            // A question pauses playback.
+            player.play();
+            player.advance(FRAME_MS);
+            let Some(caption) = player.with(|run, _| run.world().caption().cloned()) else {
+                continue;
+            };
+            match times.last_mut() {
+                Some((last, ms)) if **last == *caption.text => *ms += FRAME_MS,
+                _ if caption.question.is_some() => {}
+                _ => times.push((caption.text.to_string(), FRAME_MS)),
+            }
+        }
+        times
+    }
+
+    #[test]
+    fn built_in_scenarios_show_every_caption_long_enough() {
+        for file in raftworks_view::scenarios::LIST {
+            for speed in [Speed::Normal, Speed::Fixed(50.0)] {
+                let mut captions = display_times(file.text(), speed);
+                assert!(captions.pop().is_some(), "{} says nothing", file.key);
+                for (text, ms) in captions {
+                    let is_read = ms + FRAME_MS >= reading_ms(&text);
+                    assert!(is_read, "{speed:?}: {text} stood {ms} ms");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_caption_does_not_stay_much_longer_than_its_reading_time() {
+        let text = "servers 3\nuntil 1s\nwhen election say \"One asks the others for votes.\"\n\
+                    then when leader say \"It leads.\"\nthen after 2ms say \"Now it writes.\"\n";
+        for speed in [Speed::Normal, Speed::REAL_TIME, Speed::Fixed(50.0)] {
+            let captions = display_times(text, speed);
+            assert_eq!(captions.len(), 3, "{speed:?}: {captions:?}");
+            for (text, ms) in &captions[..2] {
+                assert!(*ms < 2.0 * reading_ms(text), "{text} stood {ms} ms");
+            }
+        }
+    }
+
+    #[test]
+    fn closing_a_dialog_resumes_only_what_it_interrupted() {
+        let mut playback = Playback::default();
+        for was_playing in [false, true] {
+            playback.interrupt();
+            assert!(!playback.playhead().playing);
+            playback.resume();
+            assert_eq!(playback.playhead().playing, was_playing);
+            playback.play();
+        }
+    }
+}

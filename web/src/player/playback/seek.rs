@@ -1,0 +1,142 @@
+//! Moves the playhead to another event or time at once.
+
+use raftworks_scenario::Run;
+use raftworks_sim::Time;
+use raftworks_view::timeline::Announcer;
+
+use super::{Playback, Wait};
+
+/// Number of events between checks of a time budget.
+pub(super) const BATCH_EVENTS: u64 = 64;
+
+/// A position in a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Position {
+    /// After this many events.
+    Moment(u64),
+    /// At this time in microseconds, after all events up to it.
+    Time(u64),
+}
+
+impl Position {
+    /// Returns whether `run` has another event before this position.
+    fn is_ahead_of(self, run: &Run) -> bool {
+        let Some(next) = run.next_time() else {
+            return false;
+        };
+        match self {
+            _ if run.moment() >= Run::MAX_EVENTS => false,
+            Position::Moment(moment) => run.moment() < moment,
+            Position::Time(time_us) => next.0 <= time_us,
+        }
+    }
+}
+
+impl Playback {
+    /// Seeks to `target`, or to the nearest position within the clip.
+    pub fn seek(&mut self, target: Position) {
+        self.seek_within(target, &|_| false);
+    }
+
+    /// Pauses after the first `moment` events.
+    pub fn pause_at(&mut self, moment: u64) {
+        self.pause();
+        self.seek(Position::Moment(moment));
+    }
+
+    /// Pauses and steps forward by `events`, or back if that is negative.
+    pub fn step_by(&mut self, events: i64) {
+        self.pause_at(self.run.moment().saturating_add_signed(events));
+    }
+
+    /// Seeks towards `target`, until `is_over_budget` objects to the number of new events or the run
+    /// has to wait for its worker. In those cases, `target` becomes the [`Playback::seek_target`].
+    pub fn seek_within(&mut self, target: Position, is_over_budget: &dyn Fn(u64) -> bool) {
+        let clip = self.clip();
+        let end_us = clip.end_us.unwrap_or(u64::MAX);
+        let target = match target {
+            Position::Time(time_us @ 1..) if time_us <= clip.start_us => return self.seek_start(),
+            Position::Time(time_us) => Position::Time(time_us.min(end_us)),
+            Position::Moment(_) => target,
+        };
+
+        let has_arrived = approach(&mut self.run, target, is_over_budget);
+        let time_us = match target {
+            Position::Time(time_us) if has_arrived => time_us,
+            _ => self.run.world().now().0,
+        };
+        // The time of a moment is known only now.
+        if time_us < clip.start_us {
+            return self.seek_start();
+        }
+        if time_us > end_us {
+            return self.seek(Position::Time(end_us));
+        }
+
+        self.jump_to(time_us);
+        if !has_arrived {
+            let then_plays = self.wait.is_none();
+            self.wait = Some(Wait::Seek { target, then_plays });
+        }
+    }
+
+    /// Returns the target of the last seek, if it has not been reached.
+    pub fn seek_target(&self) -> Option<Position> {
+        match self.wait {
+            Some(Wait::Seek { target, .. }) => Some(target),
+            _ => None,
+        }
+    }
+
+    /// Gives up the seek target, if any, and leaves the playhead where it is.
+    pub fn end_seek(&mut self) {
+        if let Some(Wait::Seek { then_plays, .. }) = self.wait {
+            self.wait = if then_plays { None } else { Some(Wait::User) };
+        }
+    }
+
+    /// Sets the playhead after the run has moved, as close to `time_us` as the neighboring events
+    /// allow. Whatever playback was doing at the old position ends.
+    pub(in crate::player) fn jump_to(&mut self, time_us: u64) {
+        let next = self.run.next_time().unwrap_or(Time(u64::MAX));
+        let time = Time(time_us).min(next).max(self.run.world().now());
+        self.pacer.reset(&self.run, time);
+        self.announcer = Announcer::after(self.run.moment());
+        self.start_reading();
+        self.end_seek();
+        self.destination = None;
+        self.notice.take_if(|notice| notice.expiry_ms.is_some());
+        self.prompts.is_skipping = false;
+    }
+
+    /// In a challenge, pauses and moves the playhead past the steps that prepare the cluster.
+    pub(super) fn enter_challenge(&mut self) {
+        if !self.run.scenario().is_challenge() {
+            return;
+        }
+        self.pause();
+        if self.run.world().has_script() {
+            self.run.seek_challenge_start();
+            self.jump_to(self.pacer.now().0);
+        }
+    }
+}
+
+/// Moves `run` towards `target`. Returns `false` if it can get closer later.
+fn approach(run: &mut Run, target: Position, is_over_budget: &dyn Fn(u64) -> bool) -> bool {
+    // Checkpoints make seeking quick up to the frontier. Only new events need a budget.
+    let frontier = run.frontier();
+    match target {
+        Position::Moment(moment) => run.seek(moment.min(frontier)),
+        Position::Time(time_us) => run.seek_time(Time(time_us).min(run.frontier_time())),
+    }
+    while target.is_ahead_of(run) {
+        if run.step_forward().is_none() {
+            return !run.is_waiting();
+        }
+        if run.moment().is_multiple_of(BATCH_EVENTS) && is_over_budget(run.frontier() - frontier) {
+            return false;
+        }
+    }
+    true
+}

@@ -1,0 +1,161 @@
+//! The views that observe the player, and the choice of which to notify in a frame.
+
+use std::rc::{Rc, Weak};
+
+use raftworks_scenario::Run;
+use raftworks_view::timeline::Pacer;
+use yew::Callback;
+
+use super::{Inner, Player};
+
+/// Minimum interval between notifications of a throttled listener during playback.
+const THROTTLE_INTERVAL_MS: f64 = 100.0;
+/// Number of throttled listeners notified per frame during playback.
+const THROTTLED_PER_FRAME: usize = 2;
+
+/// Rate at which a view is notified of changes during playback.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum UpdateRate {
+    /// On every frame that has an event.
+    EveryFrame,
+    /// A few times a second.
+    Throttled,
+}
+
+/// A reason to notify the views, in increasing order of urgency.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Change {
+    /// The run or some work in the background has advanced. Throttled views may lag behind.
+    Progress,
+    /// The user has done something, or playback has stopped. All views follow at once.
+    Command,
+}
+
+/// Guard that unsubscribes its listener when dropped.
+pub struct Subscription {
+    id: u64,
+    player: Weak<Inner>,
+}
+
+type FrameSink = Rc<dyn Fn(&Run, &Pacer)>;
+
+struct Listener {
+    id: u64,
+    rate: UpdateRate,
+    callback: Callback<()>,
+    /// Whether this throttled listener has yet to be notified in the current round.
+    is_due: bool,
+}
+
+/// The subscribers, and the change that they have yet to learn of.
+#[derive(Default)]
+pub(super) struct Subscribers {
+    listeners: Vec<Listener>,
+    sinks: Vec<(u64, FrameSink)>,
+    last_id: u64,
+    change: Option<Change>,
+    /// Time since the last round of throttled listeners began.
+    round_age_ms: f64,
+}
+
+impl Subscribers {
+    /// Returns the listeners to notify in this frame. During playback, throttled listeners take
+    /// turns, so that no frame has to re-render all views.
+    fn take_due(&mut self, elapsed_ms: f64, is_playing: bool) -> Vec<Callback<()>> {
+        let change = self.change.take();
+        let is_urgent = change == Some(Change::Command) || (change.is_some() && !is_playing);
+
+        // A round ends before the next begins, so that no listener starves.
+        self.round_age_ms += elapsed_ms;
+        let is_round_over = !self.listeners.iter().any(|listener| listener.is_due);
+        let starts_round = is_playing && is_round_over && self.round_age_ms >= THROTTLE_INTERVAL_MS;
+        if starts_round {
+            self.round_age_ms = 0.0;
+        }
+
+        let mut turns = 0;
+        let mut due = Vec::new();
+        for listener in &mut self.listeners {
+            let is_throttled = listener.rate == UpdateRate::Throttled;
+            listener.is_due |= starts_round && is_throttled;
+            let has_turn = listener.is_due && turns < THROTTLED_PER_FRAME;
+            if is_urgent || has_turn || (change.is_some() && !is_throttled) {
+                turns += usize::from(has_turn);
+                listener.is_due = false;
+                due.push(listener.callback.clone());
+            }
+        }
+        due
+    }
+}
+
+impl Drop for Subscription {
+    fn drop(&mut self) {
+        if let Some(player) = self.player.upgrade() {
+            let subscribers = &mut *player.subscribers.borrow_mut();
+            subscribers.listeners.retain(|other| other.id != self.id);
+            subscribers.sinks.retain(|(id, _)| *id != self.id);
+        }
+    }
+}
+
+impl Player {
+    /// Subscribes to discrete changes.
+    #[must_use]
+    pub fn on_change(&self, rate: UpdateRate, callback: Callback<()>) -> Subscription {
+        let subscription = self.subscription();
+        self.0.subscribers.borrow_mut().listeners.push(Listener {
+            id: subscription.id,
+            rate,
+            callback,
+            is_due: false,
+        });
+        subscription
+    }
+
+    /// Subscribes to frames. `sink` is called on every frame during playback, and once after each
+    /// change. It must not change the player.
+    #[must_use]
+    pub fn on_frame(&self, sink: FrameSink) -> Subscription {
+        self.request_redraw();
+        let subscription = self.subscription();
+        let sinks = &mut self.0.subscribers.borrow_mut().sinks;
+        sinks.push((subscription.id, sink));
+        subscription
+    }
+
+    /// Calls all frame subscribers immediately, for example to position newly mounted elements.
+    pub fn redraw_now(&self) {
+        let sinks = self.0.subscribers.borrow().sinks.clone();
+        for (_, sink) in sinks {
+            self.with_pacer(&*sink);
+        }
+    }
+
+    /// Records a change, and requests the frame that will notify the listeners.
+    pub(super) fn mark_changed(&self, change: Change) {
+        self.request_redraw();
+        let mut subscribers = self.0.subscribers.borrow_mut();
+        subscribers.change = subscribers.change.max(Some(change));
+    }
+
+    /// Notifies the listeners that are due. Nothing is borrowed meanwhile, so they may change the
+    /// player.
+    pub(super) fn notify_listeners(&self, elapsed_ms: f64) {
+        let mut subscribers = self.0.subscribers.borrow_mut();
+        let due = subscribers.take_due(elapsed_ms, self.is_playing());
+        drop(subscribers);
+        for callback in due {
+            callback.emit(());
+        }
+    }
+
+    fn subscription(&self) -> Subscription {
+        let mut subscribers = self.0.subscribers.borrow_mut();
+        subscribers.last_id += 1;
+        Subscription {
+            id: subscribers.last_id,
+            player: Rc::downgrade(&self.0),
+        }
+    }
+}
