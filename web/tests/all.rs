@@ -16,6 +16,8 @@ mod share_links;
 mod steps;
 #[cfg(target_arch = "wasm32")]
 mod support;
+#[cfg(target_arch = "wasm32")]
+mod toolbar;
 
 #[cfg(target_arch = "wasm32")]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

@@ -25,6 +25,13 @@ impl DeviceProfile {
         touch: false,
     };
 
+    /// The most common laptop screen, which is wider and shorter.
+    pub(crate) const SHORT_LAPTOP: DeviceProfile = DeviceProfile {
+        width: 1366,
+        height: 768,
+        ..DeviceProfile::DESKTOP
+    };
+
     /// A tablet in portrait orientation.
     pub(crate) const TABLET: DeviceProfile = DeviceProfile {
         width: 768,
@@ -39,6 +46,12 @@ impl DeviceProfile {
         dark: false,
         reduced_motion: false,
         touch: true,
+    };
+
+    /// The part of a phone's screen that is left between the bars of its browser.
+    pub(crate) const SHORT_PHONE: DeviceProfile = DeviceProfile {
+        height: 664,
+        ..DeviceProfile::PHONE
     };
 
     /// The smallest phone that the playground supports.

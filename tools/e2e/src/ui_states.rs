@@ -42,7 +42,7 @@ const test = async (stage, text, brief) => { await edit(stage, text); await pres
 const advance = async us => { raftworks.seekTime(raftworks.state().time_us + us); for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame); };
 const partition = async () => {
   await there('.toolbar'); raftworks.pause(); raftworks.seekTime(700000); raftworks.act('partition 1 2 | rest drop-in-flight'); await advance(500000);
-  for (const client of [0, 1]) { await press(`[data-client='${client}']`); await advance(100000); }
+  for (const client of [0, 1]) { await press(`[data-client='${client}'] [data-command=write]`); await advance(100000); }
 };
 const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
 ";
@@ -114,7 +114,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "healed",
         EXPLORE,
-        "await partition(); await press('[data-command=heal]'); await advance(300000); await there('.logs del')",
+        "await partition(); await press('[data-command=heal]'); await advance(300000); await there('.cluster .overwritten')",
     ),
     view("step", "index.html", "await onTo('[data-part=step]')"),
     view(
@@ -148,6 +148,16 @@ pub(crate) const VIEWS: &[PageView] = &[
         "more",
         EXPLORE,
         "raftworks.pause(); await press('[data-menu=more] summary')",
+    ),
+    view(
+        "more-tools",
+        EXPLORE,
+        "raftworks.pause(); await press('[data-command=more-tools]'); await there('.open-panel')",
+    ),
+    view(
+        "read",
+        EXPLORE,
+        "raftworks.pause(); await press('[data-command=load]'); await press('[data-command=read]'); await advance(300001)",
     ),
     view("crashed", RUN, "await select('server-3')"),
     view(

@@ -16,18 +16,14 @@ const describe = (node) =>
     .concat(node.all, node.none)
     .map((check) => check.message)
     .join("; ")})`;
-// axe concatenates the SVG text of a server's name and term, and then misses the result in the
-// accessible name. A separate test checks those names.
-const isFalsePositive = (violation, node) =>
-  violation.id === "label-content-name-mismatch" &&
-  document.querySelector(node.target.at(-1))?.closest("svg");
 return (async () => {
   if (!window.axe) await loadAxe();
   if (theme) document.documentElement.dataset.theme = theme;
-  const options = theme ? { runOnly: ["color-contrast"] } : {};
+  // This rule is experimental, so axe skips it by default.
+  const rules = { "label-content-name-mismatch": { enabled: true } };
+  const options = theme ? { runOnly: ["color-contrast"] } : { rules };
   const results = await axe.run(document, { resultTypes: ["violations"], ...options });
-  return results.violations.flatMap((violation) => {
-    const nodes = violation.nodes.filter((node) => !isFalsePositive(violation, node));
-    return nodes.length ? [`${violation.id}: ${nodes.slice(0, 4).map(describe).join(", ")}`] : [];
-  });
+  return results.violations.map(
+    ({ id, nodes }) => `${id}: ${nodes.slice(0, 4).map(describe).join(", ")}`,
+  );
 })();

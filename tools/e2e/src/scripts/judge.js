@@ -32,7 +32,7 @@ for (let text = walker.nextNode(); text; text = walker.nextNode()) {
 // them.
 const labels = [];
 for (const element of document.querySelectorAll(
-  ".cluster text, .chart.comparison text, .bar text, .stage > .on:not(.commands)",
+  ".cluster text, .chart.comparison text, .bar text, .run-label",
 )) {
   if (!isShown(element) || !element.textContent || element.closest(".message, .crowd")) continue;
   const { left, top, right, bottom } = element.getBoundingClientRect();
@@ -78,12 +78,12 @@ for (const element of document.querySelectorAll(controls)) {
 if (document.documentElement.scrollWidth > viewportWidth)
   problems.add(`the page is ${document.documentElement.scrollWidth} wide`);
 for (const element of document.querySelectorAll(
-  ".narration, .sidebar, .brief-text, .call, .dialog[open]",
+  ".narration-text, .open-panel, .rules, .toolbar, .action-bar, .brief-text, .call, .dialog[open]",
 )) {
   if (isShown(element) && element.scrollWidth > element.clientWidth + 1)
     problems.add(`${element.scrollWidth} in ${element.clientWidth}: ${describe(element)}`);
 }
-for (const element of document.querySelectorAll(".sidebar:has(.panel-body)")) {
+for (const element of document.querySelectorAll(".open-panel")) {
   if (isShown(element) && element.clientHeight < 160)
     problems.add(`a panel of ${element.clientHeight}: ${describe(element)}`);
 }

@@ -1,5 +1,6 @@
 // Returns the texts and controls that a user cannot see, because they are covered, clipped or off
-// screen. Anything that scrolling brings into view counts as visible.
+// screen. Anything that scrolling brings into view counts as visible. Also returns the controls
+// that cover any part of a server.
 
 // Elements that are meant to lie on top of others until the user dismisses them.
 const POPUPS = ".commands, .notice, .status-bar, .guard";
@@ -120,8 +121,23 @@ function check(element, lines, isControl) {
   }
 }
 
+/** Reports each server that the unclipped part of `control` overlaps. */
+function checkServersBelow(control) {
+  const frames = [control, ...clippingAncestors(control)];
+  for (const server of root.querySelectorAll(".stage .server .body")) {
+    const boxes = [server, ...frames].map((element) => element.getBoundingClientRect());
+    const overlap = (start, end) =>
+      Math.min(...boxes.map((box) => box[end])) - Math.max(...boxes.map((box) => box[start]));
+    if (overlap("left", "right") > 0 && overlap("top", "bottom") > 0)
+      problems.add(`${describe(control)} covers ${server.closest(".server").dataset.key}`);
+  }
+}
+
 for (const control of root.querySelectorAll(CONTROLS)) {
-  if (isShown(control) && !control.closest("svg")) check(control, control, true);
+  if (!isShown(control) || control.closest("svg")) continue;
+  // Like a dialog, the menus of the page and of Build are not about the picture.
+  if (!control.closest(".header, [data-menu=stages], .guard")) checkServersBelow(control);
+  check(control, control, true);
 }
 const texts = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
 for (let text = texts.nextNode(); text; text = texts.nextNode()) {

@@ -55,12 +55,12 @@ const fn main_views_test(name: &'static str, device: DeviceProfile) -> BrowserTe
 pub(super) const TESTS: &[BrowserTest] = &[
     all_views_test(
         "every_view_is_accessible_on_a_laptop",
-        DeviceProfile::DESKTOP,
+        DeviceProfile::SHORT_LAPTOP,
         in_all_views,
     ),
     all_views_test(
         "every_view_is_accessible_on_a_phone",
-        DeviceProfile::PHONE,
+        DeviceProfile::SHORT_PHONE,
         in_all_views,
     ),
     all_views_test(
@@ -190,7 +190,6 @@ fn contrast(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// Presses Tab until focus leaves the page, and checks that every control was reached.
 fn tab_order(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    // Until the log table has been measured, it has paging buttons that it may not need.
     browser.wait_for_render()?;
     let script = include_str!("../scripts/focus.js");
     let all = texts(&browser.run(script)?["all"]);
@@ -256,7 +255,10 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// The printed page uses light colors, fits on one sheet and keeps the cluster and caption.
 fn printing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.wait("the logs", "return !!document.querySelector('.logs td')")?;
+    browser.wait(
+        "the logs",
+        "return !!document.querySelector('.cluster .cell')",
+    )?;
     let pdf = browser.print_to_pdf()?;
     check(
         "the output is a PDF",

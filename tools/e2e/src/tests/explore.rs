@@ -21,16 +21,11 @@ pub(super) const TESTS: &[BrowserTest] = &[
         |browser, server| do_all(browser, server, Input::Keyboard),
     )),
     BrowserTest {
-        device: DeviceProfile::PHONE,
+        device: DeviceProfile::SHORT_PHONE,
         ..test("explore_jobs_take_few_taps", EXPLORE, |browser, server| {
             do_all(browser, server, Input::Touch)
         })
     },
-    test(
-        "each_side_of_a_partition_has_a_client",
-        EXPLORE,
-        two_clients,
-    ),
     chromium_only(test(
         "the_first_server_is_two_tab_stops_away",
         EXPLORE,
@@ -56,14 +51,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
     chromium_only(test("explore_resumes_after_the_search", EXPLORE, search)),
     test("explore_keeps_its_column_in_place", EXPLORE, column),
     test("explore_shows_all_of_a_long_caption", EXPLORE, long_caption),
-    BrowserTest {
-        device: DeviceProfile::PHONE,
-        ..test(
-            "explore_keeps_the_cluster_visible_on_a_phone",
-            EXPLORE,
-            phone,
-        )
-    },
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -147,14 +134,14 @@ const JOBS: &[Job] = {
             name: "add a sixth voter",
             max_clicks: 2,
             given: None,
-            steps: &[Command("add-server", "a"), Wait],
+            steps: &[OnPhone("more-tools"), Command("add-server", "a"), Wait],
             result: "state.servers.length === 6 && state.servers.every(server => server.configuration.voters.length === 6)",
         },
         Job {
             name: "see nextIndex and matchIndex",
             max_clicks: 1,
             given: None,
-            steps: &[OnPhone("panels"), Panel("values")],
+            steps: &[OnPhone("more-tools"), Panel("values")],
             result: "const row = document.querySelector('[data-part=indexes] table')?.tBodies[0].rows[follower.id - 1]; row?.checkVisibility() && [...row.querySelectorAll('td')].map(cell => cell.innerText).join() === '4,4,5'",
         },
         Job {
@@ -263,7 +250,7 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
 
 /// Waits until the panels are loaded and all views show the current state.
 fn wait_for_panels(browser: &Browser<'_>) -> TestResult {
-    let is_loaded = "return !!document.querySelector('.panel-body')";
+    let is_loaded = "return !!document.querySelector('.column-foot, .open-panel')";
     browser.wait("the panels", is_loaded)?;
     // During playback the views take turns to update, but pausing updates them all.
     let was_playing = browser.state()?["playing"] == true;
@@ -418,24 +405,28 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             .map(drop)
     };
     wait_for_panels(browser)?;
-    let tabs_top = format!("{GEOMETRY} return Math.round(box('.tabs').top)");
-    let top = browser.run(&tabs_top)?;
+    let links_top = format!("{GEOMETRY} return Math.round(box('.panel-links').top)");
+    let top = browser.run(&links_top)?;
     browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().messages.some(message => message.kind === 'AppendEntries')) raftworks.step(1)")?;
     browser.wait_for_render()?;
-    browser.click("[data-tab=values]")?;
     browser.press(&["m"])?;
     holds(
         "all fields of the message",
-        "document.querySelectorAll('[data-part=about] dd').length > 6 && isInside(box('[data-part=about]'), box('.panel-body'))",
+        "!!document.querySelector('.facts dd') && isInside(box('.facts'), box('.open-panel'))",
     )?;
+
+    browser.click("[data-command=close-panel]")?;
     browser.click("[data-tab=events]")?;
+    browser.click("[data-part=why] > button")?;
     holds(
-        "six events",
-        "[...document.querySelectorAll('.event-row')].filter(row => isInside(row.getBoundingClientRect(), box('.rows'))).length >= 6 && isInside(box('.rows'), box('.sidebar'))",
+        "six events beside the causes of one",
+        "!!document.querySelector('.answer li') && [...document.querySelectorAll('.event-row')].filter(row => isInside(row.getBoundingClientRect(), box('.rows'))).length >= 6 && isInside(box('.rows'), box('.open-panel'))",
     )?;
+
+    browser.click("[data-command=close-panel]")?;
     browser.run("raftworks.act('crash 1'); raftworks.act('crash 1'); raftworks.act('crash all'); raftworks.play()")?;
     holds("a suggested repair", "!!document.querySelector('.repair')")?;
-    check_eq("the top of the tabs", browser.run(&tabs_top)?, top)?;
+    check_eq("the top of the links", browser.run(&links_top)?, top)?;
     browser.click("[data-command=partition]")?;
     holds(
         "the partition bar below the cluster",
@@ -445,9 +436,8 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
-    browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.play()")?;
-    let is_long =
-        "return document.querySelector('.sentence').innerText.includes('x = 5 has been waiting')";
+    browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('read x to 1'); raftworks.seekTime(3000001)")?;
+    let is_long = "return document.querySelector('.sentence').innerText.includes('read of x has been waiting')";
     browser.wait("a long caption", is_long)?;
     let is_whole = "const text = document.querySelector('.narration-text'); return text.scrollHeight <= text.clientHeight + 1";
     check_eq(
@@ -455,46 +445,6 @@ fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(is_whole)?,
         json!(true),
     )
-}
-
-fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let stage = format!("{GEOMETRY} return [box('.stage').top, box('.stage').bottom]");
-    let before = browser.run(&stage)?;
-    let header = browser.run(&format!("{GEOMETRY} return box('.header').height"))?;
-    check_eq("the header's single row", header, json!(48))?;
-    browser.click("[data-command=panels]")?;
-    let is_below = format!(
-        "{GEOMETRY} return box('.sidebar').height > 250 && box('.sidebar').top >= box('.stage').bottom"
-    );
-    browser.wait("the sheet below the cluster", &is_below)?;
-    check_eq("the cluster view", browser.run(&stage)?, before)
-}
-
-fn wait_for_headline(browser: &Browser<'_>, text: &str) -> TestResult {
-    let script = format!("return document.querySelector('.headline').textContent === '{text}'");
-    browser.wait(text, &script).map(drop)
-}
-
-fn two_clients(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let advance = "raftworks.seekTime(raftworks.state().time_us + 1000000)";
-    wait_for_panels(browser)?;
-    // A playhead that lands exactly on an event shows that event, so start from a fixed time.
-    browser.run("raftworks.pause(); raftworks.seekTime(1000001)")?;
-    browser.run("raftworks.act('partition leader follower | rest drop-in-flight')")?;
-    for client in [0, 1] {
-        browser.run(advance)?;
-        browser.wait_for_render()?;
-        browser.click(&format!(".stage [data-client='{client}']"))?;
-    }
-    browser.run(advance)?;
-    wait_for_headline(browser, "x = 5 is committed. x = 4 is not committed.")?;
-    browser.click("[data-command=heal]")?;
-    browser.run(advance)?;
-    wait_for_headline(browser, "x = 5 is committed. x = 4 is lost.")?;
-    let overwritten = "return [...document.querySelectorAll('.logs del')].map(entry => entry.lastChild.textContent).join() === 'x=4,x=4'";
-    browser
-        .wait("the two overwritten entries", overwritten)
-        .map(drop)
 }
 
 fn tab_stops(browser: &Browser<'_>, _: &TestServer) -> TestResult {

@@ -171,14 +171,14 @@ fn one_step_at_a_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     Ok(())
 }
 
-/// Breaks the layout in each of the three ways, and checks that the script notices.
+/// Breaks the layout in each of the four ways, and checks that the script notices.
 fn detection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     show_failure(browser, "one-vote")?;
     check_no_findings(&findings(browser)?)?;
     for (style, problem) in [
         // The picture and the text share a row of the grid.
         (
-            ".narration { grid-row: stage / time !important }",
+            ".column { grid-row: stage / time !important }",
             "is covered by svg.cluster",
         ),
         (
@@ -186,6 +186,10 @@ fn detection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             "is clipped by div.button-row",
         ),
         (".button-row { translate: 0 100vh }", "is off screen"),
+        (
+            ".button-row .pill { position: fixed; inset: 0 }",
+            "covers server-1",
+        ),
     ] {
         browser.run(&format!(
             "const sheet = new CSSStyleSheet(); sheet.replaceSync('{style}'); document.adoptedStyleSheets = [sheet]"

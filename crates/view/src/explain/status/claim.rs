@@ -5,7 +5,7 @@ use raftworks_sim::{Index, Invocation, Position, Rule, ServerId, Term, Time};
 
 use super::faults::{Route, link_fault_text, server_fault_text};
 use super::request::describe_request;
-use crate::describe::{capitalize, number_word, rule_text, servers_or_count};
+use crate::describe::{capitalize, number_word, rule_text, servers, servers_or_count};
 use crate::{about_servers, i18n, t};
 
 /// A statement about a cluster at one moment.
@@ -190,11 +190,8 @@ impl Claim {
                 };
                 count + " " + &t!("status-election-needs", needed = word(needed))
             }
-            Claim::Joint(old, new) => t!(
-                "status-joint",
-                old = servers_or_count(old),
-                new = servers_or_count(new)
-            ),
+            // "A quorum of five servers" would read as if all five were needed.
+            Claim::Joint(old, new) => t!("status-joint", old = servers(old), new = servers(new)),
             Claim::ChangeUncommitted(leader, index) => {
                 t!("status-change-uncommitted", leader, index)
             }

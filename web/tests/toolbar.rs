@@ -1,0 +1,176 @@
+//! Presses each button of Explore's toolbar, and checks the cluster and the status.
+
+use serde_json::json;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::support::{Device, Page};
+
+const HEADLINE: &str = ".headline";
+
+#[wasm_bindgen_test]
+async fn a_phone_shows_the_results_of_a_write_and_a_read() {
+    let page = Page::open_on(Device::PHONE, "#tab=explore").await;
+    page.click("Write x = 4").await;
+    page.wait_for_text("Your write x = 4 is waiting.").await;
+    page.wait_for_text("Your write x = 4 succeeded.").await;
+
+    page.click("Read x").await;
+    page.wait_for_text("You read x = 4.").await;
+    assert!(page.shows("The response from S1 arrived after"));
+}
+
+#[wasm_bindgen_test]
+async fn writes_get_distinct_values_while_paused() {
+    let page = paused_explore().await;
+    for value in 4..8 {
+        page.click(&format!("Write x = {value}")).await;
+    }
+    skip_a_second(&page).await;
+    assert_eq!(page.text(HEADLINE), "Your write x = 7 succeeded.");
+    assert_eq!(commit_index(&page), 8);
+}
+
+#[wasm_bindgen_test]
+async fn only_the_majority_side_of_a_partition_keeps_its_write() {
+    let page = paused_explore().await;
+    partition(&page, &[1, 3]).await;
+    for side in ["Write S1 S3", "Write S2 S4 S5"] {
+        page.click(side).await;
+        skip_a_second(&page).await;
+    }
+    assert_eq!(
+        page.text(HEADLINE),
+        "x = 5 is committed. x = 4 is not committed."
+    );
+
+    page.click("Heal").await;
+    skip_a_second(&page).await;
+    assert_eq!(page.text(HEADLINE), "x = 5 is committed. x = 4 is lost.");
+    assert_eq!(page.count(".cluster .overwritten"), 2);
+    assert!(page.has_control("Write x = 6") && page.has_control("Partition"));
+}
+
+#[wasm_bindgen_test]
+async fn a_read_stays_on_its_side_of_a_partition() {
+    let page = paused_explore().await;
+    partition(&page, &[1]).await;
+    for request in ["Write S2 +3", "Read S1"] {
+        page.click(request).await;
+        skip_a_second(&page).await;
+    }
+    assert!(page.shows("Your read of x has been waiting"));
+    assert!(page.shows("S1 is holding the read."));
+
+    page.click("Read S2 +3").await;
+    skip_a_second(&page).await;
+    assert_eq!(page.text(HEADLINE), "Client 1 read x = 4.");
+}
+
+#[wasm_bindgen_test]
+async fn a_pending_write_is_not_retried_across_a_new_partition() {
+    let page = paused_explore().await;
+    page.click("Write x = 4").await;
+    partition(&page, &[1]).await;
+    assert_eq!(page.text(HEADLINE), "x = 4 is not committed.");
+
+    // The partition and the end of the retries are one step of the history.
+    page.click("Undo").await;
+    assert_eq!(page.state()["last_action"], "write x=4");
+}
+
+#[wasm_bindgen_test]
+async fn add_server_adds_a_voter() {
+    let page = paused_explore().await;
+    page.click("Add server").await;
+    skip_a_second(&page).await;
+    assert_eq!(page.count(".cluster .server"), 6);
+    let state = page.state();
+    assert_eq!(
+        state["servers"][5]["configuration"]["voters"],
+        json!([1, 2, 3, 4, 5, 6])
+    );
+}
+
+#[wasm_bindgen_test]
+async fn the_steady_load_runs_until_it_is_switched_off() {
+    let page = paused_explore().await;
+    page.click("Steady load").await;
+    skip_a_second(&page).await;
+    assert!(commit_index(&page) > 40);
+    assert_eq!(page.count("[data-command=load][aria-pressed=true]"), 1);
+
+    page.click("Steady load").await;
+    skip_a_second(&page).await;
+    let last_index = commit_index(&page);
+    page.click("Read x").await;
+    skip_a_second(&page).await;
+    assert_eq!(page.text(HEADLINE), "You read x = 3.");
+    assert_eq!(commit_index(&page), last_index);
+}
+
+#[wasm_bindgen_test]
+async fn the_headline_says_that_writes_are_not_completing() {
+    let page = paused_explore().await;
+    page.act("disk 1 stuck").await;
+    page.click("Write x = 4").await;
+    page.act("crash 5").await;
+    skip_a_second(&page).await;
+    assert_eq!(page.text(HEADLINE), "Writes are not completing.");
+}
+
+#[wasm_bindgen_test]
+async fn panels_leave_the_picture_in_place_on_a_phone() {
+    let page = Page::open_on(Device::PHONE, "#tab=explore").await;
+    let bounds = |selector: &str| {
+        page.eval(&format!(
+            "document.querySelector('{selector}').getBoundingClientRect().toJSON()"
+        ))
+    };
+    let picture = bounds(".stage");
+    assert_eq!([&picture["width"], &picture["height"]], [374, 380]);
+
+    for control in [
+        "[data-command=more-tools]",
+        "[data-projection=Sequence]",
+        "[data-projection=Cluster]",
+        "[data-tab=events]",
+        "[data-key=server-5] .body",
+    ] {
+        page.click_on(control).await;
+        assert_eq!(bounds(".stage"), picture, "{control}");
+        assert_eq!(bounds(".open-panel")["top"], picture["bottom"], "{control}");
+        assert_eq!(
+            page.count("[data-part=diagram]") == 1,
+            control.contains("Sequence")
+        );
+    }
+    page.click_on("[data-command=close-panel]").await;
+    assert!(page.has_control("Read x"));
+}
+
+async fn paused_explore() -> Page {
+    let page = Page::open("#tab=explore").await;
+    page.api("pause()").await;
+    // A playhead that is exactly on an event would show that event instead of the status.
+    page.api("seekTime(1000001)").await;
+    page
+}
+
+async fn skip_a_second(page: &Page) {
+    let now_us = page.state()["time_us"].as_u64().unwrap();
+    page.api(&format!("seekTime({})", now_us + 1_000_001)).await;
+}
+
+/// Separates `side` from the other servers, and gives those the time to elect a leader.
+async fn partition(page: &Page, side: &[u64]) {
+    page.click("Partition").await;
+    for &server in side {
+        page.click_server(server).await;
+    }
+    page.click_on("[data-command=cut-sides]").await;
+    skip_a_second(page).await;
+}
+
+fn commit_index(page: &Page) -> u64 {
+    page.state()["servers"][0]["commit_index"].as_u64().unwrap()
+}
