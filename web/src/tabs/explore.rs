@@ -35,7 +35,7 @@ pub(super) fn Explore(ui: &UiContext) -> Html {
                 key={panel.key()}
                 class="open-panel"
                 data-panel={panel.key()}
-                tabindex="0"
+                tabindex="-1"
                 aria-label={t!("player-panel")}
             >
                 { panel_title(ui, panel) }
@@ -122,7 +122,7 @@ fn panel_title(ui: &UiContext, panel: Panel) -> Html {
                 aria-label={t!("player-back-to-cluster")}
                 onclick={ui.change_on_click(UiChange::ClosePanel)}
             >
-                { icon(Icon::Back) }<span>{ t!("player-ring") }</span>
+                { icon(Icon::ChevronDown) }<span>{ t!("player-ring") }</span>
             </button>
             if EVENT_PANELS.contains(&panel) {
                 <div class="panel-name"><h2>{ t!("player-events") }</h2>{ event_switch(ui, panel) }</div>
@@ -165,7 +165,9 @@ fn panel_body(ui: &UiContext, panel: Panel) -> Html {
                 <div class="commands">{ cluster_menu_items(ui) }</div>
             </>
         },
-        Panel::Events => html! { <>{ panels::panel(ui) }<ReportLine ..ui.clone() /></> },
+        Panel::Events | Panel::Controls => {
+            html! { <>{ panels::panel(ui) }<ReportLine ..ui.clone() /></> }
+        }
         Panel::Values => html! { <>{ panels::panel(ui) }<Report ..ui.clone() /></> },
         Panel::Properties => ui
             .live_part(LivePart::Properties)

@@ -7,7 +7,7 @@ use raftworks_scenario::{Run, ScenarioWorld, SignificantEvent};
 use raftworks_sim::{Client, ClientId, CommandResult, Invocation, ServerId};
 
 use super::news;
-use super::status::{ClusterStatus, describe_request, truncate};
+use super::status::{Claim, ClusterStatus, describe_request, truncate};
 use crate::{i18n, t};
 
 /// A request of a client that the user operates, and its outcome so far.
@@ -138,9 +138,20 @@ pub(super) fn caption(run: &Run, status: &ClusterStatus) -> Option<(String, Stri
         return Some((headline, news::join([&result.headline(), &details])));
     }
 
+    let mut explanation = result.details();
+    let quorum = status
+        .claims
+        .iter()
+        .find(|claim| matches!(claim, Claim::Available { .. }));
+    if let (Outcome::Waiting, Invocation::Command(_), Some(quorum)) =
+        (&result.outcome, &result.request, quorum)
+    {
+        explanation = news::join([&explanation, &quorum.text()]);
+    }
+
     let event = world.significant_events().next();
     let event = event.map(|event| news::describe_event(event).0);
-    let details = news::details(Some(result.details()), &status.claims, event);
+    let details = news::details(Some(explanation), &status.claims, event);
     Some((result.headline(), details))
 }
 
