@@ -38,7 +38,10 @@ pub(super) fn label(step: &Step<'_>, note: Note) -> Option<Label> {
             index,
             reason: CommitReason::Majority,
         } => return replication::commit(step, index),
-        Note::CommitWithheld { index, .. } => return Some(replication::withheld(step, index)),
+        // A compacted entry was committed before, even if a disabled rule made the server forget.
+        Note::CommitWithheld { index, .. } if index > step.host.node().log().base().index => {
+            return Some(replication::withheld(step, index));
+        }
 
         Note::ConfigurationAppended { index } if step.host.is_leader() => {
             (LabelKind::Membership, change_text(step, index)?)

@@ -28,11 +28,11 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
     {
         return None;
     }
-    let holders = holders(step, index);
     let outlined = match entry {
         Some(entry) if name.is_some() => entry.index,
         _ => index,
     };
+    let holders = holders(step, outlined);
     Some(Label {
         outlined: holders.iter().map(|&id| (id, outlined)).collect(),
         ..step.label(LabelKind::Commit, &commit_text(step, &holders, name))

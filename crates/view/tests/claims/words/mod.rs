@@ -29,6 +29,8 @@ use super::{generate, runs, seeds};
 
 /// Number of events to check in each run.
 const MAX_EVENTS: u64 = 1_200;
+/// Seeds that once exposed a false label.
+const REGRESSION_SEEDS: [u64; 2] = [1_246, 1_642];
 
 /// The latest event, and what the oracles know about the time before it.
 struct Facts<'a> {
@@ -199,7 +201,7 @@ fn every_word_in_the_picture_is_true() {
         let failure = first_falsehood(scenario, until, &phrases, str::to_owned);
         failures.extend(failure.map(|failure| format!("scenario {number}: {failure}")));
     }
-    for seed in seeds(0..150) {
+    for seed in seeds(0..150).chain(REGRESSION_SEEDS) {
         let (scenario, until) = random_scenario(seed);
         let failure = first_falsehood(scenario, until, &phrases, str::to_owned);
         failures.extend(failure.map(|failure| format!("seed {seed}: {failure}")));

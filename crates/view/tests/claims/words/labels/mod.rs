@@ -269,7 +269,10 @@ impl Claim<'_> {
             "takes a snapshot" => {
                 covered(self.new) > covered(self.old) && self.new.snapshot()?.taken_by == self.id
             }
-            "installs the snapshot" => self.new.snapshot() != self.old.snapshot(),
+            "installs the snapshot" => match self.facts.delivered().map(|message| &message.body) {
+                Some(Body::InstallSnapshot { snapshot, .. }) => self.new.snapshot()? == snapshot,
+                _ => self.new.snapshot() != self.old.snapshot(),
+            },
             "commits #" => {
                 let first = self.old.commit_index().next();
                 let what = self.phrase.arguments[0];
