@@ -274,13 +274,18 @@ fn pin_label(list: &mut DisplayList, placer: &mut LabelPlacer, label: &Label, (x
     let paint = paint_of(label.tone, label.term);
     let badge = match label.tone {
         Tone::Refusal => Badge::Refusal,
+        // In black, a success would look like a refusal.
+        _ if paint == Paint::Ink => Badge::Hollow(paint),
         _ => Badge::Filled(paint),
     };
-    // Prefer the left, which leaves room for the consequences.
+    // Above the lane, the left leaves room for the consequences. Below it, the right keeps the
+    // labels in reading order.
     let reach = badge_width(&label.text) / 2.0 - 8.0;
     let (left, right) = ((x - reach).max(0.0), (x + reach).min(list.width));
-    let rows = [y - LABEL_OFFSET, y + LABEL_OFFSET];
-    let positions = rows.map(|row| [(left, row), (x, row), (right, row)]);
+    let positions = [
+        [left, x, right].map(|x| (x, y - LABEL_OFFSET)),
+        [right, x, left].map(|x| (x, y + LABEL_OFFSET)),
+    ];
     let placed = placer.place(list, &label.text, badge, positions.as_flattened());
 
     let head_y = placed.map_or(y - LABEL_OFFSET / 2.0, |(_, row)| row);

@@ -38,11 +38,11 @@ fn draw_axis(list: &mut DisplayList, plot: &Plot<'_>) {
         );
         let text = describe::axis_time(position as u64, step as u64);
         list.labels.push(TextLabel {
-            x,
+            x: x + 3.0,
             y: 14.0,
             text,
             paint: Paint::Muted,
-            centred: true,
+            centred: false,
             background: LabelBackground::Transparent,
         });
         position += step;

@@ -3,7 +3,6 @@
 use super::Plot;
 use super::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
 use crate::describe::Tone;
-use crate::markup::svg::text_width;
 
 /// Distance that an arrow's label keeps from the lanes and their markers, in pixels.
 const LANE_CLEARANCE: f64 = 15.0;
@@ -120,8 +119,15 @@ impl LabelPlacer {
     }
 }
 
+/// Estimates the width of the badge for `text`, which must fit closely even if it is one word.
 pub(super) fn badge_width(text: &str) -> f64 {
-    (text_width(text, FONT_SIZE) + 10.0).max(HEIGHT)
+    let ems = text.chars().map(|letter| match letter {
+        ' ' | 'i' | 'j' | 'l' | 'I' | ':' | ',' | '’' => 0.27,
+        'f' | 'r' | 't' | '1' => 0.4,
+        'm' | 'w' | '…' => 0.88,
+        _ => 0.61,
+    });
+    (ems.sum::<f64>() * FONT_SIZE + 12.0).max(HEIGHT)
 }
 
 /// Returns whether two rectangles, each given as `[left, top, width, height]`, are too close.
