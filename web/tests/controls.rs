@@ -146,7 +146,7 @@ async fn settings_are_chosen_or_typed() {
     // A bad line stays in the field, and changes nothing.
     let digest = page.digest();
     page.click_on("[data-control=type-line]").await;
-    assert!(page.text("#found-0").starts_with("option batch 1"));
+    assert!(page.text("#found-0").starts_with("switch batch 1"));
     for (line, problem) in [
         ("option lease drif 2%", "did you mean “drift”?"),
         ("crash 9", "no effect"),
@@ -205,8 +205,10 @@ async fn the_health_note_precedes_a_dangerous_action_and_moves_nothing() {
 async fn properties_lists_six_until_another_is_violated() {
     let page = cluster("rule one-vote off").await;
     type_line(&page, "properties").await;
-    assert_eq!(page.count(".properties .holds"), 5);
-    assert_eq!(page.texts(".properties .unchecked b"), ["Linearizability"]);
+    assert_eq!(page.count(".properties .unchecked"), 2);
+    page.press("w").await;
+    settle(&page).await;
+    assert_eq!(page.count(".properties .holds"), 6);
 
     page.act("campaign 2 3").await;
     settle(&page).await;

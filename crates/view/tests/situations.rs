@@ -316,8 +316,8 @@ const CASES: &[Case] = &[
         "servers 5; members 1 2 3; option catch-up off; at 1s reconfigure 3 4 5 stay",
         1500,
         "S2 is the leader.",
-        "The cluster is in joint consensus. Every decision needs a quorum of S1, S2 and \
-         S3 and a quorum of S3, S4 and S5.",
+        "The cluster is in joint consensus. Every decision needs a quorum among S1, S2 and \
+         S3 and another among S3, S4 and S5.",
         None,
     ),
     (
@@ -325,8 +325,8 @@ const CASES: &[Case] = &[
          1500ms crash 4 5",
         1501,
         "S4 and S5 are down. S2 leads without a quorum.",
-        "The cluster is in joint consensus. Every decision needs a quorum of S1, S2 and \
-         S3 and a quorum of S3, S4 and S5.",
+        "The cluster is in joint consensus. Every decision needs a quorum among S1, S2 and \
+         S3 and another among S3, S4 and S5.",
         Some("Restart S4 and S5"),
     ),
     // Disabled rules.

@@ -19,8 +19,8 @@ pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
     });
     html! {
         <>
-            <p class="quiet">{ t!("properties-note") }</p>
             <ul class="properties">{ for views.iter().map(|(property, status)| row(player, *property, status)) }</ul>
+            <p class="quiet">{ t!("properties-note") }</p>
         </>
     }
 }

@@ -144,7 +144,7 @@ status-running =
        *[other] { $running } of { $voters } voters are running.
     }
 status-election-needs = An election needs { $needed }.
-status-joint = The cluster is in joint consensus. Every decision needs a quorum of { $old } and a quorum of { $new }.
+status-joint = The cluster is in joint consensus. Every decision needs a quorum among { $old } and another among { $new }.
 status-change-uncommitted = S{ $leader } has not committed the membership change in entry { $index }.
 status-learners =
     { $count ->

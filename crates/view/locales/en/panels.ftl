@@ -126,6 +126,7 @@ inspector-answer = response
 inspector-transfer = leadership transfer
 inspector-entries = entries
 inspector-no-entries = none (heartbeat)
+inspector-more-entries = { $first }, … ({ $count } in all)
 inspector-round = round
 inspector-success = success
 inspector-yes = true

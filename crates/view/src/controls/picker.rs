@@ -96,8 +96,8 @@ impl PickerRow {
 
         let detail = if !choices.iter().any(|choice| choice.is_current) {
             t!("choice-custom", value = current)
-        } else if current.contains(|letter: char| letter.is_ascii_digit()) {
-            // "Slow" does not say how slow.
+        } else if choices.len() > 2 && current.contains(|letter: char| letter.is_ascii_digit()) {
+            // "Slow" does not say how slow, whereas "On" and "Stuck" are complete.
             current
         } else {
             String::new()

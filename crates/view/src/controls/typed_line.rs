@@ -59,7 +59,7 @@ pub fn example_line(world: &ScenarioWorld, selection: Selection) -> Option<Strin
         Selection::Link(..) => "flap {a} -> {b} every 400ms up 50%",
         Selection::Message(_) => "delay {message} by 1s",
         Selection::Client(_) => "write y=7",
-        Selection::Cluster | Selection::Nothing => "option batch 1",
+        Selection::Cluster | Selection::Nothing => "switch batch 1",
     };
     let target = Target::new(world, selection)?;
     target.actions(line).map(|_| target.fill(line))

@@ -2,8 +2,8 @@
 //! kinds, client responses and configurations.
 
 use raftworks_sim::{
-    Command, CommandKind, CommandResult, Configuration, DeliveryOutcome, FollowerProgress,
-    MessageId, MessageKind, Mode, Payload, ReadMode, ResponseBody, Role, ServerId,
+    Command, CommandKind, CommandResult, Configuration, DeliveryOutcome, MessageId, MessageKind,
+    Payload, ReadMode, ResponseBody, Role, ServerId,
 };
 
 use super::events::address;
@@ -152,24 +152,6 @@ pub fn configuration(configuration: &Configuration) -> String {
         parts.push(sizes);
     }
     parts.join("; ")
-}
-
-/// Describes a follower's replication mode. Returns `None` for normal replication.
-pub fn replication_mode(progress: &FollowerProgress) -> Option<String> {
-    let label = match (progress.mode, progress.snapshot) {
-        (Mode::Replicate, _) => return None,
-        (Mode::Probe, _) => t!("label-probing").to_owned(),
-        (Mode::Snapshot, Some(snapshot)) => {
-            t!(
-                "label-gets-snapshot",
-                received = snapshot.received_bytes,
-                size_bytes = snapshot.size_bytes
-            )
-        }
-        (Mode::Snapshot, None) => t!("label-needs-snapshot").to_owned(),
-        (Mode::Regressed, _) => t!("label-lost-entries").to_owned(),
-    };
-    Some(label)
 }
 
 /// Describes the delivery outcome of an in-flight message.

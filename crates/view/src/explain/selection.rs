@@ -9,6 +9,7 @@ use raftworks_sim::{ClientId, DeliveryOutcome, Host, MessageId, Role, ServerId, 
 use super::status::{Claim, cluster_status, describe_request};
 use crate::controls::is_isolated;
 use crate::panels::members::{MemberRole, effective_configuration, member_role};
+use crate::panels::upcoming::is_receiver_down;
 use crate::selection::Selection;
 use crate::{describe, i18n, t};
 
@@ -49,6 +50,8 @@ fn server(world: &ScenarioWorld, host: &Host, now: Time) -> Vec<String> {
         sentences.push(Claim::Isolated(vec![id]).text());
     }
 
+    let is_faulty = !sentences.is_empty();
+
     // A healthy disk lags too, but too briefly for anyone to read about it.
     let has_lagging_disk = faults.iter().any(|fault| {
         matches!(
@@ -63,22 +66,41 @@ fn server(world: &ScenarioWorld, host: &Host, now: Time) -> Vec<String> {
         sentences.push(role(world, host));
     }
 
-    // The panel covers the cluster's status, which says what a fault has led to.
-    if world.capabilities().is_none() {
-        let status = cluster_status(world);
-        if !status.is_serving || !host.is_running() {
-            for sentence in status.headline.split_inclusive(". ").map(str::trim_end) {
-                if !sentences.iter().any(|earlier| earlier == sentence) {
-                    sentences.push(sentence.to_owned());
-                }
-            }
+    for sentence in consequences(world, host, is_faulty) {
+        if !sentences.contains(&sentence) {
+            sentences.push(sentence);
         }
     }
-
     if host.is_up() {
         sentences.extend(progress(host, now));
     }
     sentences
+}
+
+/// Returns the parts of the cluster's status that say what a fault has led to, because the panel
+/// covers that status.
+fn consequences(world: &ScenarioWorld, host: &Host, is_faulty: bool) -> Vec<String> {
+    // Another implementation need not report the state that the status relies on.
+    if world.capabilities().is_some() {
+        return Vec::new();
+    }
+    let is_relevant = |claim: &&Claim| match claim {
+        Claim::WritesStalled | Claim::NoLeader | Claim::NoRunningLeader | Claim::Violated(_) => {
+            true
+        }
+        Claim::Leads(leader) => {
+            *leader != host.id() && (!host.is_up() || host.node().leader() != Some(*leader))
+        }
+        Claim::Available { .. } | Claim::Running { .. } => is_faulty,
+        _ => false,
+    };
+    let status = cluster_status(world);
+    status
+        .claims
+        .iter()
+        .filter(is_relevant)
+        .map(Claim::text)
+        .collect()
 }
 
 fn server_faults(world: &ScenarioWorld, host: &Host) -> Vec<ServerFault> {
@@ -184,6 +206,10 @@ fn message(world: &ScenarioWorld, id: MessageId) -> Vec<String> {
         Some(message) if message.outcome != DeliveryOutcome::Arrives => {
             describe::capitalize(describe::delivery_name(message.outcome)) + "."
         }
+        Some(message) if is_receiver_down(world, message) => t!(
+            "selected-receiver-down",
+            time = i18n::time(message.arrives_at.0)
+        ),
         Some(message) => t!("selected-due", time = i18n::time(message.arrives_at.0)),
     };
     vec![
@@ -236,7 +262,6 @@ mod tests {
     #[test]
     fn a_server_is_described_by_its_faults_and_then_its_role() {
         let stuck = "at 500ms disk 2 stuck;then write x=1";
-        let lease = "option lease drift 1%;at 500ms isolate 1";
         for (lines, id, caption) in [
             (
                 "",
@@ -274,19 +299,26 @@ mod tests {
                 2,
                 "S2 has a stuck disk. | Entries 2 to 3 are",
             ),
-            (
-                lease,
-                1,
-                "S1 is isolated. | S1 leads term 1. S1's lease has expired.",
-            ),
-            (
-                &format!("{lease};then clock 1 rate 0%"),
-                1,
-                "S1 has a faulty clock. | S1 is isolated. S1 leads term 1. By its own clock, S1 holds a lease.",
-            ),
             ("", 4, "This does not exist yet. |"),
         ] {
             assert_caption(&cluster(lines), Selection::Server(ServerId(id)), caption);
+        }
+    }
+
+    #[test]
+    fn a_lease_follows_the_clock_of_the_leader() {
+        for (rate, sentence) in [
+            ("100%", "S1's lease has expired."),
+            ("10%", "By its own clock, S1 holds a lease."),
+        ] {
+            let run = cluster(&format!(
+                "option lease drift 1%;server 2 campaign off;server 3 campaign off;\
+                 at 700ms clock 1 rate {rate};then isolate 1"
+            ));
+            assert_eq!(
+                progress(&run.world().hosts()[0], Time(1_000_000))[0],
+                sentence
+            );
         }
     }
 
@@ -313,6 +345,10 @@ mod tests {
         let id = run.world().in_flight_messages().next().unwrap().id;
         for (action, fate) in [
             (format!("delay {id} by 100ms"), "It is due at 0.112 s."),
+            (
+                "crash 2".to_owned(),
+                "It is due at 0.112 s, but its receiver is down.",
+            ),
             (format!("hold {id}"), "It is being held."),
             (format!("drop {id}"), "It is not in flight at this time."),
         ] {

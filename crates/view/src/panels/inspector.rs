@@ -14,6 +14,9 @@ use crate::{describe, t};
 /// Maximum length of an external message's own text, in characters.
 const MAX_MESSAGE_CHARS: usize = 240;
 
+/// The number of entries of an AppendEntries that are listed.
+const MAX_ENTRIES: usize = 4;
+
 /// A named value in the inspector.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InspectorField {
@@ -197,13 +200,13 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
             fields.push(field("prevLogTerm", &previous.term));
             let list: Vec<String> = entries
                 .iter()
-                .take(4)
+                .take(MAX_ENTRIES)
                 .map(|entry| describe::payload(&entry.payload))
                 .collect();
-            let more = if entries.len() > 4 { ", …" } else { "" };
             let description = match entries.len() {
                 0 => t!("inspector-no-entries").to_owned(),
-                n => format!("{n}: {}{more}", list.join(", ")),
+                1..=MAX_ENTRIES => list.join(", "),
+                count => t!("inspector-more-entries", first = list.join(", "), count),
             };
             fields.push(field(t!("inspector-entries"), &description));
             fields.push(field("leaderCommit", &commit));

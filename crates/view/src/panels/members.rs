@@ -21,17 +21,6 @@ pub enum MemberRole {
     NonMember,
 }
 
-impl MemberRole {
-    /// Returns the CSS class for this role.
-    pub fn class(self) -> &'static str {
-        match self {
-            MemberRole::Voter => "voter",
-            MemberRole::Learner => "learner",
-            MemberRole::NonMember => "outside",
-        }
-    }
-}
-
 /// All membership roles.
 pub const MEMBER_ROLES: [MemberRole; 3] = [
     MemberRole::Voter,

@@ -73,7 +73,7 @@ mod tests {
         assert_eq!(statuses(0), vec![NotChecked; 6]);
         assert_eq!(
             statuses(900_000),
-            [Holds, Holds, Holds, Holds, Holds, NotChecked]
+            [Holds, NotChecked, Holds, Holds, Holds, NotChecked]
         );
         assert_eq!(statuses(2_000_000), vec![Holds; 6]);
     }

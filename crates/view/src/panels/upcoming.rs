@@ -228,7 +228,7 @@ pub fn format_delay(us: u64) -> String {
 }
 
 /// Returns whether `in_flight` is addressed to a server that is down.
-pub(super) fn is_receiver_down(world: &ScenarioWorld, in_flight: &InFlightMessage) -> bool {
+pub(crate) fn is_receiver_down(world: &ScenarioWorld, in_flight: &InFlightMessage) -> bool {
     let Address::Server(id) = in_flight.id.to else {
         return false;
     };

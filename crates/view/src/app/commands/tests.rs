@@ -15,9 +15,10 @@ fn palette_items(text: &str) -> Vec<CommandItem> {
 
 #[test]
 fn search_finds_adding_a_server_by_its_number() {
-    let all = palette_items("servers 5\n");
+    let run = run_of("servers 5\n", 1_000_000);
+    let all = all_commands(&run, selection::Selection::Nothing, Vec::new);
     for query in ["add server", "add 6", "new node"] {
-        let first = matching_commands(&all, query).remove(0);
+        let first = search(run.world(), &all, query).items.remove(0);
         assert_eq!(first.command, UiCommand::Act(vec![Action::AddServer]));
     }
 }
