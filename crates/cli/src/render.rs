@@ -56,10 +56,9 @@ pub(crate) struct RenderArguments {
 /// The view to render. The names match the `views` attribute of `<raft-playground>`.
 #[derive(Clone, Copy, ValueEnum)]
 enum RenderView {
-    /// The servers and the messages in flight
+    /// The servers, their logs and the messages in flight
+    #[value(alias = "logs")]
     Cluster,
-    /// Each server's log, aligned by index
-    Logs,
     /// A sequence diagram of the messages
     Sequence,
 }
@@ -68,7 +67,6 @@ impl From<RenderView> for ImageSubject {
     fn from(view: RenderView) -> ImageSubject {
         match view {
             RenderView::Cluster => ImageSubject::Cluster,
-            RenderView::Logs => ImageSubject::Logs,
             RenderView::Sequence => ImageSubject::Sequence,
         }
     }

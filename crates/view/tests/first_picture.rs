@@ -108,7 +108,6 @@ fn placeholder() -> (String, String) {
     for (name, width, height) in SIZES {
         let mut options = options((width, height), from, from.after_us(PLACEHOLDER_US));
         options.css_prefix = name;
-        options.viewport.has_corner_buttons = true;
         let animation = record(run.fork(), &options);
         let markup = &animation.markup;
         writeln!(
@@ -137,7 +136,7 @@ fn article_figures_are_true_and_up_to_date() {
     let elements: Vec<&str> = article.split("<raft-playground src=\"").skip(1).collect();
     assert_eq!(elements.len(), 8);
     for element in elements {
-        let (file, attributes) = element.lines().next().unwrap().split_once('"').unwrap();
+        let (file, _) = element.lines().next().unwrap().split_once('"').unwrap();
         let path = Path::new(ARTICLE).join(file);
         let mut run = run_of(&std::fs::read_to_string(&path).unwrap());
         let scenario = Arc::clone(run.scenario());
@@ -168,10 +167,7 @@ fn article_figures_are_true_and_up_to_date() {
 
         let outcome = outcome.unwrap_or_else(|| panic!("{file} has no outcome"));
         let now = outcome.world().now();
-        let mut options = options((560.0, 330.0), now, now);
-        if attributes.contains("logs\"") {
-            options.subject = ImageSubject::Logs;
-        }
+        let options = options((560.0, 330.0), now, now);
         expect_file![path.with_extension("svg")].assert_eq(&record(outcome, &options).to_svg(None));
     }
 }

@@ -16,17 +16,17 @@ use raftworks_sim::external::{
 use raftworks_sim::{Action, Host, Role, Time};
 use raftworks_view::app::commands::{UiCommand, all_commands, context_commands};
 use raftworks_view::cluster::animated_svg::{ImageSubject, RecordOptions};
-use raftworks_view::cluster::{ClusterLayout, DrawOptions, ElectionTimers, Viewport, draw_cluster};
+use raftworks_view::cluster::{DisplayOptions, Painter, Viewport};
 use raftworks_view::describe::last_event_text;
 use raftworks_view::explain::selection::selection_caption;
 use raftworks_view::explain::status::observed_status;
 use raftworks_view::panels::events::{CaptionCache, events};
 use raftworks_view::panels::inspector::fields;
-use raftworks_view::panels::logs::logs;
 use raftworks_view::recording::examples::EXAMPLES;
 use raftworks_view::recording::properties::{Check, Reason, Verdict};
 use raftworks_view::recording::{RecordedRun, RecordingCaption, Review, error_text};
 use raftworks_view::selection::Selection;
+use raftworks_view::timeline::Pacer;
 use raftworks_view::timeline::{Playhead, TimelineBuilder, track_svg};
 
 fn example_texts() -> Vec<String> {
@@ -79,9 +79,16 @@ fn svg(recorded: &RecordedRun, subject: ImageSubject) -> String {
     recorded.animation(&options).to_svg(None)
 }
 
-fn drawing(world: &ScenarioWorld) -> String {
-    let layout = ClusterLayout::new(Viewport::default(), world.hosts().len(), 0..1);
-    let parts = draw_cluster(world, &layout, &DrawOptions::default());
+fn drawing(run: &Run) -> String {
+    let viewport = Viewport {
+        width: 876.0,
+        height: 590.0,
+        ..Viewport::default()
+    };
+    let pacer = Pacer::at(run, run.world().now());
+    let mut painter = Painter::default();
+    let parts = painter.paint(run.world(), &pacer, viewport, &DisplayOptions::default());
+    assert_eq!(painter.poses(run.world(), &pacer).len(), parts.len());
     let texts = parts
         .iter()
         .flat_map(|part| [&*part.markup, &*part.accessible_name]);
@@ -356,7 +363,7 @@ fn state_that_is_not_reported_is_not_shown() {
     };
     let world = |capabilities| {
         let text = record("until 1s", Idle("idle", capabilities, None));
-        play(&text).unwrap().run.world().clone()
+        play(&text).unwrap().run
     };
     let (silent, with_status) = (world(Capabilities::NONE), world(STATUS));
     for part in ["term", "follower", "election-timer", "cell", "last index"] {
@@ -364,18 +371,17 @@ fn state_that_is_not_reported_is_not_shown() {
         let is_status = matches!(part, "term" | "follower");
         assert_eq!(drawing(&with_status).contains(part), is_status, "{part}");
     }
-    assert!(!field_names(&silent).contains(&"Term".to_owned()));
+    let (silent, with_status) = (silent.world(), with_status.world());
+    assert!(!field_names(silent).contains(&"Term".to_owned()));
     let first = Selection::Server(silent.hosts()[0].id());
-    let (headline, _) = selection_caption(&silent, silent.now(), first);
+    let (headline, _) = selection_caption(silent, silent.now(), first);
     assert_eq!(headline, "S1 does not report its role.");
-    let names = field_names(&with_status);
+    let names = field_names(with_status);
     assert!(names.contains(&"Term".to_owned()) && !names.contains(&"Voted for".to_owned()));
     assert_eq!(
-        observed_status(&silent).0,
+        observed_status(silent).0,
         "The servers do not report their roles."
     );
-    let table = logs(&with_status, Selection::Nothing, None, 5, &(0..5));
-    assert_eq!(table.note, "The servers do not report their logs.");
 }
 
 /// Returns each sentence about a change of state that is true of a server, given its states before
@@ -576,10 +582,8 @@ fn show(recorded: &RecordedRun) {
     loop {
         let world = run.world();
         recorded.caption(world, paused(world));
-        drawing(world);
-        logs(world, Selection::Nothing, None, 10, &(0..10));
+        drawing(&run);
         for host in world.hosts() {
-            ElectionTimers::new(world).left(host, world.now().0);
             fields(world, Selection::Server(host.id()));
             selection_caption(world, world.now(), Selection::Server(host.id()));
         }
@@ -592,7 +596,7 @@ fn show(recorded: &RecordedRun) {
         }
     }
     let from = Time(run.frontier_time().0.saturating_sub(1_000));
-    for subject in [ImageSubject::Logs, ImageSubject::Sequence] {
+    for subject in [ImageSubject::Cluster, ImageSubject::Sequence] {
         let options = RecordOptions {
             subject,
             viewport: Viewport::default(),

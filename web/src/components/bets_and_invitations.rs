@@ -4,7 +4,6 @@
 
 use raftworks_scenario::{Invitation, ScenarioWorld};
 use raftworks_sim::{Action, ServerId};
-use raftworks_view::cluster::CaptionTopic;
 use raftworks_view::describe::action_label;
 use raftworks_view::explain::answer_feedback;
 use raftworks_view::t;
@@ -13,13 +12,6 @@ use yew::prelude::*;
 use super::step_controls::focus_next_button;
 use super::use_view_model;
 use crate::player::{Playback, Player, UpdateRate};
-
-/// Returns the topic of the current caption, and the servers that the user is invited to act on.
-pub fn topic_and_invited_servers(world: &ScenarioWorld) -> (Option<CaptionTopic>, Vec<ServerId>) {
-    let topic = world.caption().and_then(|caption| caption.about);
-    let invited = world.invitation().map(|invitation| invitation.servers);
-    (topic, invited.unwrap_or_default())
-}
 
 /// Returns the pending invitation, unless the caption has a question that must be answered first.
 pub fn pending_invitation(player: &Player, world: &ScenarioWorld) -> Option<Invitation> {

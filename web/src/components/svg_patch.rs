@@ -8,8 +8,8 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use raftworks_sim::ServerId;
-use raftworks_view::cluster::{Motion, Pose, SvgPart, translate};
+use raftworks_view::cluster::{Control, Pose, SvgPart, translate};
+use raftworks_view::i18n;
 use raftworks_view::markup::number::Fixed;
 use raftworks_view::markup::svg::{SvgEdit, edits};
 use raftworks_view::selection::Selection;
@@ -34,9 +34,7 @@ pub(super) struct SvgPatcher {
 struct MountedPart {
     part: Rc<SvgPart>,
     element: Element,
-    /// The election timer ring, if the part has one.
-    ring: Option<Element>,
-    pose: Option<Pose>,
+    pose: Pose,
 }
 
 impl SvgPatcher {
@@ -64,14 +62,15 @@ impl SvgPatcher {
 
     fn remove(&mut self, removed: MountedPart) {
         removed.element.remove();
-        if matches!(removed.part.motion, Motion::Message(_)) {
+        if removed.part.is_transient {
             self.pool.push_front(removed);
             self.pool.truncate(MAX_POOLED);
         }
     }
 
     fn element_for(&mut self, part: Rc<SvgPart>) -> Option<MountedPart> {
-        let has_same_markup = |spare: &MountedPart| spare.part.markup == part.markup;
+        let has_same_markup =
+            |spare: &MountedPart| part.is_transient && spare.part.markup == part.markup;
         let Some(index) = self.pool.iter().position(has_same_markup) else {
             return MountedPart::new(part);
         };
@@ -80,81 +79,61 @@ impl SvgPatcher {
         Some(spare.update(part))
     }
 
-    /// Applies the poses for an animation frame. They must be in the order of the parts, and may
-    /// include extra ones.
-    pub(super) fn apply_poses(&mut self, poses: Vec<(Motion, Pose)>) {
-        let mut poses = poses.into_iter();
-        for mounted in &mut self.mounted {
-            let motion = mounted.part.motion;
-            if motion != Motion::Static
-                && let Some((_, pose)) = poses.find(|(other, _)| *other == motion)
-            {
-                mounted.pose(pose);
-            }
+    /// Applies the poses for an animation frame, one for each part.
+    pub(super) fn apply_poses(&mut self, poses: Vec<Pose>) {
+        for (mounted, pose) in self.mounted.iter_mut().zip(poses) {
+            mounted.pose(pose);
         }
     }
 
-    /// Returns whether a visible part of a server's election timeout ring was left in the last frame.
-    pub(super) fn has_time_left(&self, id: ServerId) -> bool {
-        self.mounted.iter().any(|mounted| {
-            mounted.part.motion == Motion::ElectionTimer(id)
-                && matches!(mounted.pose, Some(Pose::Ring(0.1..)))
-        })
-    }
-
-    /// Plays a short animation that drains the rings of `servers`. A forced timeout takes no
-    /// simulated time, so it could not be seen otherwise.
-    pub(super) fn drain_rings(&mut self, servers: &[ServerId]) {
-        for mounted in &mut self.mounted {
-            if matches!(mounted.part.motion, Motion::ElectionTimer(id) if servers.contains(&id)) {
-                // A new element restarts the animation.
-                mounted.replace_children();
-                if let Some(ring) = &mounted.ring {
-                    set_attribute(ring, "data-drains", "");
-                }
-            }
-        }
-    }
-
-    /// Returns the selection that `element` represents.
-    pub(super) fn selection(&self, element: &Element) -> Option<Selection> {
-        let mounted = self
-            .mounted
+    /// Returns the function of the part that contains `element`.
+    pub(super) fn control(&self, element: &Element) -> Option<Control> {
+        self.mounted
             .iter()
-            .find(|mounted| mounted.element == *element)?;
-        Some(mounted.part.selection)
+            .find(|mounted| mounted.element.contains(Some(element)))?
+            .part
+            .control
     }
 }
 
 /// Sets an attribute, ignoring errors.
-pub(super) fn set_attribute(element: &Element, name: &str, value: &str) {
+fn set_attribute(element: &Element, name: &str, value: &str) {
     let _ = element.set_attribute(name, value);
+}
+
+/// Returns the attributes of a part's group. An empty value means that the attribute is absent.
+fn attributes(part: &SvgPart) -> [(&'static str, &str); 7] {
+    let (role, tab_index) = match part.control {
+        Some(Control::Select(Selection::Server(_) | Selection::Client(_))) => ("button", "0"),
+        // Links and messages are too many for the Tab order. They have their own shortcuts.
+        Some(Control::Select(_)) => ("button", "-1"),
+        Some(Control::LogSlider { .. }) => ("slider", "0"),
+        None if part.accessible_name.is_empty() => ("", ""),
+        None => ("img", ""),
+    };
+    [
+        ("data-key", &part.key),
+        ("data-of", &part.hover_target),
+        ("class", &part.class),
+        ("role", role),
+        ("tabindex", tab_index),
+        ("aria-label", &part.accessible_name),
+        ("aria-hidden", if role.is_empty() { "true" } else { "" }),
+    ]
 }
 
 impl MountedPart {
     fn new(part: Rc<SvgPart>) -> Option<MountedPart> {
-        let element = platform::document()?.create_element_ns(Some(SVG_NAMESPACE), "g");
-        let mut mounted = MountedPart {
+        let element = platform::document()?
+            .create_element_ns(Some(SVG_NAMESPACE), "g")
+            .ok()?;
+        element.set_inner_html(&part.markup);
+        let mounted = MountedPart {
             part,
-            element: element.ok()?,
-            ring: None,
-            pose: None,
+            element,
+            pose: Pose::Fixed,
         };
-        let selection = mounted.part.selection;
-        if selection != Selection::Nothing {
-            set_attribute(&mounted.element, "role", "button");
-            // Links and messages are too many for the Tab order. They have their own shortcuts.
-            let is_tab_stop = matches!(selection, Selection::Server(_) | Selection::Client(_));
-            set_attribute(
-                &mounted.element,
-                "tabindex",
-                if is_tab_stop { "0" } else { "-1" },
-            );
-        } else if !mounted.part.accessible_name.is_empty() {
-            set_attribute(&mounted.element, "role", "img");
-        }
         mounted.write_attributes(None);
-        mounted.replace_children();
         Some(mounted)
     }
 
@@ -165,21 +144,39 @@ impl MountedPart {
         let before = std::mem::replace(&mut self.part, part);
         self.write_attributes(Some(&before));
         if before.markup != self.part.markup && self.patch_children(&before).is_none() {
-            self.replace_children();
+            self.element.set_inner_html(&self.part.markup);
         }
         self
     }
 
     fn write_attributes(&self, before: Option<&SvgPart>) {
-        let write = |name, text: fn(&SvgPart) -> &str| {
-            if before.map_or("", text) != text(&self.part) {
-                set_attribute(&self.element, name, text(&self.part));
+        let old = before.map(attributes).unwrap_or_default();
+        for ((name, value), (_, old_value)) in attributes(&self.part).into_iter().zip(old) {
+            if value != old_value {
+                self.write_attribute(name, value);
             }
-        };
-        write("data-key", |part| &part.key);
-        write("class", |part| &part.class);
-        write("aria-label", |part| &part.accessible_name);
-        write("data-of", |part| &part.hover_target);
+        }
+
+        let range = slider_range(&self.part);
+        if range != before.and_then(slider_range) {
+            let values = range
+                .map(|range| range.map(|value| value.to_string()))
+                .unwrap_or_default();
+            for (name, value) in ["aria-valuemin", "aria-valuenow", "aria-valuemax"]
+                .into_iter()
+                .zip(values)
+            {
+                self.write_attribute(name, &value);
+            }
+        }
+    }
+
+    fn write_attribute(&self, name: &str, value: &str) {
+        if value.is_empty() {
+            let _ = self.element.remove_attribute(name);
+        } else {
+            set_attribute(&self.element, name, value);
+        }
     }
 
     /// Edits the existing child shapes in place. Returns `None` if they must be rebuilt instead.
@@ -189,12 +186,6 @@ impl MountedPart {
         for (index, edit) in edits {
             let shape: Element = shapes.item(index)?.unchecked_into();
             match edit {
-                // The cached ring element may no longer be the right one.
-                SvgEdit::Attribute("class", class)
-                    if class == "election-timer" || Some(&shape) == self.ring.as_ref() =>
-                {
-                    return None;
-                }
                 SvgEdit::Attribute(name, value) => set_attribute(&shape, name, value),
                 SvgEdit::Text(text) if text.contains('&') => shape.set_inner_html(text),
                 SvgEdit::Text(text) => shape.set_text_content(Some(text)),
@@ -203,40 +194,34 @@ impl MountedPart {
         Some(())
     }
 
-    fn replace_children(&mut self) {
-        self.element.set_inner_html(&self.part.markup);
-        if matches!(self.part.motion, Motion::ElectionTimer(_)) {
-            self.ring = self
-                .element
-                .query_selector(".election-timer")
-                .ok()
-                .flatten();
-            self.pose = None;
-        }
-        if let Some(ring) = &self.ring {
-            set_attribute(ring, "pathLength", "1");
-            set_attribute(ring, "stroke-dasharray", "1");
-        }
-    }
-
     fn pose(&mut self, pose: Pose) {
-        let before = self.pose.replace(pose);
-        match (pose, &self.ring) {
-            _ if before == Some(pose) => {}
-            (Pose::At(at, opacity), _) => {
-                set_attribute(&self.element, "transform", &translate(at));
-                if opacity < 1.0 || matches!(before, Some(Pose::At(_, ..1.0))) {
-                    set_attribute(&self.element, "opacity", &Fixed(opacity, 2).to_string());
+        let before = std::mem::replace(&mut self.pose, pose);
+        match pose {
+            _ if pose == before => {}
+            Pose::Fixed => {}
+            Pose::At(at, opacity) => {
+                self.write_attribute("transform", &translate(at));
+                if opacity < 1.0 || matches!(before, Pose::At(_, ..1.0)) {
+                    self.write_attribute("opacity", &Fixed(opacity, 2).to_string());
                 }
             }
-            (Pose::Ring(remaining), Some(ring)) => {
-                set_attribute(
-                    ring,
-                    "stroke-dashoffset",
-                    &Fixed(1.0 - remaining, 3).to_string(),
-                );
+            // The ring or trail inherits the offset from its group.
+            Pose::Stroke(visible) => {
+                self.write_attribute("stroke-dashoffset", &Fixed(1.0 - visible, 3).to_string());
             }
-            (Pose::Ring(_), None) => {}
+            Pose::Clock(time) => {
+                if let Some(text) = self.element.first_child() {
+                    text.set_text_content(Some(&i18n::time(time.0)));
+                }
+            }
         }
+    }
+}
+
+/// Returns the minimum, the value and the maximum of a part that is a slider.
+fn slider_range(part: &SvgPart) -> Option<[u64; 3]> {
+    match part.control? {
+        Control::LogSlider { first, max } => Some([1, first, max]),
+        Control::Select(_) => None,
     }
 }

@@ -51,50 +51,72 @@ label-embed-refused = This player cannot start: { $error }.
 ## Labels in the cluster view; keep them to a word or two
 
 drawing-term = term { $term }
-drawing-index = index { $index }
-drawing-overwritten = overwritten
-drawing-writes-in-order = the writes on each server, in order
-drawing-writes-short = each server’s writes
+drawing-index = index
+drawing-follow = follow ›
+drawing-writes = each server’s writes
 drawing-before-crash = before the crash
-drawing-before = before
 drawing-after = after
-drawing-leader = leader
-drawing-follower = follower
-drawing-candidate = candidate
-drawing-pre-candidate = pre-candidate
-drawing-transferring = transferring
-drawing-attacker = attacker
-drawing-paused = paused
-drawing-forgot = lost entries
-drawing-learner = learner
+drawing-snapshot = snapshot
+drawing-snapshot-to = snapshot to { $index }
 drawing-outside = non-member
-drawing-votes-for = votes for S{ $candidate }
+drawing-votes = { $votes } of { $voters } votes
+drawing-pre-votes = { $votes } of { $voters }
+drawing-transferring = transferring to S{ $server }
+drawing-progress = nextIndex { $next }, matchIndex { $matched }
+drawing-tag-old = old
+drawing-tag-new = new
+drawing-tag-both = both
+drawing-in-old = in the old configuration
+drawing-in-new = in the new configuration
+drawing-in-both = in both configurations
+drawing-paused = paused
+drawing-slow = slow
+drawing-forgot = lost entries
+drawing-log-full = log full
+drawing-disk-stuck = disk stuck
+drawing-disk-full = disk full
+drawing-disk-faulty = disk faulty
+drawing-disk-slow = disk slow
+drawing-disk-lying = disk lies
+drawing-clock-slow = clock slow
+drawing-clock-fast = clock fast
+drawing-clock-set-back = clock set back
 drawing-value-is = { $key } = { $value }
 drawing-no-value = no { $key }
-drawing-in-flight = write in flight
+drawing-attacker = attacker
+drawing-posing-as = as S{ $server }
+drawing-altered = altered
+drawing-held = held
 drawing-you = you
-drawing-a-client = a client
+drawing-your-request = you: { $request }
 drawing-client = client { $client }
-drawing-the-client = client
-drawing-write-waiting = { $key } = { $value } is waiting
-drawing-write-succeeded = { $key } = { $value } succeeded
-drawing-write-lost = { $key } = { $value } was lost
-drawing-write-refused = { $key } = { $value } was refused
-drawing-write-committed = { $key } = { $value } committed
-drawing-write-uncommitted = { $key } = { $value } uncommitted
-drawing-write-abandoned = { $key } = { $value } abandoned
-drawing-writes = write { $key } = { $value }
+drawing-steady = steady
+drawing-load = load
 drawing-reads = read { $key }
-drawing-read-result = got { $key } = { $value }
-drawing-read-unset = { $key } not found
-drawing-wrote = wrote { $key } = { $value }
-drawing-mismatch = { $key } did not match
+drawing-waiting = is waiting
+drawing-retries = tries again
+drawing-succeeded = succeeded
+drawing-lost = was lost
+drawing-refused = refused
+drawing-uncommitted = uncommitted
+drawing-no-result = no result
+drawing-read-result = got { $key }={ $value }
+drawing-read-unset = not found
+drawing-mismatch = no match
+drawing-skipping = ▸▸ skipping ahead
+drawing-failed-elections = { $count } elections without a winner
+drawing-failed-elections-short = { $count } failed elections
 
 ## Accessible names in the cluster view and the logs
 
 cluster-cluster = Cluster view
 cluster-down = down
-cluster-server = server { $server }, { $role } in term { $term }{ $status }, last index { $last }, commit index { $committed }
+cluster-server = S{ $server } term { $term }
+cluster-indexes = last index { $last }, commit index { $committed }
+cluster-log = log of S{ $server }
+cluster-cell = ; entry { $index } of term { $term }: { $command } ({ $state })
+cluster-log-slider = First visible log index
+cluster-clogged = clogged
 cluster-open = connected
 cluster-cut-both-ways = cut both ways
 cluster-cut-one-way = cut from { $from } to { $to }
@@ -104,17 +126,12 @@ cluster-loss = { $share } loss
 cluster-slow = slow: { $latency }
 cluster-link = link between servers { $a } and { $b }, { $state }
 cluster-message = { $message } from { $from } to { $to }
-cluster-crowd = { $count } messages from { $from } to { $to }
 cluster-held = , held
 cluster-will-not-arrive = , will not arrive
 cluster-forged = , from an attacker
-cluster-logs = Logs
-cluster-short-candidate = cand.
-cluster-short-pre-candidate = pre-c.
 cluster-committed = committed
 cluster-uncommitted = not known to be committed
 cluster-unsynced = not yet persisted
-cluster-entry = entry { $index } of term { $term }: { $payload }, { $state }
 
 ## Legend
 
@@ -125,51 +142,29 @@ legend-messages = Messages
 legend-network = Network
 legend-leader = Leader. The color shows the term.
 legend-follower = Follower. The ring shows the time left until its election timeout.
-legend-candidate = Candidate or pre-candidate
+legend-candidate = Candidate. A pre-candidate has thinner teeth.
 legend-down = Server that is down after a crash
-legend-paused = Paused server
 legend-learner = Learner: receives entries but does not vote
-legend-non-member = Non-member server
-legend-violator = Leader involved in a violation
-legend-votes = Votes for a candidate: received, in flight, missing, refused
-legend-client = Client
-legend-outline = Servers mentioned in the caption
-legend-second-outline = Second group mentioned in the caption
-legend-cause = Message that led to a violation
-legend-decisive-cause = Message that breaks a disabled rule
-legend-committed = Committed entry of term 2, at index 7
+legend-joint = During joint consensus: votes in the old configuration, the new one, or both
+legend-faults = Faulty clock and faulty disk
+legend-committed = Committed entry of term 2, with its command
 legend-uncommitted = Entry that this server does not yet know is committed
 legend-unsynced = Entry that is not yet persisted
-legend-command = Entry labelled with its term, with the command below
-legend-noop = No-op entry (rounded)
-legend-configuration = Configuration entry: a membership change
+legend-compared = Entry that a server compared or counted for its decision
 legend-overwritten = Entry that has been overwritten since the last action
-legend-named = Index that the caption names
-legend-gap = No entry at this index
 legend-snapshot = Snapshot that replaces the entries up to index 6
-legend-heartbeat = Heartbeat: AppendEntries without entries
-legend-entries = AppendEntries whose last entry is from term 2. An ellipsis stands for earlier entries.
-legend-entries-with-command = AppendEntries showing the command in its last entry
-legend-request-vote = RequestVote
-legend-request-pre-vote = RequestPreVote
-legend-accepted = Reply: vote granted or request accepted
-legend-refused = Reply: refused
-legend-install-snapshot = InstallSnapshot
-legend-timeout-now = TimeoutNow, which transfers leadership
-legend-write = Write from a client
-legend-compare-and-set = Compare-and-set from a client
-legend-read = Read from a client, or ReadIndex between servers
-legend-succeeded = Response: the request succeeded
-legend-redirect = Response: this server is not the leader
-legend-lost = Message that will be lost
-legend-held = Held message
-legend-forged = Message from an attacker
-legend-group = 40 messages on one link, in a busy cluster
-legend-link = Link
-legend-active-link = Link to a leader or candidate
-legend-slow-link = Slow link: at least twice the cluster’s latency
-legend-lossy-link = Lossy link: more than the cluster’s message loss
-legend-flapping-link = Flapping link: fails and recovers repeatedly
-legend-cut-link = Cut link
-legend-one-way-link = Link cut in one direction: the sender’s lane ends at a bar
+legend-sample-request = vote?
+legend-sample-agreement = yes
+legend-sample-refusal = no
+legend-request = Request. Select any message to see its name and fields.
+legend-agreement = Reply that agrees
+legend-refusal = Reply that refuses
+legend-entries = AppendEntries with its entries. A stack stands for more.
+legend-dot = Heartbeat, or another message that is routine or one of many
+legend-lost = Lost message
 legend-partition = Boundary between the sides of a network partition
+legend-cut-link = Cut link
+legend-one-way-link = Link that is cut only from left to right
+legend-slow-link = Slow link: at least twice the cluster’s latency
+legend-lossy-link = Link that loses messages
+legend-flapping-link = Link that fails repeatedly, or is clogged

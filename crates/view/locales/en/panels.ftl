@@ -143,9 +143,3 @@ inspector-refused = refused
 
 ## Logs
 
-log-snapshot-to = snapshot to { $index }
-log-snapshot-short = snap { $index }
-log-no-leader = There is no leader to track matchIndex and nextIndex.
-log-one-leader = matchIndex and nextIndex are tracked by the leader, S{ $server }.
-log-one-of-several-leaders = matchIndex and nextIndex on leader S{ $server } (term { $term }). Select S{ $other } to see its values.
-log-progress = commitIndex { $commit }, lastApplied { $applied }, last index { $last }

@@ -28,9 +28,7 @@ external-leads = S{ $server } is the leader of term { $term }.
 external-leaders = { $servers } consider themselves leaders.
 external-no-roles = The servers do not report their roles.
 external-links-cut = Some links are cut.
-external-no-log = The servers do not report their logs.
 external-no-progress = The servers do not report matchIndex and nextIndex.
-external-server = server { $server }, { $role } in term { $term }{ $status }
 external-membership-change = membership change
 external-contents = contents
 

@@ -1,187 +1,325 @@
-//! Draws the clients in the cluster view, each with its pending request or last result.
+//! Draws each client as a card with its latest request and the result, and the attacker's card.
 
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
-use raftworks_scenario::{Directive, ScenarioWorld};
+use raftworks_scenario::{Details, Directive, ScenarioWorld};
 use raftworks_sim::{
-    Action, Client, ClientId, CommandKind, CommandResult, Invocation, ResponseBody,
+    Action, Address, Client, ClientId, CommandKind, CommandResult, Invocation, ResponseBody,
+    ServerId,
 };
 
-use super::layout::ClusterLayout;
-use super::{DrawOptions, Motion, SvgPart};
-use crate::markup::shorten;
-use crate::markup::svg::{Anchor, Drawing};
+use super::context::Context;
+use super::geometry::RoundedBox;
+use super::layout::{Card, Layout};
+use super::text::TextBox;
+use super::{SvgPart, classes};
+use crate::describe::{LabelKind, Tone};
+use crate::markup::svg::Drawing;
+use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
-use crate::selection::hover::HoverTarget;
 use crate::t;
 
-/// Maximum number of characters shown of a key or value.
-const MAX_CHARS: usize = 12;
+/// Adds the cards to `layout`, each on its side of a partition. Generated clients on the same side
+/// share a card. `has_user` says that the user can send requests.
+pub(super) fn add_cards(layout: &mut Layout, world: &ScenarioWorld, has_user: bool) {
+    if !world.details().contains(Details::NETWORK) {
+        return;
+    }
+    let all_rows = 0..world.hosts().len();
+    let rows_of = |layout: &Layout, id| {
+        home_server(world, id).map_or(all_rows.clone(), |home| layout.seating.side_of(home))
+    };
 
-/// Draws the clients that fit in the layout, which may include the user's own client (ID 0).
-pub(super) fn clients(
-    world: &ScenarioWorld,
-    layout: &ClusterLayout,
-    options: &DrawOptions<'_>,
-) -> Vec<SvgPart> {
-    let draw = |id| draw_client(world, id, layout, options);
-    layout.clients().map(draw).collect()
+    // The client of the second side is drawn before its first request creates it.
+    for id in 0..world.clients().len().max(2) as u32 {
+        if has_own_card(world, id, has_user) {
+            layout.add_card(vec![id], rows_of(layout, id));
+        }
+    }
+    if world.is_attacked() {
+        layout.add_card(Vec::new(), all_rows.clone());
+    }
+
+    let first_shared = layout.cards.len();
+    for client in world
+        .clients()
+        .iter()
+        .filter(|client| client.is_generated())
+    {
+        if !client.is_generating() && client.current().is_none() {
+            continue;
+        }
+        let id = client.id().0;
+        let rows = rows_of(layout, id);
+        match layout.cards[first_shared..]
+            .iter_mut()
+            .find(|card| rows.contains(&card.row))
+        {
+            Some(card) => card.clients.push(id),
+            None => layout.add_card(vec![id], rows),
+        }
+    }
 }
 
-/// Draws client `id`. A client on one side of a partition is drawn before its first write creates it.
-fn draw_client(
-    world: &ScenarioWorld,
-    id: u32,
-    layout: &ClusterLayout,
-    options: &DrawOptions<'_>,
-) -> SvgPart {
-    let (client, k) = (world.clients().get(id as usize), layout.scale);
-    let (at, half) = (layout.client(id), layout.client_half_size());
-    let is_user = id == 0;
-    let title = match (is_user, world.settings().clients.len()) {
-        _ if layout.rows.is_some() => t!("drawing-the-client").to_owned(),
-        (true, _) => t!("drawing-you").to_owned(),
-        (false, 1) if id == 1 => t!("drawing-a-client").to_owned(),
-        (false, _) => t!("drawing-client", client = id),
+fn has_own_card(world: &ScenarioWorld, id: u32, has_user: bool) -> bool {
+    let client = world.clients().get(id as usize);
+    if client.is_some_and(Client::is_generated) {
+        return false;
+    }
+    let has_sent = client.is_some_and(|client| client.sequence > 0);
+    if id == ClientId::USER.0 {
+        let mut steps = world.scenario().steps.iter();
+        return has_user || has_sent || steps.any(|step| is_request(&step.directive));
+    }
+
+    // In the sandbox, another client stays only while it has a side or a request of interest.
+    if has_user {
+        home_server(world, id).is_some()
+    } else {
+        has_sent
+    }
+}
+
+fn is_request(directive: &Directive) -> bool {
+    let (Directive::Act(action) | Directive::Invite(action)) = directive else {
+        return false;
     };
-    let write = world
-        .side_clients()
-        .and_then(|clients| clients.write_of(ClientId(id)));
-    let status = match (client, write) {
-        (_, Some(write)) => write_status(write),
-        (Some(client), None) if !(is_user && has_only_set_up(world, client)) => status_text(client),
-        _ => String::new(),
-    };
-    let mut drawing = Drawing::default();
-    drawing.circle("mark", at, half * 1.5, None);
-    let corner = at.offset(-half, -half);
-    drawing.rectangle("person", corner, (2.0 * half, 2.0 * half), 11.0 * k);
-    drawing.circle("face", at.offset(0.0, -5.0 * k), 4.5 * k, None);
-    let number = |value| crate::markup::number::tenths(value);
-    let shoulders = format!(
-        "M{} {}a{} {} 0 0 1 {} 0",
-        number(at.x - 8.0 * k),
-        number(at.y + 11.0 * k),
-        number(8.0 * k),
-        number(8.0 * k),
-        number(16.0 * k)
-    );
-    drawing.path("face", &shoulders, None);
-    let size = (14.5 * k).clamp(
-        13.0,
-        if layout.rows.is_some() {
-            15.0
+    matches!(
+        action,
+        Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. }
+    )
+}
+
+/// Returns a server whose side of a partition the client is on, if it is tied to one.
+fn home_server(world: &ScenarioWorld, id: u32) -> Option<ServerId> {
+    let client = world.clients().get(id as usize);
+    if let Some(server) = client.and_then(|client| client.settings().colocated_with) {
+        return Some(server);
+    }
+    if let Some(request) = client
+        .and_then(Client::current)
+        .filter(|request| request.is_single_attempt)
+    {
+        return Some(request.target);
+    }
+    let clients = world.side_clients()?;
+    match clients
+        .sides
+        .as_ref()
+        .and_then(|sides| sides.get(id as usize))
+    {
+        Some(side) => side.first().copied(),
+        None => Some(clients.write_of(ClientId(id))?.server),
+    }
+}
+
+/// The appearance of a card.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) struct CardView {
+    /// The client that the card selects, or `None` for the attacker.
+    pub(super) client: Option<u32>,
+    pub(super) class: String,
+    /// The request and its result. The second line may be empty.
+    pub(super) lines: [String; 2],
+}
+
+impl CardView {
+    pub(super) fn new(cx: &Context<'_>, card: &Card) -> CardView {
+        let Some(&id) = card.clients.first() else {
+            let lines = [t!("drawing-attacker").to_owned(), String::new()];
+            return CardView {
+                client: None,
+                class: "attacker refusal".to_owned(),
+                lines,
+            };
+        };
+
+        let client = cx.world.clients().get(id as usize);
+        let label = cx
+            .label(Address::Client(ClientId(id)))
+            .map(|shown| shown.label);
+        let is_waiting = client.and_then(Client::current).is_some();
+        let is_retrying = label.is_some_and(|label| label.kind == LabelKind::ClientRetry);
+
+        // The card lights up for a result, unless the next request has taken its place.
+        let tone = label
+            .filter(|_| is_waiting == is_retrying)
+            .map(|label| label.tone);
+        let colour = tone
+            .and_then(|_| cx.world.host(client?.leader_hint()))
+            .map(|host| host.node().term())
+            .unwrap_or_default();
+        let states = [
+            (tone == Some(Tone::Refusal), "refusal"),
+            (tone.is_some_and(|tone| tone != Tone::Refusal), "request"),
+            (cx.options.selection == Selection::Client(id), "chosen"),
+        ];
+
+        // A generated request is of interest only if something has gone wrong.
+        let is_load = client.is_some_and(Client::is_generated)
+            && (card.clients.len() > 1 || cx.world.violations().is_empty());
+        let mut lines = if is_load {
+            [t!("drawing-steady"), t!("drawing-load")].map(str::to_owned)
         } else {
-            f64::MAX
-        },
-    );
-    let (text_at, anchor) = if layout.rows.is_some() {
-        (at.offset(0.0, half + 6.0 + size), Anchor::Middle)
-    } else {
-        (at.offset(half + 12.0 * k, -3.0 * k), Anchor::Start)
-    };
-    drawing.text("asks", text_at, size, anchor, &title);
-    let class = if write.is_some() { "value" } else { "note" };
-    let below = text_at.offset(0.0, 1.22 * size);
-    drawing.text(class, below, size, anchor, &status);
-    let is_selected = options.selection == Selection::Client(id);
-    let mut class = "client".to_owned();
-    if client.and_then(Client::current).is_some() {
-        class.push_str(" waiting");
+            client
+                .and_then(|client| request_and_result(cx.world, client))
+                .unwrap_or_default()
+        };
+        if is_waiting && is_retrying {
+            t!("drawing-retries").clone_into(&mut lines[1]);
+        }
+        if lines[0].is_empty() {
+            lines[0] = client_name(id);
+        } else if id == ClientId::USER.0 {
+            lines[0] = t!("drawing-your-request", request = lines[0]);
+        }
+        CardView {
+            client: Some(id),
+            class: classes(&["client", &term_class(colour)], &states),
+            lines,
+        }
     }
-    if is_selected {
-        class.push_str(" chosen");
-    }
-    let name = if status.is_empty() {
-        title
-    } else {
-        [&title, ": ", &status].concat()
-    };
-    SvgPart {
-        key: format!("client-{id}"),
-        class,
-        accessible_name: name,
-        selection: Selection::Client(id),
-        hover_target: HoverTarget::client(id as usize).to_string(),
-        markup: drawing.into_markup(),
-        motion: Motion::Static,
+
+    pub(super) fn draw(&self, area: RoundedBox) -> SvgPart {
+        let mut drawing = Drawing::default();
+        area.grown(3.0).draw(&mut drawing, "mark");
+        area.draw(&mut drawing, "plate");
+
+        let line = |dy: f64| {
+            TextBox::centred(
+                area.centre.offset(0.0, dy * area.height),
+                0.32 * area.height,
+                area.width - 8.0,
+            )
+        };
+        let [request, result] = &self.lines;
+        if result.is_empty() {
+            line(0.0).draw(&mut drawing, "words", request);
+        } else {
+            line(-0.2).draw(&mut drawing, "words asks", request);
+            line(0.2).draw(&mut drawing, "words", result);
+        }
+
+        let class = self.class.clone();
+        let Some(id) = self.client else {
+            return SvgPart::decorative("attacker", class, drawing);
+        };
+        let name = if id == ClientId::USER.0 {
+            self.lines.join(" ")
+        } else {
+            client_name(id)
+        };
+        SvgPart::button(
+            format!("client-{id}"),
+            class,
+            drawing,
+            Selection::Client(id),
+            name.trim_end(),
+        )
     }
 }
 
-/// Returns whether `client` is idle and has only performed the writes of a scenario that does
-/// nothing else, like that of a new cluster. The user did not ask for those.
+fn client_name(client: u32) -> String {
+    if client == ClientId::USER.0 {
+        t!("drawing-you").to_owned()
+    } else {
+        t!("drawing-client", client)
+    }
+}
+
+/// Describes the latest request of `client`, and what has become of it.
+fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String; 2]> {
+    if let Some(operation) = client.current() {
+        return Some([
+            request_text(&operation.invocation),
+            t!("drawing-waiting").to_owned(),
+        ]);
+    }
+    if client.sequence == 0 || has_only_set_up(world, client) {
+        return None;
+    }
+
+    let side_clients = world.side_clients();
+    let write = side_clients.and_then(|clients| clients.write_of(client.id()));
+    if let Some(write) = write.filter(|write| write.sequence == client.sequence) {
+        return Some([
+            [&write.key, "=", &write.value].concat(),
+            fate_text(write).to_owned(),
+        ]);
+    }
+    if let Some((invocation, response)) = client.last_completed()
+        && invocation.sequence() == client.sequence
+    {
+        return Some([
+            request_text(invocation),
+            result_text(invocation.key(), response),
+        ]);
+    }
+
+    // The client has given the request up, and no longer knows what it was.
+    let is_refused =
+        side_clients.is_some_and(|clients| clients.refused == Some((client.id(), client.sequence)));
+    let result = if is_refused {
+        t!("drawing-refused")
+    } else {
+        t!("drawing-no-result")
+    };
+    Some([String::new(), result.to_owned()])
+}
+
+/// Returns whether `client` has only performed the writes of a scenario that does nothing else, like
+/// that of a new cluster. The user did not ask for those.
 fn has_only_set_up(world: &ScenarioWorld, client: &Client) -> bool {
     let steps = &world.scenario().steps;
-    let mut directives = steps.iter().map(|step| &step.directive);
-    client.current().is_none()
-        && client.completed() + client.abandoned() <= steps.len() as u64
+    client.id() == ClientId::USER
+        && client.sequence <= steps.len() as u64
         && !world.has_script()
-        && directives.all(|directive| matches!(directive, Directive::Act(Action::Write { .. })))
+        && steps
+            .iter()
+            .all(|step| matches!(step.directive, Directive::Act(Action::Write { .. })))
 }
 
-/// Describes the fate of a write that was sent only once.
-fn write_status(write: &SingleWrite) -> String {
-    let (key, value) = (
-        shorten(&write.key, MAX_CHARS),
-        shorten(&write.value, MAX_CHARS),
-    );
-    match write.fate {
-        _ if write.is_acknowledged => t!("drawing-write-succeeded", key, value),
-        WriteFate::Lost(_) => t!("drawing-write-lost", key, value),
-        WriteFate::Refused => t!("drawing-write-refused", key, value),
-        _ if write.is_pending => t!("drawing-write-waiting", key, value),
-        WriteFate::Committed(_) => t!("drawing-write-committed", key, value),
-        WriteFate::Uncommitted(..) => t!("drawing-write-uncommitted", key, value),
-        WriteFate::Sent => t!("drawing-write-abandoned", key, value),
+fn request_text(invocation: &Invocation) -> String {
+    let key = invocation.key();
+    if let Invocation::Command(command) = invocation
+        && let CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } =
+            command.kind()
+    {
+        return [key, "=", value].concat();
     }
+    t!("drawing-reads", key)
 }
 
-/// Describes the client's pending request, or otherwise the result of its last one.
-fn status_text(client: &Client) -> String {
-    let short = |text: &str| shorten(text, MAX_CHARS);
-    // The result of an earlier request would read as that of the last one.
-    let result = client.last_completed();
-    let result = result.filter(|(invocation, _)| invocation.sequence() == client.sequence);
-    if let Some(operation) = client.current() {
-        let key = short(operation.invocation.key());
-        return match written_value(&operation.invocation) {
-            Some(value) => t!("drawing-writes", key, value = short(value)),
-            None => t!("drawing-reads", key),
-        };
-    }
-    let Some((invocation, response)) = result else {
-        return String::new();
-    };
-    let key = short(invocation.key());
+fn result_text(key: &str, response: &ResponseBody) -> String {
     match response {
         ResponseBody::Value { value, .. }
         | ResponseBody::Done {
             outcome: CommandResult::Value { value },
             ..
         } => match value {
-            Some(value) => t!("drawing-read-result", key, value = short(value)),
-            None => t!("drawing-read-unset", key),
+            Some(value) => t!("drawing-read-result", key, value),
+            None => t!("drawing-read-unset").to_owned(),
         },
         ResponseBody::Done {
             outcome: CommandResult::Mismatch { .. },
             ..
-        } => t!("drawing-mismatch", key),
+        } => t!("drawing-mismatch").to_owned(),
         ResponseBody::Done {
             outcome: CommandResult::Done,
             ..
-        } => written_value(invocation).map_or(String::new(), |value| {
-            t!("drawing-wrote", key, value = short(value))
-        }),
-        _ => String::new(),
+        } => t!("drawing-succeeded").to_owned(),
+        ResponseBody::Done { .. } => t!("drawing-no-result").to_owned(),
+        _ => t!("label-failed").to_owned(),
     }
 }
 
-/// Returns the value that `invocation` sets, or `None` if it is a read.
-fn written_value(invocation: &Invocation) -> Option<&str> {
-    let Invocation::Command(command) = invocation else {
-        return None;
-    };
-    match command.kind() {
-        CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => Some(value),
-        CommandKind::Get => None,
+/// Describes the fate of a write that was sent only once, and is no longer pending.
+fn fate_text(write: &SingleWrite) -> &'static str {
+    match write.fate {
+        _ if write.is_acknowledged => t!("drawing-succeeded"),
+        WriteFate::Lost(_) => t!("drawing-lost"),
+        WriteFate::Refused => t!("drawing-refused"),
+        WriteFate::Committed(_) => t!("cluster-committed"),
+        WriteFate::Uncommitted(..) => t!("drawing-uncommitted"),
+        WriteFate::Sent => t!("drawing-no-result"),
     }
 }

@@ -1,19 +1,21 @@
-//! Draws the lines between the servers in the cluster view: the network links and, after a property
-//! is violated, arrows for the messages that led to the violation.
+//! Draws the links between the servers, and names their faults.
+//!
+//! A healthy link is visible only between a leader and its follower. The others appear when the user
+//! points at the picture or selects one of their ends, so that any link can be selected.
 
 use std::cmp::Ordering;
 
-use raftworks_scenario::{Details, ScenarioWorld};
+use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
 use raftworks_sim::notation::Percent;
-use raftworks_sim::{DelayDistribution, DistributionShape, Host, Link, Role, ServerId};
+use raftworks_sim::{DelayDistribution, DistributionShape, Host, ServerId};
 
-use super::partitions::sides;
-use super::{ClusterLayout, DrawOptions, Motion, SvgPart};
+use super::context::Context;
+use super::geometry::{ORIGIN, RoundedBox, Route};
+use super::text::{self, TextBox};
+use super::{SvgPart, classes};
 use crate::i18n::duration;
-use crate::markup::svg::{Anchor, Drawing, Point, curve_to, polyline, text_width};
-use crate::markup::term_colours;
-use crate::selection::hover::HoverTarget;
-use crate::selection::{Selection, lane_of};
+use crate::markup::svg::{Drawing, curve_to, polyline};
+use crate::selection::Selection;
 use crate::t;
 
 /// Multiple of the cluster's configured latency from which a link counts as slow.
@@ -21,71 +23,41 @@ const SLOW_FACTOR: u64 = 2;
 /// Probability of loss from which a link is drawn as lossy even if all links are, in parts per million.
 const NOTABLE_LOSS_PPM: u32 = 50_000;
 /// Maximum number of faulty links that are labelled.
-const MAX_LABELS: usize = 6;
+const MAX_LABELS: usize = 4;
 
-/// The state of a link that affects how it is drawn. Each pair holds the forward and the reverse
-/// direction.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct LinkView {
-    pub(super) ends: (ServerId, ServerId),
-    pub(super) is_cut: (bool, bool),
-    pub(super) is_flapping: (bool, bool),
-    /// Probability of loss, in parts per million, in each direction that loses more messages than
-    /// the cluster's setting, or at least [`NOTABLE_LOSS_PPM`].
-    pub(super) loss_ppm: (Option<u32>, Option<u32>),
-    /// Typical latency in each direction that is slow.
-    pub(super) slow_us: (Option<u64>, Option<u64>),
-    /// Whether to label the link with its most serious fault.
-    pub(super) has_label: bool,
-    /// Whether the link works and has a leader or candidate at one end.
-    pub(super) is_active: bool,
-    pub(super) is_selected: bool,
+/// The faults of one direction of a link.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) struct Faults {
+    pub(super) is_cut: bool,
+    pub(super) is_clogged: bool,
+    pub(super) is_flapping: bool,
+    /// Probability of loss, in parts per million, if it is notable. Otherwise 0.
+    pub(super) loss_ppm: u32,
+    /// Typical latency, if the link is slow. Otherwise 0.
+    pub(super) slow_us: u64,
 }
 
-/// Returns the links to draw. Those that cross a partition are omitted, and in the largest clusters
-/// and among arcs also those that are idle and healthy. A selected link is always drawn.
-pub(super) fn links(
-    world: &ScenarioWorld,
-    layout: &ClusterLayout,
-    options: &DrawOptions<'_>,
-) -> Vec<LinkView> {
-    if !layout.details.contains(Details::NETWORK) {
-        return Vec::new();
-    }
-    let hosts = world.hosts();
-    let sides = sides(world);
-    let mut links = Vec::new();
-    for (index, a) in hosts.iter().enumerate() {
-        for b in &hosts[index + 1..] {
-            let link = LinkView::new(world, options, a, b);
-            let crosses_partition = sides[lane_of(a.id())] != sides[lane_of(b.id())];
-            if link.is_selected || !crosses_partition {
-                links.push(link);
-            }
+impl Faults {
+    fn new(world: &ScenarioWorld, from: ServerId, to: ServerId) -> Faults {
+        // The other faults of a direction do not matter while it is cut.
+        let Some(link) = world.link(from, to).filter(|link| !link.cut) else {
+            return Faults {
+                is_cut: true,
+                ..Faults::default()
+            };
+        };
+        let usual = &world.settings().link;
+        let latency_us = typical_us(link.settings.latency);
+        let is_slow = latency_us >= typical_us(usual.latency).saturating_mul(SLOW_FACTOR);
+        let is_lossy = link.settings.loss_ppm > usual.loss_ppm.min(NOTABLE_LOSS_PPM - 1);
+        Faults {
+            is_cut: false,
+            is_clogged: link.clogged,
+            is_flapping: link.flaps.is_some(),
+            loss_ppm: if is_lossy { link.settings.loss_ppm } else { 0 },
+            slow_us: if is_slow { latency_us } else { 0 },
         }
     }
-    let has_few_faults = links.iter().filter(|link| link.is_faulty()).count() <= MAX_LABELS;
-    let has_arcs = layout.rows.as_ref().is_some_and(|rows| !rows.is_triangle);
-    if !layout.labels_all() || has_arcs {
-        links.retain(|link| {
-            let is_notable = link.is_cut != (false, false) || (has_few_faults && link.is_faulty());
-            link.is_selected || link.is_active || is_notable
-        });
-    }
-    let mut labels: Vec<LinkLabel> = Vec::new();
-    for link in &mut links {
-        let mut arrows = options.violation_arrows.iter();
-        let has_arrow = arrows.any(|&(from, to, ..)| link.ends == (from.min(to), from.max(to)));
-        if (has_few_faults || link.is_selected)
-            && !has_arrow
-            && let Some(label) = link.label(layout)
-            && !labels.iter().any(|other| label.overlaps(other))
-        {
-            link.has_label = true;
-            labels.push(label);
-        }
-    }
-    links
 }
 
 /// Returns the median of a delay.
@@ -96,353 +68,290 @@ fn typical_us(delay: DelayDistribution) -> u64 {
     }
 }
 
-impl LinkView {
-    fn new(world: &ScenarioWorld, options: &DrawOptions<'_>, a: &Host, b: &Host) -> LinkView {
-        let ends = (a.id(), b.id());
-        let is_cut = (
-            super::partitions::is_cut(world, a.id(), b.id()),
-            super::partitions::is_cut(world, b.id(), a.id()),
-        );
-        // The other faults of a direction do not matter while it is cut.
-        let forward = world.link(a.id(), b.id()).filter(|_| !is_cut.0);
-        let reverse = world.link(b.id(), a.id()).filter(|_| !is_cut.1);
-        let threshold_us = typical_us(world.settings().link.latency).saturating_mul(SLOW_FACTOR);
-        let slow_us = |link: &Link| {
-            let latency_us = typical_us(link.settings.latency);
-            (latency_us >= threshold_us.max(1)).then_some(latency_us)
-        };
-        let usual_loss_ppm = world.settings().link.loss_ppm.min(NOTABLE_LOSS_PPM - 1);
-        let loss_ppm =
-            |link: &Link| Some(link.settings.loss_ppm).filter(|ppm| *ppm > usual_loss_ppm);
-        let is_flapping = |link: &Link| link.flaps.is_some();
-        let is_busy = |host: &Host| host.node().role() != Role::Follower;
-        let works = a.is_up() && b.is_up() && is_cut == (false, false);
-        LinkView {
-            ends,
-            is_cut,
-            is_flapping: (
-                forward.is_some_and(is_flapping),
-                reverse.is_some_and(is_flapping),
-            ),
-            loss_ppm: (forward.and_then(loss_ppm), reverse.and_then(loss_ppm)),
-            slow_us: (forward.and_then(slow_us), reverse.and_then(slow_us)),
-            has_label: false,
-            is_active: works && (is_busy(a) || is_busy(b)) && options.violation_arrows.is_empty(),
-            is_selected: options.selection == Selection::Link(a.id(), b.id()),
-        }
+pub(super) fn is_cut(world: &ScenarioWorld, from: ServerId, to: ServerId) -> bool {
+    world.link(from, to).is_some_and(|link| link.cut)
+}
+
+/// Returns the route of a direction that is cut, which runs beside the one that still works.
+pub(super) fn blocked_route(route: Route, font: f64) -> Route {
+    // Servers are closer on the right of the picture, so it swerves to the left.
+    let is_downward = route.at(1.0).y > route.at(0.0).y;
+    route.bent(if is_downward { 1.3 } else { -1.3 } * font)
+}
+
+/// How much a link stands out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Emphasis {
+    /// A wall shows that the link is cut.
+    Walled,
+    Idle,
+    /// A follower hears from its leader over the link.
+    Used,
+    /// The caption is about links, or one of the ends is selected.
+    Offered,
+    Selected,
+}
+
+/// The appearance of a link.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct LinkView {
+    pub(super) ends: (ServerId, ServerId),
+    /// The faults of the forward and of the reverse direction.
+    pub(super) faults: [Faults; 2],
+    pub(super) emphasis: Emphasis,
+}
+
+/// Returns the links to draw.
+pub(super) fn links(cx: &Context<'_>) -> Vec<LinkView> {
+    let mut links = Vec::new();
+    if !cx.shows(Details::NETWORK) {
+        return links;
     }
 
-    fn is_slow(&self) -> bool {
-        self.slow_us != (None, None)
-    }
-
-    fn is_faulty(&self) -> bool {
-        self.is_cut != (false, false)
-            || self.is_flapping != (false, false)
-            || self.loss_ppm != (None, None)
-            || self.is_slow()
-    }
-
-    /// Describes a fault with its direction, unless both directions are equally affected. If they
-    /// differ, describes the worse one.
-    fn directed<T: Ord>(
-        &self,
-        (forward, reverse): (Option<T>, Option<T>),
-        describe: impl Fn(T) -> String,
-    ) -> Option<String> {
-        let (a, b) = self.ends;
-        match forward.cmp(&reverse) {
-            Ordering::Equal => forward.map(describe),
-            Ordering::Greater => Some(format!("S{a}→S{b} {}", describe(forward?))),
-            Ordering::Less => Some(format!("S{b}→S{a} {}", describe(reverse?))),
-        }
-    }
-
-    fn flag_text(&self, (forward, reverse): (bool, bool), word: &str) -> Option<String> {
-        self.directed((forward.then_some(()), reverse.then_some(())), |()| {
-            word.to_owned()
-        })
-    }
-
-    fn flapping_text(&self) -> Option<String> {
-        self.flag_text(self.is_flapping, t!("cluster-flapping"))
-    }
-
-    fn loss_text(&self) -> Option<String> {
-        self.directed(self.loss_ppm, |ppm| {
-            t!("cluster-loss", share = Percent(ppm))
-        })
-    }
-
-    fn latency_text(&self) -> Option<String> {
-        self.directed(self.slow_us, duration)
-    }
-
-    /// Lays out the name of the most serious fault. Returns `None` if the link is healthy, or if
-    /// there is no room.
-    fn label(&self, layout: &ClusterLayout) -> Option<LinkLabel> {
-        if !self.is_faulty() {
-            return None;
-        }
-        let text = self
-            .flag_text(self.is_cut, t!("cluster-cut"))
-            .or_else(|| self.flapping_text())
-            .or_else(|| self.loss_text())
-            .or_else(|| self.latency_text())?;
-        let size = (12.0 * layout.scale).max(11.0);
-        let width = text_width(&text, size) + size;
-        if let Some(arc) = layout.arc(self.ends.0, self.ends.1) {
-            let mut centre = on_arc(arc, 0.48).offset(0.0, -1.2 * size);
-            centre.x = centre.x.max(width / 2.0 + 4.0);
-            return (!layout.narrow).then_some(LinkLabel {
-                text,
-                centre,
-                width,
-                size,
-            });
-        }
-        let (from, to) = link_endpoints(layout, self.ends.0, self.ends.1);
-        // The label would hide most of the link.
-        if (to.x - from.x).abs() < width + 16.0 && (to.y - from.y).abs() < 4.0 * size {
-            return None;
-        }
-        let mut centre = from.lerp(to, mark_position(layout, from, to));
-        if self.is_cut != (false, false) {
-            // Keep the bars visible. The outside of the ring belongs to the servers' labels.
-            let (dx, dy) = normal(from, to);
-            let reach = dx.abs() * width / 2.0 + dy.abs() * 0.7 * size;
-            let distance = reach + 12.0 * layout.scale;
-            let [one, other] = [distance, -distance].map(|by| centre.offset(dx * by, dy * by));
-            let is_inward = one.distance(layout.centre) < other.distance(layout.centre);
-            centre = if is_inward { one } else { other };
-        }
-        if layout.is_near_label(centre, (width / 2.0, 0.7 * size)) {
-            return None;
-        }
-        Some(LinkLabel {
-            text,
-            centre,
-            width,
-            size,
-        })
-    }
-
-    /// Returns the name for screen readers, which states the cut directions and all other faults.
-    fn accessible_name(&self) -> String {
-        let (a, b) = self.ends;
-        let connection = match self.is_cut {
-            (false, false) => t!("cluster-open").to_owned(),
-            (true, true) => t!("cluster-cut-both-ways").to_owned(),
-            (true, false) => t!("cluster-cut-one-way", from = a, to = b),
-            (false, true) => t!("cluster-cut-one-way", from = b, to = a),
-        };
-        let slow = self
-            .latency_text()
-            .map(|latency| t!("cluster-slow", latency));
-        let states = [
-            Some(connection),
-            self.flapping_text(),
-            self.loss_text(),
-            slow,
-        ];
-        let states: Vec<String> = states.into_iter().flatten().collect();
-        t!("cluster-link", a, b, state = states.join(", "))
-    }
-
-    pub(super) fn draw(&self, layout: &ClusterLayout) -> SvgPart {
-        let (a, b) = self.ends;
-        let states = [
-            (self.is_active, " used"),
-            (self.is_cut == (true, true), " cut"),
-            (self.is_cut.0 != self.is_cut.1, " one-way"),
-            (self.is_flapping != (false, false), " flapping"),
-            (self.loss_ppm != (None, None), " lossy"),
-            (self.is_slow(), " slow"),
-            (self.is_selected, " chosen"),
-        ];
-        let mut drawing = Drawing::default();
-        self.draw_line(&mut drawing, layout);
-        if self.has_label
-            && let Some(label) = self.label(layout)
-        {
-            label.draw(&mut drawing);
-        }
-        SvgPart {
-            key: format!("link-{a}-{b}"),
-            class: super::with_states("link".to_owned(), &states),
-            accessible_name: self.accessible_name(),
-            selection: Selection::Link(a, b),
-            hover_target: HoverTarget::between(lane_of(a), lane_of(b)).to_string(),
-            markup: drawing.into_markup(),
-            motion: Motion::Static,
-        }
-    }
-
-    /// Draws the link without its label. A direction that is cut ends at a bar.
-    fn draw_line(&self, drawing: &mut Drawing, layout: &ClusterLayout) {
-        if let Some(arc) = layout.arc(self.ends.0, self.ends.1) {
-            return self.draw_arc(drawing, arc);
-        }
-        let k = layout.scale;
-        let (from, to) = link_endpoints(layout, self.ends.0, self.ends.1);
-        let mark = from.lerp(to, mark_position(layout, from, to));
-        let (dx, dy) = normal(from, to);
-        let across = |at: Point, by: f64| at.offset(dx * by * k, dy * by * k);
-        let bar = |at: Point| polyline([across(at, -7.0), across(at, 7.0)], false);
-        if self.is_cut == (true, true) {
-            let stop =
-                |end: Point| mark.lerp(end, (7.0 * k / mark.distance(end).max(1.0)).min(1.0));
-            let halves = [from, to].map(|end| polyline([end, stop(end)], false));
-            drawing.path("line", &halves.concat(), None);
-            drawing.path("stop", &[from, to].map(|end| bar(stop(end))).concat(), None);
-            return;
-        }
-        if self.is_slow() {
-            drawing.path("line", &wave(from, to, k), None);
-        } else {
-            drawing.line("line", from, to);
-        }
-        if self.is_cut.0 != self.is_cut.1 {
-            // The sender gets a lane of its own, beside the direction that still works.
-            let sender = if self.is_cut.0 { from } else { to };
-            let is_outward =
-                across(mark, 1.0).distance(layout.centre) > mark.distance(layout.centre);
-            let shift = if is_outward { 10.0 } else { -10.0 };
-            let (start, stop) = (across(sender, shift), across(mark, shift));
-            drawing.path("stop", &(polyline([start, stop], false) + &bar(stop)), None);
-        }
-    }
-
-    /// Draws the link as an arc. In a direction that is cut, the sender's half ends at a bar.
-    fn draw_arc(&self, drawing: &mut Drawing, arc: [Point; 3]) {
-        let [from, control, to] = arc;
-        if self.is_cut == (false, false) {
-            let path = polyline([from], false) + &curve_to(control, to);
-            return drawing.path("line", &path, None);
-        }
-        for (end, stop, is_cut) in [(from, 0.48, self.is_cut.0), (to, 0.52, self.is_cut.1)] {
-            let stop = on_arc(arc, stop);
-            let half = polyline([end], false) + &curve_to(end.lerp(control, 0.48), stop);
-            drawing.path("line", &half, None);
-            if is_cut {
-                let bar = polyline([stop.offset(-7.0, 0.0), stop.offset(7.0, 0.0)], false);
-                drawing.path("stop", &bar, None);
+    // A ring has too many links to offer all at once. There, the user selects a server first.
+    let offers_all = !cx.options.is_static && cx.layout.ring.is_none();
+    let hosts = cx.world.hosts();
+    for (index, a) in hosts.iter().enumerate() {
+        for b in &hosts[index + 1..] {
+            let link = LinkView {
+                ends: (a.id(), b.id()),
+                faults: [
+                    Faults::new(cx.world, a.id(), b.id()),
+                    Faults::new(cx.world, b.id(), a.id()),
+                ],
+                emphasis: emphasis(cx, a, b),
+            };
+            if offers_all
+                || link.shows_fault()
+                || !matches!(link.emphasis, Emphasis::Idle | Emphasis::Walled)
+            {
+                links.push(link);
             }
         }
     }
+    links
 }
 
-/// Returns the point at `fraction` of a quadratic curve, given its start, control point and end.
-pub(super) fn on_arc([from, control, to]: [Point; 3], fraction: f64) -> Point {
-    let (near, far) = (from.lerp(control, fraction), control.lerp(to, fraction));
-    near.lerp(far, fraction)
+fn emphasis(cx: &Context<'_>, a: &Host, b: &Host) -> Emphasis {
+    let seating = &cx.layout.seating;
+    let is_end = |id| id == a.id() || id == b.id();
+    let follows = |host: &Host, leader: &Host| {
+        leader.is_leader() && host.is_up() && host.node().leader() == Some(leader.id())
+    };
+    let is_walled = is_cut(cx.world, a.id(), b.id())
+        && seating
+            .wall_between(seating.row(a.id()), seating.row(b.id()))
+            .is_some();
+    match cx.options.selection {
+        Selection::Link(one, other) if is_end(one) && is_end(other) => Emphasis::Selected,
+        _ if is_walled => Emphasis::Walled,
+        Selection::Server(id) if is_end(id) => Emphasis::Offered,
+        Selection::Link(one, other) if is_end(one) || is_end(other) => Emphasis::Offered,
+        _ if cx.is_about(CaptionTopic::Links) => Emphasis::Offered,
+        _ if follows(a, b) || follows(b, a) => Emphasis::Used,
+        // A challenge may be won by cutting links, and a finger cannot hover.
+        _ if cx.world.scenario().is_challenge() => Emphasis::Used,
+        _ => Emphasis::Idle,
+    }
 }
 
-/// The text on a faulty link, and the plate behind it.
-struct LinkLabel {
-    text: String,
-    centre: Point,
-    width: f64,
-    /// Font size.
-    size: f64,
-}
-
-impl LinkLabel {
-    fn overlaps(&self, other: &LinkLabel) -> bool {
-        (self.centre.x - other.centre.x).abs() < f64::midpoint(self.width, other.width)
-            && (self.centre.y - other.centre.y).abs() < 1.4 * self.size
+impl LinkView {
+    fn shows_fault(&self) -> bool {
+        self.emphasis != Emphasis::Walled && self.faults != [Faults::default(); 2]
     }
 
-    fn draw(&self, drawing: &mut Drawing) {
-        let half_height = 0.7 * self.size;
-        let corner = self.centre.offset(-self.width / 2.0, -half_height);
-        drawing.rectangle(
-            "behind",
-            corner,
-            (self.width, 2.0 * half_height),
-            half_height,
+    /// Describes the faults, from the most serious to the least. Where the directions differ,
+    /// names the worse one.
+    fn fault_texts(&self) -> Vec<String> {
+        let (a, b) = self.ends;
+        let mut texts = Vec::new();
+        let mut add = |severity: fn(Faults) -> u64, describe: fn(u64) -> String| {
+            let [forward, reverse] = self.faults.map(severity);
+            match forward.cmp(&reverse) {
+                Ordering::Equal if forward == 0 => {}
+                Ordering::Equal => texts.push(describe(forward)),
+                Ordering::Greater => texts.push(format!("S{a}→S{b} {}", describe(forward))),
+                Ordering::Less => texts.push(format!("S{b}→S{a} {}", describe(reverse))),
+            }
+        };
+        add(
+            |faults| faults.is_cut.into(),
+            |_| t!("cluster-cut").to_owned(),
         );
-        let baseline = self.centre.offset(0.0, 0.35 * self.size);
-        drawing.text("note", baseline, self.size, Anchor::Middle, &self.text);
+        add(
+            |faults| faults.is_clogged.into(),
+            |_| t!("cluster-clogged").to_owned(),
+        );
+        add(
+            |faults| faults.is_flapping.into(),
+            |_| t!("cluster-flapping").to_owned(),
+        );
+        add(
+            |faults| faults.loss_ppm.into(),
+            |ppm| t!("cluster-loss", share = Percent(ppm as u32)),
+        );
+        add(
+            |faults| faults.slow_us,
+            |us| t!("cluster-slow", latency = duration(us)),
+        );
+        texts
+    }
+
+    fn accessible_name(&self) -> String {
+        let (a, b) = self.ends;
+        let mut states = self.fault_texts();
+        match self.faults.map(|faults| faults.is_cut) {
+            [false, false] => states.insert(0, t!("cluster-open").to_owned()),
+            [true, true] => t!("cluster-cut-both-ways").clone_into(&mut states[0]),
+            [true, false] => states[0] = t!("cluster-cut-one-way", from = a, to = b),
+            [false, true] => states[0] = t!("cluster-cut-one-way", from = b, to = a),
+        }
+        t!("cluster-link", a, b, state = states.join(", "))
+    }
+
+    /// Draws the link along `route`, between the servers at its `ends`.
+    pub(super) fn draw(&self, route: Route, ends: [RoundedBox; 2], font: f64) -> SvgPart {
+        let [forward, reverse] = if self.shows_fault() {
+            self.faults
+        } else {
+            Default::default()
+        };
+        let is_slow = forward.slow_us.max(reverse.slow_us) > 0;
+        let line = route.between(ends);
+
+        let mut drawing = Drawing::default();
+        drawing.path("mark", &line.path(), None);
+        match (forward.is_cut, reverse.is_cut) {
+            (false, false) if is_slow => drawing.path("line", &wave(line, font), None),
+            (false, false) => drawing.path("line", &line.path(), None),
+            (true, true) => {
+                draw_dead_end(&mut drawing, line, font);
+                draw_dead_end(&mut drawing, line.reversed(), font);
+            }
+            (true, false) => draw_one_way(&mut drawing, route, ends, font),
+            (false, true) => draw_one_way(&mut drawing, route.reversed(), [ends[1], ends[0]], font),
+        }
+
+        let states = [
+            (self.emphasis == Emphasis::Walled, "walled"),
+            (self.emphasis == Emphasis::Used, "used"),
+            (self.emphasis == Emphasis::Offered, "offered"),
+            (self.emphasis == Emphasis::Selected, "chosen"),
+            (self.shows_fault(), "faulty"),
+            (forward.is_cut && reverse.is_cut, "cut"),
+            (forward.is_cut != reverse.is_cut, "one-way"),
+            (forward.is_clogged || reverse.is_clogged, "clogged"),
+            (forward.is_flapping || reverse.is_flapping, "flapping"),
+            (forward.loss_ppm.max(reverse.loss_ppm) > 0, "lossy"),
+            (is_slow, "slow"),
+        ];
+        let (a, b) = self.ends;
+        SvgPart::button(
+            format!("link-{a}-{b}"),
+            classes(&["link"], &states),
+            drawing,
+            Selection::Link(a, b),
+            &self.accessible_name(),
+        )
     }
 }
 
-/// Returns the position of a link's label or cut, as a fraction of its length.
-pub(super) fn mark_position(layout: &ClusterLayout, from: Point, to: Point) -> f64 {
-    // Several links can cross in the centre of the ring.
-    let is_central = from.lerp(to, 0.5).distance(layout.centre) < 12.0 * layout.scale;
-    if is_central { 0.3 } else { 0.5 }
+/// Draws the first half of `line`, which ends at a bar, and returns that half.
+fn draw_dead_end(drawing: &mut Drawing, line: Route, font: f64) -> Route {
+    let half = line.section(0.0, (0.5 - 3.5 / line.length()).max(0.1));
+    drawing.path("line", &half.path(), None);
+    drawing.path("stop", &half.bar(1.1 * font), None);
+    half
 }
 
-/// Returns a unit vector at a right angle to the line between two points.
-fn normal(from: Point, to: Point) -> (f64, f64) {
-    let length = from.distance(to).max(1.0);
-    ((from.y - to.y) / length, (to.x - from.x) / length)
+/// Draws a link that is cut only in the direction of `route`: one arrow runs into a bar, and the
+/// opposite one passes it.
+fn draw_one_way(drawing: &mut Drawing, route: Route, ends: [RoundedBox; 2], font: f64) {
+    let blocked = draw_dead_end(drawing, blocked_route(route, font).between(ends), font);
+    let open = route.between(ends).reversed();
+    drawing.path("line", &open.path(), None);
+    let tips = [blocked, open.section(0.0, 0.55), open].map(|arrow| arrow.arrowhead(0.55 * font));
+    drawing.path("tip", &tips.concat(), None);
 }
 
 /// Returns a wavy path, which makes a slow link look longer than the others.
-fn wave(from: Point, to: Point, scale: f64) -> String {
-    let length = from.distance(to).max(1.0);
-    let bends = (length / (9.0 * scale)).round().max(2.0);
-    let swing = 5.5 * scale / length;
-    let (mut dx, mut dy) = ((from.y - to.y) * swing, (to.x - from.x) * swing);
-    let mut path = polyline([from], false);
-    for bend in 0..bends as u32 {
-        let at = |part: f64| from.lerp(to, (f64::from(bend) + part) / bends);
-        path += &curve_to(at(0.5).offset(dx, dy), at(1.0));
-        (dx, dy) = (-dx, -dy);
+fn wave(line: Route, font: f64) -> String {
+    let corners = line.zigzag(0.75 * font, 0.35 * font);
+    let mut path = polyline([corners[0]], false);
+    for pair in corners[1..].windows(2) {
+        path += &curve_to(pair[0], pair[0].lerp(pair[1], 0.5));
     }
     path
 }
 
-pub(super) fn link_endpoints(layout: &ClusterLayout, a: ServerId, b: ServerId) -> (Point, Point) {
-    let (from, to) = (layout.server(a).0, layout.server(b).0);
-    let gap = (layout.radius + 11.0 * layout.scale) / from.distance(to).max(1.0);
-    let gap = gap.min(0.5);
-    (from.lerp(to, gap), to.lerp(from, gap))
-}
+/// Names the most serious fault of each faulty link, if they are few and there is room.
+pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPart> {
+    let layout = cx.layout;
+    let faulty: Vec<&LinkView> = links.iter().filter(|link| link.shows_fault()).collect();
+    if !(1..=MAX_LABELS).contains(&faulty.len()) || !cx.options.arrows.is_empty() {
+        return None;
+    }
 
-/// Draws an arrowhead at `tip` that points away from `from`.
-fn arrow_head(drawing: &mut Drawing, class: &str, tip: Point, from: Point, scale: f64) {
-    let length = from.distance(tip).max(1.0);
-    let (ux, uy) = ((tip.x - from.x) / length, (tip.y - from.y) / length);
-    let (head_length, half_width) = (10.0 * scale, 6.0 * scale);
-    let foot = tip.offset(-ux * head_length, -uy * head_length);
-    let corners = [
-        tip,
-        foot.offset(-uy * half_width, ux * half_width),
-        foot.offset(uy * half_width, -ux * half_width),
-    ];
-    drawing.path(class, &polyline(corners, true), None);
-}
+    // The bars of the cuts must stay visible.
+    let mut taken: Vec<RoundedBox> = layout.obstacles().collect();
+    for link in faulty
+        .iter()
+        .filter(|link| link.faults.iter().any(|faults| faults.is_cut))
+    {
+        let route = layout.link(link.ends.0, link.ends.1);
+        let is_one_way = link.faults[0].is_cut != link.faults[1].is_cut;
+        let barred = if is_one_way {
+            blocked_route(route, layout.font)
+        } else {
+            route
+        };
+        taken.extend(
+            [route, barred].map(|route| RoundedBox::disc(route.at(0.5), 0.65 * layout.font)),
+        );
+    }
 
-/// Draws an arrow for each message that led to a violation.
-pub(super) fn violation_arrows(
-    world: &ScenarioWorld,
-    layout: &ClusterLayout,
-    options: &DrawOptions<'_>,
-) -> Vec<SvgPart> {
-    let all = options.violation_arrows.iter().enumerate();
-    all.map(|(index, (from, to, label, breaks_rule))| {
-        let (near, tip) = link_endpoints(layout, *from, *to);
-        let k = layout.scale;
-        let foot = tip.lerp(near, (9.0 * k / near.distance(tip).max(1.0)).min(1.0));
-        let mut drawing = Drawing::default();
-        drawing.line("vote", near, foot);
-        arrow_head(&mut drawing, "vote-tip", tip, near, k);
-        if !label.is_empty() && !layout.narrow {
-            let (middle, size) = (near.lerp(tip, 0.5), (15.0 * k).max(13.0));
-            let half = label.chars().count() as f64 * size * 0.29 + 8.0;
-            let corner = middle.offset(-half, -size * 0.8);
-            drawing.rectangle("behind", corner, (2.0 * half, size * 1.6), 6.0);
-            let line = middle.offset(0.0, size * 0.35);
-            drawing.text("vote-word", line, size, Anchor::Middle, label);
+    let mut drawing = Drawing::default();
+    let size = layout.small_font();
+    for link in faulty {
+        // A bar explains itself, and a narrow picture needs its room for the messages.
+        if layout.is_narrow() && link.faults.iter().any(|faults| faults.is_cut) {
+            continue;
         }
-        let term = world.host(*from).map(|host| host.node().term());
-        let term = term_colours::term_class(term.unwrap_or_default());
-        let breaks_rule = if *breaks_rule { " decisive" } else { "" };
-        let class = ["cause-arrow ", &term, breaks_rule].concat();
-        SvgPart::decorative(&format!("arrow-{index}"), &class, drawing.into_markup())
-    })
-    .collect()
+        let words = link.fault_texts().swap_remove(0);
+        let route = layout.link(link.ends.0, link.ends.1);
+        let plate = RoundedBox::new(
+            ORIGIN,
+            text::width(&words, size) + 0.8 * size,
+            1.4 * size,
+            3.0,
+        );
+        if let Some(plate) = free_place(plate, route, &taken, layout.status_left) {
+            plate.draw(&mut drawing, "behind");
+            TextBox::centred(plate.centre, size, plate.width - 4.0).draw(
+                &mut drawing,
+                "note",
+                &words,
+            );
+            taken.push(plate);
+        }
+    }
+    Some(SvgPart::decorative("faults", "link-faults", drawing))
+}
+
+/// Moves `plate` to a place near the middle of `route` that is not `taken`, and is left of `right`.
+pub(super) fn free_place(
+    plate: RoundedBox,
+    route: Route,
+    taken: &[RoundedBox],
+    right: f64,
+) -> Option<RoundedBox> {
+    let half = plate.width / 2.0;
+    let places = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74].map(|position| {
+        let mut at = route.at(position);
+        at.x = at.x.min(right - half).max(half + 2.0);
+        plate.at(at)
+    });
+    places
+        .into_iter()
+        .find(|place| taken.iter().all(|other| place.gap(*other) >= 0.0))
 }

@@ -1,92 +1,84 @@
-//! The cluster view: an SVG drawing of the servers, their logs and links, the in-flight messages
-//! and the clients. The servers form a ring, or rows in which the logs are aligned by index.
+//! The cluster view: an SVG drawing of the servers, their logs, the messages and the clients.
+//!
+//! The servers form a ring that is turned until each has a height of its own. A server's log is on
+//! that line, its *lane*, so the logs are aligned by index, and a partition is one horizontal wall.
+//!
+//! ```text
+//!  [client]   (S1)      S1 leader     [1][1][2]
+//!  (S3)                 S3 follower   [1][1][2]
+//!  ~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~
+//!             (S2)      S2 follower   [1][1]
+//! ```
 //!
 //! The drawing is a list of [`SvgPart`]s, each an SVG group with a stable key, so that the front
-//! end can patch only the groups that changed. [`ClusterLayout`] positions the elements, and
-//! [`Painter`] draws them once per event. Between events, [`poses`] gives the positions of the
-//! messages and the state of the election timeout rings for each frame.
+//! end can patch only the groups that changed. A [`Painter`] draws them whenever the pacer has
+//! something new to show. In between, it only computes a [`Pose`] for each part.
 //!
-//! - `server`, `client`, `message`, `message_groups`, `links`, `partitions`, `cells`: the drawn
-//!   elements.
-//! - `mentions`: the indexes and servers that a caption names, which are highlighted.
-//! - `layout`, `rows`, `painter`, `motion`, `timers`: positioning, assembly and animation.
+//! - `geometry`, `text`: boxes, routes, and text that fits.
+//! - `seating`, `layout`, `window`, `flight`: the order of the servers, their positions, the visible
+//!   indexes, and the way of each message.
+//! - `server`, `status`, `timers`, `cells`, `logs`, `links`, `message`, `client`, `annotations`: the
+//!   drawn elements.
+//! - `painter`, `context`: assembly, caching and hit testing.
 //! - `cluster.css`: the colour palette and the styles of all drawn elements.
 //! - `legend`: the key to the shapes.
 //! - `animated_svg`, `export_style`: self-contained SVG files.
 
 pub mod animated_svg;
+mod annotations;
 mod cells;
 mod client;
+mod context;
 pub mod export_style;
-pub mod layout;
+mod flight;
+mod geometry;
+mod layout;
 pub mod legend;
 mod links;
+mod logs;
 mod message;
-mod message_groups;
-pub mod motion;
-mod outlines;
 mod painter;
-mod partitions;
-mod rows;
+mod seating;
 mod server;
+mod status;
+mod text;
 mod timers;
+mod window;
 
-use std::ops::Range;
-use std::rc::Rc;
-
-pub use layout::{ClusterLayout, Picture, Viewport};
-use message_groups::Endpoints;
-pub use motion::{
-    AnimationFrame, Pose, message_opacity, message_position, nearest, poses, position_of,
-};
+pub use layout::Viewport;
 pub use painter::Painter;
-pub use raftworks_scenario::CaptionTopic;
-use raftworks_scenario::{Directive, ScenarioStep, ScenarioWorld};
-use raftworks_sim::{Action, ServerId};
-pub use server::{VoteStatus, votes};
-pub use timers::ElectionTimers;
+use raftworks_sim::{ServerId, Time};
+pub use window::LogScroll;
 
-use crate::markup::svg::Point;
+use crate::markup::number::tenths;
+use crate::markup::svg::{Drawing, Point};
 use crate::selection::Selection;
-
-/// Returns the CSS class that emphasizes the elements related to `topic`.
-pub fn topic_class(topic: CaptionTopic) -> &'static str {
-    match topic {
-        CaptionTopic::Writes => "about-writes",
-        CaptionTopic::Messages => "about-messages",
-        CaptionTopic::ElectionTimer => "about-timers",
-        CaptionTopic::Votes => "about-votes",
-        CaptionTopic::Terms => "about-terms",
-        CaptionTopic::Logs => "about-logs",
-        CaptionTopic::Values => "about-values",
-        CaptionTopic::Links => "about-links",
-        CaptionTopic::Members => "about-members",
-        CaptionTopic::Progress => "about-progress",
-    }
-}
+use crate::selection::hover::HoverTarget;
 
 /// UI state that affects how the cluster is drawn.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct DrawOptions<'a> {
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct DisplayOptions {
     /// The selected element.
     pub selection: Selection,
-    /// Topic of the current caption, which determines the details that are emphasized.
-    pub topic: Option<CaptionTopic>,
-    /// Servers that the scenario invites the user to act on.
-    pub invited: &'a [ServerId],
     /// Servers on one side of the partition that the user is defining.
-    pub partition_side: &'a [ServerId],
-    /// Servers involved in a property violation, each with its label.
-    pub violators: &'a [(ServerId, String)],
-    /// Messages that led to the violation: sender, receiver, label, and whether a rule forbids the
+    pub partition_side: Vec<ServerId>,
+    /// Servers involved in a violation, each with its label.
+    pub violation_labels: Vec<(ServerId, String)>,
+    /// Messages that led to a violation: sender, receiver, label, and whether a rule forbids the
     /// message.
-    pub violation_arrows: &'a [(ServerId, ServerId, String, bool)],
-    /// The number of writes that came before a crash, after which aligned logs draw a line.
+    pub arrows: Vec<(ServerId, ServerId, String, bool)>,
+    /// Whether to draw the user's client, even if it has sent no request.
+    pub has_user_client: bool,
+    /// The number of writes that came before a crash, after which the logs have a line.
     pub writes_before_crash: Option<u64>,
+    /// Whether the drawing is only a picture, in which nothing can be selected.
+    pub is_static: bool,
+    /// Whether to draw for presentation mode, to be legible from a distance.
+    pub is_presentation: bool,
 }
 
 /// One SVG group of a drawing.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct SvgPart {
     /// Unique key, stable for as long as the element exists.
     pub key: String,
@@ -94,91 +86,95 @@ pub struct SvgPart {
     pub class: String,
     /// Accessible name for screen readers. Empty for decorative parts.
     pub accessible_name: String,
-    /// The element that a click on this part selects.
-    pub selection: Selection,
+    /// What the user can do with the part.
+    pub control: Option<Control>,
     /// Serialized `HoverTarget`, used to highlight related elements across views.
     pub hover_target: String,
     /// SVG markup inside the group.
     pub markup: String,
-    /// The animation applied between events.
-    pub motion: Motion,
+    /// Whether the part belongs to a message. Its element can later serve one that looks the same.
+    pub is_transient: bool,
 }
 
-/// The animation of an [`SvgPart`] between events.
+/// The function of an interactive [`SvgPart`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Motion {
-    /// The part is static.
-    Static,
-    /// The part follows this in-flight message.
-    Message(raftworks_sim::MessageId),
-    /// The part follows the mean position of all messages between these endpoints.
-    MessageGroup(Endpoints),
-    /// The part contains this server's election timeout ring, which drains over time.
-    ElectionTimer(ServerId),
+pub enum Control {
+    /// A button that selects this element.
+    Select(Selection),
+    /// A slider that moves the window on the logs.
+    LogSlider {
+        /// The first visible index.
+        first: u64,
+        /// The value of `first` at the end of the logs.
+        max: u64,
+    },
+}
+
+/// The state of an [`SvgPart`] in one frame.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Pose {
+    /// The part is shown as it was drawn.
+    Fixed,
+    /// The position of the part's origin, and its opacity from 0 to 1.
+    At(Point, f64),
+    /// The visible fraction of the part's timer ring or trail, from 0 to 1.
+    Stroke(f64),
+    /// The time that replaces the part's text.
+    Clock(Time),
 }
 
 impl SvgPart {
-    fn decorative(key: &str, class: &str, markup: String) -> SvgPart {
+    fn decorative(key: impl Into<String>, class: impl Into<String>, drawing: Drawing) -> SvgPart {
         SvgPart {
-            key: key.to_owned(),
-            class: class.to_owned(),
-            accessible_name: String::new(),
-            selection: Selection::Nothing,
-            hover_target: String::new(),
-            markup,
-            motion: Motion::Static,
+            key: key.into(),
+            class: class.into(),
+            markup: drawing.into_markup(),
+            ..SvgPart::default()
         }
+    }
+
+    /// Creates a part that selects `target`. Its name starts with its visible text, which is what
+    /// users of voice control will say.
+    fn button(
+        key: String,
+        class: String,
+        drawing: Drawing,
+        target: Selection,
+        name: &str,
+    ) -> SvgPart {
+        let accessible_name = match drawing.words() {
+            words if name.starts_with(words) => name.to_owned(),
+            words => [words, ", ", name].concat(),
+        };
+        SvgPart {
+            accessible_name,
+            control: Some(Control::Select(target)),
+            ..SvgPart::decorative(key, class, drawing).highlighting(target)
+        }
+    }
+
+    /// Links the part to everything that shows `target`, for highlighting on hover.
+    fn highlighting(mut self, target: Selection) -> SvgPart {
+        self.hover_target = HoverTarget::from_selection(target)
+            .unwrap_or_default()
+            .to_string();
+        self
     }
 }
 
-/// Appends the name of each state that is set to `class`. The names start with a space.
-fn with_states(mut class: String, states: &[(bool, &str)]) -> String {
+/// Joins the CSS classes in `always`, and those of the `states` that are set.
+fn classes(always: &[&str], states: &[(bool, &str)]) -> String {
+    let mut class = always.join(" ");
     for (_, name) in states.iter().filter(|(is_set, _)| *is_set) {
+        class.push(' ');
         class.push_str(name);
     }
     class
 }
 
-/// Draws the cluster without caching and returns the parts from back to front.
-pub fn draw_cluster(
-    world: &ScenarioWorld,
-    layout: &ClusterLayout,
-    options: &DrawOptions<'_>,
-) -> Vec<SvgPart> {
-    let parts = Painter::default().paint(world, layout, options);
-    parts.into_iter().map(Rc::unwrap_or_clone).collect()
-}
-
-/// Returns the IDs of the clients to draw.
-///
-/// The user's client (ID 0) is included only if `has_user` is set or the scenario issues requests
-/// through it.
-pub fn visible_clients(world: &ScenarioWorld, has_user: bool) -> Range<u32> {
-    let is_client_request = |step: &ScenarioStep| match &step.directive {
-        Directive::Act(action) | Directive::Invite(action) => matches!(
-            action,
-            Action::Write { .. }
-                | Action::WriteOnce { .. }
-                | Action::Read { .. }
-                | Action::CompareAndSet { .. }
-        ),
-        _ => false,
-    };
-    let includes_user = has_user || world.scenario().steps.iter().any(is_client_request);
-    // A client that an action has created is drawn only while its write is of interest.
-    let writes = world
-        .side_clients()
-        .into_iter()
-        .flat_map(|clients| &clients.writes);
-    let senders = writes.map(|write| write.client.0);
-    let last = senders.fold(world.settings().clients.len() as u32, u32::max);
-    u32::from(!includes_user)..last + 1
-}
-
 /// Formats `at` as the value of an SVG `transform` attribute.
 pub fn translate(at: Point) -> String {
-    let number = crate::markup::number::tenths;
-    format!("translate({} {})", number(at.x), number(at.y))
+    format!("translate({} {})", tenths(at.x), tenths(at.y))
 }
 
 #[cfg(test)]

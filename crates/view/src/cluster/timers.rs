@@ -7,7 +7,8 @@ use raftworks_scenario::{Directive, ScenarioStep, ScenarioWorld, Schedule, Upcom
 use raftworks_sim::{Action, Host, Selector, ServerId, Time};
 
 /// The election timeout rings of a cluster, between two events.
-pub struct ElectionTimers {
+#[derive(Default)]
+pub(super) struct ElectionTimers {
     /// The longest election timeout in the cluster. It is a full ring, so that all rings have the
     /// same scale.
     longest_us: u64,
@@ -24,7 +25,7 @@ struct ForcedTimeout {
 
 impl ElectionTimers {
     /// Reads the timers and the scheduled steps of `world`.
-    pub fn new(world: &ScenarioWorld) -> ElectionTimers {
+    pub(super) fn new(world: &ScenarioWorld) -> ElectionTimers {
         let hosts = world.hosts().iter();
         let longest = hosts.map(|host| host.node().config().election_timeout_max_us);
         ElectionTimers {
@@ -35,7 +36,7 @@ impl ElectionTimers {
 
     /// Returns the fraction of the ring of `host` that is left at `now_us`, from 0 to 1. It is 0 for
     /// a leader and for a server that is down.
-    pub fn left(&self, host: &Host, now_us: u64) -> f64 {
+    pub(super) fn left(&self, host: &Host, now_us: u64) -> f64 {
         let node = host.node();
         // An external node may wake up for many reasons, such as a periodic tick.
         let deadline = if node.is_external() {

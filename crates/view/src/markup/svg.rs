@@ -63,15 +63,6 @@ pub enum Anchor {
 }
 
 impl Anchor {
-    /// Returns the left edge of something `width` wide that is anchored at `x`.
-    pub fn left_edge(self, x: f64, width: f64) -> f64 {
-        match self {
-            Anchor::Start => x,
-            Anchor::Middle => x - width / 2.0,
-            Anchor::End => x - width,
-        }
-    }
-
     fn name(self) -> &'static str {
         match self {
             Anchor::Start => "start",
@@ -86,20 +77,28 @@ impl Anchor {
 /// Elements carry CSS classes, and the style sheet determines their appearance. Text content is
 /// escaped, but classes and path data are not.
 #[derive(Default)]
-pub struct Drawing(String);
+pub struct Drawing {
+    markup: String,
+    words: String,
+}
 
 impl Drawing {
     /// Returns the markup.
     pub fn into_markup(self) -> String {
-        self.0
+        self.markup
+    }
+
+    /// Returns the contents of all [fitted text](Drawing::fitted_text), separated by spaces.
+    pub fn words(&self) -> &str {
+        self.words.trim_end()
     }
 
     fn begin(&mut self, tag: &str, class: &str) {
-        let _ = write!(self.0, "<{tag} class=\"{class}\"");
+        let _ = write!(self.markup, "<{tag} class=\"{class}\"");
     }
 
     fn number(&mut self, name: &str, value: f64) {
-        let _ = write!(self.0, " {name}=\"{}\"", tenths(value));
+        let _ = write!(self.markup, " {name}=\"{}\"", tenths(value));
     }
 
     /// Adds a circle. `stroke_width` is for outlines whose width the style sheet does not set.
@@ -146,21 +145,28 @@ impl Drawing {
     /// Adds a path from SVG path data.
     pub fn path(&mut self, class: &str, path: &str, stroke_width: Option<f64>) {
         self.begin("path", class);
-        let _ = write!(self.0, " d=\"{path}\"");
+        let _ = write!(self.markup, " d=\"{path}\"");
         self.end_shape(stroke_width);
+    }
+
+    /// Adds a path whose dashes are measured in fractions of its length.
+    pub fn unit_path(&mut self, class: &str, path: &str, stroke_width: f64) {
+        self.begin("path", class);
+        let _ = write!(self.markup, " d=\"{path}\" pathLength=\"1\"");
+        self.end_shape(Some(stroke_width));
     }
 
     /// Adds a path with a `transform` attribute.
     pub fn transformed_path(&mut self, class: &str, path: &str, transform: &str) {
         self.begin("path", class);
-        let _ = write!(self.0, " d=\"{path}\" transform=\"{transform}\"/>");
+        let _ = write!(self.markup, " d=\"{path}\" transform=\"{transform}\"/>");
     }
 
     fn end_shape(&mut self, stroke_width: Option<f64>) {
         if let Some(stroke_width) = stroke_width {
             self.number("stroke-width", stroke_width);
         }
-        self.0.push_str("/>");
+        self.markup.push_str("/>");
     }
 
     /// Adds a line of text with font size `size`, escaping its content.
@@ -173,20 +179,46 @@ impl Drawing {
         content: impl Display,
     ) {
         self.begin("text", class);
+        self.end_text(at, size, anchor, &content.to_string());
+    }
+
+    /// Adds a line of text that is exactly `length` wide in any font, if a length is given.
+    pub fn fitted_text(
+        &mut self,
+        class: &str,
+        at: Point,
+        size: f64,
+        anchor: Anchor,
+        content: &str,
+        length: Option<f64>,
+    ) {
+        self.begin("text", class);
+        if let Some(length) = length {
+            self.number("textLength", length);
+            self.markup.push_str(" lengthAdjust=\"spacingAndGlyphs\"");
+        }
+        self.end_text(at, size, anchor, content);
+
+        // Without a space, assistive technology would run two lines together.
+        self.markup.push(' ');
+        self.words.extend([content, " "]);
+    }
+
+    fn end_text(&mut self, at: Point, size: f64, anchor: Anchor, content: &str) {
         for (name, value) in [("x", at.x), ("y", at.y), ("font-size", size)] {
             self.number(name, value);
         }
-        let _ = write!(self.0, " text-anchor=\"{}\">", anchor.name());
-        self.0.push_str(&escape::xml(&content.to_string()));
-        self.0.push_str("</text>");
+        let _ = write!(self.markup, " text-anchor=\"{}\">", anchor.name());
+        self.markup.push_str(&escape::xml(content));
+        self.markup.push_str("</text>");
     }
 
     /// Adds a group that contains the elements drawn by `children`.
     pub fn group(&mut self, class: &str, children: impl FnOnce(&mut Drawing)) {
         self.begin("g", class);
-        self.0.push('>');
+        self.markup.push('>');
         children(self);
-        self.0.push_str("</g>");
+        self.markup.push_str("</g>");
     }
 }
 

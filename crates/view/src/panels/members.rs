@@ -3,12 +3,11 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Configuration, Host, MemberChange, MemberSettings, Members, Mode, Quorums, Role,
-    ServerId,
+    Action, Configuration, Host, MemberChange, MemberSettings, Members, Mode, Quorums, ServerId,
 };
 
 use crate::describe::servers;
-use crate::{describe, t};
+use crate::t;
 
 /// A server's role in a configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -50,18 +49,6 @@ pub fn effective_configuration(world: &ScenarioWorld) -> Option<&Configuration> 
     };
     let host = leader.or_else(most_advanced)?;
     Some(host.node().configuration())
-}
-
-/// Returns the name of a server's role. The core calls a non-member a follower, although it follows
-/// no leader.
-pub fn role_in_cluster(world: &ScenarioWorld, host: &Host) -> &'static str {
-    let role = host.node().role();
-    let is_outside = effective_configuration(world)
-        .is_some_and(|configuration| !configuration.contains(host.id()));
-    if role == Role::Follower && is_outside {
-        return t!("drawing-outside");
-    }
-    describe::role_name(role)
 }
 
 /// Returns whether the leader has stopped counting server `id` because it lost acknowledged

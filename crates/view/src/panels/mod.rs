@@ -1,7 +1,6 @@
 //! View models of the panels next to the cluster view. The components that render them have the
 //! same names in `web/src/panels/`.
 //!
-//! - `logs`: the entries of each log.
 //! - `events`: the event list, with its filter.
 //! - `upcoming`: the events that can happen next.
 //! - `state`: the servers' state machines.
@@ -13,7 +12,6 @@
 
 pub mod events;
 pub mod inspector;
-pub mod logs;
 pub mod members;
 pub mod operations;
 pub mod properties;

@@ -12,9 +12,7 @@
 
 mod announcer;
 mod builder;
-pub mod caption_pacing;
 pub mod pacer;
-pub mod playback_rate;
 mod reading;
 pub mod speed;
 pub mod steps;

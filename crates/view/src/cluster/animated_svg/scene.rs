@@ -1,20 +1,18 @@
-//! The views that can be recorded as an animated SVG: the cluster, its logs, or the sequence
-//! diagram.
+//! The views that can be recorded as an animated SVG: the cluster or the sequence diagram.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::Time;
 
-use crate::cluster::{
-    AnimationFrame, ClusterLayout, DrawOptions, Picture, SvgPart, Viewport, draw_cluster,
-    position_of,
-};
+use crate::cluster::{DisplayOptions, Painter, Pose, SvgPart, Viewport};
 use crate::describe;
 use crate::markup::svg::Point;
 use crate::sequence::display_list::{LabelBackground, PAINTS, Paint, TextLabel};
 use crate::sequence::viewport::ViewWindow;
 use crate::sequence::{Highlight, Plot, Transcript, draw};
+use crate::timeline::Pacer;
 
 /// Width reserved for the lane names, in CSS pixels.
 const LANE_NAMES_WIDTH: f64 = 64.0;
@@ -28,18 +26,16 @@ const LOOKAHEAD_US: u64 = 200_000;
 /// The view to render as an image.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ImageSubject {
-    /// The cluster view: the servers and the messages between them.
+    /// The cluster view: the servers, their logs and the messages between them.
     #[default]
     Cluster,
-    /// The servers' logs, aligned by index.
-    Logs,
     /// The sequence diagram.
     Sequence,
 }
 
 /// An [`ImageSubject`] together with its precomputed layout.
 pub(super) enum Scene {
-    Cluster(Box<ClusterLayout>),
+    Cluster(Box<Painter>, Viewport),
     Sequence(Box<Sequence>),
 }
 
@@ -51,47 +47,52 @@ impl Scene {
         run: &Run,
         (from, until): (Time, Time),
     ) -> Scene {
-        // The layout must have room for the servers and entries that appear along the way.
-        let at_end = |picture: fn(&ScenarioWorld) -> Picture| {
-            let mut end = run.fork();
-            if from < until {
-                end.seek_time(until);
-            }
-            let world = end.world();
-            Scene::Cluster(Box::new(ClusterLayout::of(world, viewport, picture(world))))
-        };
         match subject {
-            ImageSubject::Cluster => at_end(Picture::of),
-            ImageSubject::Logs => at_end(Picture::logs_of),
+            ImageSubject::Cluster => Scene::Cluster(Box::default(), viewport),
             ImageSubject::Sequence => {
                 Scene::Sequence(Box::new(Sequence::new(viewport, run, (from, until))))
             }
         }
     }
 
-    pub(super) fn parts(&self, world: &ScenarioWorld, options: &DrawOptions<'_>) -> Vec<SvgPart> {
+    /// Returns whether the last parts are still right.
+    pub(super) fn is_current(&self, world: &ScenarioWorld, pacer: &Pacer) -> bool {
         match self {
-            Scene::Cluster(layout) => draw_cluster(world, layout, options),
-            Scene::Sequence(sequence) => vec![sequence.drawing.clone(), sequence.overlay.clone()],
+            Scene::Cluster(painter, viewport) => painter.is_current(world, pacer, *viewport),
+            Scene::Sequence(_) => true,
         }
     }
 
-    /// Returns the translation of `part` at `time`, or `None` if it has none.
-    pub(super) fn position_of(
-        &self,
+    pub(super) fn parts(
+        &mut self,
         world: &ScenarioWorld,
-        part: &SvgPart,
-        time: Time,
-    ) -> Option<Point> {
+        pacer: &Pacer,
+        mut marks: DisplayOptions,
+    ) -> Vec<Rc<SvgPart>> {
+        marks.is_static = true;
         match self {
-            Scene::Cluster(layout) => position_of(world, layout, part, AnimationFrame::at(time)),
-            Scene::Sequence(sequence) if part.key == sequence.overlay.key => {
-                Some(sequence.playhead_at(time))
+            Scene::Cluster(painter, viewport) => painter.paint(world, pacer, *viewport, &marks),
+            Scene::Sequence(sequence) => vec![
+                Rc::new(sequence.drawing.clone()),
+                Rc::new(sequence.overlay.clone()),
+            ],
+        }
+    }
+
+    /// Returns the pose of each of the last parts.
+    pub(super) fn poses(&self, world: &ScenarioWorld, pacer: &Pacer) -> Vec<Pose> {
+        match self {
+            Scene::Cluster(painter, _) => painter.poses(world, pacer),
+            Scene::Sequence(sequence) => {
+                let corner = Point {
+                    x: LANE_NAMES_WIDTH,
+                    y: TOP_MARGIN,
+                };
+                vec![
+                    Pose::At(corner, 1.0),
+                    Pose::At(sequence.playhead_at(pacer.now()), 1.0),
+                ]
             }
-            Scene::Sequence(_) => Some(Point {
-                x: LANE_NAMES_WIDTH,
-                y: TOP_MARGIN,
-            }),
         }
     }
 }
@@ -125,8 +126,8 @@ impl Sequence {
         let mut sequence = Sequence {
             window,
             width,
-            drawing: SvgPart::decorative("sequence", "sequence", String::new()),
-            overlay: SvgPart::decorative("later", "later", overlay_markup(width, height)),
+            drawing: part("sequence", String::new()),
+            overlay: part("later", overlay_markup(width, height)),
         };
         sequence.drawing.markup = sequence.draw(&replay, height);
         sequence
@@ -164,6 +165,15 @@ impl Sequence {
             x: LANE_NAMES_WIDTH + fraction.clamp(0.0, 1.0) * self.width,
             y: TOP_MARGIN,
         }
+    }
+}
+
+fn part(name: &str, markup: String) -> SvgPart {
+    SvgPart {
+        key: name.to_owned(),
+        class: name.to_owned(),
+        markup,
+        ..SvgPart::default()
     }
 }
 

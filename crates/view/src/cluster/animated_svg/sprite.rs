@@ -8,7 +8,7 @@ use crate::markup::number::{Fixed, tenths};
 use crate::markup::svg::Point;
 
 /// Tolerance for dropping a keyframe that interpolation would reproduce, in CSS pixels.
-const TOLERANCE_PX: f64 = 0.3;
+const TOLERANCE_PX: f64 = 1.0;
 const VISIBLE: &str = "visibility:visible";
 const HIDDEN: &str = "visibility:hidden";
 
@@ -33,8 +33,8 @@ pub(super) struct Sprite {
 pub(super) enum Keyframe {
     /// Position and opacity.
     At(Point, f64),
-    /// Elapsed fraction of the election timeout ring.
-    Ring(f64),
+    /// The hidden fraction of a timer ring or trail.
+    DashOffset(f64),
 }
 
 impl Sprite {
@@ -62,7 +62,7 @@ impl Sprite {
             sprites.insert(*cursor, new);
             *cursor
         });
-        *cursor = index + 1;
+        *cursor = (index + 1).max(*cursor);
         &mut sprites[index]
     }
 
@@ -83,10 +83,16 @@ impl Sprite {
         let visible_since = self.visible_ms.last().map_or(0.0, |(from, _)| *from);
         if let [.., (before_ms, before), (last_ms, last)] = self.keyframes.as_slice()
             && *before_ms >= visible_since
-            && last_ms > before_ms
+            && *last_ms > *before_ms
+            && at_ms > *last_ms
         {
+            // Extend both segments, because a short one could otherwise hide a change of speed.
             let fraction = (last_ms - before_ms) / (at_ms - before_ms);
-            if before.lerp(keyframe, fraction).is_close_to(*last) {
+            if before.lerp(*last, 1.0 / fraction).is_close_to(keyframe)
+                && keyframe
+                    .lerp(*last, 1.0 / (1.0 - fraction))
+                    .is_close_to(*before)
+            {
                 self.keyframes.pop();
             }
         }
@@ -118,8 +124,8 @@ impl Sprite {
                 out.push_str(" visibility=\"hidden\"");
             }
             let rule = sheet.rule(
-                self.frames(sheet.duration_ms, is_initially_visible),
-                !self.keyframes.is_empty(),
+                self.frames(sheet.duration_ms, is_initially_visible, is_moving),
+                is_moving,
             );
             rest.replacen("class=\"", &format!("class=\"{}{rule} ", sheet.name), 1)
         } else {
@@ -130,12 +136,9 @@ impl Sprite {
             Some((_, Keyframe::At(at, _))) => {
                 let _ = write!(out, " transform=\"{}\"", translate(*at));
             }
-            Some((_, Keyframe::Ring(elapsed))) => {
-                let elapsed = Fixed(*elapsed, 3);
-                let _ = write!(
-                    out,
-                    " pathLength=\"1\" stroke-dasharray=\"1\" stroke-dashoffset=\"{elapsed}\""
-                );
+            Some((_, Keyframe::DashOffset(offset))) => {
+                let offset = Fixed(*offset, 3);
+                let _ = write!(out, " stroke-dashoffset=\"{offset}\"");
             }
             None => {}
         }
@@ -149,7 +152,11 @@ impl Sprite {
     }
 
     /// Returns the body of the `@keyframes` rule for the sprite's visibility and motion.
-    fn frames(&self, duration_ms: f64, is_initially_visible: bool) -> String {
+    fn frames(&self, duration_ms: f64, is_initially_visible: bool, is_moving: bool) -> String {
+        let fades = self
+            .keyframes
+            .iter()
+            .any(|(_, keyframe)| matches!(keyframe, Keyframe::At(_, ..1.0)));
         let (mut frames, mut last) = (String::new(), -1.0);
         let mut frame = |at_ms: f64, declaration: &[&str]| {
             // Keyframe offsets must be distinct, so a jump takes 0.01% of the animation.
@@ -159,9 +166,10 @@ impl Sprite {
         for &(from, until) in &self.visible_ms {
             let final_visibility = if until < duration_ms { HIDDEN } else { VISIBLE };
             let keyframes = self.keyframes.iter();
-            let keyframes = keyframes.filter(|(at_ms, _)| (from..=until).contains(at_ms));
+            let keyframes =
+                keyframes.filter(|(at_ms, _)| is_moving && (from..=until).contains(at_ms));
             let keyframes: Vec<(f64, String)> = keyframes
-                .map(|(at_ms, at)| (*at_ms, at.declaration()))
+                .map(|(at_ms, at)| (*at_ms, at.declaration(fades)))
                 .collect();
             let [(_, first), between @ .., (_, end)] = keyframes.as_slice() else {
                 frame(from, &[VISIBLE]);
@@ -193,7 +201,9 @@ impl Keyframe {
             (Keyframe::At(from, opacity), Keyframe::At(to, target_opacity)) => {
                 Keyframe::At(from.lerp(to, fraction), between(opacity, target_opacity))
             }
-            (Keyframe::Ring(from), Keyframe::Ring(to)) => Keyframe::Ring(between(from, to)),
+            (Keyframe::DashOffset(from), Keyframe::DashOffset(to)) => {
+                Keyframe::DashOffset(between(from, to))
+            }
             _ => target,
         }
     }
@@ -203,23 +213,23 @@ impl Keyframe {
             (Keyframe::At(a, opacity), Keyframe::At(b, other_opacity)) => {
                 a.distance(b) < TOLERANCE_PX && (opacity - other_opacity).abs() < 0.02
             }
-            (Keyframe::Ring(a), Keyframe::Ring(b)) => (a - b).abs() < 0.002,
+            (Keyframe::DashOffset(a), Keyframe::DashOffset(b)) => (a - b).abs() < 0.01,
             _ => false,
         }
     }
 
-    /// Formats the keyframe as CSS declarations.
-    fn declaration(self) -> String {
+    /// Formats the keyframe as CSS declarations. A sprite that ever `fades` needs its opacity in all.
+    fn declaration(self, fades: bool) -> String {
         match self {
             Keyframe::At(at, opacity) => {
                 let mut declaration =
                     format!("transform:translate({}px,{}px)", tenths(at.x), tenths(at.y));
-                if opacity < 1.0 {
+                if fades {
                     let _ = write!(declaration, ";opacity:{}", Fixed(opacity, 2));
                 }
                 declaration
             }
-            Keyframe::Ring(elapsed) => format!("stroke-dashoffset:{}", Fixed(elapsed, 3)),
+            Keyframe::DashOffset(offset) => format!("stroke-dashoffset:{}", Fixed(offset, 3)),
         }
     }
 }

@@ -1,0 +1,196 @@
+//! Plays a run with a pacer, and collects what is on screen as sprites.
+
+use std::rc::Rc;
+
+use raftworks_scenario::Run;
+
+use super::scene::Scene;
+use super::sprite::{AnimationSheet, Keyframe, Sprite};
+use super::{Animation, RecordOptions, captions};
+use crate::cluster::{DisplayOptions, Pose, SvgPart};
+use crate::markup::escape;
+use crate::timeline::{Pacer, Plan, Progress, Stop};
+
+/// The longest screen time for which a motion is taken to be straight and even.
+const MAX_INTERVAL_MS: f64 = 140.0;
+/// Identifies the selection outline, which exported images omit.
+const SELECTION_CLASS: &str = "class=\"mark\"";
+
+/// An animation in progress.
+pub(super) struct Recorder {
+    /// The captions so far. The last one is on screen, unless it is empty.
+    pub(super) captions: Vec<String>,
+    /// Number of lines reserved for the small print of captions.
+    lines: usize,
+    scene: Scene,
+    options: RecordOptions,
+    sprites: Vec<Sprite>,
+    duration_ms: f64,
+}
+
+impl Recorder {
+    /// Lays out the image, with room for `lines` lines of small print.
+    pub(super) fn new(run: &Run, options: &RecordOptions, lines: usize) -> Recorder {
+        let mut viewport = options.viewport;
+        viewport.is_playing = options.is_animated();
+        if options.has_captions {
+            viewport.height -= captions::height(lines);
+        }
+        Recorder {
+            captions: Vec::new(),
+            lines,
+            scene: Scene::new(
+                options.subject,
+                viewport,
+                run,
+                (options.from, options.until),
+            ),
+            options: *options,
+            sprites: Vec::new(),
+            duration_ms: 0.0,
+        }
+    }
+
+    /// Plays `run` until the caption changes or playback ends, and returns which it was.
+    pub(super) fn play(&mut self, run: &mut Run, pacer: &mut Pacer, stop: Stop) -> Progress {
+        let plan = Plan {
+            stop: Some(stop),
+            ..Plan::default()
+        };
+        let mut parts = Vec::new();
+        loop {
+            // Make all instant changes first. The states between them are never seen.
+            match pacer.advance(run, &mut 0.0, plan) {
+                Progress::OutOfTime => {}
+                Progress::Moved | Progress::Changed | Progress::Event => continue,
+                progress => return progress,
+            }
+            if parts.is_empty() || !self.scene.is_current(run.world(), pacer) {
+                parts = self
+                    .scene
+                    .parts(run.world(), pacer, DisplayOptions::default());
+            }
+
+            let before = self.scene.poses(run.world(), pacer);
+            let mut left_ms = MAX_INTERVAL_MS;
+            pacer.advance(run, &mut left_ms, plan);
+            let after = self.scene.poses(run.world(), pacer);
+            if left_ms < MAX_INTERVAL_MS {
+                self.record(&parts, [&before, &after], MAX_INTERVAL_MS - left_ms);
+            }
+        }
+    }
+
+    /// Shows the current state, with these `marks`, for `length_ms`.
+    pub(super) fn hold(&mut self, run: &Run, pacer: &Pacer, marks: DisplayOptions, length_ms: f64) {
+        let parts = self.scene.parts(run.world(), pacer, marks);
+        let poses = self.scene.poses(run.world(), pacer);
+        self.record(&parts, [&poses, &poses], length_ms);
+    }
+
+    /// Appends an interval in which `parts` move evenly from the first `poses` to the second.
+    fn record(&mut self, parts: &[Rc<SvgPart>], poses: [&[Pose]; 2], length_ms: f64) {
+        let shown = (self.duration_ms, self.duration_ms + length_ms);
+        self.duration_ms = shown.1;
+
+        let mut cursor = 0;
+        for (index, part) in parts.iter().enumerate() {
+            // CSS cannot change a text, so only a still image has a clock.
+            if self.options.is_animated() && matches!(poses[0][index], Pose::Clock(_)) {
+                continue;
+            }
+            let sprite = self.show(part, shown, &mut cursor);
+            for (at_ms, poses) in [shown.0, shown.1].into_iter().zip(poses) {
+                match poses[index] {
+                    Pose::At(at, opacity) => sprite.add_keyframe(at_ms, Keyframe::At(at, opacity)),
+                    Pose::Stroke(visible) => {
+                        sprite.add_keyframe(at_ms, Keyframe::DashOffset(1.0 - visible));
+                    }
+                    Pose::Fixed | Pose::Clock(_) => {}
+                }
+            }
+        }
+
+        if let Some(caption) = self
+            .captions
+            .last()
+            .filter(|text| self.options.has_captions && !text.is_empty())
+        {
+            for line in captions::draw(caption, self.options.viewport, self.lines) {
+                Sprite::find_or_insert(&mut self.sprites, &mut cursor, &line, &line, |_| true)
+                    .show(shown);
+            }
+        }
+    }
+
+    /// Makes `part` visible during the interval `shown`, and returns its sprite.
+    fn show(&mut self, part: &SvgPart, shown: (f64, f64), cursor: &mut usize) -> &mut Sprite {
+        let mut opening = format!("<g class=\"{}\">", part.class);
+        if !self.options.is_animated() && !part.accessible_name.is_empty() {
+            opening.extend(["<title>", &escape::xml(&part.accessible_name), "</title>"]);
+        }
+
+        // Key messages by appearance, so that successive heartbeats reuse one element.
+        let identity = if part.is_transient {
+            &part.markup
+        } else {
+            &part.key
+        };
+        let key = [&*opening, identity].concat();
+        let is_free =
+            |sprite: &Sprite| sprite.owner == part.key || sprite.visible_until_ms() < shown.0;
+        let sprite = Sprite::find_or_insert(&mut self.sprites, cursor, &key, &opening, is_free);
+        sprite.owner.clone_from(&part.key);
+        sprite.show(shown);
+
+        let mut cursor = 0;
+        for leaf in elements(&part.markup).filter(|leaf| !leaf.contains(SELECTION_CLASS)) {
+            Sprite::find_or_insert(&mut sprite.children, &mut cursor, leaf, leaf, |_| true)
+                .show(shown);
+        }
+        sprite
+    }
+
+    pub(super) fn finish(self) -> Animation {
+        let duration_ms = self.duration_ms;
+        let mut sheet = AnimationSheet::new(self.options.css_prefix, duration_ms);
+        let (mut svg, whole) = (String::new(), [(0.0, duration_ms)]);
+        for sprite in &self.sprites {
+            sprite.write(&whole, &mut sheet, &mut svg);
+        }
+        // Choose the frame to show under `prefers-reduced-motion`. With captions, the last frame is
+        // the most informative. Without them, use the first, where the playground takes over.
+        let still_frame_ms = if self.options.has_captions {
+            (duration_ms - 10.0).max(0.0)
+        } else {
+            0.0
+        };
+        Animation {
+            markup: svg,
+            css: sheet.into_css(still_frame_ms),
+            duration_ms,
+            captions: self.captions,
+            is_animated: self.options.is_animated(),
+            size: (self.options.viewport.width, self.options.viewport.height),
+        }
+    }
+}
+
+/// Iterates over the leaf elements of SVG markup, flattening groups.
+fn elements(markup: &str) -> impl Iterator<Item = &str> {
+    let mut rest = markup;
+    std::iter::from_fn(move || {
+        while let Some(group) = rest.strip_prefix("<g ").or(rest.strip_prefix("</g")) {
+            rest = group.split_once('>').map_or("", |(_, after)| after);
+        }
+        rest = rest.trim_start();
+        let end = if rest.starts_with("<text") {
+            "</text>"
+        } else {
+            "/>"
+        };
+        let (element, after) = rest.split_at(rest.find(end)? + end.len());
+        rest = after.trim_start();
+        Some(element)
+    })
+}

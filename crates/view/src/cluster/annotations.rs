@@ -1,0 +1,203 @@
+//! Draws what belongs to no single server: the walls of a partition, the outlines of a caption, the
+//! messages that led to a violation, and the clock.
+
+use std::f64::consts::TAU;
+
+use raftworks_sim::ServerId;
+
+use super::context::Context;
+use super::geometry::{ORIGIN, RoundedBox, Route, point};
+use super::layout::Layout;
+use super::links::free_place;
+use super::text::{self, TextBox};
+use super::{SvgPart, classes};
+use crate::markup::svg::{Anchor, Drawing, Point, polyline};
+use crate::markup::term_colours::term_class;
+use crate::{i18n, t};
+
+/// Distance between two corners of a wall, and of each corner from its middle.
+const TOOTH_LENGTH: f64 = 8.0;
+const TOOTH_HEIGHT: f64 = 3.0;
+/// Key, CSS class and distance from the servers of a caption's two outlines. The distances differ,
+/// so that both are visible around a shared server.
+const OUTLINES: [(&str, &str, f64); 2] = [
+    ("outline-1", "group-outline", 3.0),
+    ("outline-2", "group-outline is-dashed", 7.0),
+];
+/// Number of points that approximate an outline.
+const OUTLINE_POINTS: u32 = 60;
+
+/// Draws one wall for each boundary between two sides, through the network and the logs.
+pub(super) fn walls(layout: &Layout) -> SvgPart {
+    let mut drawing = Drawing::default();
+    let swing = TOOTH_HEIGHT.min(0.06 * layout.pitch).max(1.5);
+    for &row in layout.seating.walls() {
+        let y = layout.row_y(row) - layout.pitch / 2.0;
+        let end = point(layout.width, y);
+        let path = match layout.ring {
+            Some(_) => {
+                wall_path(&layout.wall(row), swing)
+                    + &wall_path(&[point(layout.status_left - 4.0, y), end], swing)
+            }
+            None => wall_path(&[point(0.0, y), end], swing),
+        };
+        drawing.path("wall", &path, None);
+    }
+    SvgPart::decorative("partition", "partition", drawing)
+}
+
+pub(super) fn wall_path(corners: &[Point], swing: f64) -> String {
+    let sections = corners
+        .windows(2)
+        .map(|ends| Route::straight(ends[0], ends[1]));
+    polyline(
+        sections.flat_map(|section| section.zigzag(TOOTH_LENGTH, swing)),
+        false,
+    )
+}
+
+/// Draws a solid outline around the caption's first group of servers, and a dashed one around the second.
+pub(super) fn caption_outlines(cx: &Context<'_>) -> Vec<SvgPart> {
+    let groups = cx
+        .world
+        .caption()
+        .into_iter()
+        .flat_map(|caption| &caption.outlines);
+    let mut parts = Vec::new();
+    for (group, (key, class, margin)) in groups.zip(OUTLINES).filter(|(group, _)| !group.is_empty())
+    {
+        let mut drawing = Drawing::default();
+        drawing.path(
+            "edge",
+            &polyline(hull(cx.layout, group, margin), true),
+            None,
+        );
+        parts.push(SvgPart::decorative(key, class, drawing));
+    }
+    parts
+}
+
+/// Returns the convex hull of `servers`: in each direction, the outermost point of the outermost one.
+fn hull(layout: &Layout, servers: &[ServerId], margin: f64) -> impl Iterator<Item = Point> {
+    (0..OUTLINE_POINTS).filter_map(move |step| {
+        let (dy, dx) = (TAU * f64::from(step) / f64::from(OUTLINE_POINTS)).sin_cos();
+        let reach = |disc: &RoundedBox| disc.centre.x * dx + disc.centre.y * dy;
+        let discs = servers.iter().map(|&id| layout.server(id).grown(margin));
+        let outermost = discs.max_by(|a, b| reach(a).total_cmp(&reach(b)))?;
+        Some(
+            outermost
+                .centre
+                .offset(outermost.radius * dx, outermost.radius * dy),
+        )
+    })
+}
+
+/// Draws an arrow for each message that led to a violation. One that a rule forbids is red.
+pub(super) fn violation_arrows(cx: &Context<'_>) -> Vec<SvgPart> {
+    let layout = cx.layout;
+    let mut taken: Vec<RoundedBox> = layout.obstacles().collect();
+    let mut parts = Vec::new();
+    for (index, (from, to, label, breaks_rule)) in cx.options.arrows.iter().enumerate() {
+        let route = layout
+            .link(*from, *to)
+            .between([*from, *to].map(|id| layout.server(id).grown(4.0)));
+        let mut drawing = Drawing::default();
+        drawing.path(
+            "vote",
+            &(route.path() + &route.arrowhead(0.7 * layout.font)),
+            None,
+        );
+
+        let plate = RoundedBox::new(
+            ORIGIN,
+            text::width(label, layout.font) + layout.font,
+            layout.label_height(),
+            3.0,
+        );
+        if !label.is_empty()
+            && let Some(plate) = free_place(plate, route, &taken, layout.status_left)
+        {
+            plate.draw(&mut drawing, "plate");
+            TextBox::centred(plate.centre, layout.font, plate.width - 6.0).draw(
+                &mut drawing,
+                "words",
+                label,
+            );
+            taken.push(plate);
+        }
+
+        let term = cx
+            .world
+            .host(*from)
+            .map(|host| host.node().term())
+            .unwrap_or_default();
+        let class = classes(
+            &["cause-arrow agreement", &term_class(term)],
+            &[(*breaks_rule, "decisive")],
+        );
+        parts.push(SvgPart::decorative(
+            format!("arrow-{index}"),
+            class,
+            drawing,
+        ));
+    }
+    parts
+}
+
+/// Returns the line of the clock: at the bottom, or beside the indexes if height is short.
+fn clock_line(layout: &Layout) -> TextBox {
+    let size = layout.small_font();
+    let (y, right) = if layout.is_short() {
+        (size, layout.logs_left - 3.4 * size)
+    } else {
+        (layout.height - 1.1 * size, layout.width - 14.0)
+    };
+    TextBox::new(Anchor::Start, point(14.0, y), size, right - 14.0)
+}
+
+/// Draws the virtual time.
+pub(super) fn clock(layout: &Layout, time_us: u64) -> SvgPart {
+    let mut drawing = Drawing::default();
+    TextBox {
+        max_width: f64::MAX,
+        ..clock_line(layout)
+    }
+    .draw(&mut drawing, "value", &i18n::time(time_us));
+    SvgPart::decorative("clock", "virtual-time", drawing)
+}
+
+/// Says beside the clock what the picture leaves out: a wait, repeated elections, or a label that
+/// has no room in its row.
+pub(super) fn omissions(cx: &Context<'_>) -> SvgPart {
+    let mut line = clock_line(cx.layout);
+    let clock_width = 0.62 * line.size * i18n::time(cx.pacer.now().0).len() as f64;
+    line.at.x += clock_width;
+    line.max_width -= clock_width;
+
+    let count = cx.pacer.failed_elections();
+    let choices = match cx.pacer.labels().last() {
+        Some(shown) if !cx.layout.has_row_text() => vec![shown.label.sentence()],
+        _ if count > 0 => vec![
+            t!("drawing-failed-elections", count),
+            t!("drawing-failed-elections-short", count),
+        ],
+        _ => Vec::new(),
+    };
+
+    let mut drawing = Drawing::default();
+    if let Some(words) = choices.iter().find(|words| line.fits(words)) {
+        let width = text::width(words, line.size).min(line.max_width);
+        TextBox::new(
+            Anchor::End,
+            line.at.offset(line.max_width, 0.0),
+            line.size,
+            width,
+        )
+        .draw(&mut drawing, "value", words);
+        line.max_width -= width + line.size;
+    }
+    if cx.pacer.is_skipping() && cx.viewport.is_playing {
+        line.draw_first(&mut drawing, "note", &[t!("drawing-skipping"), "▸▸"]);
+    }
+    SvgPart::decorative("omissions", "omissions", drawing)
+}

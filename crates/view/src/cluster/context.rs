@@ -1,0 +1,101 @@
+//! The inputs that the elements of one drawing share.
+
+use raftworks_check::ViolationDetail;
+use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
+use raftworks_sim::{Address, ServerId, Term};
+
+use super::layout::Layout;
+use super::{DisplayOptions, Viewport};
+use crate::describe::Tone;
+use crate::mentions::Mentions;
+use crate::timeline::{Pacer, ShownLabel};
+
+/// The state that is being drawn, and its layout.
+pub(super) struct Context<'a> {
+    pub(super) world: &'a ScenarioWorld,
+    pub(super) pacer: &'a Pacer,
+    pub(super) viewport: Viewport,
+    pub(super) options: &'a DisplayOptions,
+    pub(super) layout: &'a Layout,
+    pub(super) mentions: Mentions,
+}
+
+impl Context<'_> {
+    pub(super) fn shows(&self, detail: Details) -> bool {
+        self.world.details().contains(detail)
+    }
+
+    pub(super) fn shows_logs(&self) -> bool {
+        self.shows(Details::LOGS)
+            && self
+                .world
+                .hosts()
+                .iter()
+                .any(|host| host.node().reports_log())
+    }
+
+    /// Returns the details for cells, which decide what a cell with only one line shows. That is the
+    /// command, unless the scenario starts with logs whose terms are to be compared.
+    pub(super) fn cell_details(&self) -> Details {
+        if self.world.settings().logs.is_empty() {
+            return self.world.details() | Details::COMMANDS;
+        }
+        self.world.details()
+    }
+
+    pub(super) fn is_about(&self, topic: CaptionTopic) -> bool {
+        self.world
+            .caption()
+            .is_some_and(|caption| caption.about == Some(topic))
+    }
+
+    /// Returns the term whose colour stands for `term`. Elections that only repeat are grey.
+    pub(super) fn colour(&self, term: Term) -> Term {
+        if self.pacer.is_grey(term) {
+            Term(0)
+        } else {
+            term
+        }
+    }
+
+    pub(super) fn label(&self, at: Address) -> Option<ShownLabel<'_>> {
+        self.pacer.labels().find(|shown| shown.label.at == at)
+    }
+
+    pub(super) fn violation_label(&self, id: ServerId) -> Option<&str> {
+        let (_, label) = self
+            .options
+            .violation_labels
+            .iter()
+            .find(|(other, _)| *other == id)?;
+        Some(label)
+    }
+
+    /// Returns the index at which the last event has revealed that the logs disagree, if any.
+    pub(super) fn disputed_index(&self) -> Option<u64> {
+        let event = self.world.event().number;
+        let mut latest = self
+            .world
+            .violations()
+            .iter()
+            .filter(|violation| violation.event == event);
+        latest.find_map(|violation| match violation.detail {
+            ViolationDetail::LeaderRemoved { index, .. }
+            | ViolationDetail::LogsDiffer { index, .. }
+            | ViolationDetail::LeaderLacks { index, .. }
+            | ViolationDetail::CommittedTwice { index, .. }
+            | ViolationDetail::AppliedDifferently { index, .. }
+            | ViolationDetail::CommittedRemoved { index, .. } => Some(index.0),
+            _ => None,
+        })
+    }
+}
+
+/// Returns the CSS class that gives a plate and its words the look of `tone`.
+pub(super) fn tone_class(tone: Tone) -> &'static str {
+    match tone {
+        Tone::Request => "request",
+        Tone::Agreement => "agreement",
+        Tone::Refusal => "refusal",
+    }
+}

@@ -1,0 +1,378 @@
+//! Chooses the form of a message, and its way across the picture.
+//!
+//! A message moves along a *span* of its route, in step with its progress through the network. The
+//! span is chosen once, when the message appears, so that it covers neither the servers nor the
+//! messages that are already under way. The requests of a broadcast thus set out from different
+//! distances, and nothing has to be resolved frame by frame.
+
+use raftworks_scenario::Details;
+use raftworks_sim::{DeliveryOutcome, InFlightMessage, Tampering};
+
+use crate::cluster::cells::{Cell, CellState, CellStyle};
+use crate::cluster::context::Context;
+use crate::cluster::geometry::{RoundedBox, Route, point};
+use crate::cluster::layout::{Layout, TWO_LINE_HEIGHT};
+use crate::cluster::links::{blocked_route, is_cut};
+use crate::cluster::message::{Contents, MessageShape};
+use crate::describe::WordsKind;
+use crate::markup::svg::Point;
+use crate::timeline::ShownMessage;
+
+/// The fractions of its free way that a message may leave out at each end.
+const TRIMS: [f64; 7] = [0.0, 0.1, 0.2, 0.3, 0.42, 0.55, 0.7];
+/// The number of steps in which a span is checked for overlaps.
+const SAMPLES: u32 = 8;
+/// The cost of leaving out the whole way, in pixels of overlap.
+const TRIM_COST: f64 = 12.0;
+/// The cost above which words are too covered to be read.
+const MAX_COST: f64 = 45.0;
+/// The most messages with words in a ring.
+const MAX_WORDED_IN_RING: usize = 5;
+
+/// The form and the way of a message.
+#[derive(Clone)]
+pub(in crate::cluster) struct Course {
+    pub(in crate::cluster) shape: MessageShape,
+    pub(super) route: Route,
+    /// The positions on the route at which its arrow starts and ends.
+    pub(super) visible: (f64, f64),
+    /// The positions on the route at which the message starts and ends.
+    span: (f64, f64),
+    body: RoundedBox,
+    /// The boxes of the sender and the receiver.
+    ends: [RoundedBox; 2],
+    is_cut: bool,
+    /// The row below the first wall on the way.
+    wall: Option<usize>,
+    /// The virtual times at which the message is sent and would arrive, in microseconds.
+    times_us: (f64, f64),
+}
+
+impl Course {
+    /// Routes a message as a dot. Returns `None` if one of its ends is not in the picture.
+    pub(super) fn of_dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Option<Course> {
+        let (layout, message) = (cx.layout, shown.message);
+        let (from, from_row) = origin(layout, message)?;
+        let (to, to_row) = layout.endpoint(message.id.to)?;
+        let wall = layout.seating.wall_between(from_row, to_row);
+
+        let mut route = layout.route(from.centre, to.centre);
+        if message
+            .id
+            .servers()
+            .is_some_and(|(from, to)| is_cut(cx.world, from, to) && !is_cut(cx.world, to, from))
+        {
+            route = blocked_route(route, layout.font);
+        }
+
+        let mut course = Course {
+            shape: dot(cx, shown),
+            route,
+            visible: (0.0, 1.0),
+            span: (0.0, 1.0),
+            body: RoundedBox::default(),
+            ends: [from, to],
+            is_cut: message.outcome == DeliveryOutcome::Cut,
+            wall,
+            times_us: (message.sent_at.0 as f64, message.arrives_at.0 as f64),
+        };
+        course.fit(cx, &[]);
+        Some(course)
+    }
+
+    /// Gives a dot its words, on a way that avoids the words of the `others`. Returns `None` if it
+    /// is to remain a dot.
+    pub(super) fn with_words(
+        &self,
+        cx: &Context<'_>,
+        shown: &ShownMessage<'_>,
+        others: &[&Course],
+    ) -> Option<Course> {
+        // In a ring, the words go to whichever messages have room for them.
+        let is_ring = cx.layout.ring.is_some();
+        let has_words = if is_ring {
+            shown.is_important && others.len() < MAX_WORDED_IN_RING
+        } else {
+            shown.has_words
+        };
+        if !has_words {
+            return None;
+        }
+
+        let mut course = Course {
+            shape: self.fitting_shape(cx, shown)?,
+            ..self.clone()
+        };
+        course.turn_along_wall(cx.layout);
+        let mut cost = course.fit(cx, others);
+
+        // A message that would ride on another, as a duplicate does, passes beside it.
+        if cost > MAX_COST && !self.is_cut && others.iter().any(|other| other.ends == self.ends) {
+            for side in [1.4, -1.4] {
+                let mut detour = course.clone();
+                detour.route = self
+                    .route
+                    .bent(side * course.body.width.min(4.0 * cx.layout.font));
+                let detour_cost = detour.fit(cx, others);
+                if detour_cost < cost {
+                    (course, cost) = (detour, detour_cost);
+                }
+            }
+        }
+
+        // Of a heap of messages at a wall or in a ring, it is better to read one than none.
+        let is_dispensable = is_ring || (self.is_cut && !others.is_empty());
+        (cost <= MAX_COST || !is_dispensable).then_some(course)
+    }
+
+    /// Returns the most explicit form of a message that has room to travel.
+    fn fitting_shape(&self, cx: &Context<'_>, shown: &ShownMessage<'_>) -> Option<MessageShape> {
+        let (layout, route) = (cx.layout, self.route);
+
+        // Wide messages would cover each other where several meet at one server.
+        let share = if cx.world.hosts().len() <= 3 {
+            0.55
+        } else {
+            0.3
+        };
+        let mut shape = self.shape.clone();
+        let mut way = 0.0;
+        for contents in wordings(cx, shown) {
+            shape.contents = contents;
+            let body = shape.body();
+            let (start, end) = route.free_span(body, self.ends);
+            way = (end - start) * route.length();
+
+            let middle = body.at(route.at(start.midpoint(end)));
+            let is_clear = middle.centre.x + body.width / 2.0 <= layout.status_left
+                && layout.obstacles().all(|other| middle.gap(other) >= 0.0);
+            if is_clear && way >= 2.0 * layout.font && body.width <= share * layout.status_left {
+                break;
+            }
+        }
+
+        // A client's card has the words too, so they need not cover it.
+        (way >= 0.0 || shown.message.id.servers().is_some()).then_some(shape)
+    }
+
+    /// Sends the message into the wall at a flat angle, if its sender is too close to the wall for
+    /// the direct way.
+    fn turn_along_wall(&mut self, layout: &Layout) {
+        let Some(row) = self.wall.filter(|_| self.is_cut && layout.ring.is_none()) else {
+            return;
+        };
+        let body = self.shape.body();
+        if barrier(layout, self.route, body, self.wall) >= self.route.free_span(body, self.ends).0 {
+            return;
+        }
+
+        let from = self.ends[0].centre;
+        let wall_y = layout.wall(row)[0].y;
+        let reach = self.ends[0].width / 2.0 + body.width + layout.font;
+        let right = (from.x + reach).min(layout.status_left - 2.0);
+        let x = if right - from.x >= reach - 1.5 * layout.font {
+            right
+        } else {
+            from.x - reach
+        };
+        let y =
+            wall_y - (wall_y - from.y).signum() * (body.height / 2.0 + 3.5).min(layout.pitch / 2.0);
+        let end = point(x - (x - from.x).signum() * body.width / 2.0, y);
+        self.route = Route::straight(from, end);
+    }
+
+    /// Chooses the span for the current shape and route, and returns its cost.
+    fn fit(&mut self, cx: &Context<'_>, others: &[&Course]) -> f64 {
+        self.body = self.shape.body();
+        self.visible = self.route.free_span(RoundedBox::default(), self.ends);
+
+        let (start, end) = self.route.free_span(self.body.grown(2.0), self.ends);
+        self.span = if self.is_cut {
+            let end = barrier(cx.layout, self.route, self.body, self.wall);
+            (start.min(end), end)
+        } else {
+            let middle = start.midpoint(end);
+            (start.min(middle), end.max(middle))
+        };
+        self.shorten_span(cx, others)
+    }
+
+    /// Shortens the span as little as is needed to stay clear of the `others`. With reduced motion,
+    /// shortens it to a single position. Returns the cost of the result.
+    fn shorten_span(&mut self, cx: &Context<'_>, others: &[&Course]) -> f64 {
+        let (start, end) = self.span;
+        let at = |fraction: f64| start + (end - start) * fraction.clamp(0.0, 1.0);
+        let trims = if self.shape.has_words() {
+            &TRIMS[..]
+        } else {
+            &TRIMS[..1]
+        };
+
+        // Each candidate is a span, and how far it departs from the ideal one.
+        let mut candidates = Vec::new();
+        for &first in trims {
+            if cx.viewport.reduced_motion {
+                let ideal = if self.is_cut { 1.0 } else { 0.5 };
+                candidates.extend(
+                    [ideal - first, ideal + first].map(|rest| ((at(rest), at(rest)), first)),
+                );
+            } else if self.is_cut {
+                candidates.push(((at(first), end), first));
+            } else {
+                let lasts = trims.iter().filter(|&last| first + last < 0.8);
+                candidates.extend(lasts.map(|last| ((at(first), at(1.0 - last)), first + last)));
+            }
+        }
+
+        let mut best = (f64::MAX, self.span);
+        for (span, trim) in candidates {
+            if TRIM_COST * trim >= best.0 {
+                continue;
+            }
+            self.span = span;
+            let cost = TRIM_COST * trim + self.overlap(cx.layout, others);
+            if cost < best.0 {
+                best = (cost, span);
+            }
+        }
+        self.span = best.1;
+        best.0
+    }
+
+    /// Sums up by how many pixels the words of this message overlap something along its span.
+    fn overlap(&self, layout: &Layout, others: &[&Course]) -> f64 {
+        if !self.shape.has_words() {
+            return 0.0;
+        }
+        let mut sum = 0.0;
+        for step in 0..=SAMPLES {
+            let progress = f64::from(step) / f64::from(SAMPLES);
+            let time_us = self.times_us.0 + progress * (self.times_us.1 - self.times_us.0);
+            let area = self.area(progress).grown(1.5);
+
+            // A decision slows the clock, so messages spend much of their time at the start.
+            let weight = if step == 0 { 4.0 } else { 1.0 };
+            let messages = others.iter().filter_map(|other| other.words_at(time_us));
+            for other in messages.chain(layout.obstacles()) {
+                sum += weight * (-area.gap(other)).max(0.0);
+            }
+        }
+        sum
+    }
+
+    /// Returns the area that the message's words cover at a virtual time, if any.
+    fn words_at(&self, time_us: f64) -> Option<RoundedBox> {
+        let (sent, arrives) = self.times_us;
+        let is_shown = (sent..=arrives).contains(&time_us);
+        is_shown.then(|| self.area((time_us - sent) / (arrives - sent).max(1.0)))
+    }
+
+    /// Returns the position on the route at this `progress` through the network.
+    pub(super) fn place(&self, progress: f64) -> f64 {
+        // The simulator drops a message halfway, wherever the picture has the wall.
+        let progress = if self.is_cut {
+            2.0 * progress
+        } else {
+            progress
+        };
+        self.span.0 + (self.span.1 - self.span.0) * progress.min(1.0)
+    }
+
+    pub(in crate::cluster) fn area(&self, progress: f64) -> RoundedBox {
+        let mut at = self.route.at(self.place(progress));
+        at.x = at.x.max(self.body.width / 2.0 + 2.0);
+        self.body.at(at)
+    }
+}
+
+/// Returns the box and the row from which a message sets out. The attacker sends in another's name.
+fn origin(layout: &Layout, message: &InFlightMessage) -> Option<(RoundedBox, usize)> {
+    let is_injected = message
+        .tampering
+        .is_some_and(|tampering| tampering != Tampering::Altered);
+    match layout.cards.iter().find(|card| card.clients.is_empty()) {
+        Some(attacker) if is_injected => Some((attacker.area, attacker.row)),
+        _ => layout.endpoint(message.id.from),
+    }
+}
+
+/// Returns the position at which `body` runs into the wall above a row, or else into a cut.
+fn barrier(layout: &Layout, route: Route, body: RoundedBox, wall: Option<usize>) -> f64 {
+    let Some(row) = wall else {
+        let cut = RoundedBox::disc(route.at(0.5), 4.0);
+        return 0.5
+            * route
+                .section(0.0, 0.5)
+                .search(&|at| body.at(at).gap(cut) <= 0.0);
+    };
+
+    // Messages cross the middle section of a wall.
+    let corners = layout.wall(row);
+    let (left, right) = (corners[corners.len() / 2 - 1], corners[corners.len() / 2]);
+    let depth = |at: Point| {
+        at.y - left
+            .lerp(
+                right,
+                ((at.x - left.x) / (right.x - left.x)).clamp(0.0, 1.0),
+            )
+            .y
+    };
+    let side = depth(route.at(0.0)).signum();
+    route.search(&|at| side * depth(at) <= body.height / 2.0 + 3.0)
+}
+
+/// Returns the form of a message without its words.
+fn dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> MessageShape {
+    let words = shown.words;
+    let contents = match words.kind {
+        _ if shown.message.packet.entry_range().is_some() && cx.shows(Details::LOGS) => {
+            Contents::SmallCell
+        }
+        WordsKind::HeartbeatReply | WordsKind::Load | WordsKind::LoadReply => Contents::SmallDot,
+        _ => Contents::Dot,
+    };
+    MessageShape {
+        contents,
+        tone: words.tone,
+        colour: cx.colour(words.term),
+        font: cx.layout.font,
+    }
+}
+
+/// Returns the ways to show a message with words, from the widest to the narrowest.
+fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
+    let (layout, words) = (cx.layout, shown.words);
+    if words.entries.is_empty() {
+        return [&words.text, &words.short_text]
+            .map(|text| Contents::Words(text.to_string()))
+            .into();
+    }
+
+    let details = cx.cell_details();
+    let lines = if details.contains(Details::TERMS) && layout.cell_height >= TWO_LINE_HEIGHT {
+        2.4
+    } else {
+        1.7
+    };
+    let style = CellStyle {
+        width: 3.2 * layout.font,
+        height: lines * layout.font,
+        details,
+    };
+    let cells: Vec<Cell> = words
+        .entries
+        .iter()
+        .map(|entry| Cell {
+            term: entry.term,
+            text: entry.text.clone(),
+            state: CellState::Open,
+        })
+        .collect();
+    (0..cells.len())
+        .map(|skipped| Contents::Cells {
+            cells: cells[skipped..].to_vec(),
+            style,
+            has_more: words.entry_count > (cells.len() - skipped) as u64,
+        })
+        .collect()
+}

@@ -1,0 +1,276 @@
+//! Keeps track of the messages in the picture, and draws each with its arrow.
+
+mod course;
+
+use std::rc::Rc;
+
+use raftworks_scenario::Details;
+use raftworks_sim::{Address, DeliveryOutcome, InFlightMessage, MessageId, Tampering};
+
+use self::course::Course;
+use super::context::{Context, tone_class};
+use super::{Pose, SvgPart, classes};
+use crate::describe::{self, MessageWords, WordsKind};
+use crate::markup::svg::Drawing;
+use crate::markup::term_colours::term_class;
+use crate::selection::Selection;
+use crate::selection::hover::HoverTarget;
+use crate::t;
+use crate::timeline::ShownMessage;
+
+/// The number of messages above which only a sample of the dots is drawn.
+const MAX_DOTS: usize = 128;
+/// The opacity of routine messages while something else deserves attention.
+const BACKGROUND_OPACITY: f64 = 0.4;
+
+/// Everything that can change the look of a message while it is on screen.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is drawn on its own")]
+struct FlightState {
+    has_words: bool,
+    is_cut: bool,
+    is_lost: bool,
+    is_held: bool,
+    is_selected: bool,
+}
+
+/// A message in the picture.
+pub(super) struct Flight {
+    pub(super) id: MessageId,
+    /// The message's position among those of the pacer.
+    pub(super) position: usize,
+    pub(super) course: Course,
+    /// The message, around the origin.
+    pub(super) part: Rc<SvgPart>,
+    /// The arrow along its route.
+    pub(super) arrow: Option<Rc<SvgPart>>,
+    state: FlightState,
+    words: MessageWords,
+}
+
+/// Returns the flights of the messages to draw, in the pacer's order. Those in `known` keep their way.
+pub(super) fn update(cx: &Context<'_>, mut known: Vec<Flight>) -> Vec<Flight> {
+    let messages: Vec<ShownMessage<'_>> = cx.pacer.messages().collect();
+    let stride = messages.len().div_ceil(MAX_DOTS).next_power_of_two() as u64;
+    let mut flights = Vec::new();
+    let mut unplanned: Vec<(usize, Course)> = Vec::new();
+
+    for (position, shown) in messages.iter().enumerate() {
+        let state = FlightState::new(cx, shown);
+        if !is_drawn(cx, shown, state, stride) {
+            continue;
+        }
+        if let Some(index) = known
+            .iter()
+            .position(|flight| flight.continues_as(shown, state))
+        {
+            let mut flight = known.swap_remove(index);
+            flight.position = position;
+            if std::mem::replace(&mut flight.state, state) != state {
+                flight.draw(cx, shown);
+            }
+            flights.push(flight);
+        } else if let Some(dot) = Course::of_dot(cx, shown) {
+            // Short routes have the least room to give way, so they choose first.
+            let rank =
+                unplanned.partition_point(|(_, other)| other.route.length() <= dot.route.length());
+            unplanned.insert(rank, (position, dot));
+        }
+    }
+
+    for (position, dot) in unplanned {
+        let flight = Flight::new(cx, &messages[position], position, dot, &flights);
+        flights.insert(
+            flights.partition_point(|other| other.position < position),
+            flight,
+        );
+    }
+    flights
+}
+
+/// Returns whether a message is in the picture. Of the dots, only one in `stride` is.
+fn is_drawn(cx: &Context<'_>, shown: &ShownMessage<'_>, state: FlightState, stride: u64) -> bool {
+    if shown.words.kind == WordsKind::Hidden
+        || !cx.shows(Details::NETWORK)
+        || !cx.options.arrows.is_empty()
+    {
+        return false;
+    }
+    if state.has_words || state.is_selected {
+        return true;
+    }
+
+    let flickers = cx.viewport.is_playing && (cx.viewport.reduced_motion || cx.pacer.is_skipping());
+    let id = shown.message.id;
+    let link = id
+        .servers()
+        .map_or(0, |(from, to)| from.0.wrapping_add(to.0));
+    (shown.is_important || state.is_held || !flickers)
+        && link.wrapping_add(id.number.into()).is_multiple_of(stride)
+}
+
+impl FlightState {
+    fn new(cx: &Context<'_>, shown: &ShownMessage<'_>) -> FlightState {
+        FlightState {
+            has_words: shown.has_words,
+            is_cut: shown.message.outcome == DeliveryOutcome::Cut,
+            is_lost: shown.loss.is_some(),
+            is_held: shown.message.held_at.is_some(),
+            is_selected: cx.options.selection == Selection::Message(shown.message.id),
+        }
+    }
+}
+
+impl Flight {
+    fn new(
+        cx: &Context<'_>,
+        shown: &ShownMessage<'_>,
+        position: usize,
+        dot: Course,
+        others: &[Flight],
+    ) -> Flight {
+        let others = others.iter().filter(|other| other.course.shape.has_words());
+        let worded: Vec<&Course> = others.map(|other| &other.course).collect();
+        let mut flight = Flight {
+            id: shown.message.id,
+            position,
+            course: dot.with_words(cx, shown, &worded).unwrap_or(dot),
+            part: Rc::default(),
+            arrow: None,
+            state: FlightState::new(cx, shown),
+            words: shown.words.clone(),
+        };
+        flight.draw(cx, shown);
+        flight
+    }
+
+    /// Returns the key of the part. A lost message is a new part, behind those in flight.
+    fn key(&self) -> String {
+        let prefix = if self.state.is_lost { "lost " } else { "" };
+        format!("{prefix}{}", self.id)
+    }
+
+    /// Returns whether the plan suits `shown`. On another branch, the same ID can have other words.
+    fn continues_as(&self, shown: &ShownMessage<'_>, state: FlightState) -> bool {
+        self.id == shown.message.id
+            && self.words == *shown.words
+            && self.state.has_words == state.has_words
+            && self.state.is_cut == state.is_cut
+    }
+
+    /// Returns the pose of the message. `is_busy` says that the picture has words to read.
+    pub(super) fn pose(&self, shown: &ShownMessage<'_>, is_busy: bool) -> Pose {
+        let is_background =
+            is_busy && !shown.is_important && !self.state.has_words && !self.state.is_selected;
+        let opacity = if is_background {
+            BACKGROUND_OPACITY
+        } else {
+            1.0
+        };
+        // A lost message stays solid for two thirds of its time.
+        let fade = shown
+            .loss
+            .map_or(1.0, |loss| (3.0 * (1.0 - loss.fade)).min(1.0));
+        Pose::At(self.course.area(shown.progress).centre, opacity * fade)
+    }
+
+    /// Returns the pose of the arrow, which is coloured as far as the message has come.
+    pub(super) fn arrow_pose(&self, progress: f64) -> Pose {
+        let (start, end) = self.course.visible;
+        Pose::Stroke(
+            ((self.course.place(progress) - start) / (end - start).max(f64::EPSILON))
+                .clamp(0.0, 1.0),
+        )
+    }
+
+    fn draw(&mut self, cx: &Context<'_>, shown: &ShownMessage<'_>) {
+        let (state, message) = (self.state, shown.message);
+        let mut drawing = Drawing::default();
+        self.course.shape.draw(&mut drawing);
+        if state.is_lost {
+            self.course.shape.draw_cross(&mut drawing);
+        } else if let Some(note) = note(cx, message).filter(|_| self.course.shape.has_words()) {
+            self.course.shape.draw_note(&mut drawing, &note);
+        }
+
+        let states = [
+            (state.is_lost, "lost"),
+            (state.is_held, "held"),
+            (message.tampering.is_some(), "forged"),
+            (state.is_selected, "chosen"),
+        ];
+        let class = classes(&[&self.course.shape.class()], &states);
+        let mut part = if state.is_lost {
+            SvgPart::decorative(self.key(), class, drawing)
+        } else {
+            SvgPart::button(
+                self.key(),
+                class,
+                drawing,
+                Selection::Message(self.id),
+                &accessible_name(message),
+            )
+        };
+        part.hover_target = HoverTarget::from_message(message).to_string();
+        part.is_transient = true;
+
+        self.part = Rc::new(part);
+        let has_arrow =
+            self.course.shape.has_words() || (state.has_words && cx.layout.ring.is_none());
+        self.arrow = (has_arrow || state.is_selected).then(|| Rc::new(self.draw_arrow()));
+    }
+
+    /// Draws the route, which shows where the message is going even in a still frame.
+    fn draw_arrow(&self) -> SvgPart {
+        let route = self
+            .course
+            .route
+            .section(self.course.visible.0, self.course.visible.1);
+        let mut drawing = Drawing::default();
+        if !self.state.is_lost {
+            drawing.path("line", &route.path(), None);
+            drawing.path(
+                "tip",
+                &route.arrowhead(0.3 * self.course.shape.font + 3.5),
+                None,
+            );
+        }
+        drawing.unit_path("trail", &route.path(), 0.135 * self.course.shape.font);
+
+        let always = [
+            "route",
+            &term_class(self.course.shape.colour),
+            tone_class(self.course.shape.tone),
+        ];
+        let class = classes(&always, &[(self.state.is_lost, "is-broken-off")]);
+        SvgPart {
+            is_transient: true,
+            ..SvgPart::decorative(format!("route-{}", self.key()), class, drawing)
+        }
+    }
+}
+
+/// Returns what has been done to a message that its own words do not say.
+fn note(cx: &Context<'_>, message: &InFlightMessage) -> Option<String> {
+    match (message.tampering, message.id.from) {
+        (Some(Tampering::Altered), _) => Some(t!("drawing-altered").to_owned()),
+        (Some(_), Address::Server(server)) if !cx.layout.is_narrow() => {
+            Some(t!("drawing-posing-as", server))
+        }
+        _ => message.held_at.map(|_| t!("drawing-held").to_owned()),
+    }
+}
+
+fn accessible_name(message: &InFlightMessage) -> String {
+    let mut name = describe::message(message.id);
+    if message.held_at.is_some() {
+        name.push_str(t!("cluster-held"));
+    }
+    if message.tampering.is_some() {
+        name.push_str(t!("cluster-forged"));
+    }
+    if message.outcome != DeliveryOutcome::Arrives {
+        name.push_str(t!("cluster-will-not-arrive"));
+    }
+    name
+}

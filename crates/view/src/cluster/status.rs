@@ -1,0 +1,455 @@
+//! Words and draws the line above a server's log.
+//!
+//! The line states the role and the faults. While the server has a label, the label takes its place,
+//! so that two labels can never collide.
+
+use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault};
+use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
+use raftworks_sim::{Address, Configuration, Host, Role, ServerId, Term};
+
+use super::context::Context;
+use super::geometry::{RoundedBox, point};
+use super::layout::Layout;
+use super::server::{Badge, MIN_RADIUS_FOR_TERM};
+use super::text::{self, TextBox};
+use super::{SvgPart, classes};
+use crate::describe::{Tone, role_name};
+use crate::markup::shorten;
+use crate::markup::svg::{Anchor, Drawing};
+use crate::markup::term_colours::term_class;
+use crate::panels::members::{MemberRole, effective_configuration, member_role};
+use crate::selection::Selection;
+use crate::t;
+
+/// Maximum number of characters shown of a value.
+const MAX_VALUE_CHARS: usize = 12;
+/// The most keys of a state machine that is shown as a whole.
+const MAX_KEYS: usize = 3;
+
+/// The facts about a server that the picture shows.
+pub(super) struct Status {
+    /// The role, or `None` if the server is down. Everyone is a follower while roles are hidden.
+    pub(super) role: Option<Role>,
+    /// The term, unless it is hidden or unknown.
+    pub(super) term: Option<Term>,
+    pub(super) membership: MemberRole,
+    /// The server's part in a joint configuration, as a tag and in words.
+    pub(super) joint: Option<(&'static str, &'static str)>,
+    pub(super) faults: Vec<(Badge, &'static str)>,
+    /// The role in words. Empty if it is hidden or unknown.
+    role_text: &'static str,
+    /// A candidate's votes, or a leader's transfer.
+    activity: Option<String>,
+}
+
+impl Status {
+    pub(super) fn new(cx: &Context<'_>, host: &Host, faults: &[ActiveFault]) -> Status {
+        let (id, node) = (host.id(), host.node());
+        let configuration = effective_configuration(cx.world);
+        let membership =
+            configuration.map_or(MemberRole::Voter, |members| member_role(members, id));
+        let has_role = cx.shows(Details::ROLES) && node.reports_status();
+        let role = if has_role {
+            node.role()
+        } else {
+            Role::Follower
+        };
+        let role_text = match (role, membership) {
+            _ if !host.is_up() => t!("cluster-down"),
+            _ if !has_role => "",
+            (Role::Follower, MemberRole::Learner) => t!("label-learner"),
+            (Role::Follower, MemberRole::NonMember) => t!("drawing-outside"),
+            _ => role_name(role),
+        };
+        Status {
+            role: host.is_up().then_some(role),
+            term: (node.reports_status() && cx.shows(Details::TERMS)).then_some(node.term()),
+            membership,
+            joint: configuration.and_then(|configuration| joint_role(configuration, id)),
+            faults: marked_faults(host, faults),
+            role_text,
+            activity: activity(host).filter(|_| has_role && host.is_up()),
+        }
+    }
+
+    /// Returns the server's name for screen readers, with as much as is known about it.
+    pub(super) fn accessible_name(&self, cx: &Context<'_>, host: &Host) -> String {
+        let (server, node) = (host.id(), host.node());
+        let name = if node.reports_status() {
+            t!("cluster-server", server, term = node.term())
+        } else {
+            format!("S{server}")
+        };
+        let log = t!(
+            "cluster-indexes",
+            last = node.log().last().index,
+            committed = host.committed()
+        );
+
+        let mut facts = vec![&*name, self.role_text];
+        facts.extend(self.activity.as_deref());
+        facts.extend(self.joint.map(|(_, words)| words));
+        facts.extend(self.faults.iter().map(|(_, words)| words));
+        facts.extend(
+            cx.violation_label(server)
+                .filter(|label| *label != self.role_text),
+        );
+        facts.extend(node.reports_log().then_some(&*log));
+        list(facts)
+    }
+}
+
+/// Joins the phrases that are not empty with commas.
+fn list(mut phrases: Vec<&str>) -> String {
+    phrases.retain(|phrase| !phrase.is_empty());
+    phrases.join(", ")
+}
+
+fn joint_role(configuration: &Configuration, id: ServerId) -> Option<(&'static str, &'static str)> {
+    let is_old = configuration.outgoing()?.voters().contains(&id);
+    match (is_old, configuration.members()?.voters().contains(&id)) {
+        (true, true) => Some((t!("drawing-tag-both"), t!("drawing-in-both"))),
+        (true, false) => Some((t!("drawing-tag-old"), t!("drawing-in-old"))),
+        (false, true) => Some((t!("drawing-tag-new"), t!("drawing-in-new"))),
+        (false, false) => None,
+    }
+}
+
+fn activity(host: &Host) -> Option<String> {
+    let node = host.node();
+    if let Some(server) = node.transfer_target() {
+        return Some(t!("drawing-transferring", server));
+    }
+    if !matches!(node.role(), Role::Candidate | Role::PreCandidate) || !node.reports_votes() {
+        return None;
+    }
+
+    // An external candidate's own vote is not a message.
+    let has_granted = |&&voter: &&ServerId| {
+        node.votes().any(|vote| vote == (voter, true)) || (node.is_external() && voter == host.id())
+    };
+    let voters = node.configuration().voters();
+    let (votes, voters) = (voters.iter().filter(has_granted).count(), voters.len());
+    Some(match node.role() {
+        Role::PreCandidate => t!("drawing-pre-votes", votes, voters),
+        _ => t!("drawing-votes", votes, voters),
+    })
+}
+
+/// Returns the faults of `host` that its shape and role do not show.
+fn marked_faults(host: &Host, faults: &[ActiveFault]) -> Vec<(Badge, &'static str)> {
+    // `faults` covers only members, but any server can be paused.
+    let mut marks = Vec::new();
+    if host.is_paused() {
+        marks.push((Badge::Paused, t!("drawing-paused")));
+    }
+    for fault in faults {
+        if let ActiveFault::Servers(fault, servers) = fault
+            && servers.contains(&host.id())
+        {
+            marks.push(match fault {
+                ServerFault::Down | ServerFault::Paused | ServerFault::Removed => continue,
+                ServerFault::DiskStuck => (Badge::Disk, t!("drawing-disk-stuck")),
+                ServerFault::DiskFull => (Badge::Disk, t!("drawing-disk-full")),
+                ServerFault::DiskFailed => (Badge::Disk, t!("drawing-disk-faulty")),
+                ServerFault::DiskSlow => (Badge::Disk, t!("drawing-disk-slow")),
+                ServerFault::DiskLying => (Badge::Disk, t!("drawing-disk-lying")),
+                ServerFault::Regressed => (Badge::Disk, t!("drawing-forgot")),
+                ServerFault::LogFull => (Badge::Other, t!("drawing-log-full")),
+                ServerFault::Slow => (Badge::Other, t!("drawing-slow")),
+                ServerFault::Clock => match host.clock().rate_permille() {
+                    ..1_000 => (Badge::Clock, t!("drawing-clock-slow")),
+                    1_000 => (Badge::Clock, t!("drawing-clock-set-back")),
+                    _ => (Badge::Clock, t!("drawing-clock-fast")),
+                },
+            });
+        }
+    }
+    marks
+}
+
+/// The contents of the line.
+#[derive(Clone, PartialEq, Debug)]
+enum Line {
+    /// The role, and after it a fact that is emphasized.
+    Role {
+        role: String,
+        fact: String,
+        is_leader: bool,
+    },
+    /// A label on a plate, whose colours `class` gives.
+    Label {
+        text: String,
+        class: String,
+        is_round: bool,
+    },
+}
+
+/// The text in a server's lane.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) struct StatusView {
+    id: ServerId,
+    line: Line,
+    /// The state machine's value, if it takes the place of the log.
+    value: Option<String>,
+    has_log: bool,
+}
+
+impl StatusView {
+    pub(super) fn new(cx: &Context<'_>, host: &Host, status: &Status) -> StatusView {
+        let has_log = cx.shows_logs();
+        let is_about_values = cx.is_about(CaptionTopic::Values);
+        let has_value = (cx.shows(Details::VALUES) || is_about_values) && host.is_up();
+        let mut fact = has_value.then(|| values(cx.world, host));
+        let value = fact.take_if(|_| !has_log && cx.layout.ring.is_none());
+
+        let progress = progress(cx, host.id());
+        let is_topic = progress.is_some() || (is_about_values && fact.is_some());
+        let line = label_line(cx, host, is_topic)
+            .unwrap_or_else(|| role_line(cx.layout, status, progress.or(fact).as_deref()));
+        StatusView {
+            id: host.id(),
+            line,
+            value,
+            has_log,
+        }
+    }
+
+    /// Draws the text, with the middle of its row at height 0.
+    pub(super) fn draw(&self, layout: &Layout) -> SvgPart {
+        let (status_y, cells_y) = layout.row_lines();
+        let y = if self.has_log || self.value.is_some() {
+            status_y
+        } else {
+            0.0
+        };
+        let is_beside_log = layout.ring.is_some() && self.has_log;
+        let right = if is_beside_log {
+            layout.logs_left - 8.0
+        } else {
+            layout.width - layout.margin - 2.0
+        };
+        let mut line = TextBox::new(
+            Anchor::Start,
+            point(layout.status_left, y),
+            layout.font,
+            right - layout.status_left,
+        );
+
+        let mut drawing = Drawing::default();
+        let class = match &self.line {
+            Line::Role {
+                role,
+                fact,
+                is_leader,
+            } => {
+                self.draw_role(&mut drawing, line, role, fact, *is_leader);
+                "status-line"
+            }
+            Line::Label {
+                text,
+                class,
+                is_round,
+            } => {
+                // Beside a ring, a label that has no column of its own covers the log.
+                if is_beside_log && !line.fits(text) {
+                    let lane = layout.lane(self.id);
+                    lane.at(point(lane.centre.x, 0.0))
+                        .draw(&mut drawing, "behind");
+                    line.max_width = layout.width - layout.margin - layout.status_left;
+                }
+                self.draw_label(&mut drawing, layout, line, text, *is_round);
+                class
+            }
+        };
+        if let Some(value) = &self.value {
+            let size = (1.6 * layout.font).min(0.85 * layout.cell_height);
+            TextBox::new(
+                Anchor::Start,
+                point(layout.logs_left, cells_y),
+                size,
+                layout.logs_width(),
+            )
+            .draw(&mut drawing, "value", value);
+        }
+        SvgPart::decorative(format!("status-{}", self.id), class, drawing)
+            .highlighting(Selection::Server(self.id))
+    }
+
+    fn draw_role(
+        &self,
+        drawing: &mut Drawing,
+        mut line: TextBox,
+        role: &str,
+        fact: &str,
+        is_leader: bool,
+    ) {
+        // If space is short, the role gives way to the fact, because the shape shows it too.
+        let name = format!("S{}", self.id);
+        let role = match (role, fact) {
+            ("", _) | (_, "") => role.to_owned(),
+            _ if text::width(&format!("{name} {role}, {fact}"), line.size)
+                <= line.max_width + 4.0 =>
+            {
+                format!("{role},")
+            }
+            _ => String::new(),
+        };
+
+        let role_class = if is_leader { "role is-strong" } else { "role" };
+        for (class, words) in [("row-name", &*name), (role_class, &role), ("value", fact)] {
+            if words.is_empty() || line.max_width < 1.5 * line.size {
+                continue;
+            }
+            let width = text::width(words, line.size).min(line.max_width);
+            TextBox {
+                max_width: width,
+                ..line
+            }
+            .draw(drawing, class, words);
+            line.at.x += width + 0.3 * line.size;
+            line.max_width -= width + 0.3 * line.size;
+        }
+    }
+
+    fn draw_label(
+        &self,
+        drawing: &mut Drawing,
+        layout: &Layout,
+        line: TextBox,
+        label: &str,
+        is_round: bool,
+    ) {
+        let padding = if layout.is_narrow() { 0.8 } else { 1.1 } * line.size;
+        let named = format!("S{} {label}", self.id);
+        let has_room =
+            !layout.is_narrow() && text::width(&named, line.size) + padding <= line.max_width;
+        let words = if has_room || layout.ring.is_some() {
+            &named
+        } else {
+            label
+        };
+
+        let width = (text::width(words, line.size) + padding).min(line.max_width);
+        let radius = if is_round { line.size } else { 3.0 };
+        let plate = RoundedBox::new(
+            line.at.offset(width / 2.0 - 1.0, 0.0),
+            width,
+            layout.label_height(),
+            radius,
+        );
+        plate.draw(drawing, "plate");
+        TextBox::centred(plate.centre, line.size, width - 0.7 * line.size).draw(
+            drawing,
+            "words decision",
+            words,
+        );
+    }
+}
+
+/// Returns the label of a server, if it has one. `is_topic` says that the label would hide a fact
+/// that the caption is about.
+fn label_line(cx: &Context<'_>, host: &Host, is_topic: bool) -> Option<Line> {
+    if let Some(text) = cx.violation_label(host.id()) {
+        return Some(Line::Label {
+            text: text.to_owned(),
+            class: "status-line is-wrong".to_owned(),
+            is_round: false,
+        });
+    }
+
+    let shown = cx.label(Address::Server(host.id()))?;
+    let hides_log = cx.layout.ring.is_some() && cx.layout.is_narrow();
+    if (is_topic && !cx.viewport.is_playing) || ((is_topic || hides_log) && !shown.is_prominent) {
+        return None;
+    }
+    let is_round = shown.label.tone != Tone::Refusal;
+    let look = match (shown.is_prominent, is_round) {
+        (false, _) => "is-read",
+        (true, true) => "request",
+        (true, false) => "refusal",
+    };
+    let class = classes(
+        &[
+            "status-line",
+            &term_class(cx.colour(shown.label.term)),
+            look,
+        ],
+        &[],
+    );
+    Some(Line::Label {
+        text: shown.label.text.clone(),
+        class,
+        is_round,
+    })
+}
+
+fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
+    let faults = status.faults.iter().map(|(_, words)| *words);
+    let fact = list(fact.into_iter().chain(faults).collect());
+
+    // A small server has no room for its term.
+    let term = status
+        .term
+        .filter(|_| layout.radius < MIN_RADIUS_FOR_TERM && status.role.is_some());
+    let term = term.map(|term| t!("drawing-term", term));
+    let joint = status
+        .joint
+        .filter(|_| !layout.is_narrow())
+        .map(|(_, words)| words);
+    let detail = status.activity.as_deref().or(joint).or(term.as_deref());
+    let detail = detail.filter(|_| fact.is_empty()).unwrap_or_default();
+    Line::Role {
+        role: list(vec![status.role_text, detail]),
+        fact,
+        is_leader: status.role == Some(Role::Leader),
+    }
+}
+
+/// Formats the leader's `nextIndex` and `matchIndex` for a server, if the caption is about them.
+fn progress(cx: &Context<'_>, id: ServerId) -> Option<String> {
+    if !cx.is_about(CaptionTopic::Progress) {
+        return None;
+    }
+    let leader = cx.world.host(cx.world.leader()?)?.node();
+    Some(t!(
+        "drawing-progress",
+        next = leader.next_index(id)?,
+        matched = leader.follower(id)?.match_index
+    ))
+}
+
+/// Formats a small state machine as a whole, such as `x=3 y=2`. Of any other, formats the key that
+/// clients used most recently.
+fn values(world: &ScenarioWorld, host: &Host) -> String {
+    let store = host.store();
+    let pairs = store.values().take(MAX_KEYS + 1);
+    let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={value}")).collect();
+    if (2..=MAX_KEYS).contains(&pairs.len()) {
+        return pairs.join(" ");
+    }
+
+    let requests = world
+        .clients()
+        .iter()
+        .filter_map(|client| match client.current() {
+            Some(operation) => Some(&operation.invocation),
+            None => client.last_completed().map(|(invocation, _)| invocation),
+        });
+    let key = match (
+        requests.max_by_key(|request| request.sequence()),
+        store.values().next(),
+    ) {
+        (Some(request), _) => request.key(),
+        (None, Some((key, _))) => key,
+        (None, None) => return String::new(),
+    };
+    match store.get(key) {
+        Some(value) => t!(
+            "drawing-value-is",
+            key,
+            value = shorten(value, MAX_VALUE_CHARS)
+        ),
+        None => t!("drawing-no-value", key),
+    }
+}

@@ -1,0 +1,271 @@
+//! What the elements of the picture say.
+
+use raftworks_sim::ServerId;
+
+use super::{LAPTOP, PHONE, Screen, WRITES};
+use crate::cluster::Control;
+use crate::cluster::legend::legend;
+use crate::selection::Selection;
+
+/// Shows the state long after `step`, when its labels are gone.
+fn after(step: &str) -> Screen {
+    Screen::new(
+        LAPTOP,
+        &format!("election-timeout 5s..6s; {WRITES}; at 400ms {step}"),
+        900,
+    )
+}
+
+#[test]
+fn the_status_line_states_the_role_the_faults_and_the_topic() {
+    for (step, expected) in [
+        ("crash 2", "S2 down"),
+        ("pause 2", "S2 follower, paused"),
+        ("disk 2 stuck", "S2 follower, disk stuck"),
+        ("disk 2 full", "S2 follower, disk full"),
+        ("clock 2 rate 50%", "S2 follower, clock slow"),
+        ("clock 2 rate 200%", "S2 follower, clock fast"),
+        ("reconfigure 1 3", "S2 non-member"),
+        ("reconfigure 1 3 learners 2", "S2 learner"),
+        ("cut all -> 2; then timeout 2", "S2 candidate, 1 of 3 votes"),
+        ("say \"Look.\" about values", "S2 follower, x=8 y=2"),
+        (
+            "say \"Look.\" about progress",
+            "S2 follower, nextIndex 4, matchIndex 3",
+        ),
+    ] {
+        let mut screen = after(step);
+        screen.play_until(|screen| screen.pacer.labels().next().is_none());
+        assert_eq!(screen.text("status-2"), expected);
+    }
+    assert!(
+        after("disk 2 stuck")
+            .part("server-2")
+            .markup
+            .contains("badge")
+    );
+}
+
+#[test]
+fn a_joint_configuration_tags_each_voter() {
+    let scenario = "servers 4; members 1 2 3 learners 4; at 0s timeout 1; at 200ms reconfigure 1 4";
+    let screen = Screen::new(PHONE, scenario, 201);
+    assert_eq!(
+        [1, 2, 4].map(|id| screen.text(&format!("server-{id}"))),
+        ["S1 both", "S2 old", "S4 new"]
+    );
+}
+
+#[test]
+fn a_refusal_is_labelled_and_outlines_what_was_compared() {
+    let mut screen = Screen::new(
+        PHONE,
+        "servers 2; log 1: 1 1; log 2: 1; at 1ms timeout 2",
+        0,
+    );
+    screen.play_until(|screen| screen.part("status-1").class.contains("refusal"));
+    assert_eq!(screen.text("status-1"), "refuses: S2’s log is behind");
+    assert!(screen.part("lane-1").class.contains("is-deciding"));
+    assert!(
+        screen
+            .all("log")
+            .iter()
+            .all(|log| log.markup.contains("compared"))
+    );
+}
+
+#[test]
+fn logs_show_entries_snapshots_and_what_is_not_stored() {
+    assert_eq!(after("crash 2").text("log-2"), "1 no-op 1 x=8 1 y=2");
+    assert_eq!(after("snapshot 1").text("log-1"), "snapshot to 3");
+
+    let stuck = after("disk 2 stuck; then write z=1");
+    assert!(stuck.part("log-2").markup.contains("unsynced"));
+    assert!(
+        stuck
+            .part("log-2")
+            .accessible_name
+            .ends_with("entry 4 of term 1: z=1 (not yet persisted)")
+    );
+
+    let repaired =
+        after("isolate 1; then write z=1 to 1 from client 0; then campaign 2; at 600ms heal");
+    assert!(
+        repaired.text("log-1").ends_with("2 no-op z=1")
+            && repaired.part("log-1").markup.contains("strike")
+    );
+    assert_eq!(repaired.text("client-0"), "you: z=1 was lost");
+}
+
+#[test]
+fn a_scenario_hides_details() {
+    let writes = Screen::new(PHONE, &format!("hide indexes terms timers; {WRITES}"), 900);
+    assert_eq!(
+        [writes.text("log-2"), writes.text("status-2")],
+        ["x=8 y=2", "S2 follower"]
+    );
+    assert!(writes.all("timer").is_empty());
+
+    let values = Screen::new(
+        PHONE,
+        &format!("hide logs terms roles; show values; {WRITES}"),
+        900,
+    );
+    assert_eq!(values.text("status-1"), "S1 x=8 y=2");
+    assert!(values.all("log").is_empty() && values.all("leader").is_empty());
+}
+
+#[test]
+fn a_violation_shows_both_values_in_a_red_column() {
+    let attack = "steal-keys 1; then alter append from 1 to 2 entry z=2; then write z=1 to 1";
+    let mut screen = Screen::new(PHONE, &format!("{WRITES}; at 400ms {attack}"), 600);
+    screen
+        .run
+        .seek(screen.run.world().violations()[0].event + 1);
+    screen.pacer.reset(&screen.run, screen.run.world().now());
+    screen.options.violation_labels = vec![(ServerId(2), "entry 4 differs".to_owned())];
+    screen.paint();
+    assert!(screen.text("log-1").ends_with("z=1") && screen.text("log-2").ends_with("z=2"));
+    assert!(screen.part("columns").markup.contains("disputed"));
+    assert_eq!(
+        screen.text(&screen.all("is-wrong")[0].key),
+        "entry 4 differs"
+    );
+}
+
+#[test]
+fn each_link_fault_has_its_own_style_and_label() {
+    for (steps, class, label, name) in [
+        (
+            "at 0s cut 1 -> 2; then cut 2 -> 1",
+            "cut",
+            "cut",
+            "cut both ways",
+        ),
+        (
+            "at 0s cut 2 -> 1",
+            "one-way",
+            "S2→S1 cut",
+            "cut from 2 to 1",
+        ),
+        (
+            "at 0s flap 1 -> 2 every 200ms up 50%",
+            "flapping",
+            "S1→S2 flapping",
+            "flapping",
+        ),
+        ("at 0s clog 1 -> 2", "clogged", "S1→S2 clogged", "clogged"),
+        (
+            "loss 1%; link 1 <-> 2 loss 30%",
+            "lossy",
+            "30% loss",
+            "loss",
+        ),
+        (
+            "link 1 -> 2 loss 5%; link 2 -> 1 loss 50%",
+            "lossy",
+            "S2→S1 50% loss",
+            "loss",
+        ),
+        (
+            "link 1 <-> 2 latency 60ms; link 2 <-> 3 latency 15ms",
+            "slow",
+            "slow: 60 ms",
+            "60 ms",
+        ),
+    ] {
+        let screen = Screen::new(LAPTOP, &format!("servers 3; {steps}"), 10);
+        assert_eq!(screen.all(class), [screen.part("link-1-2")]);
+        assert_eq!(screen.text("faults"), label);
+        assert!(screen.part("link-1-2").accessible_name.ends_with(name));
+    }
+    assert_eq!(
+        Screen::new(LAPTOP, "servers 5; loss 30%", 0)
+            .all("lossy")
+            .len(),
+        10
+    );
+}
+
+#[test]
+fn a_ring_offers_the_links_of_the_selected_server() {
+    let mut screen = Screen::new(
+        LAPTOP,
+        "servers 25; at 1ms campaign 1; then cut 4 -> 5",
+        100,
+    );
+    assert_eq!(screen.all("link").len(), 25);
+    screen.options.selection = Selection::Server(ServerId(2));
+    screen.paint();
+    assert_eq!(screen.all("offered").len(), 24);
+    assert_eq!(
+        Screen::new(PHONE, "servers 100; at 1ms timeout 1", 1)
+            .all("candidate")
+            .len(),
+        1
+    );
+}
+
+#[test]
+fn a_card_shows_the_last_request_and_its_result() {
+    for (steps, expected) in [
+        ("cas x 8 2", "you: x=2 succeeded"),
+        ("cas x 5 2", "you: x=2 no match"),
+        ("read x log", "you: read x got x=8"),
+        ("read z", "you: read z not found"),
+        ("write x=2 to 2 from client 0", "you: x=2 refused"),
+        (
+            "isolate 1; then write x=2 to 1 from client 0",
+            "you: x=2 is waiting",
+        ),
+        (
+            "isolate 1; then write x=2 to 1; at 450ms abandon",
+            "you no result",
+        ),
+        (
+            "isolate 1; then write x=2 to 1 from client 0; at 450ms abandon",
+            "you: x=2 uncommitted",
+        ),
+        // Writes that only set the cluster up are not the user's.
+        ("write x=2", "you"),
+    ] {
+        assert_eq!(after(steps).text("client-0"), expected, "{steps}");
+    }
+}
+
+#[test]
+fn the_name_of_a_button_starts_with_its_visible_text() {
+    for viewport in [PHONE, LAPTOP] {
+        let screen = Screen::new(viewport, &format!("client pause 5ms; {WRITES}"), 115);
+        assert!(!screen.all("worded").is_empty());
+        assert!(
+            screen
+                .part("server-1")
+                .accessible_name
+                .starts_with("S1 term 1, leader, last index")
+        );
+        for part in screen
+            .parts
+            .iter()
+            .filter(|part| matches!(part.control, Some(Control::Select(_))))
+        {
+            assert!(
+                part.accessible_name.starts_with(&screen.text(&part.key)),
+                "{part:?}"
+            );
+            assert!(!part.accessible_name.is_empty() && !part.hover_target.is_empty());
+        }
+    }
+}
+
+#[test]
+fn the_samples_of_the_legend_all_differ() {
+    let samples: Vec<String> = legend()
+        .into_iter()
+        .flat_map(|(_, entries)| entries)
+        .map(|entry| entry.svg)
+        .collect();
+    for (index, sample) in samples.iter().enumerate() {
+        assert!(!samples[..index].contains(sample), "{sample}");
+    }
+}

@@ -1,0 +1,168 @@
+//! Chooses the indexes that the logs show, which are the same for every server.
+//!
+//! The window follows the entry in question, or else the end of the longest log. Once the user
+//! moves it, it stays where they have put it.
+
+use raftworks_scenario::Details;
+use raftworks_sim::{Host, Index, Payload};
+
+use super::context::Context;
+
+/// The least distance between two columns whose cells show a digit, a short write such as `x=1`, or
+/// any command.
+const MIN_TERM_PITCH: f64 = 13.5;
+const MIN_WRITE_PITCH: f64 = 25.0;
+const MIN_COMMAND_PITCH: f64 = 46.0;
+/// The number of writes that a log without indexes has room for, if possible.
+const WRITE_COLUMNS: u64 = 6;
+
+/// A request to move the window on the logs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LogScroll {
+    /// Moves by this many columns, to later entries if positive.
+    By(i64),
+    /// Moves by this many widths of the window.
+    Pages(i64),
+    /// Moves to the first entry.
+    Start,
+    /// Lets the window follow the run again.
+    Follow,
+}
+
+/// The visible part of the logs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) struct LogWindow {
+    /// The lowest index that is shown.
+    pub(super) first: u64,
+    /// The value of `first` that shows the end of the longest log.
+    pub(super) max_first: u64,
+    pub(super) columns: u64,
+    /// Whether each index has a column. If not, no-op entries are skipped.
+    pub(super) has_indexes: bool,
+    /// Whether the user has moved the window.
+    pub(super) is_pinned: bool,
+}
+
+impl LogWindow {
+    pub(super) fn update(&mut self, cx: &Context<'_>) {
+        let was_at_end = self.first == self.max_first;
+        self.has_indexes = cx.shows(Details::INDEXES);
+        self.columns = column_count(cx);
+        let ends = cx
+            .world
+            .hosts()
+            .iter()
+            .map(|host| self.first_at_end_of(host));
+        self.max_first = ends.max().unwrap_or(1);
+
+        self.is_pinned &= self.max_first > 1;
+        if !self.is_pinned {
+            // During a repair, the window must not jump to the end between two messages.
+            if was_at_end || !cx.pacer.messages().any(|shown| shown.has_words) {
+                self.first = self.max_first;
+            }
+            for index in indexes_in_question(cx) {
+                self.first = self
+                    .first
+                    .max(index.saturating_sub(self.columns - 1))
+                    .min(index);
+            }
+        }
+        self.first = self.first.clamp(1, self.max_first);
+    }
+
+    pub(super) fn scroll(&mut self, scroll: LogScroll) {
+        let first = match scroll {
+            LogScroll::By(columns) => self.first.saturating_add_signed(columns),
+            LogScroll::Pages(pages) => self
+                .first
+                .saturating_add_signed(pages * self.columns.cast_signed()),
+            LogScroll::Start => 1,
+            LogScroll::Follow => self.max_first,
+        };
+        self.first = first.min(self.max_first).max(1);
+        self.is_pinned = scroll != LogScroll::Follow;
+    }
+
+    /// Returns the index that each column shows in the log of `host`.
+    pub(super) fn indexes(self, host: &Host) -> impl Iterator<Item = u64> {
+        let shown = (self.first..u64::MAX).filter(move |&index| self.has_column(host, index));
+        shown.take(self.columns as usize)
+    }
+
+    fn first_at_end_of(self, host: &Host) -> u64 {
+        let indexes = (1..=host.node().log().last().index.0).rev();
+        let mut shown = indexes.filter(|&index| self.has_column(host, index));
+        shown
+            .nth(self.columns as usize)
+            .map_or(1, |hidden| hidden + 1)
+    }
+
+    fn has_column(self, host: &Host, index: u64) -> bool {
+        let entry = host.node().log().get(Index(index));
+        self.has_indexes || !entry.is_some_and(|entry| matches!(entry.payload, Payload::Noop))
+    }
+}
+
+/// Returns the number of columns. Cells get narrower once, when the logs outgrow the window.
+fn column_count(cx: &Context<'_>) -> u64 {
+    let fitting = |pitch: f64| ((cx.layout.logs_width() / pitch) as u64).max(1);
+    if cx.layout.ring.is_some() {
+        return fitting(1.2 * MIN_WRITE_PITCH);
+    }
+    let roomy = fitting(3.8 * cx.layout.font).max(4);
+    if !cx.shows(Details::INDEXES) {
+        return roomy.max(WRITE_COLUMNS).min(fitting(MIN_WRITE_PITCH));
+    }
+
+    let has_high_terms = cx
+        .world
+        .hosts()
+        .iter()
+        .any(|host| host.node().log().last().term.0 > 9);
+    let digits = if has_high_terms { 2.0 } else { 1.0 };
+
+    // Logs that a scenario starts with are there to be compared, along with the next leader's entry.
+    let initial = cx
+        .world
+        .settings()
+        .logs
+        .iter()
+        .map(|log| log.terms.len() as u64 + 1);
+    let initial = initial
+        .max()
+        .unwrap_or(0)
+        .min(fitting(MIN_TERM_PITCH * digits));
+    let columns = roomy.max(initial);
+    if cx
+        .world
+        .hosts()
+        .iter()
+        .all(|host| host.node().log().last().index.0 <= columns)
+    {
+        return columns;
+    }
+    columns.max(fitting(MIN_COMMAND_PITCH.max(2.9 * cx.layout.font)))
+}
+
+/// Returns the indexes that should be visible. Later ones take precedence.
+fn indexes_in_question(cx: &Context<'_>) -> Vec<u64> {
+    let mut indexes = cx.mentions.indexes.clone();
+    for shown in cx
+        .pacer
+        .messages()
+        .filter(|shown| shown.has_words && shown.loss.is_none())
+    {
+        indexes.extend(shown.words.entries.last().map(|entry| entry.index.0));
+    }
+    for shown in cx.pacer.labels().filter(|shown| shown.is_prominent) {
+        indexes.extend(shown.label.outlined.iter().map(|(_, index)| index.0));
+    }
+
+    // While nothing moves, the user reads the caption.
+    if !cx.viewport.is_playing {
+        indexes.extend(&cx.mentions.indexes);
+    }
+    indexes.extend(cx.disputed_index());
+    indexes
+}
