@@ -7,9 +7,15 @@ mod challenges;
 mod controls;
 mod digests;
 #[cfg(target_arch = "wasm32")]
+mod embed;
+#[cfg(target_arch = "wasm32")]
 mod js_api;
 #[cfg(target_arch = "wasm32")]
+mod picture;
+#[cfg(target_arch = "wasm32")]
 mod playback;
+#[cfg(target_arch = "wasm32")]
+mod rewind;
 #[cfg(target_arch = "wasm32")]
 mod share_links;
 #[cfg(target_arch = "wasm32")]

@@ -13,8 +13,6 @@
 //! During playback the views take turns to update, so their text can lag by a few frames. Pause, or
 //! use [`Page::wait_for_text`].
 
-#![allow(dead_code, reason = "the suite is still growing")]
-
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 

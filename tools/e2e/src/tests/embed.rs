@@ -1,5 +1,5 @@
 //! Tests the player when it is embedded in another page. It must play only while visible, leave
-//! keyboard focus alone, play inline scenarios and report unknown ones.
+//! keyboard focus alone, and play inline scenarios.
 
 use super::element::HOST;
 use super::{BrowserTest, journey, test};
@@ -17,11 +17,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "a_question_does_not_steal_focus_from_the_host_page",
         HOST,
         keeps_host_focus,
-    ),
-    test(
-        "an_embed_reports_an_unknown_scenario",
-        "embed.html?scenario=nothing",
-        invalid_url,
     ),
 ];
 
@@ -132,12 +127,4 @@ fn keeps_host_focus(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.wait_for_render()?;
     let active = browser.run("return document.activeElement.tagName")?;
     check_eq("the focused element", active, "INPUT".into())
-}
-
-fn invalid_url(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let caption = browser.text("[role=alert]")?;
-    check(
-        "the error names the unknown scenario and lists valid ones",
-        caption.contains("nothing") && caption.contains("figure-7"),
-    )
 }

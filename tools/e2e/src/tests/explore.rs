@@ -43,11 +43,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         EXPLORE,
         other_tabs,
     ),
-    chromium_only(test(
-        "explore_can_undo_replacing_its_cluster",
-        EXPLORE,
-        replacing,
-    )),
     chromium_only(test("explore_resumes_after_the_search", EXPLORE, search)),
     test("explore_keeps_its_column_in_place", EXPLORE, column),
     test("explore_shows_all_of_a_long_caption", EXPLORE, long_caption),
@@ -348,45 +343,6 @@ fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         &browser.run(state)?[0],
         &before[0],
     )
-}
-
-fn replacing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("raftworks.pause(); raftworks.act('crash 2')")?;
-    let undo = |label: &str| {
-        let says = format!(
-            "return document.querySelector('[data-command=undo]')?.title.includes('{label}')"
-        );
-        browser.wait(label, &says)?;
-        browser.click("[data-command=undo]")?;
-        let is_back = "const s = raftworks.state(); return s.servers.length === 5 && s.last_action === 'crash 2'";
-        browser.wait("the user's cluster", is_back).map(drop)
-    };
-    browser.click("[data-menu=title] summary")?;
-    browser.click("[data-servers='7']")?;
-    browser.wait(
-        "seven servers",
-        "return raftworks.state().servers.length === 7",
-    )?;
-    undo("New cluster")?;
-    browser.run("location.hash = 'v=2&scenario=split-vote'")?;
-    undo("Open scenario")?;
-    browser.run("location.hash = 'tab=learn&v=2&scenario=committing-entries&at=150'")?;
-    browser.wait(
-        "the chapter",
-        "return !!document.querySelector('.player.learn')",
-    )?;
-    super::reachability::run_command(browser, "open in explore")?;
-    browser.wait(
-        "Explore",
-        "return !!document.querySelector('.player.explore')",
-    )?;
-    let later = "const before = raftworks.state(); raftworks.seekTime(before.time_us + 5000000); const after = raftworks.state(); return [after.caption, after.last_action === before.last_action, after.servers.every((server, n) => server.up === before.servers[n].up)]";
-    check_eq(
-        "the copy five seconds later",
-        browser.run(later)?,
-        json!([null, true, true]),
-    )?;
-    undo("Open in Explore")
 }
 
 fn search(browser: &Browser<'_>, _: &TestServer) -> TestResult {

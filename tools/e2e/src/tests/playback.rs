@@ -13,16 +13,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html#v=2&scenario=leader-crash&at=224",
         stepping_and_scrubbing,
     ),
-    chromium_only(test(
-        "an_action_can_be_undone_and_redone",
-        "index.html#v=2&scenario=leader-crash&at=224",
-        undo,
-    )),
-    test(
-        "a_paused_player_requests_no_animation_frames",
-        "index.html",
-        idle,
-    ),
     test(
         "the_playground_works_from_a_subdirectory",
         "some/folder/index.html",
@@ -75,36 +65,6 @@ fn stepping_and_scrubbing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             "return document.querySelector('.headline').innerText.startsWith('Crash')",
         )
         .map(drop)
-}
-
-fn undo(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let crashed =
-        |is_crashed: bool| format!("return raftworks.state().servers[1].up === {}", !is_crashed);
-    browser.press(&["2"])?;
-    browser.press(&["c"])?;
-    browser.wait("the crash", &crashed(true))?;
-    browser.run("raftworks.seekTime(1200000)")?;
-    browser.press(&["u"])?;
-    browser.wait("the crash to be undone", &crashed(false))?;
-    browser.run("raftworks.seekTime(1200000)")?;
-    browser.wait("the server to stay up after seeking", &crashed(false))?;
-    browser.wait(
-        "the URL to update",
-        "return location.hash.includes('time=1200000') && !location.hash.includes('crash+2')",
-    )?;
-    browser.run("window.isOld = true; location.reload()")?;
-    browser.wait("the page to reload", "return !window.isOld")?;
-    browser.wait_ready()?;
-    browser.wait_for_render()?;
-    browser.press(&["Shift+U"])?;
-    browser
-        .wait("the crash to be redone", &crashed(true))
-        .map(drop)
-}
-
-fn idle(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("raftworks.pause()")?;
-    browser.wait_until_idle()
 }
 
 fn subdirectory(browser: &Browser<'_>, _: &TestServer) -> TestResult {

@@ -1,0 +1,45 @@
+//! Tests the embedded player on its own. The tests of `<raft-playground>` are in `tools/e2e/`.
+
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::support::Page;
+
+const PAUSED: &str = "scenario=clean-election&start=1s&autoplay=0";
+
+#[wasm_bindgen_test]
+async fn the_keys_of_a_menu_do_what_its_buttons_do() {
+    for (name, key) in [("Crash", "c"), ("Isolate", "i"), ("Write here", "w")] {
+        let clicked = Page::embed(PAUSED).await;
+        clicked.click_server(3).await;
+        clicked.click(name).await;
+
+        let typed = Page::embed(PAUSED).await;
+        typed.click_server(3).await;
+        typed.press(key).await;
+        assert!(typed.state()["last_action"].is_string(), "{name}");
+        assert_eq!(typed.digest(), clicked.digest(), "{name}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn other_keys_change_nothing() {
+    let page = Page::embed(PAUSED).await;
+    let before = page.state();
+    page.click_server(3).await;
+    for key in ["Control+c", "a", "/", "PageDown", "Escape", "c"] {
+        page.press(key).await;
+    }
+    assert_eq!(page.state(), before);
+    assert!(!page.has_control("Crash"));
+
+    let watched = Page::embed(&format!("{PAUSED}&controls=basic")).await;
+    watched.click_server(3).await;
+    watched.press("c").await;
+    assert!(watched.state()["last_action"].is_null());
+}
+
+#[wasm_bindgen_test]
+async fn an_unknown_scenario_is_reported_with_the_known_ones() {
+    let error = Page::embed("scenario=nothing").await.text("[role=alert]");
+    assert!(error.contains("nothing") && error.contains("figure-7"));
+}
