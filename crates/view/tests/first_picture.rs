@@ -27,8 +27,8 @@ const ARTICLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/article
 /// CSS class, width and height of the cluster view in a 1280×800 window and on a phone.
 const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 720.0), ("narrow", 358.0, 456.0)];
 
-/// Simulated time that the placeholder covers, in microseconds. It plays for three seconds.
-const PLACEHOLDER_US: u64 = 150_000;
+/// Simulated time that the placeholder covers, in microseconds. It includes one write.
+const PLACEHOLDER_US: u64 = 100_000;
 
 /// The steps that tell the first screen's story without a user.
 const README_STEPS: &str = "

@@ -22,7 +22,7 @@ use crate::player::Playback;
 
 /// Selectors for messages and links. There are too many of these for the Tab order, so they have
 /// their own shortcuts.
-const MESSAGE_SELECTOR: &str = ".cluster .message";
+const MESSAGE_SELECTOR: &str = ".cluster .message[tabindex]";
 const LINK_SELECTOR: &str = ".cluster .link";
 
 /// Handles all of the playground's shortcuts for the lifetime of the component.

@@ -1,10 +1,6 @@
 //! Draws what belongs to no single server: the walls of a partition, the outlines of a caption, the
 //! messages that led to a violation, and the clock.
 
-use std::f64::consts::TAU;
-
-use raftworks_sim::ServerId;
-
 use super::context::Context;
 use super::geometry::{ORIGIN, RoundedBox, Route, point};
 use super::layout::Layout;
@@ -18,14 +14,12 @@ use crate::{i18n, t};
 /// Distance between two corners of a wall, and of each corner from its middle.
 const TOOTH_LENGTH: f64 = 8.0;
 const TOOTH_HEIGHT: f64 = 3.0;
-/// Key, CSS class and distance from the servers of a caption's two outlines. The distances differ,
-/// so that both are visible around a shared server.
+/// Key, CSS class and margin of a caption's two outlines. The margins differ, so that both are
+/// visible around a shared server.
 const OUTLINES: [(&str, &str, f64); 2] = [
-    ("outline-1", "group-outline", 3.0),
-    ("outline-2", "group-outline is-dashed", 7.0),
+    ("outline-1", "group-outline", 0.0),
+    ("outline-2", "group-outline is-dashed", 3.0),
 ];
-/// Number of points that approximate an outline.
-const OUTLINE_POINTS: u32 = 60;
 
 /// Draws one wall for each boundary between two sides, through the network and the logs.
 pub(super) fn walls(layout: &Layout) -> SvgPart {
@@ -56,7 +50,7 @@ pub(super) fn wall_path(corners: &[Point], swing: f64) -> String {
     )
 }
 
-/// Draws a solid outline around the caption's first group of servers, and a dashed one around the second.
+/// Outlines the rows of the caption's groups of servers: the first solid, and the second dashed.
 pub(super) fn caption_outlines(cx: &Context<'_>) -> Vec<SvgPart> {
     let groups = cx
         .world
@@ -67,29 +61,31 @@ pub(super) fn caption_outlines(cx: &Context<'_>) -> Vec<SvgPart> {
     for (group, (key, class, margin)) in groups.zip(OUTLINES).filter(|(group, _)| !group.is_empty())
     {
         let mut drawing = Drawing::default();
-        drawing.path(
-            "edge",
-            &polyline(hull(cx.layout, group, margin), true),
-            None,
-        );
+        let runs = cx.layout.seating.order.split(|id| !group.contains(id));
+        for run in runs.filter(|run| !run.is_empty()) {
+            let first = cx.layout.seating.row(run[0]);
+            rows_box(cx.layout, first, first + run.len() - 1)
+                .grown(margin)
+                .draw(&mut drawing, "edge");
+        }
         parts.push(SvgPart::decorative(key, class, drawing));
     }
     parts
 }
 
-/// Returns the convex hull of `servers`: in each direction, the outermost point of the outermost one.
-fn hull(layout: &Layout, servers: &[ServerId], margin: f64) -> impl Iterator<Item = Point> {
-    (0..OUTLINE_POINTS).filter_map(move |step| {
-        let (dy, dx) = (TAU * f64::from(step) / f64::from(OUTLINE_POINTS)).sin_cos();
-        let reach = |disc: &RoundedBox| disc.centre.x * dx + disc.centre.y * dy;
-        let discs = servers.iter().map(|&id| layout.server(id).grown(margin));
-        let outermost = discs.max_by(|a, b| reach(a).total_cmp(&reach(b)))?;
-        Some(
-            outermost
-                .centre
-                .offset(outermost.radius * dx, outermost.radius * dy),
-        )
-    })
+/// Returns the box around the names and the logs in the rows from `first` to `last`.
+fn rows_box(layout: &Layout, first: usize, last: usize) -> RoundedBox {
+    let (left, right) = (
+        layout.status_left - 0.5 * layout.font,
+        layout.width - layout.margin - 1.0,
+    );
+    let (top, bottom) = (layout.row_y(first), layout.row_y(last));
+    RoundedBox::new(
+        point(left.midpoint(right), top.midpoint(bottom)),
+        right - left,
+        bottom - top + layout.lane_height,
+        8.0,
+    )
 }
 
 /// Draws an arrow for each message that led to a violation. One that a rule forbids is red.

@@ -131,7 +131,8 @@ impl Layout {
     }
 
     fn seat_in_lanes(&mut self, count: usize) {
-        self.lane_height = (0.95 * self.pitch).min(6.6 * self.font);
+        self.lane_height =
+            (self.pitch - (0.1 * self.pitch - 2.6).clamp(1.5, 5.0)).min(6.6 * self.font);
 
         // A second line in the cells is worth more than padding around them.
         let padded = (self.lane_height - 2.7 * self.font).min(self.logs_width() / 5.2);

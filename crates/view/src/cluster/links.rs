@@ -11,6 +11,7 @@ use raftworks_sim::{DelayDistribution, DistributionShape, Host, ServerId};
 
 use super::context::Context;
 use super::geometry::{ORIGIN, RoundedBox, Route};
+use super::layout::Layout;
 use super::text::{self, TextBox};
 use super::{SvgPart, classes};
 use crate::i18n::duration;
@@ -160,6 +161,16 @@ impl LinkView {
         self.emphasis != Emphasis::Walled && self.faults != [Faults::default(); 2]
     }
 
+    /// Returns the route on which the faults are drawn.
+    fn marked_route(&self, layout: &Layout) -> Route {
+        let route = layout.link(self.ends.0, self.ends.1);
+        match self.faults.map(|faults| faults.is_cut) {
+            [true, false] => blocked_route(route, layout.font),
+            [false, true] => blocked_route(route.reversed(), layout.font),
+            _ => route,
+        }
+    }
+
     /// Describes the faults, from the most serious to the least. Where the directions differ,
     /// names the worse one.
     fn fault_texts(&self) -> Vec<String> {
@@ -264,14 +275,12 @@ fn draw_dead_end(drawing: &mut Drawing, line: Route, font: f64) -> Route {
     half
 }
 
-/// Draws a link that is cut only in the direction of `route`: one arrow runs into a bar, and the
-/// opposite one passes it.
+/// Draws a link that is cut only in the direction of `route`, as an arrow that runs into a bar.
+/// Messages in the other direction pass beside the bar.
 fn draw_one_way(drawing: &mut Drawing, route: Route, ends: [RoundedBox; 2], font: f64) {
     let blocked = draw_dead_end(drawing, blocked_route(route, font).between(ends), font);
-    let open = route.between(ends).reversed();
-    drawing.path("line", &open.path(), None);
-    let tips = [blocked, open.section(0.0, 0.55), open].map(|arrow| arrow.arrowhead(0.55 * font));
-    drawing.path("tip", &tips.concat(), None);
+    let arrow = blocked.section(0.0, 1.0 - 2.5 / blocked.length());
+    drawing.path("tip", &arrow.arrowhead(0.55 * font), None);
 }
 
 /// Returns a wavy path, which makes a slow link look longer than the others.
@@ -298,27 +307,21 @@ pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPa
         .iter()
         .filter(|link| link.faults.iter().any(|faults| faults.is_cut))
     {
-        let route = layout.link(link.ends.0, link.ends.1);
-        let is_one_way = link.faults[0].is_cut != link.faults[1].is_cut;
-        let barred = if is_one_way {
-            blocked_route(route, layout.font)
-        } else {
-            route
-        };
-        taken.extend(
-            [route, barred].map(|route| RoundedBox::disc(route.at(0.5), 0.65 * layout.font)),
-        );
+        taken.push(RoundedBox::disc(
+            link.marked_route(layout).at(0.5),
+            0.6 * layout.font,
+        ));
     }
 
     let mut drawing = Drawing::default();
     let size = layout.small_font();
     for link in faulty {
-        // A bar explains itself, and a narrow picture needs its room for the messages.
-        if layout.is_narrow() && link.faults.iter().any(|faults| faults.is_cut) {
+        // Two bars explain themselves, and a narrow picture needs its room for the messages.
+        if layout.is_narrow() && link.faults.iter().all(|faults| faults.is_cut) {
             continue;
         }
         let words = link.fault_texts().swap_remove(0);
-        let route = layout.link(link.ends.0, link.ends.1);
+        let route = link.marked_route(layout);
         let plate = RoundedBox::new(
             ORIGIN,
             text::width(&words, size) + 0.8 * size,
@@ -346,7 +349,7 @@ pub(super) fn free_place(
     right: f64,
 ) -> Option<RoundedBox> {
     let half = plate.width / 2.0;
-    let places = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74].map(|position| {
+    let places = [0.5, 0.56, 0.62, 0.7, 0.42, 0.34, 0.26].map(|position| {
         let mut at = route.at(position);
         at.x = at.x.min(right - half).max(half + 2.0);
         plate.at(at)

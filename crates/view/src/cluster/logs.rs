@@ -258,6 +258,7 @@ pub(super) fn marked_columns(cx: &Context<'_>, window: LogWindow) -> SvgPart {
     let columns = Columns::new(cx, window);
     let top = cx.layout.heading_y() - 0.75 * cx.layout.small_font();
     let bottom = cx.layout.lanes_extent().1;
+    let has_text = cx.world.caption().is_some() || cx.world.scenario().is_challenge();
 
     let mut drawing = Drawing::default();
     for (column, index) in heading_indexes(cx, window).enumerate() {
@@ -269,7 +270,7 @@ pub(super) fn marked_columns(cx: &Context<'_>, window: LogWindow) -> SvgPart {
         );
         if cx.disputed_index() == Some(index) {
             band.draw(&mut drawing, "disputed");
-        } else if window.has_indexes && cx.mentions.indexes.contains(&index) {
+        } else if has_text && window.has_indexes && cx.mentions.indexes.contains(&index) {
             band.draw(&mut drawing, "named");
         }
     }

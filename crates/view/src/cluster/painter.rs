@@ -8,7 +8,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use raftworks_scenario::analysis::faults::active_faults;
-use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_scenario::{CaptionTopic, Scenario, ScenarioWorld};
 use raftworks_sim::{ServerId, Time};
 
 use super::client::{CardView, add_cards};
@@ -215,23 +215,27 @@ impl Painter {
             self.add_fixed(logs::marked_columns(cx, self.window));
         }
 
-        // Lines between the seats appear once the servers have taken them.
-        if self.reseating.is_none() {
-            for outline in annotations::caption_outlines(cx) {
-                self.add_fixed(outline);
-            }
-            let links = links::links(cx);
-            for &link in &links {
-                self.add(View::Link(link), Motion::Fixed);
-            }
-            if let Some(labels) = links::fault_labels(cx, &links) {
-                self.add_fixed(labels);
-            }
+        // Whatever lies between the seats appears once the servers have taken them.
+        if self.reseating.is_some() {
+            return;
+        }
+        for outline in annotations::caption_outlines(cx) {
+            self.add_fixed(outline);
+        }
+        let links = links::links(cx);
+        for &link in &links {
+            self.add(View::Link(link), Motion::Fixed);
         }
         if !cx.layout.seating.walls().is_empty() {
             self.add(View::Walls, Motion::Fixed);
         }
+        self.add_arrows();
+        if let Some(labels) = links::fault_labels(cx, &links) {
+            self.add_fixed(labels);
+        }
+    }
 
+    fn add_arrows(&mut self) {
         for (index, flight) in self.flights.iter().enumerate() {
             if let Some(part) = flight.arrow.clone() {
                 self.items.push(Item {
@@ -337,8 +341,11 @@ impl Painter {
     /// Returns the pose of each of the last parts, which must be [current](Painter::is_current).
     pub fn poses(&self, world: &ScenarioWorld, pacer: &Pacer) -> Vec<Pose> {
         let messages: Vec<ShownMessage<'_>> = pacer.messages().collect();
-        let is_busy =
-            pacer.labels().next().is_some() || messages.iter().any(|shown| shown.has_words);
+        let topic = world.caption().and_then(|caption| caption.about);
+        let is_busy = topic
+            .is_some_and(|topic| !matches!(topic, CaptionTopic::Messages | CaptionTopic::Links))
+            || pacer.labels().next().is_some()
+            || messages.iter().any(|shown| shown.has_words);
         let pose = |motion| {
             Some(match motion {
                 Motion::Fixed => Pose::Fixed,

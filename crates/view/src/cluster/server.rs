@@ -216,6 +216,10 @@ pub(super) fn timer(id: ServerId, at: Point, server_radius: f64, class: &str) ->
 
 /// Returns the CSS classes of a server's lane, which lights up when the server decides.
 pub(super) fn lane_class(cx: &Context<'_>, id: ServerId) -> String {
+    let has_outlines = cx
+        .world
+        .caption()
+        .is_some_and(|caption| !caption.outlines.is_empty());
     let is_chosen =
         cx.options.selection == Selection::Server(id) || cx.options.partition_side.contains(&id);
     let states = [
@@ -224,7 +228,10 @@ pub(super) fn lane_class(cx: &Context<'_>, id: ServerId) -> String {
                 .is_some_and(|shown| shown.is_prominent),
             "is-deciding",
         ),
-        (cx.mentions.servers.contains(&id), "is-named"),
+        (
+            cx.mentions.servers.contains(&id) && !has_outlines,
+            "is-named",
+        ),
         (is_chosen, "is-chosen"),
         (cx.violation_label(id).is_some(), "is-violator"),
     ];

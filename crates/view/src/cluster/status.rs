@@ -263,14 +263,19 @@ impl StatusView {
             }
         };
         if let Some(value) = &self.value {
-            let size = (1.6 * layout.font).min(0.85 * layout.cell_height);
+            let (class, ems) = if value.contains('=') {
+                ("value", 1.6)
+            } else {
+                ("note", 1.2)
+            };
+            let size = (ems * layout.font).min(0.85 * layout.cell_height);
             TextBox::new(
                 Anchor::Start,
                 point(layout.logs_left, cells_y),
                 size,
                 layout.logs_width(),
             )
-            .draw(&mut drawing, "value", value);
+            .draw(&mut drawing, class, value);
         }
         SvgPart::decorative(format!("status-{}", self.id), class, drawing)
             .highlighting(Selection::Server(self.id))
@@ -412,11 +417,12 @@ fn progress(cx: &Context<'_>, id: ServerId) -> Option<String> {
         return None;
     }
     let leader = cx.world.host(cx.world.leader()?)?.node();
-    Some(t!(
-        "drawing-progress",
-        next = leader.next_index(id)?,
-        matched = leader.follower(id)?.match_index
-    ))
+    let next = leader.next_index(id)?;
+    let matched = leader.follower(id)?.match_index;
+    if cx.layout.is_narrow() {
+        return Some(t!("drawing-progress-short", next, matched));
+    }
+    Some(t!("drawing-progress", next, matched))
 }
 
 /// Formats a small state machine as a whole, such as `x=3 y=2`. Of any other, formats the key that

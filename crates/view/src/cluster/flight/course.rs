@@ -6,7 +6,7 @@
 //! distances, and nothing has to be resolved frame by frame.
 
 use raftworks_scenario::Details;
-use raftworks_sim::{DeliveryOutcome, InFlightMessage, Tampering};
+use raftworks_sim::{Address, DeliveryOutcome, InFlightMessage, Tampering};
 
 use crate::cluster::cells::{Cell, CellState, CellStyle};
 use crate::cluster::context::Context;
@@ -16,6 +16,7 @@ use crate::cluster::links::{blocked_route, is_cut};
 use crate::cluster::message::{Contents, MessageShape};
 use crate::describe::WordsKind;
 use crate::markup::svg::Point;
+use crate::t;
 use crate::timeline::ShownMessage;
 
 /// The fractions of its free way that a message may leave out at each end.
@@ -25,9 +26,9 @@ const SAMPLES: u32 = 8;
 /// The cost of leaving out the whole way, in pixels of overlap.
 const TRIM_COST: f64 = 12.0;
 /// The cost above which words are too covered to be read.
-const MAX_COST: f64 = 45.0;
+const MAX_COST: f64 = 30.0;
 /// The most messages with words in a ring.
-const MAX_WORDED_IN_RING: usize = 5;
+const MAX_WORDED_IN_RING: usize = 3;
 
 /// The form and the way of a message.
 #[derive(Clone)]
@@ -133,7 +134,7 @@ impl Course {
         let share = if cx.world.hosts().len() <= 3 {
             0.55
         } else {
-            0.3
+            0.34
         };
         let mut shape = self.shape.clone();
         let mut way = 0.0;
@@ -263,7 +264,8 @@ impl Course {
     /// Returns the area that the message's words cover at a virtual time, if any.
     fn words_at(&self, time_us: f64) -> Option<RoundedBox> {
         let (sent, arrives) = self.times_us;
-        let is_shown = (sent..=arrives).contains(&time_us);
+        // A message that runs into a barrier stays there for a while.
+        let is_shown = sent <= time_us && (time_us <= arrives || self.is_cut);
         is_shown.then(|| self.area((time_us - sent) / (arrives - sent).max(1.0)))
     }
 
@@ -285,13 +287,16 @@ impl Course {
     }
 }
 
+fn is_injected(message: &InFlightMessage) -> bool {
+    message
+        .tampering
+        .is_some_and(|tampering| tampering != Tampering::Altered)
+}
+
 /// Returns the box and the row from which a message sets out. The attacker sends in another's name.
 fn origin(layout: &Layout, message: &InFlightMessage) -> Option<(RoundedBox, usize)> {
-    let is_injected = message
-        .tampering
-        .is_some_and(|tampering| tampering != Tampering::Altered);
     match layout.cards.iter().find(|card| card.clients.is_empty()) {
-        Some(attacker) if is_injected => Some((attacker.area, attacker.row)),
+        Some(attacker) if is_injected(message) => Some((attacker.area, attacker.row)),
         _ => layout.endpoint(message.id.from),
     }
 }
@@ -343,9 +348,13 @@ fn dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> MessageShape {
 fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
     let (layout, words) = (cx.layout, shown.words);
     if words.entries.is_empty() {
-        return [&words.text, &words.short_text]
-            .map(|text| Contents::Words(text.to_string()))
-            .into();
+        let mut texts = vec![words.text.to_string(), words.short_text.to_string()];
+        if let Address::Server(server) = shown.message.id.from
+            && is_injected(shown.message)
+        {
+            texts.insert(0, t!("drawing-posing-as", words = words.text, server));
+        }
+        return texts.into_iter().map(Contents::Words).collect();
     }
 
     let details = cx.cell_details();

@@ -5,7 +5,7 @@ mod course;
 use std::rc::Rc;
 
 use raftworks_scenario::Details;
-use raftworks_sim::{Address, DeliveryOutcome, InFlightMessage, MessageId, Tampering};
+use raftworks_sim::{DeliveryOutcome, InFlightMessage, MessageId};
 
 use self::course::Course;
 use super::context::{Context, tone_class};
@@ -158,7 +158,7 @@ impl Flight {
             && self.state.is_cut == state.is_cut
     }
 
-    /// Returns the pose of the message. `is_busy` says that the picture has words to read.
+    /// Returns the pose of the message. `is_busy` says that something else deserves attention.
     pub(super) fn pose(&self, shown: &ShownMessage<'_>, is_busy: bool) -> Pose {
         let is_background =
             is_busy && !shown.is_important && !self.state.has_words && !self.state.is_selected;
@@ -189,8 +189,10 @@ impl Flight {
         self.course.shape.draw(&mut drawing);
         if state.is_lost {
             self.course.shape.draw_cross(&mut drawing);
-        } else if let Some(note) = note(cx, message).filter(|_| self.course.shape.has_words()) {
-            self.course.shape.draw_note(&mut drawing, &note);
+        } else if state.is_held && self.course.shape.has_words() {
+            self.course
+                .shape
+                .draw_note(&mut drawing, t!("drawing-held"));
         }
 
         let states = [
@@ -227,7 +229,7 @@ impl Flight {
             .route
             .section(self.course.visible.0, self.course.visible.1);
         let mut drawing = Drawing::default();
-        if !self.state.is_lost {
+        if !self.state.is_lost && !self.state.is_cut {
             drawing.path("line", &route.path(), None);
             drawing.path(
                 "tip",
@@ -247,17 +249,6 @@ impl Flight {
             is_transient: true,
             ..SvgPart::decorative(format!("route-{}", self.key()), class, drawing)
         }
-    }
-}
-
-/// Returns what has been done to a message that its own words do not say.
-fn note(cx: &Context<'_>, message: &InFlightMessage) -> Option<String> {
-    match (message.tampering, message.id.from) {
-        (Some(Tampering::Altered), _) => Some(t!("drawing-altered").to_owned()),
-        (Some(_), Address::Server(server)) if !cx.layout.is_narrow() => {
-            Some(t!("drawing-posing-as", server))
-        }
-        _ => message.held_at.map(|_| t!("drawing-held").to_owned()),
     }
 }
 
