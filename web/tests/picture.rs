@@ -121,6 +121,50 @@ async fn the_window_of_a_long_log_follows_its_end_and_can_be_moved() {
 }
 
 #[wasm_bindgen_test]
+async fn a_drag_or_the_wheel_moves_the_logs_and_a_button_leads_back() {
+    let page = Page::scenario(&format!("{CLUSTER}at 100ms every 100ms write x=1 to 1\n")).await;
+    page.api("seekTime(3090000)").await;
+    let first_index = || {
+        page.text("[data-key=log-head] .index")
+            .parse::<u64>()
+            .unwrap()
+    };
+    let (x, y) = center(&page, "[data-key=log-3]");
+    let send = |interface: &str, name: &str, fields: &str| {
+        let event =
+            format!("new {interface}('{name}', {{ bubbles: true, clientY: {y}, {fields} }})");
+        page.eval(&format!(
+            "document.querySelector('.cluster').dispatchEvent({event})"
+        ));
+    };
+
+    // A column is about 50 px wide.
+    let at_end = first_index();
+    for (name, x) in [
+        ("pointerdown", x),
+        ("pointermove", x + 100.0),
+        ("click", x + 100.0),
+    ] {
+        send(
+            "PointerEvent",
+            name,
+            &format!("clientX: {x}, buttons: 1, detail: 1"),
+        );
+    }
+    assert_eq!(first_index(), at_end - 2);
+    send(
+        "WheelEvent",
+        "wheel",
+        &format!("clientX: {x}, deltaX: -100"),
+    );
+    assert_eq!(first_index(), at_end - 4);
+
+    page.click_on("[data-key=log-head] .words").await;
+    assert_eq!(first_index(), at_end);
+    assert_eq!(page.count(".server.chosen"), 0, "a drag selects nothing");
+}
+
+#[wasm_bindgen_test]
 async fn with_reduced_motion_the_same_words_appear_and_nothing_slides() {
     for device in [Device::LAPTOP, Device::REDUCED_MOTION] {
         let page = cluster(device).await;

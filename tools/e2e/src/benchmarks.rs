@@ -163,14 +163,10 @@ fn bench_frames(browser: &Browser<'_>, scenario: &str, label: &str, target_ms: f
     // Count frames here, because `raftworks.frames()` still includes those of the previous
     // scenario.
     browser.run("return (async () => { for (let n = 0; n < 600; n++) await new Promise(requestAnimationFrame) })()")?;
-    let measured = "raftworks.pause(); const f = raftworks.frames().slice(-500).sort((a, b) => a - b); return [f[Math.floor(f.length / 2)], f[Math.floor(f.length * 0.99)], raftworks.state().messages.length, document.querySelectorAll('.crowd').length]";
+    let measured = "raftworks.pause(); const f = raftworks.frames().slice(-500).sort((a, b) => a - b); return [f[Math.floor(f.length / 2)], f[Math.floor(f.length * 0.99)], raftworks.state().messages.length]";
     let measured = browser.run(measured)?;
     let number = |n: usize| measured[n].as_f64().unwrap_or_default();
-    let drawn = match number(3) {
-        0.0 => String::new(),
-        crowds => format!(" in {crowds} directions"),
-    };
-    println!("{label}: {} messages in flight{drawn}", number(2));
+    println!("{label}: {} messages in flight", number(2));
     for (index, name) in [(0, "p50"), (1, "p99")] {
         print_result(
             &format!("script per frame, {label}, {name}"),

@@ -29,7 +29,7 @@ const type = async (selector, text) => { const field = await there(selector); fi
 const find = async words => { key('/'); await type('[data-part=find] input', words); await until(() => document.querySelector('[data-part=find] [aria-selected=true]')?.innerText.toLowerCase().includes(words)); await press('[data-part=find] [aria-selected=true]'); };
 const select = async what => {
   await until(() => document.querySelector('.cluster').clientWidth);
-  const { left, top, width, height } = (await there(`[data-key=${what}] :is(.body, .line, .person)`)).getBoundingClientRect();
+  const { left, top, width, height } = (await there(`[data-key=${what}] .mark`)).getBoundingClientRect();
   document.querySelector('.cluster').dispatchEvent(new MouseEvent('click', { bubbles: true, clientX: left + width / 2, clientY: top + height / 2 }));
   await there(`[data-key=${what}].chosen`);
 };

@@ -46,7 +46,12 @@ pub(super) struct CellStyle {
 
 impl CellStyle {
     pub(super) fn area(self, at: Point) -> RoundedBox {
-        RoundedBox::new(at, self.width, self.height, (0.16 * self.height).min(6.0))
+        RoundedBox::new(
+            at,
+            self.width,
+            self.height,
+            (0.16 * self.height.min(self.width)).min(6.0),
+        )
     }
 
     /// Returns the outline of `cell`. That of a no-op entry is rounder.

@@ -34,7 +34,7 @@ const labels = [];
 for (const element of document.querySelectorAll(
   ".cluster text, .chart.comparison text, .bar text, .run-label",
 )) {
-  if (!isShown(element) || !element.textContent || element.closest(".message, .crowd")) continue;
+  if (!isShown(element) || !element.textContent || element.closest(".message")) continue;
   const { left, top, right, bottom } = element.getBoundingClientRect();
   // The bounding box of SVG text is taller than its glyphs.
   const leading = element.localName === "text" ? (bottom - top) * 0.18 : 0;

@@ -236,12 +236,14 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         |name: &Value, with: &str| name.as_str().is_some_and(|name| name.starts_with(with));
     check(
         &format!("the label {leader} describes the leader"),
-        begins(&leader, "server 5, leader in term 2"),
+        begins(&leader, "S5 term 2, leader"),
     )?;
-    let message = name(".message")?;
+    let message = name(".message[role=button]")?;
     check(
         &format!("the label {message} describes the message"),
-        begins(&message, "AppendEntries"),
+        message
+            .as_str()
+            .is_some_and(|name| name.contains("AppendEntries")),
     )?;
     let aria_live = browser.run(
         "return document.querySelector('.headline').closest('[aria-live]')?.getAttribute('aria-live')",

@@ -1,4 +1,4 @@
-//! Tests what the cluster view and the log table show: commands, indexes, snapshots and timers.
+//! Tests the parts of the cluster view that need real fonts and a real window.
 
 use serde_json::json;
 
@@ -13,17 +13,7 @@ const WRITES: &str = "servers 3\nat 1ms timeout 1\nat 100ms write x=8 to 1\nat 2
                       at 300ms write y=3 to 1\nat 400ms write y=4 to 1\n";
 
 pub(super) const TESTS: &[BrowserTest] = &[
-    test(
-        "drawing_shows_commands_and_the_leaders_indexes",
-        RUN,
-        commands,
-    ),
-    chromium_only(test("drawing_shows_a_snapshot_as_one_block", RUN, snapshot)),
-    chromium_only(test(
-        "drawing_drains_the_ring_of_a_forced_timeout",
-        RUN,
-        forced_timeout,
-    )),
+    test("drawing_fits_its_text_in_any_font", RUN, any_font),
     chromium_only(BrowserTest {
         device: DeviceProfile {
             width: 1920,
@@ -37,70 +27,40 @@ pub(super) const TESTS: &[BrowserTest] = &[
 fn open_writes(browser: &Browser<'_>) -> TestResult {
     let script = "raftworks.open(arguments[0]); raftworks.pause(); raftworks.seekTime(600000)";
     browser.run_with(script, &json!([WRITES]))?;
-    let is_shown = "return document.querySelectorAll('.logs td.committed').length === 15";
+    let is_shown = "return document.querySelectorAll('.log .cell.t1:not(.open)').length === 15";
     browser.wait("the committed entries", is_shown).map(drop)
 }
 
-/// Returns a script that lists the text of all elements that match `selector`.
-fn texts(selector: &str) -> String {
-    format!(
-        "return [...document.querySelectorAll('{selector}')].map(element => element.textContent)"
-    )
-}
-
-fn commands(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+fn any_font(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_writes(browser)?;
-    check_eq(
-        "the commands of server 2",
-        browser.run(&texts(".logs tbody tr:nth-child(2) td small"))?,
-        json!(["no-op", "x=8", "x=2", "y=3", "y=4"]),
-    )?;
-    let fits = "const element = document.querySelector('.log-scroll'); return element.scrollWidth <= element.clientWidth";
-    check("the table fits its column", browser.run(fits)? == true)?;
-
-    browser.click("[data-tab=values]")?;
+    browser.run("raftworks.act('timeout 2'); raftworks.seekTime(605000)")?;
     browser.wait(
-        "the indexes",
-        "return !!document.querySelector('[data-part=indexes]')",
+        "a request",
+        "return !!document.querySelector('.message .words')",
     )?;
-    check_eq(
-        "the headings",
-        browser.run(&texts("[data-part=indexes] thead th"))?,
-        json!(["commitIndex", "matchIndex", "nextIndex"]),
-    )?;
-    let numbers = browser.run(&texts("[data-part=indexes] tr:nth-child(2) td"))?;
-    check_eq("the numbers of server 2", numbers, json!(["5", "5", "6"]))
-}
 
-fn snapshot(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    open_writes(browser)?;
-    browser.run("raftworks.act('snapshot 1'); raftworks.seekTime(700000)")?;
-    browser.wait(
-        "a block of five columns",
-        "return document.querySelector('.logs td.compacted')?.colSpan === 5",
-    )?;
-    let labels = browser.run(&texts(".logs td.compacted"))?;
-    check_eq("the labels", labels, json!(["snapshot to 5"]))
-}
-
-fn forced_timeout(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    open_writes(browser)?;
-    browser.run("window.drained = []; addEventListener('animationstart', event => event.animationName === 'drain' && drained.push(event.target.parentNode.dataset.key)); raftworks.act('timeout 2')")?;
-    browser.wait("a ring to drain", "return drained.length > 0")?;
-    check_eq(
-        "the drained rings",
-        browser.run("return drained")?,
-        json!(["server-2"]),
-    )
+    let overflowing = "document.querySelector('.cluster').style.fontFamily = arguments[0];
+        const room = text => text.parentNode.querySelector('.plate, .cell').getBBox().width;
+        return [...document.querySelectorAll('.cluster :is(.words, .cell-n)')]
+            .filter(text => text.getBBox().width > room(text))
+            .map(text => text.textContent)";
+    for font in ["DejaVu Sans, Verdana", "Liberation Sans, Arial"] {
+        check_eq(
+            font,
+            browser.run_with(overflowing, &json!([font]))?,
+            json!([]),
+        )?;
+    }
+    Ok(())
 }
 
 fn large_window(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_writes(browser)?;
-    let height = "return document.querySelector('.logs td.entry').getBoundingClientRect().height";
+    let height = "return document.querySelector('.log .cell').getBoundingClientRect().height";
     check(
-        "the table is larger than its usual 26 px",
-        browser.run(height)?.as_f64() > Some(32.0),
+        "a cell is larger than on a laptop",
+        browser.run(height)?.as_f64() > Some(52.0),
     )?;
-    let fits = "return document.documentElement.scrollHeight <= innerHeight && document.querySelector('.sidebar').getBoundingClientRect().right < document.querySelector('.stage').getBoundingClientRect().left";
+    let fits = "return document.documentElement.scrollHeight <= innerHeight && document.querySelector('.narration').getBoundingClientRect().right < document.querySelector('.stage').getBoundingClientRect().left";
     check("the columns fit the window", browser.run(fits)? == true)
 }

@@ -100,8 +100,8 @@ const PANELS: &str = "[data-command=panels]";
 const SERVER: &str = "[data-key=server-2] .body";
 const CRASHED: &str = "[data-key=server-3] .body";
 const LINK: &str = "[data-key=link-1-2]";
-const MESSAGE: &str = ".message .body";
-const YOU: &str = "[data-key=client-0] .person";
+const MESSAGE: &str = ".message[role=button] .mark";
+const YOU: &str = "[data-key=client-0] .plate";
 
 #[rustfmt::skip]
 const ROUTES: &[Route] = &[

@@ -121,8 +121,9 @@ impl Course {
             }
         }
 
-        // Of a heap of messages at a wall or in a ring, it is better to read one than none.
-        let is_dispensable = is_ring || (self.is_cut && !others.is_empty());
+        // Of a heap of messages at a wall or in a small space, it is better to read one than none.
+        let is_cramped = cx.layout.cell_height < TWO_LINE_HEIGHT && !shown.words.entries.is_empty();
+        let is_dispensable = is_ring || is_cramped || (self.is_cut && !others.is_empty());
         (cost <= MAX_COST || !is_dispensable).then_some(course)
     }
 

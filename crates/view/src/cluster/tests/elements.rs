@@ -226,11 +226,18 @@ fn a_card_shows_the_last_request_and_its_result() {
             "isolate 1; then write x=2 to 1 from client 0; at 450ms abandon",
             "you: x=2 uncommitted",
         ),
-        // Writes that only set the cluster up are not the user's.
-        ("write x=2", "you"),
     ] {
         assert_eq!(after(steps).text("client-0"), expected, "{steps}");
     }
+}
+
+#[test]
+fn initial_writes_are_not_attributed_to_the_user() {
+    let mut screen = Screen::new(PHONE, "servers 3; when leader write x=1 to leader", 1_000);
+    assert_eq!(screen.text("client-0"), "you");
+    screen.act("write x=2");
+    screen.seek(2_000);
+    assert_eq!(screen.text("client-0"), "you: x=2 succeeded");
 }
 
 #[test]
