@@ -25,10 +25,10 @@ const README_SVG: &str = "../../../docs/pictures/election.svg";
 const ARTICLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/article");
 
 /// CSS class, width and height of the cluster view in a 1366×768 window and in a 390×664 one.
-const SIZES: [(&str, f64, f64); 2] = [("wide", 876.2, 688.0), ("narrow", 374.0, 370.0)];
+const SIZES: [(&str, f64, f64); 2] = [("wide", 876.0, 688.0), ("narrow", 374.0, 370.0)];
 
 /// Simulated time that the placeholder covers, in microseconds. It includes one write.
-const PLACEHOLDER_US: u64 = 100_000;
+const PLACEHOLDER_US: u64 = 76_000;
 
 /// The steps that tell the first screen's story without a user.
 const README_STEPS: &str = "
