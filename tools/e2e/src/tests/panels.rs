@@ -44,7 +44,7 @@ pub(super) const TESTS: &[BrowserTest] = &[
         hover_highlight,
     ),
     test(
-        "the_sequence_diagram_can_be_zoomed_panned_and_exported",
+        "the_sequence_diagram_can_be_zoomed_and_panned",
         RUN,
         sequence,
     ),

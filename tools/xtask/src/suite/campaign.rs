@@ -297,6 +297,15 @@ fn run_extended_test(
 }
 
 fn claims(shard: Shard) -> TaskResult {
+    // The words are checked at every event, so fewer runs suffice.
+    let seeds = shard.seeds(0, 2_500);
+    run_extended_test(
+        "raftworks-view",
+        "all",
+        "claims::words::every_word",
+        ("CLAIM_SEEDS", &seeds),
+    )?;
+
     let seeds = shard.seeds(0, 100_000);
     run_extended_test(
         "raftworks-view",

@@ -124,10 +124,12 @@ pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<La
         Some(entry) if removed.len() == count => entry.index,
         _ => first,
     };
-    let names: Vec<_> = removed
+    let mut names: Vec<_> = removed
         .iter()
         .filter_map(|entry| write_name(step, entry))
         .collect();
+    // A retried write can be in the log twice, which reads better as a count.
+    names.dedup();
     let what = match count {
         0 => return None,
         1 | 2 if names.len() == count => names.join(", "),
@@ -148,8 +150,8 @@ pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<La
     Some(step.label(LabelKind::Overwrite, &text))
 }
 
-/// Returns the text of an entry's cell, if that shows a command.
+/// Returns the text of an entry's cell, if that shows a whole command.
 fn write_name(step: &Step<'_>, entry: &Entry<Command>) -> Option<String> {
     entry.command()?;
-    Some(cell_text(step.world, entry)).filter(|name| !name.is_empty())
+    Some(cell_text(step.world, entry)).filter(|name| !name.is_empty() && !name.ends_with('…'))
 }
