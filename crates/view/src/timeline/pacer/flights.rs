@@ -2,7 +2,8 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Address, Author, Event, EventKind, Fault, InFlightMessage, LossReason, MessageId,
+    Action, Address, Attack, Author, Event, EventKind, Fault, InFlightMessage, LossReason,
+    MessageId,
 };
 
 use super::clock::{Claim, Instant};
@@ -12,6 +13,8 @@ use crate::describe::{MessageWords, WordsKind};
 
 /// Screen time in which a lost message with words fades.
 const FADE_MS: f64 = 900.0;
+/// Maximum number of dots on one link. A flood has thousands, which would look no different.
+const MAX_DOTS_PER_LINK: usize = 16;
 /// Maximum number of lost dots on screen. Skipping ahead can lose thousands within one frame.
 const MAX_LOST_DOTS: usize = 32;
 /// Generated load claims time for at most this many flights per heartbeat interval. Otherwise, a
@@ -104,7 +107,34 @@ impl Flights {
         if is_important && self.has_room_for(&flight, now.virtual_us - latency_us) {
             flight.give_words(now);
         }
-        self.flying.push(flight);
+        if flight.has_words || self.make_room_for_dot(message.id, now) {
+            self.flying.push(flight);
+        }
+    }
+
+    /// Returns whether the link of `id` can take another dot. A full link gives up one that only
+    /// waits for its receiver.
+    fn make_room_for_dot(&mut self, id: MessageId, now: Instant) -> bool {
+        let mut dots = 0;
+        let mut waiting = None;
+        for (index, other) in self.flying.iter().enumerate() {
+            let MessageId { from, to, .. } = other.message.id;
+            if to == id.to && from == id.from && !other.has_words {
+                dots += 1;
+                if other.progress(now) >= 1.0 {
+                    waiting = Some(index);
+                }
+            }
+        }
+        if dots < MAX_DOTS_PER_LINK {
+            return true;
+        }
+
+        let Some(index) = waiting else {
+            return false;
+        };
+        self.flying.remove(index);
+        true
     }
 
     /// Returns whether the words of `new` fit among those sent after `recent_us` (rule 9).
@@ -127,7 +157,11 @@ impl Flights {
         let event = world.event();
         if let Some((action, author)) = performed_action(event) {
             self.single_out(action, author, now);
-            return self.refresh(world, now);
+            // These only send messages, and may come by the thousand.
+            if !action.is_request() && !matches!(action, Action::Attack(Attack::Forge { .. })) {
+                self.refresh(world, now);
+            }
+            return;
         }
 
         let Some(index) = self.flying.iter().position(|flight| flight.ends_in(event)) else {

@@ -23,10 +23,10 @@
 //!    most 1.5 s. This overrides rule 4, but not rules 1 to 3.
 //! 6. **Repetition** becomes routine. Things of one kind that start within *L* are a *wave*, and
 //!    only three waves are news. Further elections are grey, and counted.
-//! 7. **A fresh start** resets those counts. It is an action, a caption or a new leader, but not a
-//!    script's fourth identical action or a fourth leader in a row.
+//! 7. **A fresh start** resets those counts. It is an action, a caption, or the first new leader after
+//!    either. A script's fourth identical action is not one.
 //! 8. **A heartbeat** is important if it announces a leader, and once after a fresh start if nothing
-//!    else has happened.
+//!    else has happened. Entries that are resent to an unreachable server count as heartbeats.
 //! 9. **In a crowd**, only eight recent messages have words, and per kind only those of one server's
 //!    conversation.
 //!
@@ -221,7 +221,8 @@ impl Pacer {
         self.revision
     }
 
-    /// Returns the messages that are in flight or were just lost, in a stable order.
+    /// Returns the messages that are in flight or were just lost, in a stable order. A flooded link
+    /// shows only some of its messages.
     pub fn messages(&self) -> impl Iterator<Item = ShownMessage<'_>> {
         self.scene.flights.shown(self.clock.now())
     }

@@ -1,7 +1,7 @@
 //! Turns events into the messages and labels on screen, and decides which of them are news.
 
 use raftworks_scenario::{Run, ScenarioWorld};
-use raftworks_sim::{Action, Author, Host};
+use raftworks_sim::{Action, Author, DeliveryOutcome, EventKind, Host, InFlightMessage};
 
 use super::clock::{Claim, Instant};
 use super::flights::Flights;
@@ -117,8 +117,8 @@ impl Scene {
             if wave.size == 1 && kind != LabelKind::Vote {
                 self.start_beat(now);
             }
-            // Wins stay counted, so that an endless change of leaders becomes routine (rule 7).
-            if kind == LabelKind::Win {
+            // Only the first leader is a fresh start, or an election loop would stay news (rule 7).
+            if kind == LabelKind::Win && wave.number == 1 {
                 self.waves.keep_only(Topic::Label(kind));
             }
         }
@@ -132,7 +132,11 @@ impl Scene {
         let messages = world.in_flight_messages();
         for message in messages.filter(|message| message.sent_in >= first_event) {
             let words = self.narrator.message_words(world, message);
-            let is_important = self.count_message(words.kind, was_quiet, now);
+            let mut kind = words.kind;
+            if kind == WordsKind::Entries && is_futile_retry(world, message) {
+                kind = WordsKind::Heartbeat;
+            }
+            let is_important = self.count_message(kind, was_quiet, now);
             self.flights
                 .launch(message, words, is_important, now, self.latency_us);
             has_important |= is_important;
@@ -261,6 +265,15 @@ fn backdate(world: &ScenarioWorld, now: Instant, pace: Claim) -> Instant {
         virtual_us,
         screen_ms: now.screen_ms - pace.screen_ms(now.virtual_us - virtual_us),
     }
+}
+
+/// Returns whether a timer has just sent `message` to a server that it will not reach (rule 8).
+fn is_futile_retry(world: &ScenarioWorld, message: &InFlightMessage) -> bool {
+    if !matches!(world.event().kind, EventKind::DeadlinePassed { .. }) {
+        return false;
+    }
+    let receiver = message.id.servers().and_then(|(_, to)| world.host(to));
+    message.outcome == DeliveryOutcome::Cut || !receiver.is_some_and(Host::is_running)
 }
 
 /// Returns whether `action` needs a beat even without a label, as a partition does.
