@@ -3,18 +3,16 @@
 //! Each rule has a handwritten scenario that fails without it, which plays in the tab's own run.
 
 use std::rc::Rc;
-use std::sync::Arc;
 
-use raftworks_scenario::{Directive, Run, Scenario};
-use raftworks_sim::{Action, Rule, Setting, Time};
+use raftworks_scenario::Run;
+use raftworks_sim::Rule;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::sandbox::DEFAULT_SERVERS;
 use raftworks_view::app::state::{Tab, UiChange};
 use raftworks_view::controls::rule_switches::rules;
-use raftworks_view::explain::counterexample::{Counterexample, failure_event, find_counterexample};
+use raftworks_view::explain::counterexample::Counterexample;
+use raftworks_view::explain::rule_story::RuleStory;
 use raftworks_view::markup::emphasis;
-use raftworks_view::scenarios::rule_examples::example;
-use raftworks_view::timeline::Stop;
 use raftworks_view::{describe, t};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -187,51 +185,29 @@ fn exit_buttons(ui: &UiContext) -> Html {
 
 /// Plays the same scenario with `rule` enabled, and returns whether it is free of failures.
 fn rerun_with_rule(player: &Player, rule: Rule) -> bool {
-    let mut scenario = player.with(|run, _| Scenario::clone(run.scenario()));
-    let off = Directive::Act(Action::Switch(Setting::Rule(rule, false)));
-    scenario.cluster.set(Setting::Rule(rule, true));
-    scenario.steps.retain(|step| step.directive != off);
-    let stop = Stop::Time(scenario.until);
-    let holds = failure_event(&run_to_end(&scenario)).is_none();
-    player.open_in_current_tab(scenario);
-    player.update(|playback| playback.play_to(stop));
+    let story = player.with(|run, _| RuleStory::repaired(run.scenario(), rule));
+    let holds = !story.fails;
+    play(player, story);
     holds
 }
 
-fn run_to_end(scenario: &Scenario) -> Run {
-    let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_event_index();
-    run.seek_time(scenario.until);
-    run
-}
-
-/// Plays the counterexample for `rule` up to its violation.
+/// Plays the counterexample for `rule` up to its failure.
 ///
-/// If the user prefers reduced motion, seeks straight to the violation.
+/// If the user prefers reduced motion, skips straight to the failure.
 pub(crate) fn disable_rule(player: &Player, rule: Rule) {
-    let Ok(mut scenario) = Scenario::parse(example(rule)) else {
+    let Some(story) = RuleStory::broken(rule) else {
         return;
     };
-    let run = run_to_end(&scenario);
-    let counterexample = find_counterexample(&run);
-    let last = counterexample
-        .as_ref()
-        .and_then(|counterexample| counterexample.steps.last());
-    let (event, time_us) = last.map_or((0, scenario.until.0), |step| (step.event, step.time_us));
-    if last.is_some() && !run.world().violations().is_empty() {
-        // End soon after the violation. The rest would only take up space on the timeline.
-        scenario.until = Time(time_us / 1_000 * 6 / 5 * 1_000 + 1_000);
-        scenario.expectations.clear();
-    }
-    player.open_in_current_tab(scenario);
+    play(player, story);
     if platform::prefers_reduced_motion() {
-        player.pause_after_event(event);
-    } else {
-        let stop = Stop::Event {
-            moment: event + 1,
-            time: Time(time_us),
-        };
-        player.update(|playback| playback.play_to(stop));
+        player.update(Playback::skip);
     }
+}
+
+fn play(player: &Player, story: RuleStory) {
+    player.open_in_current_tab(story.scenario);
+    player.seek_time(story.start.0);
+    player.update(|playback| playback.play_to(story.stop));
 }
 
 /// Renders a row that disables `rule`.

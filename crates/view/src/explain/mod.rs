@@ -9,6 +9,7 @@
 //! - `safety`: the limits of the safety checks.
 //! - `why`: the recorded causes of a selected event.
 //! - `counterexample`: the few events that led to a violation or a stall.
+//! - `rule_story`: the part of a disabled rule's example that Break it plays.
 //! - `health_check`: the note beside an action, such as that it leaves no majority.
 //! - `action_report`: the downtime since the last action.
 //! - `run_history`: the faults, leaders and elections of a whole run.
@@ -20,6 +21,7 @@ pub mod health_check;
 pub mod narration;
 pub mod news;
 pub mod request_result;
+pub mod rule_story;
 pub mod run_history;
 pub mod safety;
 pub mod selection;

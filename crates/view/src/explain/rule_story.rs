@@ -1,0 +1,104 @@
+//! The runs that the Break it tab plays: a rule's example, first without the rule and then with it.
+
+use std::sync::Arc;
+
+use raftworks_scenario::{Directive, Run, Scenario};
+use raftworks_sim::{Action, EventKind, Rule, Setting, Time};
+
+use super::counterexample::failure_event;
+use crate::scenarios::rule_examples::example;
+use crate::timeline::{Pacer, Plan, Progress, Stop};
+
+/// Maximum screen time of a story at 1×.
+const MAX_STORY_MS: f64 = 30_000.0;
+/// Maximum number of starts to try. A link can bring any scenario into the tab.
+const MAX_STARTS: usize = 20;
+/// Maximum virtual time that a story's timeline shows after its violation.
+const MAX_AFTERMATH_US: u64 = 50_000;
+
+/// A scenario, and the part of it to play.
+#[derive(Clone, Debug)]
+pub struct RuleStory {
+    /// The scenario.
+    pub scenario: Scenario,
+    /// The time at which playback starts. A long story skips some of its preparation, to which the
+    /// user can still rewind.
+    pub start: Time,
+    /// The failure, or else the end of the scenario.
+    pub stop: Stop,
+    /// Whether the run violates a property or stalls.
+    pub fails: bool,
+}
+
+impl RuleStory {
+    /// Returns the story of what goes wrong without `rule`.
+    pub fn broken(rule: Rule) -> Option<RuleStory> {
+        Scenario::parse(example(rule)).ok().map(RuleStory::new)
+    }
+
+    /// Returns the story of `scenario` with `rule` enabled throughout.
+    pub fn repaired(scenario: &Scenario, rule: Rule) -> RuleStory {
+        let mut scenario = scenario.clone();
+        let disable = Directive::Act(Action::Switch(Setting::Rule(rule, false)));
+        scenario.cluster.set(Setting::Rule(rule, true));
+        scenario.steps.retain(|step| step.directive != disable);
+        RuleStory::new(scenario)
+    }
+
+    fn new(mut scenario: Scenario) -> RuleStory {
+        let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_event_index();
+        run.seek_time(scenario.until);
+        let failure = failure_event(&run);
+
+        let mut stop = Stop::Time(scenario.until);
+        if let Some(event) = failure {
+            let moment = event + 1;
+            run.seek(moment);
+            let time = run.world().now();
+            stop = Stop::Event { moment, time };
+
+            // End soon after a violation. The rest would only take up space on the timeline.
+            if !run.world().violations().is_empty() {
+                let end_us = time.0 + (time.0 / 5).min(MAX_AFTERMATH_US);
+                scenario.until = Time((end_us + 1).next_multiple_of(1_000));
+                scenario.expectations.clear();
+            }
+        }
+        RuleStory {
+            start: find_start(&mut run, stop),
+            scenario,
+            stop,
+            fails: failure.is_some(),
+        }
+    }
+}
+
+/// Returns the earliest start from which `run` reaches `stop` in time: the beginning, or else the
+/// microsecond before a scripted action.
+fn find_start(run: &mut Run, stop: Stop) -> Time {
+    let mut starts = vec![Time(0)];
+    run.seek(0);
+    while let Some(event) = run.next_event_by(stop.time()) {
+        if matches!(event.kind, EventKind::Acted { .. }) {
+            starts.push(Time(event.time.0.saturating_sub(1)));
+        }
+    }
+    starts.dedup();
+
+    let mut starts = starts.into_iter().take(MAX_STARTS);
+    starts
+        .find(|&start| plays_in_time(run, start, stop))
+        .unwrap_or(Time(0))
+}
+
+fn plays_in_time(run: &mut Run, start: Time, stop: Stop) -> bool {
+    run.seek_time(start);
+    let mut pacer = Pacer::at(run, start);
+    let mut left_ms = MAX_STORY_MS;
+    loop {
+        let progress = pacer.advance(run, &mut left_ms, Plan::to(stop));
+        if !progress.can_continue() {
+            return progress == Progress::Stopped;
+        }
+    }
+}
