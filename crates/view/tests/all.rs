@@ -7,6 +7,7 @@ mod documents;
 mod first_picture;
 mod links;
 mod news;
+mod pacing;
 mod partition;
 mod recordings;
 mod situations;

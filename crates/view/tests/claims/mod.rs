@@ -24,7 +24,7 @@ mod history;
 mod news;
 mod reports;
 mod requests;
-mod runs;
+pub(crate) mod runs;
 mod status;
 mod violations;
 mod why;

@@ -1,0 +1,7 @@
+//! Tests the pacer as a viewer with a stopwatch would: from what is on screen, and for how long.
+
+mod bounds;
+mod film;
+mod playback;
+mod rules;
+mod stories;

@@ -1,0 +1,132 @@
+//! Limits the length of what the playground plays. Run with `--nocapture` to see the durations.
+
+use raftworks_builtin_scenarios::{CHAPTERS, CRDT, EXAMPLES};
+use raftworks_scenario::Scenario;
+use raftworks_sim::{Rule, Time};
+use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
+use raftworks_view::describe::LabelKind;
+use raftworks_view::explain::counterexample::find_counterexample;
+use raftworks_view::explain::rule_story::RuleStory;
+use raftworks_view::scenarios::introduction;
+use raftworks_view::timeline::steps::Steps;
+use raftworks_view::timeline::{Clip, Plan, Speed, Stop};
+
+use super::film::{Film, ms, new_run};
+
+/// Prints named durations, and fails with those that exceed `max_s`.
+#[track_caller]
+fn assert_within(max_s: f64, durations_ms: &[(impl AsRef<str>, f64)]) {
+    let mut too_long = Vec::new();
+    for (name, duration_ms) in durations_ms {
+        let line = format!("{:.1} s: {}", duration_ms / 1e3, name.as_ref());
+        println!("{line}");
+        if duration_ms / 1e3 > max_s {
+            too_long.push(line);
+        }
+    }
+    assert!(too_long.is_empty(), "longer than {max_s} s: {too_long:?}");
+}
+
+/// Returns the time of the step that breaks the rule.
+fn decisive_time(scenario: &Scenario) -> Time {
+    let mut run = new_run(scenario.clone());
+    run.seek_time(scenario.until);
+    let steps = find_counterexample(&run).unwrap().steps;
+    Time(
+        steps
+            .iter()
+            .find(|step| step.objection.is_some())
+            .unwrap()
+            .time_us,
+    )
+}
+
+#[test]
+fn no_break_it_story_takes_more_than_30_seconds() {
+    let mut durations_ms = Vec::new();
+    for rule in Rule::all() {
+        let broken = RuleStory::broken(rule).unwrap();
+        let repaired = RuleStory::repaired(&broken.scenario, rule);
+        assert!(broken.fails && !repaired.fails, "{}", rule.name());
+
+        let decisive = decisive_time(&broken.scenario);
+        for (story, state) in [(broken, "off"), (repaired, "on")] {
+            let name = format!("rule {} {state}, from {:?}", rule.name(), story.start);
+            assert!(story.start <= decisive, "{name} skips the decisive step");
+
+            let mut run = new_run(story.scenario);
+            run.seek_time(story.start);
+            let mut film = Film::new(run, story.start);
+            film.pacer.skip_reading();
+            durations_ms.push((name, film.play_to(story.stop)));
+        }
+    }
+    assert_within(30.0, &durations_ms);
+}
+
+#[test]
+fn the_first_recommended_story_ends_after_a_few_split_votes() {
+    let story = RuleStory::broken(Rule::find("random-timeouts").unwrap()).unwrap();
+    let mut film = Film::new(new_run(story.scenario), story.start);
+    film.play_to(story.stop);
+    assert_eq!(film.pacer.failed_elections(), 3);
+}
+
+#[test]
+fn the_first_screen_has_a_new_leader_within_six_seconds() {
+    for offset_us in (0..50_000).step_by(10_000) {
+        let mut film = Film::new(introduction::run(), introduction::READY.after_us(offset_us));
+        for action in introduction::first_crash() {
+            film.perform(action);
+        }
+        assert_within(6.0, &[("crash to leader", film.watch_for(LabelKind::Win))]);
+    }
+}
+
+#[test]
+fn a_write_in_explore_succeeds_within_six_seconds() {
+    let mut film = Film::new(new_cluster(DEFAULT_SERVERS).run, ms(600));
+    film.act("write x=4");
+    assert_within(6.0, &[("write", film.watch_for(LabelKind::ClientResult))]);
+}
+
+/// Returns the time that each press of Next plays for.
+fn steps_ms(name: &str, text: &str) -> Vec<(String, f64)> {
+    let mut film = Film::of(text, ms(0));
+    let steps = Steps::find(&film.run, Clip::default(), 0);
+    let mut durations_ms = Vec::new();
+    while let Some(hold) = steps.next(film.run.moment()) {
+        let (moment, time) = (hold.moment, Time(hold.time_us));
+        film.pacer.skip_reading();
+        let name = format!("{name}, step {}", steps.position(moment));
+        durations_ms.push((name, film.play_to(Stop::Event { moment, time })));
+    }
+    // A scenario opens at its first caption.
+    durations_ms.into_iter().skip(1).collect()
+}
+
+#[test]
+fn steps_of_chapters_and_examples_are_short() {
+    for (folder, max_s) in [(CHAPTERS, 15.0), (EXAMPLES, 35.0)] {
+        // The subject of this example is a long repetition.
+        let names = folder.names().filter(|name| *name != "election-loop");
+        let steps = names.flat_map(|name| steps_ms(name, folder.get(name).unwrap()));
+        assert_within(max_s, &steps.collect::<Vec<_>>());
+    }
+}
+
+#[test]
+fn an_application_plays_for_14_seconds() {
+    for name in CRDT.names() {
+        let scenario = Scenario::parse(CRDT.get(name).unwrap()).unwrap();
+        let plan = Plan {
+            speed: Speed::for_scenario(&scenario),
+            ..Plan::to(Stop::Time(scenario.until))
+        };
+        let duration_ms = Film::new(new_run(scenario), ms(0)).play(plan, |_| false);
+        assert!(
+            (duration_ms - 14_000.0).abs() < 1.0,
+            "{name}: {duration_ms}"
+        );
+    }
+}
