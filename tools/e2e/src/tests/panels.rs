@@ -386,6 +386,7 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // Another rule, chosen by clicking its text, replaces the first.
     browser.click("[data-command=another-rule]")?;
     browser.click("[data-rule=commit-own-term] span")?;
+    browser.click("[data-command=skip]")?;
     expect_part("broken")?;
     let is_replaced = "const link = raftworks.link(); return link.includes('commit-own-term') && !link.includes('one-vote')";
     browser.wait("only the second rule to be disabled", is_replaced)?;
