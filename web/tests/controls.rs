@@ -69,6 +69,13 @@ async fn a_picker_shows_the_state_of_the_world_on_a_phone() {
     page.act("disk 4 lying").await;
     assert_eq!(chosen(&page, "disk"), "");
     assert!(page.shows("Custom: full, lying"));
+
+    // The next selection starts at its headline.
+    page.click_on("[data-peer='2']").await;
+    assert_eq!(
+        page.eval("document.querySelector('.open-panel').scrollTop"),
+        0
+    );
 }
 
 #[wasm_bindgen_test]
@@ -95,7 +102,7 @@ async fn a_message_shows_its_fields_and_can_be_delayed_or_dropped() {
     let page = Page::scenario("servers 2\nlatency 10ms\ndisk 1ms\nat 1ms campaign 1").await;
     page.api("seekTime(7000)").await;
     page.api("play()").await;
-    page.click_on(".cluster .message").await;
+    page.click_on(".message[role=button] .mark").await;
     assert_eq!(page.state()["playing"], false);
     assert_eq!(page.text(HEADLINE), "RequestVote");
     assert!(page.shows("lastLogIndex") && page.shows("due at 0.012 s"));
@@ -124,7 +131,7 @@ async fn a_request_goes_to_the_chosen_server_and_can_be_abandoned() {
     }
     assert_eq!(page.state()["clients"][0]["completed"], 2);
 
-    page.click_on("[data-key=client-0]").await;
+    page.click_on("[data-key=client-0] .plate").await;
     page.press("w").await;
     page.click("Resend request").await;
     assert_eq!(page.text(HEADLINE), "Your client is waiting.");

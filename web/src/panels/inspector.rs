@@ -9,10 +9,12 @@ use raftworks_view::explain::selection::selection_caption;
 use raftworks_view::panels::inspector::{InspectorField, fields};
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::controls::{ButtonView, button_row, line_hint, picker};
 use crate::components::{UiContext, use_view_model};
+use crate::platform;
 use crate::player::UpdateRate;
 
 #[derive(PartialEq)]
@@ -56,13 +58,19 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
             InspectorView::new(run.world(), Time(playhead.time_us), *selection)
         },
     );
+    let section = use_node_ref();
+    use_effect_with((ui.state.selection, section.clone()), |(_, section)| {
+        if let Some(section) = section.cast::<Element>() {
+            show_from_top(&section);
+        }
+    });
     let kind = match ui.state.selection {
         Selection::Server(_) => "of-server",
         Selection::Link(..) | Selection::Message(_) | Selection::Client(_) => "of-traffic",
         Selection::Cluster | Selection::Nothing => "of-cluster",
     };
     html! {
-        <section class={classes!("inspector", kind)} data-part="inspector" aria-label={t!("inspector-title")}>
+        <section ref={section} class={classes!("inspector", kind)} data-part="inspector" aria-label={t!("inspector-title")}>
             <div class="inspector-text">
                 <h2>{ &view.headline }</h2>
                 <p>{ &view.details }</p>
@@ -83,6 +91,17 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
             </div>
             { view.example_line.as_ref().map(|line| line_hint(ui, line)) }
         </section>
+    }
+}
+
+/// Scrolls back to the headline for a new selection. The button that made it may be gone, and with
+/// it the focus.
+fn show_from_top(section: &Element) {
+    if let Ok(Some(panel)) = section.closest(".open-panel") {
+        panel.set_scroll_top(0);
+        if !platform::has_focus_elsewhere(&panel) {
+            platform::focus(&panel);
+        }
     }
 }
 

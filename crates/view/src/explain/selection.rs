@@ -292,7 +292,8 @@ mod tests {
             (
                 stuck,
                 2,
-                "S2 has a stuck disk. | Entry 2 is in its log, but not on its disk.",
+                "S2 has a stuck disk. | Entry 2 is in its log, but not on its disk. S2 follows S1. \
+                 Two of three voters are available to S1.",
             ),
             (
                 &format!("{stuck};then write x=2"),
