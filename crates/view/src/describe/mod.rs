@@ -37,8 +37,7 @@ pub use events::{
 };
 pub use names::{
     NO_VALUE, axis_time, client_lane, command, configuration, delivery_name, lane, message,
-    message_name, outcome, payload, read_mode, read_of, response_name, role_letter, role_name,
-    value_or_nothing,
+    message_name, outcome, payload, read_mode, read_of, response_name, role_name, value_or_nothing,
 };
 pub use phrases::{capitalize, number_word, servers_or_count};
 pub use planned_actions::{

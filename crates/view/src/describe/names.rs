@@ -20,16 +20,6 @@ pub fn role_name(role: Role) -> &'static str {
     }
 }
 
-/// Returns the one-letter abbreviation of a role, shown in addition to the role's shape.
-pub fn role_letter(role: Role) -> &'static str {
-    match role {
-        Role::Follower => t!("label-letter-follower"),
-        Role::Candidate => t!("label-letter-candidate"),
-        Role::PreCandidate => t!("label-letter-pre-candidate"),
-        Role::Leader => t!("label-letter-leader"),
-    }
-}
-
 /// Returns the name of a message kind. Raft requests keep their names from the paper.
 pub fn message_name(kind: MessageKind) -> &'static str {
     match kind {
