@@ -91,11 +91,22 @@ impl Subscribers {
 
 impl Drop for Subscription {
     fn drop(&mut self) {
-        if let Some(player) = self.player.upgrade() {
-            let subscribers = &mut *player.subscribers.borrow_mut();
-            subscribers.listeners.retain(|other| other.id != self.id);
-            subscribers.sinks.retain(|(id, _)| *id != self.id);
-        }
+        let Some(player) = self.player.upgrade() else {
+            return;
+        };
+        let mut subscribers = player.subscribers.borrow_mut();
+        let listener = subscribers
+            .listeners
+            .extract_if(.., |other| other.id == self.id)
+            .next();
+        let sink = subscribers
+            .sinks
+            .extract_if(.., |(id, _)| *id == self.id)
+            .next();
+
+        // A callback may own another subscription, so the borrow has to end first.
+        drop(subscribers);
+        drop((listener, sink));
     }
 }
 
@@ -157,5 +168,21 @@ impl Player {
             id: subscribers.last_id,
             player: Rc::downgrade(&self.0),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_listener_may_own_a_subscription() {
+        let player = Player::new();
+        let inner = player.on_change(UpdateRate::EveryFrame, Callback::noop());
+        let owner = Callback::from(move |()| {
+            let _owned = &inner;
+        });
+        drop(player.on_change(UpdateRate::EveryFrame, owner));
+        assert!(player.0.subscribers.borrow().listeners.is_empty());
     }
 }

@@ -99,12 +99,6 @@ impl Clock {
         self.stretch.is_some()
     }
 
-    /// Returns whether only the screen clock is running.
-    pub(super) fn is_holding(&self) -> bool {
-        self.stretch
-            .is_some_and(|stretch| stretch.end.virtual_us <= stretch.start.virtual_us)
-    }
-
     /// Starts a stretch that ends with `claim` or at `latest_ms`, whichever comes first.
     pub(super) fn start_stretch(&mut self, claim: Claim, latest_ms: f64) {
         let start = self.now;

@@ -237,11 +237,6 @@ impl Pacer {
         self.is_skipping
     }
 
-    /// Returns whether the clock holds while the caption is still being read.
-    pub fn is_waiting_for_reading(&self) -> bool {
-        self.clock.is_holding() && self.is_reading()
-    }
-
     /// Returns whether `term` is one of so many without a winner that it gets no colour.
     pub fn is_grey(&self, term: Term) -> bool {
         self.elections.is_grey(term)
