@@ -203,18 +203,17 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "controls",
         RUN,
-        "key('2'); await there('[data-key=server-2].chosen'); key('Enter'); await there('[data-group=disk]'); for (const d of document.querySelectorAll('.inspector details')) d.open = true",
+        "key('2'); await press('[data-control=disk] [data-choice=stuck]')",
     ),
-    view("links", RUN, "key('n'); await there('[data-control=loss]')"),
     view(
         "members",
         RUN,
         "await find('change membership'); await there('[data-part=members]')",
     ),
     view(
-        "options",
+        "settings",
         RUN,
-        "key('o'); await there('[data-setting=pre-vote]')",
+        "key('o'); await there('[data-control=pre-vote]')",
     ),
     view(
         "properties",
@@ -265,7 +264,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "health-note",
         RUN,
-        "open('servers 5\\nat 1s crash 4\\nat 1s crash 5\\n', 2000000); await select('server-2'); await there('.health-note')",
+        "open('servers 5\\nat 1s crash 4\\nat 1s crash 5\\n', 2000000); await select('server-2'); await there('.health-note:not(:empty)')",
     ),
     view(
         "find",
@@ -339,9 +338,9 @@ pub(crate) const VIEWS: &[PageView] = &[
         "open('servers 9\\nat 10ms timeout 6\\n', 800000); await there('[data-key=server-9]')",
     ),
     view(
-        "nine-rows",
+        "many-servers",
         EXPLORE,
-        "open('layout rows\\nservers 9\\nat 10ms timeout 6\\n', 800000); await there('[data-key=server-9]')",
+        "open('servers 25\\nat 10ms timeout 6\\n', 800000); await there('[data-key=server-25]')",
     ),
     view(
         "break-it",

@@ -65,8 +65,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
         let (player, select) = (player.clone(), props.select.clone());
         use_callback((), move |to: (u64, Selection), ()| {
             player.pause_after_event(to.0);
-            // On a phone, the selection's sheet would cover the list.
-            if to.1 != Selection::Nothing && !crate::platform::is_narrow() {
+            if to.1 != Selection::Nothing {
                 select.emit(to.1);
             }
         })

@@ -398,10 +398,7 @@ impl OperationsPanel {
                 if let Some(moment) = player.with(|run, _| seek_target(run, number, time)) {
                     player.seek(moment);
                 }
-                // On a phone, the selection's sheet would cover the bars.
-                if !crate::platform::is_narrow() {
-                    ctx.props().select.emit(Selection::Client(client));
-                }
+                ctx.props().select.emit(Selection::Client(client));
             }
             None => player.seek_time(time),
         }

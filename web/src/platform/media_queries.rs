@@ -16,13 +16,3 @@ pub fn prefers_reduced_motion() -> bool {
 pub fn has_coarse_pointer() -> bool {
     media("(pointer: coarse)").is_some_and(|query| query.matches())
 }
-
-/// Returns whether the viewport is phone-sized, so that panels are shown as bottom sheets.
-pub fn is_narrow() -> bool {
-    media("(max-width: 560px)").is_some_and(|query| query.matches())
-}
-
-/// Returns whether the single-column layout is active, which shows the selection in a bottom sheet.
-pub fn is_one_column() -> bool {
-    media("(max-width: 1000px)").is_some_and(|query| query.matches())
-}

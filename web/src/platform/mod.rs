@@ -30,7 +30,7 @@ pub use gloo_events::EventListener as Listener;
 pub use gloo_timers::callback::Timeout;
 pub use gloo_timers::future::TimeoutFuture;
 use js_sys::Reflect;
-pub use media_queries::{has_coarse_pointer, is_narrow, is_one_column, prefers_reduced_motion};
+pub use media_queries::{has_coarse_pointer, prefers_reduced_motion};
 pub use observers::{SizeWatcher, VisibilityWatcher};
 pub use storage::{
     BRANCHES_KEY, CHAPTER_KEY, EXPLORE_KEY, REDO_KEY, load, load_for_session, remove, store,

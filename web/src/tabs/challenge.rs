@@ -39,7 +39,7 @@ fn Challenge(ui: &UiContext) -> Html {
     let (shows_hint, is_copied) = (use_state_eq(|| false), use_state_eq(|| false));
     // On a phone, the hint can be below the visible part of the text.
     use_effect_with(*shows_hint, |_| {
-        platform::scroll_into_view("[data-part=hint]")
+        platform::scroll_into_view("[data-part=hint]");
     });
     let (Some(view), notice) = &*state else {
         return Html::default();

@@ -1,9 +1,8 @@
-//! Decides what to highlight when the user hovers over a server, a message or a log entry.
+//! Decides what to highlight when the user hovers over a server or a message.
 //!
 //! Each hoverable element is described by a [`HoverTarget`]: the servers and clients that it
 //! involves, and a range of log indexes. Hovering over one element highlights the related ones in
-//! all views. A server highlights its messages, a message highlights its endpoints and entries, and
-//! an entry highlights its server and the messages that carry it.
+//! all views. A server highlights its messages, and a message highlights its endpoints.
 
 use std::fmt;
 use std::str::FromStr;
@@ -72,17 +71,8 @@ impl HoverTarget {
         self
     }
 
-    /// Creates a target for a log index on all servers.
-    pub fn index(index: u64) -> HoverTarget {
-        HoverTarget {
-            lanes: 0,
-            entries: Some((index, index)),
-        }
-    }
-
     /// Returns this target with the entries `first..=last`, or with none if that range is empty.
-    #[must_use]
-    pub fn with_entries(self, first: u64, last: u64) -> HoverTarget {
+    fn with_entries(self, first: u64, last: u64) -> HoverTarget {
         HoverTarget {
             entries: (first <= last).then_some((first, last)),
             ..self
@@ -143,23 +133,18 @@ impl HoverTarget {
 
     /// Returns whether hovering over `self` highlights `other`.
     ///
-    /// In general, an element highlights the elements that contain it and those that it contains.
-    /// As an exception, a server does not highlight every entry in its log.
+    /// An element highlights the elements that contain it and those that it contains.
     pub fn highlights(self, other: HoverTarget) -> bool {
-        let is_single_lane = |target: HoverTarget| target.lanes.is_power_of_two();
-        let lanes = if self.lanes == 0 || other.lanes == 0 {
-            self.entries.is_some() && other.entries.is_some()
-        } else {
-            let both = self.lanes & other.lanes;
-            both == self.lanes || both == other.lanes
-        };
-        lanes
-            && match (self.entries, other.entries) {
-                (Some(ours), Some(theirs)) => ours.0 <= theirs.1 && theirs.0 <= ours.1,
-                (None, None) => true,
-                (None, Some(_)) => is_single_lane(self) && !is_single_lane(other),
-                (Some(_), None) => is_single_lane(other),
-            }
+        let both = self.lanes & other.lanes;
+        if both == 0 || (both != self.lanes && both != other.lanes) {
+            return false;
+        }
+        // The entries tell the messages on one link apart.
+        match (self.entries, other.entries) {
+            (Some(ours), Some(theirs)) => ours.0 <= theirs.1 && theirs.0 <= ours.1,
+            (None, None) => true,
+            _ => both.is_power_of_two(),
+        }
     }
 }
 
@@ -209,65 +194,21 @@ mod tests {
         let message = HoverTarget::between(0, 2);
         let others = [server, message, message.with_entries(6, 8)];
         assert_eq!(highlighted(server, &others), [true; 3]);
-        let unrelated = [
-            HoverTarget::server(0),
-            HoverTarget::between(0, 1),
-            HoverTarget::index(6),
-            server.with_entries(6, 6),
-        ];
-        assert_eq!(highlighted(server, &unrelated), [false; 4]);
+        let unrelated = [HoverTarget::server(0), HoverTarget::between(0, 1)];
+        assert_eq!(highlighted(server, &unrelated), [false; 2]);
     }
 
     #[test]
-    fn message_highlights_its_endpoints_and_entries() {
+    fn message_highlights_its_endpoints() {
         let message = HoverTarget::between(0, 2).with_entries(6, 8);
-        let related = [
-            HoverTarget::server(0),
-            HoverTarget::server(2),
-            HoverTarget::server(2).with_entries(7, 7),
-            HoverTarget::index(8),
-        ];
-        assert_eq!(highlighted(message, &related), [true; 4]);
+        let related = [HoverTarget::server(0), HoverTarget::server(2)];
+        assert_eq!(highlighted(message, &related), [true; 2]);
         let unrelated = [
             HoverTarget::server(1),
-            HoverTarget::server(2).with_entries(9, 9),
             HoverTarget::between(0, 2),
             HoverTarget::between(0, 1).with_entries(6, 8),
         ];
-        assert_eq!(highlighted(message, &unrelated), [false; 4]);
-    }
-
-    #[test]
-    fn heartbeat_highlights_its_endpoints_but_no_entry() {
-        let heartbeat = HoverTarget::between(0, 2);
-        let others = [
-            HoverTarget::server(0),
-            HoverTarget::server(2).with_entries(7, 7),
-        ];
-        assert_eq!(highlighted(heartbeat, &others), [true, false]);
-    }
-
-    #[test]
-    fn entry_highlights_its_server_index_and_messages() {
-        let entry = HoverTarget::server(2).with_entries(7, 7);
-        let related = [
-            HoverTarget::server(2),
-            HoverTarget::index(7),
-            HoverTarget::between(0, 2).with_entries(6, 8),
-        ];
-        assert_eq!(highlighted(entry, &related), [true; 3]);
-        let unrelated = [
-            HoverTarget::between(0, 2),
-            HoverTarget::server(1).with_entries(7, 7),
-            HoverTarget::server(1),
-        ];
-        assert_eq!(highlighted(entry, &unrelated), [false; 3]);
-        // An index highlights the entry at that index on every server.
-        let column = [
-            HoverTarget::server(1).with_entries(7, 7),
-            HoverTarget::server(1),
-        ];
-        assert_eq!(highlighted(HoverTarget::index(7), &column), [true, false]);
+        assert_eq!(highlighted(message, &unrelated), [false; 3]);
     }
 
     #[test]
@@ -284,7 +225,6 @@ mod tests {
             HoverTarget::server(4),
             HoverTarget::between(0, 33).with_entries(6, 8),
             HoverTarget::client(31),
-            HoverTarget::index(120),
         ] {
             assert_eq!(target.to_string().parse(), Ok(target));
         }

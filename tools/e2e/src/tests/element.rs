@@ -268,14 +268,14 @@ fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             then when election say "This one."`;
         const crashed = async (player) => (await player.state()).servers.filter((server) => !server.up).length;
         const visible = (player, selector) => until(() => allInside(player, selector).find(isShown));
-        for (const attributes of ["", "views=logs"]) {
+        for (const attributes of ["", "views=sequence"]) {
             const [player] = mount(`<raft-playground text='${text}' start=1s speed=1 autoplay ${attributes}></raft-playground>`);
             await until(() => player.events.includes("pause"));
             same("crashed servers while it waits", await crashed(player), 0);
             (await visible(player, "[data-part=invited]")).click();
             await until(async () => (await player.state()).caption === "Who?" && player.paused);
             same("crashed servers after the click", await crashed(player), 1);
-            (await visible(player, "[data-part=bet], .inline-choices button")).click();
+            (await visible(player, "[data-part=bet]")).click();
             await visible(player, "[data-part=outcome]");
         }
 
@@ -287,7 +287,7 @@ fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground scenario=figure-7 views='cluster logs sequence'></raft-playground>");
+        const [player] = mount("<raft-playground scenario=figure-7 views='cluster sequence'></raft-playground>");
         document.body.style.maxWidth = "none";
         await player.state();
         const isUnclipped = (element) => element.scrollHeight <= element.clientHeight + 1;
@@ -295,9 +295,7 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         for (const width of [740, 360]) {
             player.width = width;
             await until(() => inside(player, "html").clientWidth === width);
-            await until(() => allInside(player, ".logs-view .server").length === 7);
-            await until(() => /^(index )?1$/.test(inside(player, ".logs-view .index")?.textContent));
-            await until(() => allInside(player, ".logs-view .index").length >= 12);
+            await until(() => allInside(player, ".cluster .server").length === 7);
             await until(() => isUnclipped(inside(player, ".narration-text")));
             await until(() => inside(player, ".views > .stage").offsetHeight >= 345);
             await until(() => allInside(player, ".lane-names button").every((button) => button.offsetHeight >= 30));
@@ -306,7 +304,7 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
         Object.assign(player, { views: "logs", width: 740 });
         await player.state();
-        await until(() => inside(player, ".logs-view .server") && player.offsetHeight < heights[740] - 345);
+        await until(() => inside(player, ".cluster .server") && player.offsetHeight < heights[740] - 200);
         player.height = 250;
         await player.state();
         same("a height set by the author", [player.offsetHeight, frameOf(player).offsetHeight], [250, 250]);"#;

@@ -67,7 +67,9 @@ enum Step {
     Command(&'static str, &'static str),
     /// Taps the button with this `data-command`, on a phone only.
     OnPhone(&'static str),
-    /// Presses the tab of a panel.
+    /// Sets the control with this name to a choice.
+    Choice(&'static str, &'static str),
+    /// Presses the link to a panel.
     Panel(&'static str),
     /// Lets a simulated second pass, as while a user looks for the next button.
     Wait,
@@ -77,7 +79,7 @@ enum Step {
 struct Job {
     name: &'static str,
     max_clicks: usize,
-    /// An action that is performed on the leader before the job starts.
+    /// An action that is performed before the job starts.
     given: Option<&'static str>,
     steps: &'static [Step],
     /// JavaScript condition on the run's `state` and its initial `leader` and `follower`.
@@ -90,7 +92,7 @@ const EXTRA_TAPS: usize = 2;
 const GOT_SNAPSHOT: &str = "follower.snapshot_index === 5 && follower.state.x === '4'";
 
 const JOBS: &[Job] = {
-    use Step::{Command, Follower, Leader, OnPhone, Panel, Wait};
+    use Step::{Choice, Command, Follower, Leader, OnPhone, Panel, Wait};
     &[
         Job {
             name: "crash the leader",
@@ -120,9 +122,13 @@ const JOBS: &[Job] = {
         },
         Job {
             name: "switch PreVote on",
-            max_clicks: 1,
+            max_clicks: 2,
             given: None,
-            steps: &[Command("pre-vote", "")],
+            steps: &[
+                OnPhone("more-tools"),
+                Panel("settings"),
+                Choice("pre-vote", "on"),
+            ],
             result: "state.last_action === 'switch pre-vote on'",
         },
         Job {
@@ -141,17 +147,18 @@ const JOBS: &[Job] = {
         },
         Job {
             name: "force a snapshot onto an isolated follower",
-            max_clicks: 7,
-            given: None,
+            max_clicks: 6,
+            // Otherwise the follower deposes the leader when it reconnects.
+            given: Some("switch pre-vote on"),
             steps: &[
-                // Otherwise the follower deposes the leader when it reconnects.
-                Command("pre-vote", ""),
                 Follower,
                 Command("Isolate", "i"),
+                OnPhone("close-panel"),
                 Command("write", ""),
                 Wait,
                 Leader,
-                Command("Take snapshot", "t"),
+                Command("Take snapshot", ""),
+                OnPhone("close-panel"),
                 Command("heal", "h"),
                 Wait,
             ],
@@ -164,10 +171,11 @@ const JOBS: &[Job] = {
             steps: &[
                 Follower,
                 Command("Crash", "c"),
+                OnPhone("close-panel"),
                 Command("write", ""),
                 Wait,
                 Leader,
-                Command("Take snapshot", "t"),
+                Command("Take snapshot", ""),
                 Follower,
                 Command("Restart", "c"),
                 Wait,
@@ -184,7 +192,7 @@ const JOBS: &[Job] = {
         Job {
             name: "undo",
             max_clicks: 1,
-            given: Some("crash"),
+            given: Some("crash 1"),
             steps: &[Command("undo", "u")],
             result: "leader.up && !state.last_action && document.querySelector('[data-command=redo]')?.title.includes(`Crash: S${leader.id}`)",
         },
@@ -209,7 +217,7 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
     };
     let (leader, follower) = (id_of("leader")?, id_of("follower")?);
     if let Some(action) = job.given {
-        browser.run(&format!("raftworks.act('{action} {leader}')"))?;
+        browser.run(&format!("raftworks.act('{action}')"))?;
     }
     let mut clicks = 0;
     for step in job.steps {
@@ -219,6 +227,10 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
             Step::Follower => select(browser, &follower, input)?,
             Step::Command(name, key) => press(browser, &command(name), key, input)?,
             Step::Panel(name) => press(browser, &format!("[data-tab={name}]"), "", input)?,
+            Step::Choice(control, choice) => {
+                let button = format!("[data-control={control}] [data-choice={choice}]");
+                press(browser, &button, "", input)?;
+            }
             Step::OnPhone(name) if input == Input::Touch => {
                 press(browser, &command(name), "", input)?;
             }

@@ -60,13 +60,9 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let servers = browser.run("return all()[0].state().then(state => state.servers.length)")?;
     check_eq("servers", servers, 5.into())?;
     browser.switch_to_player_frame("raft-playground")?;
-    browser.wait("the styled log view", "const cell = document.querySelector('.logs-view .cell.t2'); return !!cell && getComputedStyle(cell).fill !== 'rgb(0, 0, 0)'")?;
-    let seen = "return ['.stage:not(.logs-view) .server', '.logs-view .server'].map(selector => document.querySelectorAll(selector).length)";
-    check_eq(
-        "servers in the cluster view and the log view",
-        browser.run(seen)?,
-        json!([5, 5]),
-    )?;
+    browser.wait("the styled logs", "const cell = document.querySelector('.cluster .cell.t2'); return !!cell && getComputedStyle(cell).fill !== 'rgb(0, 0, 0)'")?;
+    let seen = "return document.querySelectorAll('.server').length";
+    check_eq("servers in the one picture", browser.run(seen)?, json!(5))?;
     browser.run("document.querySelector('.cluster .server').dispatchEvent(new KeyboardEvent('keydown', {key: 'Enter', bubbles: true}))")?;
     browser.wait(
         "a selected server",

@@ -102,7 +102,7 @@ fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             raftworks.seekTime(time);
             await look();
         }
-        for (const tab of ['tab=events', 'events=requests', 'tab=values', 'tab=logs']) {
+        for (const tab of ['tab=events', 'events=requests', 'command=close-panel', 'tab=values', 'command=close-panel']) {
             $(`[data-${tab}]`).click();
             await look();
         }

@@ -56,7 +56,7 @@ fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let has_playground = script(browser, body)?;
     browser.switch_to_player_frame("raft-playground")?;
     let body = r#"
-        await until(() => document.querySelectorAll(".logs-view .server").length === 6);
+        await until(() => document.querySelectorAll(".cluster .server").length === 6);
         await until(() => document.querySelector("[data-part=diagram] canvas"));
         same("the origin", origin, "null");
         return isShown(document.querySelector("[data-part=open-page]"));"#;

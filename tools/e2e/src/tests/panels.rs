@@ -21,12 +21,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         RUN,
         events,
     ),
-    test("the_context_menu_appears_in_place", RUN, menu_in_place),
-    chromium_only(test(
-        "the_context_menu_covers_no_server",
-        RUN,
-        menu_is_clear,
-    )),
     chromium_only(test(
         "an_answer_closes_when_its_event_is_rewritten",
         RUN,
@@ -122,8 +116,8 @@ fn event_filter(browser: &Browser<'_>) -> TestResult {
     set_field(browser, "[data-filter=text]", "")?;
     set_field(browser, "[data-filter=server]", "2")?;
     wait_for_rows("only the events of S2", "text.includes('S2')")?;
-    // The filter survives switching tabs.
-    browser.click("[data-tab=logs]")?;
+    // The filter survives closing the panel.
+    browser.click("[data-command=close-panel]")?;
     browser.click("[data-tab=events]")?;
     let values = browser.wait(
         "the restored filter",
@@ -182,7 +176,8 @@ fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn hover_highlight(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let highlighted = "return [...new Set([...document.querySelectorAll('.server[data-lit]')].map(server => server.dataset.key))]";
-    let (x, y) = browser.center_of(".logs tbody tr:nth-child(4) td.entry")?;
+    browser.click("[data-tab=values]")?;
+    let (x, y) = browser.center_of("[data-part=indexes] tbody tr:nth-child(4) th")?;
     browser.hover_at(x, y)?;
     browser.wait_for_render()?;
     check_eq(
@@ -190,12 +185,12 @@ fn hover_highlight(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(highlighted)?,
         json!(["server-4"]),
     )?;
-    // Keyboard focus highlights like hovering does, including in the logs.
+    // Keyboard focus highlights like hovering does, including in the tables.
     browser.hover_at(5.0, 5.0)?;
     browser.run("document.querySelector('[data-key=server-2]').focus()")?;
     browser.wait_for_render()?;
-    let rows = "return [...document.querySelectorAll('.logs th.row-name[data-lit]')].map(heading => heading.innerText.slice(0, 2))";
-    check_eq("the highlighted log row", browser.run(rows)?, json!(["S2"]))
+    let rows = "return [...document.querySelectorAll('[data-part=indexes] th[data-lit]')].map(heading => heading.innerText.slice(0, 2))";
+    check_eq("the highlighted row", browser.run(rows)?, json!(["S2"]))
 }
 
 const CANVAS: &str = "[data-part=diagram] canvas";
@@ -264,8 +259,7 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     // The selection is shared with the other views.
     browser.click("[data-lane='1']")?;
-    browser.click("[data-tab=values]")?;
-    wait_for_text(browser, "[data-part=about]", "S2")
+    wait_for_text(browser, "[data-part=inspector] h2", "S2")
 }
 
 fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -298,11 +292,10 @@ fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     // The selected server does not exist before it is added.
     browser.click("[data-key=server-6] .body")?;
     browser.press(&["v"])?;
-    browser.click("[data-command=close-panel]")?;
-    let tabs = "[...document.querySelectorAll('[role=tab][data-tab]')]";
-    let count = browser.wait("the tabs", &format!("return {tabs}.length"))?;
-    for tab in 0..count.as_u64().unwrap_or_default() {
-        browser.run(&format!("{tabs}[{tab}].click()"))?;
+    for panel in [None, Some("events"), Some("state machine")] {
+        if let Some(name) = panel {
+            run_command(browser, name)?;
+        }
         for (time_us, servers) in [(500_000, 5), (2_000_000, 6)] {
             browser.run(&format!("raftworks.seekTime({time_us})"))?;
             browser.wait_for_render()?;
@@ -311,39 +304,6 @@ fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         }
     }
     check_eq("violations", &browser.state()?["violations"], &json!([]))
-}
-
-/// On a slow machine, Yew yields between rendering the menu and the effect that positions it.
-fn menu_in_place(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let is_loaded = "return !!document.querySelector('.toolbar')";
-    browser.wait("the lazy module", is_loaded)?;
-    browser.run(include_str!("../scripts/slow_menu.js"))?;
-    browser.click("[data-key=server-2] .body")?;
-    let placed = "return !!document.querySelector('[data-part=verbs][data-placed]')";
-    browser.wait("the menu", placed)?;
-    browser.wait_for_render()?;
-    let was_late = browser.run("return menu.wasLate")?;
-    check_eq("Yew has yielded", was_late, json!(true))?;
-    let positions = browser.run("return menu.positions.size")?;
-    check_eq("the number of positions", positions, json!(1))
-}
-
-fn menu_is_clear(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    for id in 1..=5 {
-        browser.click(&format!("[data-key=server-{id}] .body"))?;
-        let script = format!(
-            "const menu = document.querySelector('[data-part=verbs][data-placed]');
-            const isFree = body => {{
-                const {{ x, y, width, height }} = body.getBoundingClientRect();
-                const isOnMenu = dx => menu.contains(document.elementFromPoint(x + dx * width, y + height / 2));
-                return ![0.1, 0.5, 0.9].some(isOnMenu);
-            }};
-            return !!menu && !!document.querySelector('[data-key=server-{id}].chosen')
-                && [...document.querySelectorAll('.server .body')].every(isFree)"
-        );
-        browser.wait(&format!("the menu of S{id}, clear of all servers"), &script)?;
-    }
-    Ok(())
 }
 
 fn outdated_answer(browser: &Browser<'_>, _: &TestServer) -> TestResult {

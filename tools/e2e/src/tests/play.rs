@@ -51,8 +51,6 @@ fn reads(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, 8, Stage::Reads.solution())?;
     browser.click("[data-menu=stages] summary")?;
     browser.click("[data-action=play-with-cluster]")?;
-    // The toolbar has a Write button until the cluster view has drawn one.
-    wait_for(browser, "[data-client-buttons]")?;
     browser.click(".toolbar [data-command=read]")?;
     browser.wait(
         "the read",
@@ -86,8 +84,8 @@ fn act(browser: &Browser<'_>, action: &str) -> TestResult {
 
 fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
     let before = digest(browser)?;
-    let tools = "return [...document.querySelectorAll('.toolbar button')].map(button => button.dataset.command).join(' ')";
-    let expected = json!("write partition panels");
+    let tools = "return [...document.querySelectorAll('.toolbar .tool')].map(button => button.dataset.command).join(' ')";
+    let expected = json!("write partition more-tools");
     check_eq("the toolbar", browser.run(tools)?, expected)?;
     for key in ["a", "o", "e"] {
         browser.press(&[key])?;
@@ -100,9 +98,10 @@ fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
         check(action, is_refused)?;
     }
     browser.press(&["2"])?;
-    wait_for_text(browser, "[data-part=verbs]", "Crash")?;
-    let verbs = browser.text("[data-part=verbs]")?;
+    wait_for_text(browser, "[data-part=inspector]", "Crash")?;
+    let verbs = browser.text("[data-part=inspector]")?;
     check(&verbs, !verbs.contains("Remove"))?;
+    browser.press(&["Escape"])?;
     let opened = "return document.querySelectorAll('dialog[open], [data-panel=options]').length";
     check_eq("options and editor", browser.run(opened)?, json!(0))?;
     check_eq("the run", digest(browser)?, before)

@@ -12,7 +12,7 @@ use crate::server::TestServer;
 pub(super) const TESTS: &[BrowserTest] = &[
     test("every_task_can_be_done_by_mouse", "index.html", by_mouse),
     BrowserTest {
-        device: DeviceProfile::PHONE,
+        device: DeviceProfile::SHORT_PHONE,
         ..test("every_task_can_be_done_by_touch", "index.html", by_touch)
     },
     chromium_only(test(
@@ -96,12 +96,11 @@ const MORE: &str = "[data-menu=more] summary";
 const FIND: &str = "[data-command=find]";
 const FIND_IN_MENU: &str = "[data-command=find-in-menu]";
 const EVENTS: &str = "[data-tab=events]";
-const PANELS: &str = "[data-command=panels]";
+const PANELS: &str = "[data-command=more-tools]";
 const SERVER: &str = "[data-key=server-2] .body";
 const CRASHED: &str = "[data-key=server-3] .body";
 const LINK: &str = "[data-key=link-1-2]";
 const MESSAGE: &str = ".message[role=button] .mark";
-const YOU: &str = "[data-key=client-0] .plate";
 
 #[rustfmt::skip]
 const ROUTES: &[Route] = &[
@@ -117,10 +116,10 @@ const ROUTES: &[Route] = &[
     route("share the code", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes('&code=')").on_a_phone(&[MORE, "[data-command='Share this run']"]).in_build(),
     route("choose a stage", &[STAGES, "[data-stage='5']"], &["/", ">build stage 5"], "!!document.querySelector(`[data-stage='5'][aria-current]`)").in_build().changing_layout(),
     // Scenarios.
-    route("the table of contents", &[TITLE, "[data-command^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')"),
-    route("restart with the same seed", &[TITLE, "[data-command='Replay this run']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),
-    route("restart with a new seed", &[TITLE, "[data-command='Run with a new seed']"], &["Shift+R"], "raftworks.state().seed !== '11'"),
-    route("the scenario editor", &[TITLE, "[data-command='Edit scenario']"], &["e"], "!!document.querySelector('dialog[open] [data-part=scenario-text]')?.value"),
+    route("the table of contents", &[TITLE, "[data-command^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')").on_a_phone(&[PANELS, "[data-command^='All chapters']"]),
+    route("restart with the same seed", &[TITLE, "[data-command='Replay this run']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'").on_a_phone(&[PANELS, "[data-command='Replay this run']"]),
+    route("restart with a new seed", &[TITLE, "[data-command='Run with a new seed']"], &["Shift+R"], "raftworks.state().seed !== '11'").on_a_phone(&[PANELS, "[data-command='Run with a new seed']"]),
+    route("the scenario editor", &[TITLE, "[data-command='Edit scenario']"], &["e"], "!!document.querySelector('dialog[open] [data-part=scenario-text]')?.value").on_a_phone(&[PANELS, "[data-command='Edit scenario']"]),
     route("run an action from the search", &[FIND, ">crash 1"], &["/", ">crash 1"], "!raftworks.state().servers[0].up").on_a_phone(&[MORE, FIND_IN_MENU, ">crash 1"]),
     route("find a chapter by keyword", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('.player.learn')").changing_layout().on_a_phone(&[MORE, FIND_IN_MENU, ">split brain"]),
     // The "More" menu.
@@ -130,17 +129,18 @@ const ROUTES: &[Route] = &[
     route("the recordings dialog", &[MORE, "[data-command='Open a recording']"], &["/", ">open a recording"], "!!document.querySelector('dialog[open] [data-recording]')"),
     route("share a link to the current state", &["[data-command=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[MORE, "[data-command='Share this run']"]),
     // Views of the run.
-    route("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[MORE, "[data-command='Show sequence diagram']"]).changing_layout(),
+    route("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[PANELS, "[data-projection=Sequence]"]).changing_layout(),
     // Panels.
     route("events", &[EVENTS], &["/", ">events"], "!!document.querySelector('[data-part=events] .now')").on_a_phone(&[PANELS, EVENTS]),
     route("values", &["[data-tab=values]"], &["/", ">state machine"], "!!document.querySelector('[data-part=state]')").on_a_phone(&[PANELS, "[data-tab=values]"]),
     route("requests", &[EVENTS, "[data-events=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, EVENTS, "[data-events=requests]"]),
     route("pending events", &[EVENTS, "[data-events=next]"], &["/", ">pending events"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, EVENTS, "[data-events=next]"]),
-    route("properties", &[TITLE, "[data-command=Properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds')"),
-    route("explain an event", &["[data-part=why] > button"], &["/", ">why did event"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-part=why] > button"]),
+    route("properties", &["[data-tab=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds')").on_a_phone(&[PANELS, "[data-tab=properties]"]),
+    route("explain an event", &["[data-part=why] > button"], &["/", ">why did event"], "!!document.querySelector('[data-part=answer] li')"),
     // Client requests.
     route("send a write", &["[data-command=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
-    route("the request form", &[YOU, "[data-command='Write a value']"], &["w"], "!!document.querySelector('form[data-part=write] select')"),
+    route("send a read", &["[data-command=read]"], &["/", ">read x"], "raftworks.state().last_action?.startsWith('read')"),
+    route("start a steady load", &["[data-command=load]"], &["/", ">load on"], "raftworks.state().last_action === 'load on'").on_a_phone(&[PANELS, "[data-command=load]"]),
     // Server actions.
     route("crash a server", &[SERVER, "[data-command=Crash]"], &["2", "c"], "!raftworks.state().servers[1].up"),
     route("restart a server", &[CRASHED, "[data-command=Restart]"], &["3", "c"], "raftworks.state().servers[2].up"),
@@ -148,24 +148,23 @@ const ROUTES: &[Route] = &[
     route("pause a server", &[SERVER, "[data-command=Pause]"], &["2", "p"], "raftworks.state().servers[1].paused"),
     route("isolate a server", &[SERVER, "[data-command='Isolate']"], &["2", "i"], "raftworks.state().cut.length === 8"),
     route("start an election", &[SERVER, "[data-command='Start election']"], &["2", "t"], "raftworks.state().servers[1].term === 3"),
-    route("a server's disk and clock settings", &[SERVER, "[data-command=More]"], &["2", "Enter"], "!!document.querySelector('[data-group=disk]') && !!document.querySelector('[data-group=clock]')"),
+    route("a server's disk and clock settings", &[SERVER], &["2"], "!!document.querySelector('[data-control=disk]') && !!document.querySelector('[data-control=clock]')"),
     // Message and link actions.
     route("drop a message", &[MESSAGE, "[data-command='Drop']"], &["m", "c"], "raftworks.link().includes('drop')"),
     route("hold a message", &[MESSAGE, "[data-command='Hold']"], &["m", "g"], "raftworks.state().messages.some(m => m.held)"),
     route("cut a link", &[LINK, "[data-command='Cut link']"], &["l", "c"], "raftworks.state().cut.length === 2"),
-    route("cut a link in one direction", &[LINK, "[data-command='Cut one direction']"], &["/", ">cut 1 -> 2"], "JSON.stringify(raftworks.state().cut) === '[[1,2]]'"),
-    route("add latency to a link", &[LINK, "[data-command='Add latency']"], &["/", ">set 1 -> 2 latency 90ms"], "raftworks.link().includes('latency')"),
-    route("add packet loss to a link", &[LINK, "[data-command='Add packet loss']"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')"),
+    route("cut a link in one direction", &[LINK, "[data-command='Cut S1 → S2']"], &["/", ">cut 1 -> 2"], "JSON.stringify(raftworks.state().cut) === '[[1,2]]'"),
+    route("add latency to a link", &[LINK, "[data-choice=slow]"], &["/", ">set 1 -> 2 latency 90ms"], "raftworks.link().includes('latency')"),
+    route("add packet loss to a link", &[LINK, "[data-choice=lossy]"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')"),
     // Cluster-wide actions.
     route("partition the network", &["[data-command=partition]"], &["x"], "!!document.querySelector('[data-part=sides]')"),
-    route("start a new cluster", &[TITLE, "[data-servers='5']"], &["/", ">new cluster"], "raftworks.state().scenario === ''").changing_layout(),
-    route("network settings", &[TITLE, "[data-command='Network settings']"], &["n"], "!!document.querySelector('[data-control=loss]')"),
-    route("change the membership", &[TITLE, "[data-command='Change membership']"], &["/", ">change membership"], "document.querySelectorAll('[data-member]').length === 5"),
-    route("Raft options", &[TITLE, "[data-command='Raft options']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')"),
+    route("start a new cluster", &[TITLE, "[data-servers='5']"], &["/", ">new cluster"], "raftworks.state().scenario === ''").changing_layout().on_a_phone(&[PANELS, "[data-servers='5']"]),
+    route("change the membership", &["[data-tab=members]"], &["/", ">change membership"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[PANELS, "[data-tab=members]"]),
+    route("the settings", &["[data-tab=settings]"], &["o"], "!!document.querySelector('[data-control=pre-vote]')").on_a_phone(&[PANELS, "[data-tab=settings]"]),
     route("disable a rule", &["[data-nav=break-it]", "[data-rule=one-vote]"], &["/", ">switch rule one-vote off"], "raftworks.link().includes('one-vote')").changing_layout(),
     // Playback.
     route("start playback", &["[data-command=play]"], &["Space"], "raftworks.state().playing"),
-    route("step back", &["[data-command=back]"], &["Left"], "raftworks.state().event === before.event - 1"),
+    route("step back", &["[data-command=back]"], &["Left"], "raftworks.state().event === before.event - 1").on_a_phone(&["[data-menu=pace] summary", ".pace [data-command=back]"]),
     route("step forward", &["[data-command=forward]"], &["Right"], "raftworks.state().event === before.event + 1").on_a_phone(&["[data-menu=pace] summary", ".pace [data-command=forward]"]),
     route("start the course", &["[data-command=start-course]"], &["Right"], "!!raftworks.state().caption && !raftworks.state().playing").on_first_visit().changing_layout(),
     route("jump to the start", &[FIND, ">jump to start"], &["Home"], "raftworks.state().event === 0").on_a_phone(&[MORE, FIND_IN_MENU, ">jump to start"]),

@@ -60,7 +60,7 @@ fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return !!document.querySelector('[data-part=inspector]')",
     )?;
     let controls =
-        "return document.querySelectorAll('.toolbar, [data-part=verbs], [data-servers]').length";
+        "return document.querySelectorAll('.tool, [data-part=verbs], [data-servers]').length";
     check_eq("the controls", browser.run(controls)?, json!(0))?;
     check_eq("the recorded run", digest(browser)?, recorded)?;
 
