@@ -39,7 +39,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let player = &ui.player;
     let is_challenge = player.is_challenge();
     let is_lazy = |view: &EmbedView| match view {
-        EmbedView::Cluster => ui.state.is_recording && ui.state.main_view != MainView::Ring,
+        EmbedView::Cluster => ui.state.is_recording && ui.state.main_view != MainView::Cluster,
         EmbedView::Crdt => false,
         EmbedView::RecordingPanels => {
             !matches!(
@@ -144,7 +144,7 @@ fn recording_view(
     failure: &FailureDisplay,
 ) -> Html {
     match shown {
-        EmbedView::Cluster if ui.state.main_view == MainView::Ring => html! {
+        EmbedView::Cluster if ui.state.main_view == MainView::Cluster => html! {
             <ClusterPane ui={ui.clone()} highlights={failure.highlights.clone()} />
         },
         EmbedView::Cluster => view(ui, EmbedView::Sequence, lazy),

@@ -49,7 +49,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let labs = use_lazy::<Labs>(ui, state.tab.belongs_to(Tab::Labs));
     let dialogs = use_dialogs(ui, state.dialog.is_some() || !dropped.is_empty());
     let shows_panels = (state.tab == Tab::Explore || state.panel.is_some()) && !is_challenge;
-    let panels = use_lazy::<Panels>(ui, shows_panels || state.main_view != MainView::Ring);
+    let panels = use_lazy::<Panels>(ui, shows_panels || state.main_view != MainView::Cluster);
 
     let is_introduction = kind == RunKind::Introduction && state.tab == Tab::Learn && !shows_panels;
     let class = classes!(

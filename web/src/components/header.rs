@@ -87,8 +87,8 @@ fn focus_first_server(_: MouseEvent) {
 #[component]
 fn NarrowScreenItems(ui: &UiContext) -> Html {
     let other_view = match ui.state.main_view {
-        MainView::Ring => command_name!("command-sequence"),
-        MainView::Sequence => command_name!("command-ring"),
+        MainView::Cluster => command_name!("command-sequence"),
+        MainView::Sequence => command_name!("command-cluster"),
     };
     let share = command_name!("command-share");
     let items = |mut entries: Vec<CommandItem>| {

@@ -45,8 +45,8 @@ pub fn Toolbar(ui: &UiContext) -> Html {
             if ui.player.is_challenge() {
                 { partition }
                 { has_cut_links.then_some(heal) }
-                { tool(ui, "start-over", t!("player-start-over"), UiCommand::Restart { new_seed: false }) }
                 <UndoButtons ..ui.clone() />
+                { tool(ui, "start-over", t!("player-start-over"), UiCommand::Restart { new_seed: false }) }
             } else {
                 { for clients.iter().map(|buttons| request_buttons(ui, buttons, key, value)) }
                 if *has_cut_links {
@@ -144,7 +144,7 @@ pub fn view_switcher(ui: &UiContext) -> Html {
     };
     html! {
         <div class="two view-switch" role="group" aria-label={t!("player-view")}>
-            { button(MainView::Ring, t!("player-ring")) }
+            { button(MainView::Cluster, t!("player-cluster")) }
             { button(MainView::Sequence, t!("player-sequence")) }
         </div>
     }

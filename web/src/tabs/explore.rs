@@ -122,7 +122,7 @@ fn panel_title(ui: &UiContext, panel: Panel) -> Html {
                 aria-label={t!("player-back-to-cluster")}
                 onclick={ui.change_on_click(UiChange::ClosePanel)}
             >
-                { icon(Icon::ChevronDown) }<span>{ t!("player-ring") }</span>
+                { icon(Icon::ChevronDown) }<span>{ t!("player-cluster") }</span>
             </button>
             if EVENT_PANELS.contains(&panel) {
                 <div class="panel-name"><h2>{ t!("player-events") }</h2>{ event_switch(ui, panel) }</div>

@@ -132,7 +132,7 @@ impl Panel {
 pub enum MainView {
     /// The cluster view: the servers and their logs at the playhead.
     #[default]
-    Ring,
+    Cluster,
     /// The sequence diagram.
     Sequence,
 }
@@ -323,7 +323,7 @@ impl AppState {
                 next.dialog = None;
                 next.explained_event = None;
                 if tab != self.tab {
-                    next.main_view = MainView::Ring;
+                    next.main_view = MainView::Cluster;
                     next.partition_side = None;
                 }
                 if tab != Tab::Explore || self.tab != Tab::Explore {
@@ -353,7 +353,7 @@ impl AppState {
                 next.partition_side = Some(Vec::new());
                 next.panel = None;
                 next.selection = Selection::Nothing;
-                next.main_view = MainView::Ring;
+                next.main_view = MainView::Cluster;
             }
             UiChange::EndPartition => next.partition_side = None,
             UiChange::SetLabState(ref state) => {
@@ -378,7 +378,7 @@ impl AppState {
     fn show_recording(&mut self, is_shown: bool) {
         self.is_recording = is_shown;
         self.panel = None;
-        self.main_view = MainView::Ring;
+        self.main_view = MainView::Cluster;
         self.selection = Selection::Nothing;
         (self.partition_side, self.explained_event) = (None, None);
         if is_shown {
@@ -503,7 +503,7 @@ mod tests {
             UiChange::SwitchTab(Tab::BreakIt),
         ]);
         assert_eq!(state.selection, Selection::Nothing);
-        assert_eq!(state.main_view, MainView::Ring);
+        assert_eq!(state.main_view, MainView::Cluster);
         for tab in HEADER_TABS {
             assert_eq!(Tab::from_key(tab.key(), &[]), Some(tab));
         }

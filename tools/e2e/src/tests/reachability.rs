@@ -136,7 +136,7 @@ const ROUTES: &[Route] = &[
     route("requests", &[EVENTS, "[data-events=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, EVENTS, "[data-events=requests]"]),
     route("pending events", &[EVENTS, "[data-events=next]"], &["/", ">pending events"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, EVENTS, "[data-events=next]"]),
     route("properties", &["[data-tab=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds')").on_a_phone(&[PANELS, "[data-tab=properties]"]),
-    route("explain an event", &["[data-part=why] > button"], &["/", ">why did event"], "!!document.querySelector('[data-part=answer] li')"),
+    route("explain an event", &["[data-part=why] > button"], &["/", ">why did event"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, EVENTS, "[data-part=why] > button"]),
     // Client requests.
     route("send a write", &["[data-command=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
     route("send a read", &["[data-command=read]"], &["/", ">read x"], "raftworks.state().last_action?.startsWith('read')"),

@@ -134,9 +134,9 @@ pub fn global_commands() -> Vec<CommandItem> {
             UiChange::OpenDialog(Dialog::Recap),
         ),
         ui_item(
-            &command_name!("command-ring"),
+            &command_name!("command-cluster"),
             "",
-            UiChange::SetMainView(MainView::Ring),
+            UiChange::SetMainView(MainView::Cluster),
         ),
         ui_item(
             &command_name!("command-sequence"),
