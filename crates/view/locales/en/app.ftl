@@ -50,7 +50,6 @@ player-real-time = real time
 player-slower = { $times }× slower
 player-faster = { $speed }× faster
 player-timeline = Timeline
-player-cluster = Cluster
 player-explore-on-your-own = Explore on your own
 player-actions = Actions
 player-unchecked-read = Last read may be stale
