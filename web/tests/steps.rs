@@ -110,7 +110,7 @@ async fn a_bet_offers_possible_answers_and_explains_a_wrong_one() {
 #[wasm_bindgen_test]
 async fn a_stale_read_is_not_reported_as_safe() {
     const WARNING: &str = "Last read may be stale";
-    let page = open_chapter("linearizable-reads").await;
+    let page = Page::open("#v=2&scenario=linearizable-reads").await;
     assert!(!page.shows(WARNING));
     step_to(&page, "a stale read").await;
     assert!(page.shows(WARNING));
