@@ -110,7 +110,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                     <div class="views">
                         { for embedding.views.iter().map(|name| view(ui, *name, lazy)) }
                     </div>
-                    { action_bar::render(ui) }
+                    { action_bar::render(ui, false) }
                     if is_challenge {
                         <Toolbar ..ui.clone() />
                     }

@@ -140,7 +140,7 @@ impl RunLayout<'_> {
                 html! { <ClusterPane ui={ui.clone()} highlights={self.failure.highlights.clone()} /> }
             }
         };
-        html! { <>{ view }{ action_bar::render(ui) }</> }
+        html! { <>{ view }{ action_bar::render(ui, self.panels.is_some()) }</> }
     }
 
     fn text(&self) -> Html {

@@ -16,13 +16,14 @@ use super::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
 
-/// Renders the bar, if one is needed.
-pub fn render(ui: &UiContext) -> Html {
-    let has_panel = ui.is_sandbox() || ui.state.panel.is_some();
+/// Renders the bar, if one is needed. Until the page `has_panels`, which are a separate download,
+/// the bar stands in for the selection's panel.
+pub fn render(ui: &UiContext, has_panels: bool) -> Html {
+    let is_in_panel = has_panels && (ui.is_sandbox() || ui.state.panel.is_some());
     html! {
         if ui.state.partition_side.is_some() {
             <PartitionBar ..ui.clone() />
-        } else if ui.state.shows_context_menu() && !has_panel {
+        } else if ui.state.shows_context_menu() && !is_in_panel {
             <SelectionBar ..ui.clone() />
         }
     }
