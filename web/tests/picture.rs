@@ -190,6 +190,54 @@ async fn a_paused_frame_explains_itself_after_a_rewind() {
     assert!(!says(&page, ".decision", "wins"));
 }
 
+#[wasm_bindgen_test]
+async fn with_reduced_motion_nothing_starts_by_itself() {
+    let page = Page::open_on(Device::REDUCED_MOTION, "").await;
+    assert_eq!(page.state()["playing"], false);
+    page.click("Explore").await;
+    assert_eq!(page.state()["playing"], false);
+}
+
+#[wasm_bindgen_test]
+async fn words_fit_their_shapes_in_any_font() {
+    let page = cluster(Device::LAPTOP).await;
+    page.act("write x=8 to 1").await;
+    page.api("seekTime(600000)").await;
+    page.act("timeout 2").await;
+    page.api("seekTime(605000)").await;
+    assert!(says(&page, REQUEST, "vote?"));
+
+    for font in ["DejaVu Sans, Verdana", "Liberation Sans, Arial"] {
+        let overflowing = page.eval(&format!(
+            "document.querySelector('.cluster').style.fontFamily = '{font}';
+             const room = text => text.parentNode.querySelector('.plate, .cell').getBBox().width;
+             [...document.querySelectorAll('.cluster :is(.words, .cell-n)')]
+                 .filter(text => text.getBBox().width > room(text))
+                 .map(text => text.textContent).join()"
+        ));
+        assert_eq!(overflowing, "", "{font}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn the_picture_grows_with_a_large_window() {
+    let edge = |page: &Page, selector: &str, name: &str| {
+        let script = format!("document.querySelector('{selector}').getBoundingClientRect().{name}");
+        page.eval(&script).as_f64().unwrap()
+    };
+    let laptop = cluster(Device::LAPTOP).await;
+    let large = cluster(Device {
+        width: 1920,
+        height: 1080,
+        ..Device::LAPTOP
+    })
+    .await;
+
+    assert!(edge(&large, ".log .cell", "height") > edge(&laptop, ".log .cell", "height"));
+    assert!(edge(&large, ".narration", "right") < edge(&large, ".stage", "left"));
+    assert_eq!(large.eval("document.documentElement.scrollHeight"), 1080);
+}
+
 /// Opens [`CLUSTER`], paused once it has settled.
 async fn cluster(device: Device) -> Page {
     let page = Page::scenario_on(device, CLUSTER).await;

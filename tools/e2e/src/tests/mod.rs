@@ -8,7 +8,6 @@ mod challenges;
 mod code;
 mod diagnose;
 mod downloads;
-mod drawing;
 mod editor;
 mod element;
 mod embed;
@@ -122,7 +121,6 @@ const TOPICS: &[&[BrowserTest]] = &[
     play::TESTS,
     explore::TESTS,
     panels::TESTS,
-    drawing::TESTS,
     hostile::TESTS,
     playback::TESTS,
     questions::TESTS,

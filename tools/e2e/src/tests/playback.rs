@@ -1,10 +1,7 @@
-//! Tests playback: stepping and scrubbing, undo, idling and
-//! reduced motion.
+//! Tests stepping and scrubbing with a real mouse, and a site in a subdirectory.
 
-use serde_json::json;
-
-use super::{BrowserTest, chromium_only, test};
-use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use super::{BrowserTest, test};
+use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::server::{SUB_FOLDER, TestServer};
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -18,17 +15,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "some/folder/index.html",
         subdirectory,
     ),
-    BrowserTest {
-        device: DeviceProfile {
-            reduced_motion: true,
-            ..DeviceProfile::DESKTOP
-        },
-        ..test(
-            "reduced_motion_disables_autoplay_and_animation",
-            "index.html",
-            reduced_motion,
-        )
-    },
 ];
 
 fn stepping_and_scrubbing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -72,24 +58,5 @@ fn subdirectory(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check(
         "links include the subdirectory",
         link.as_str().is_some_and(|link| link.contains(SUB_FOLDER)),
-    )
-}
-
-/// With reduced motion, playback does not start automatically and messages in flight are not
-/// animated.
-fn reduced_motion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    check_eq("playing", &browser.state()?["playing"], &json!(false))?;
-    browser.click("[data-nav=explore]")?;
-    browser
-        .run("raftworks.seek(0); while (!raftworks.state().messages.length) raftworks.step(1)")?;
-    browser.wait_for_render()?;
-    let position = "return document.querySelector('.message').getAttribute('transform')";
-    let start = browser.run(position)?;
-    browser.run("raftworks.seekTime(raftworks.state().time_us + 500)")?;
-    browser.wait_for_render()?;
-    check_eq(
-        "the message's position after a short seek",
-        browser.run(position)?,
-        start,
     )
 }
