@@ -21,7 +21,7 @@ const EXPLORE: &str = "index.html#v=2&scenario=leader-crash";
 /// Latency of a local network.
 const LAN_TIMING: &str = "latency 8ms..12ms";
 /// Latency high enough that 25 servers have more than 250 messages in flight, at which point the
-/// cluster view draws one marker per link direction.
+/// cluster view draws only a sample.
 const WAN_TIMING: &str = "latency 240ms..260ms\\nelection-timeout 2s..4s";
 
 /// Runs every benchmark and prints the results.

@@ -62,7 +62,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
         <section class="stage" data-part="cluster" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
             <svg
                 ref={surface.svg.clone()}
-                class="cluster"
+                class={classes!("cluster", (!props.options.is_static).then_some("is-selectable"))}
                 role="group"
                 aria-label={t!("cluster-cluster")}
                 onclick={handler(&surface, props, Surface::on_click)}

@@ -88,7 +88,8 @@ impl CellStyle {
             line(-0.21, size).draw(drawing, &class("cell-n"), &term);
             line(0.19, size).draw(drawing, &class("cell-n command"), &cell.text);
         } else if has_command && (!has_term || self.details.contains(Details::COMMANDS)) {
-            line(0.0, 1.1 * size).draw(drawing, &class("cell-n"), &cell.text);
+            let size = (0.58 * self.height).min(0.31 * self.width);
+            line(0.0, size).draw(drawing, &class("cell-n"), &cell.text);
         } else if has_term {
             let size = (0.44 * self.height).min(0.48 * self.width);
             line(0.0, size).draw(drawing, &class("cell-n"), &term);

@@ -75,9 +75,10 @@ pub(super) fn is_cut(world: &ScenarioWorld, from: ServerId, to: ServerId) -> boo
 
 /// Returns the route of a direction that is cut, which runs beside the one that still works.
 pub(super) fn blocked_route(route: Route, font: f64) -> Route {
-    // Servers are closer on the right of the picture, so it swerves to the left.
+    // Servers are closer on the right of the picture, so it swerves to the left if it can.
+    let has_room = route.at(0.5).x > 5.0 * font;
     let is_downward = route.at(1.0).y > route.at(0.0).y;
-    route.bent(if is_downward { 1.3 } else { -1.3 } * font)
+    route.bent(if is_downward == has_room { 1.3 } else { -1.3 } * font)
 }
 
 /// How much a link stands out.

@@ -233,7 +233,6 @@ pub(super) fn lane_class(cx: &Context<'_>, id: ServerId) -> String {
             "is-named",
         ),
         (is_chosen, "is-chosen"),
-        (cx.violation_label(id).is_some(), "is-violator"),
     ];
     classes(&["lane"], &states)
 }

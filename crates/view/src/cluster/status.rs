@@ -204,7 +204,9 @@ impl StatusView {
         let value = fact.take_if(|_| !has_log && cx.layout.ring.is_none());
 
         let progress = progress(cx, host.id());
-        let is_topic = progress.is_some() || (is_about_values && fact.is_some());
+        let is_about_term =
+            cx.is_about(CaptionTopic::Terms) && cx.layout.radius < MIN_RADIUS_FOR_TERM;
+        let is_topic = is_about_term || progress.is_some() || (is_about_values && fact.is_some());
         let line = label_line(cx, host, is_topic)
             .unwrap_or_else(|| role_line(cx.layout, status, progress.or(fact).as_deref()));
         StatusView {
@@ -368,6 +370,11 @@ fn label_line(cx: &Context<'_>, host: &Host, is_topic: bool) -> Option<Line> {
     if (is_topic && !cx.viewport.is_playing) || ((is_topic || hides_log) && !shown.is_prominent) {
         return None;
     }
+    // A pause would keep an old label forever, although the caption has moved on.
+    if !shown.is_prominent && !cx.viewport.is_playing && cx.world.caption().is_some() {
+        return None;
+    }
+
     let is_round = shown.label.tone != Tone::Refusal;
     let look = match (shown.is_prominent, is_round) {
         (false, _) => "is-read",

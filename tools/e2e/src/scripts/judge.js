@@ -24,7 +24,8 @@ for (let text = walker.nextNode(); text; text = walker.nextNode()) {
   const element = text.parentElement;
   if (!text.data.trim() || !isShown(element) || element.closest(".hidden, noscript, option"))
     continue;
-  const size = parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.()?.a ?? 1);
+  const { a = 1, b = 0 } = element.getScreenCTM?.() ?? {};
+  const size = parseFloat(getComputedStyle(element).fontSize) * Math.hypot(a, b);
   if (size < 10.95) problems.add(`letters of ${size.toFixed(1)} px: ${describe(element)}`);
 }
 

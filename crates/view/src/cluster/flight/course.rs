@@ -115,7 +115,8 @@ impl Course {
                     .route
                     .bent(side * course.body.width.min(4.0 * cx.layout.font));
                 let detour_cost = detour.fit(cx, others);
-                if detour_cost < cost {
+                let right = detour.route.at(0.5).x + detour.body.width / 2.0;
+                if detour_cost < cost && right <= cx.layout.status_left {
                     (course, cost) = (detour, detour_cost);
                 }
             }
@@ -331,9 +332,8 @@ fn barrier(layout: &Layout, route: Route, body: RoundedBox, wall: Option<usize>)
 fn dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> MessageShape {
     let words = shown.words;
     let contents = match words.kind {
-        _ if shown.message.packet.entry_range().is_some() && cx.shows(Details::LOGS) => {
-            Contents::SmallCell
-        }
+        _ if words.entry_count > 0 => Contents::SmallCell,
+        WordsKind::Load if shown.message.packet.entry_range().is_some() => Contents::SmallCell,
         WordsKind::HeartbeatReply | WordsKind::Load | WordsKind::LoadReply => Contents::SmallDot,
         _ => Contents::Dot,
     };

@@ -222,12 +222,53 @@ fn unchanged_parts_are_reused_and_match_a_fresh_drawing() {
 }
 
 #[test]
+fn mixed_faults_keep_keys_unique_and_messages_in_the_picture() {
+    let faults = [
+        "isolate 2",
+        "write x=1",
+        "crash leader",
+        "partition 1 | 3 | rest",
+        "read x",
+        "heal",
+        "cut 1 -> 2",
+        "restart all",
+        "load on",
+        "snapshot all",
+    ];
+    for (seed, count) in [3, 4, 5, 8, 12].into_iter().enumerate() {
+        let mut screen = Screen::new(
+            PHONE,
+            &format!("servers {count}; seed {seed}; loss 5%; duplicate 5%"),
+            400,
+        );
+        for frame in 0..100 {
+            if frame % 10 == 0 {
+                screen.act(faults[(seed + frame / 10) % faults.len()]);
+            }
+            screen.play(300.0);
+            let poses = screen.painter.poses(screen.run.world(), &screen.pacer);
+            for (index, (part, pose)) in screen.parts.iter().zip(poses).enumerate() {
+                assert_eq!(screen.position(&part.key), index, "{}", part.key);
+                if let Pose::At(at, _) = pose {
+                    assert!(
+                        (0.0..screen.painter.layout.logs_left).contains(&at.x)
+                            && (0.0..PHONE.height).contains(&at.y),
+                        "{} {at:?}",
+                        part.key
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[test]
 fn a_flood_is_drawn_as_a_sample() {
     let screen = Screen::new(
         LAPTOP,
-        "servers 9; latency 100ms; heartbeat 2ms; election-timeout 1s..2s; at 0s timeout 1",
+        "servers 9; latency 100ms; heartbeat 5ms; election-timeout 1s..2s; at 0s timeout 1",
         420,
     );
-    assert!(screen.pacer.messages().count() > 500);
+    assert!(screen.pacer.messages().count() > 200);
     assert!((40..160).contains(&screen.all("message").len()));
 }
