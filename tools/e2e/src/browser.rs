@@ -117,7 +117,11 @@ impl<'a> Browser<'a> {
 
     /// Waits until the playground has rendered a cluster or an error.
     pub(crate) fn wait_ready(&self) -> TestResult {
-        self.wait("the playground to load", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server], .balance')").map(drop)
+        // A module that is still on its way would change the controls under the test's pointer.
+        let is_ready = "const has = selector => !!document.querySelector(selector);
+            return has('.refused') || typeof raftworks === 'object' && !has('[data-part=loading]')
+                && has('.cluster [data-key^=server], .balance, [data-part=gallery], [data-brief]')";
+        self.wait("the playground to load", is_ready).map(drop)
     }
 
     /// Waits a few animation frames for pending changes to render. Returns immediately if the app
