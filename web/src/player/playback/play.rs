@@ -135,7 +135,7 @@ impl Playback {
     /// Passes the labels of a frame of `wall_ms` to the announcer.
     pub(in crate::player) fn announce(&mut self, wall_ms: f64, tab: Tab) {
         // A loop would talk forever over the page that embeds it. An application draws no labels.
-        if self.clip().looping || self.run.scenario().application.is_some() {
+        if self.clip().looping || self.run.scenario().cluster.application.is_some() {
             return;
         }
         let is_narrated = self.is_within_step() || self.run.world().caption().is_some();
