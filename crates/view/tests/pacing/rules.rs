@@ -116,7 +116,7 @@ fn rule_3_the_user_can_skip_the_reading_time() {
     film.pacer.start_reading(5_000.0);
     film.frame_ms = 16.0;
     film.advance(Plan::default());
-    assert!(film.pacer.is_waiting_for_reading());
+    assert_eq!(film.run.world().caption().unwrap().number, 1);
 
     film.pacer.skip_reading();
     assert_close(play_to_caption(&mut film, Plan::default(), 2), 0.0);

@@ -84,7 +84,7 @@ fn act(browser: &Browser<'_>, action: &str) -> TestResult {
 
 fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
     let before = digest(browser)?;
-    let tools = "return [...document.querySelectorAll('.toolbar .tool')].map(button => button.dataset.command).join(' ')";
+    let tools = "return [...document.querySelectorAll('.toolbar .tool[data-command]')].map(button => button.dataset.command).join(' ')";
     let expected = json!("write partition more-tools");
     check_eq("the toolbar", browser.run(tools)?, expected)?;
     for key in ["a", "o", "e"] {
