@@ -102,7 +102,7 @@ async fn a_message_shows_its_fields_and_can_be_delayed_or_dropped() {
     let page = Page::scenario("servers 2\nlatency 10ms\ndisk 1ms\nat 1ms campaign 1").await;
     page.api("seekTime(7000)").await;
     page.api("play()").await;
-    page.click_on(".message[role=button] .mark").await;
+    page.click_on(".message[role=button]").await;
     assert_eq!(page.state()["playing"], false);
     assert_eq!(page.text(HEADLINE), "RequestVote");
     assert!(page.shows("lastLogIndex") && page.shows("due at 0.012 s"));
@@ -131,7 +131,7 @@ async fn a_request_goes_to_the_chosen_server_and_can_be_abandoned() {
     }
     assert_eq!(page.state()["clients"][0]["completed"], 2);
 
-    page.click_on("[data-key=client-0] .plate").await;
+    page.click_on("[data-key=client-0]").await;
     page.press("w").await;
     page.click("Resend request").await;
     assert_eq!(page.text(HEADLINE), "Your client is waiting.");

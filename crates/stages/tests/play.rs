@@ -15,7 +15,7 @@ use raftworks_stages::play::{
 use raftworks_stages::program::Invocation;
 use raftworks_stages::{Program, ProgramError, Stage};
 use raftworks_view::app::commands::{UiCommand, all_commands, selection_buttons};
-use raftworks_view::controls::{example_line, parse_line, pickers};
+use raftworks_view::controls::{example_line, parse_line, pickers, refusal};
 use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Playhead;
 
@@ -125,7 +125,7 @@ impl Page {
     }
 }
 
-/// Returns the actions of every menu item and control that the playground offers for `run`.
+/// Returns the actions of every command and control for `run`, and of some typed lines.
 fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
     let world = run.world();
     let servers = world
@@ -148,6 +148,18 @@ fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
             offered.extend(picker.choices.into_iter().map(|choice| choice.actions));
         }
         offered.extend(example_line(world, selection).map(|line| parse_line(&line).unwrap()));
+    }
+    for line in [
+        "partition majority | rest",
+        "ring",
+        "clog 1 -> 2",
+        "unclog 1 -> 2",
+        "duplicate 10%",
+    ] {
+        let actions = parse_line(line).unwrap();
+        if refusal(world, &actions).is_none() {
+            offered.push(actions);
+        }
     }
     offered.retain(|actions| !actions.is_empty());
     offered
@@ -248,6 +260,7 @@ fn each_stage_offers_only_its_own_actions() {
         let mut page = Page::open(stage, stage.solution());
         page.play(60);
         page.act("crash 5");
+        assert!(refusal(page.run().world(), &parse_line("pause 5").unwrap()).is_some());
         let offered = offered_actions(page.run()).concat();
         let verb = |action: &Action| action.to_string().split(' ').next().unwrap().to_owned();
         let verbs: Vec<String> = offered.iter().map(verb).collect();

@@ -23,7 +23,7 @@ mod values;
 pub use button::{Button, Prominence, button_shortcuts, buttons};
 pub use picker::{Choice, Picker, pickers};
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, EventKind, SkipReason};
+use raftworks_sim::{Action, EventKind, FailedPrecondition, Selector, SkipReason};
 pub(crate) use target::{is_cut, is_isolated};
 pub use typed_line::{LineError, example_line, parse_line};
 
@@ -33,7 +33,7 @@ pub use typed_line::{LineError, example_line, parse_line};
 pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> {
     // An external node cannot be copied. A trial would run it, and replay it from its start.
     if world.is_live_external() {
-        return world.resolve_action(actions.last()?).err();
+        return evident_refusal(world, actions.last()?);
     }
 
     let mut trial = world.clone();
@@ -44,4 +44,23 @@ pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> 
         }
     }
     reason
+}
+
+/// Returns a reason for skipping `action` that is known without trying it.
+fn evident_refusal(world: &ScenarioWorld, action: &Action) -> Option<SkipReason> {
+    if let Err(reason) = world.resolve_action(action) {
+        return Some(reason);
+    }
+    let (Action::Pause(Selector::Server(id)) | Action::Campaign(Selector::Server(id))) = *action
+    else {
+        return None;
+    };
+    let host = world.host(id)?;
+    let failed = match action {
+        _ if !host.is_up() => FailedPrecondition::Down(id),
+        _ if host.is_paused() => FailedPrecondition::Paused(id),
+        Action::Campaign(_) if host.is_leader() => FailedPrecondition::IsLeader(id),
+        _ => return None,
+    };
+    Some(SkipReason::NotPossible(failed))
 }
