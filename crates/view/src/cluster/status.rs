@@ -203,6 +203,13 @@ impl StatusView {
         let mut fact = has_value.then(|| values(cx.world, host));
         let value = fact.take_if(|_| !has_log && cx.layout.ring.is_none());
 
+        // A small server has its term in this line, where a value would take its place.
+        let is_about_term =
+            cx.is_about(CaptionTopic::Terms) && cx.layout.radius < MIN_RADIUS_FOR_TERM;
+        if is_about_term {
+            fact = None;
+        }
+
         let progress = progress(cx, host.id());
         let is_about_term =
             cx.is_about(CaptionTopic::Terms) && cx.layout.radius < MIN_RADIUS_FOR_TERM;

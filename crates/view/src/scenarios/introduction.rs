@@ -12,8 +12,6 @@ use crate::{i18n, t};
 /// The scenario. After four writes, it waits for a second leader and sends it two more. S3 has the
 /// shortest election timeout, so that the story is the same whenever the user clicks.
 pub const TEXT: &str = "title \"Crash the leader\"
-layout rows
-show commands
 hide indexes terms
 servers 3
 latency 10ms

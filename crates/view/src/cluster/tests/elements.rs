@@ -276,3 +276,13 @@ fn the_samples_of_the_legend_all_differ() {
         assert!(!samples[..index].contains(sample), "{sample}");
     }
 }
+
+#[test]
+fn a_caption_about_terms_shows_them_in_place_of_labels_and_values() {
+    let scenario =
+        "show values; latency 10ms; at 1ms timeout 1; when leader say \"Look.\" about terms";
+    let screen = Screen::new(PHONE, scenario, 30);
+    for key in ["status-1", "status-2"] {
+        assert!(screen.text(key).ends_with("term 1"), "{}", screen.text(key));
+    }
+}
