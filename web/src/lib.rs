@@ -61,8 +61,10 @@ pub fn start() {
             Err(reason) => return platform::show_error(&root, &reason),
         };
         // Resume from the point that the placeholder animation has reached.
-        if let Some(elapsed_ms) = platform::placeholder_elapsed_ms() {
-            player.advance(elapsed_ms);
+        if let Some(elapsed_ms) = platform::placeholder_elapsed_ms()
+            && player.shows_introduction()
+        {
+            player.catch_up(elapsed_ms);
         }
         if platform::was_placeholder_clicked() && player.shows_introduction() {
             tabs::introduction::crash_leader(&player);

@@ -24,8 +24,8 @@ const PLACEHOLDER_CSS: &str = "../../../static/first.css";
 const README_SVG: &str = "../../../docs/pictures/election.svg";
 const ARTICLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/article");
 
-/// CSS class, width and height of the cluster view in a 1366×768 window and in a 390×664 one.
-const SIZES: [(&str, f64, f64); 2] = [("wide", 876.0, 688.0), ("narrow", 374.0, 370.0)];
+/// The CSS class for each of [`introduction::PICTURE_SIZES`].
+const SIZE_CLASSES: [&str; 2] = ["wide", "narrow"];
 
 /// Simulated time that the placeholder covers, in microseconds. It includes one write.
 const PLACEHOLDER_US: u64 = 76_000;
@@ -87,7 +87,7 @@ fn readme_svg() -> String {
     run.seek_time(from);
     let options = RecordOptions {
         has_captions: true,
-        ..options((800.0, 440.0), from, Time(640_000))
+        ..options((800.0, 440.0), from, Time(600_000))
     };
     record(run, &options).to_svg(None)
 }
@@ -98,14 +98,16 @@ fn placeholder() -> (String, String) {
     let mut html = format!(
         "<section class=\"narration introduction\">{}</section>\n\
          <div class=\"first-steps\"><button type=\"button\" class=\"pill\" data-command=\"crash-leader\">{}</button>\
-         <div class=\"button-row\"><a class=\"plain\" href=\"raft-in-ten-minutes/\">{}</a></div></div>\n\
+         <div class=\"button-row\"><a class=\"plain\" href=\"raft-in-ten-minutes/\">{}</a>\
+         <span class=\"plain\">{}</span></div></div>\n\
          <section class=\"stage\" aria-hidden=\"true\">\n",
         introduction_text(),
         t!("introduction-crash"),
         t!("introduction-article"),
+        t!("player-start-course"),
     );
     let mut style = "@layer drawing {\n".to_owned();
-    for (name, width, height) in SIZES {
+    for (name, (width, height)) in SIZE_CLASSES.into_iter().zip(introduction::PICTURE_SIZES) {
         let mut options = options((width, height), from, from.after_us(PLACEHOLDER_US));
         options.css_prefix = name;
         let animation = record(run.fork(), &options);

@@ -35,6 +35,10 @@ pub struct ClusterSvgProps {
     pub options: Rc<DisplayOptions>,
     /// Called when the user selects something.
     pub select: Callback<Selection>,
+    /// Fixed sizes for a drawing that takes no input. The first that fits is scaled up to the box.
+    /// If none does, the drawing is laid out for the box itself.
+    #[prop_or_default]
+    pub sizes: &'static [(f64, f64)],
     /// Elements that share the drawing's box.
     #[prop_or_default]
     pub children: Html,
@@ -43,7 +47,9 @@ pub struct ClusterSvgProps {
 /// The animated cluster drawing, with pointer and keyboard selection.
 #[component]
 pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
-    let surface = use_memo(props.player.clone(), |player| Surface::new(player.clone()));
+    let surface = use_memo(props.player.clone(), |player| {
+        Surface::new(player.clone(), props.sizes)
+    });
     use_effect_with(props.player.clone(), {
         let surface = Rc::clone(&surface);
         move |_| surface.attach()
@@ -96,6 +102,7 @@ struct Surface {
     player: Player,
     container: NodeRef,
     svg: NodeRef,
+    sizes: &'static [(f64, f64)],
     viewport: Cell<Viewport>,
     options: RefCell<Rc<DisplayOptions>>,
     painter: RefCell<Painter>,
@@ -117,11 +124,12 @@ struct Drag {
 
 /// Drawing.
 impl Surface {
-    fn new(player: Player) -> Surface {
+    fn new(player: Player, sizes: &'static [(f64, f64)]) -> Surface {
         Surface {
             player,
             container: NodeRef::default(),
             svg: NodeRef::default(),
+            sizes,
             viewport: Cell::default(),
             options: RefCell::default(),
             painter: RefCell::default(),
@@ -180,6 +188,21 @@ impl Surface {
     }
 
     fn resize(&self, width: f64, height: f64) {
+        let fitting = self
+            .sizes
+            .iter()
+            .find(|size| size.0 <= width && size.1 <= height);
+        let (width, height) = fitting.copied().unwrap_or((width, height));
+        if let Some(svg) = self.svg.cast::<Element>() {
+            let _ = match fitting {
+                Some(_) => svg.set_attribute(
+                    "viewBox",
+                    &format!("0 0 {} {}", width as u32, height as u32),
+                ),
+                None => svg.remove_attribute("viewBox"),
+            };
+        }
+
         let reduced_motion = platform::prefers_reduced_motion();
         self.viewport.set(Viewport {
             width,

@@ -77,11 +77,20 @@ impl Player {
     /// Lets `elapsed_ms` pass, if playback is running. A machine that cannot simulate that much in
     /// one frame plays more slowly.
     pub fn advance(&self, elapsed_ms: f64) {
+        self.advance_within(elapsed_ms, SIMULATION_BUDGET_MS);
+    }
+
+    /// Lets all of `elapsed_ms` pass, if playback is running, however slow the machine is.
+    pub fn catch_up(&self, elapsed_ms: f64) {
+        self.advance_within(elapsed_ms, f64::INFINITY);
+    }
+
+    fn advance_within(&self, elapsed_ms: f64, budget_ms: f64) {
         // An action must find the playhead where it was when the worker was asked for its result.
         if !self.is_playing() || self.live().is_some_and(|live| live.is_busy()) {
             return;
         }
-        let deadline_ms = platform::now_ms() + SIMULATION_BUDGET_MS;
+        let deadline_ms = platform::now_ms() + budget_ms;
         let is_over_budget = || platform::now_ms() > deadline_ms;
 
         let tab = self.tab();

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
 use raftworks_view::scenarios::chapter;
-use raftworks_view::scenarios::introduction::{self, READY, Stage};
+use raftworks_view::scenarios::introduction::{self, PICTURE_SIZES, READY, Stage};
 use raftworks_view::t;
 use yew::prelude::*;
 
@@ -69,7 +69,7 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
                 { notices(player, notice.as_deref(), None) }
             </section>
             { buttons(ui, view.stage, *is_playing) }
-            <ClusterSvg player={player.clone()} {options} select={Callback::noop()} />
+            <ClusterSvg player={player.clone()} {options} sizes={&PICTURE_SIZES[..]} select={Callback::noop()} />
         </>
     }
 }

@@ -165,7 +165,7 @@ introduction-elected = S2 and S3 are two of three servers: a **majority**. They 
 introduction-resumed = Writes resumed after { $duration }.
 introduction-two-down = Two of three are down.
 introduction-writes-wait = Now writes must wait.
-introduction-no-majority = S2 alone is not a **majority**, so it cannot become the leader. It still has all six writes. Raft stops rather than risk a disagreement.
+introduction-no-majority = S2 alone is not a **majority**, so it cannot become the leader. It still has all four writes. Raft stops rather than risk a disagreement.
 
 ## Challenges
 

@@ -211,8 +211,6 @@ impl StatusView {
         }
 
         let progress = progress(cx, host.id());
-        let is_about_term =
-            cx.is_about(CaptionTopic::Terms) && cx.layout.radius < MIN_RADIUS_FOR_TERM;
         let is_topic = is_about_term || progress.is_some() || (is_about_values && fact.is_some());
         let line = label_line(cx, host, is_topic)
             .unwrap_or_else(|| role_line(cx.layout, status, progress.or(fact).as_deref()));

@@ -13,8 +13,6 @@ use super::context::Context;
 const MIN_TERM_PITCH: f64 = 13.5;
 const MIN_WRITE_PITCH: f64 = 25.0;
 const MIN_COMMAND_PITCH: f64 = 46.0;
-/// The number of writes that a log without indexes has room for, if possible.
-const WRITE_COLUMNS: u64 = 6;
 
 /// A request to move the window on the logs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -111,9 +109,6 @@ fn column_count(cx: &Context<'_>) -> u64 {
         return fitting(1.2 * MIN_WRITE_PITCH);
     }
     let roomy = fitting(3.8 * cx.layout.font).max(4);
-    if !cx.shows(Details::INDEXES) {
-        return roomy.max(WRITE_COLUMNS).min(fitting(MIN_WRITE_PITCH));
-    }
 
     let has_high_terms = cx
         .world

@@ -9,8 +9,9 @@ use raftworks_sim::{Action, Host, Index, Selector, ServerId, Time};
 
 use crate::{i18n, t};
 
-/// The scenario. After four writes, it waits for a second leader and sends it two more. S3 has the
-/// shortest election timeout, so that the story is the same whenever the user clicks.
+/// The scenario. After three writes, it waits for a second leader and sends it a fourth, which fills
+/// the logs on a phone. S3 has the shortest election timeout, so that the story is the same whenever
+/// the user clicks.
 pub const TEXT: &str = "title \"Crash the leader\"
 hide indexes terms
 servers 3
@@ -22,18 +23,20 @@ server 3 election-timeout 150ms..170ms
 at 0s timeout 1
 when commit 1 write x=1 to 1
 then when reply write x=2
-then when reply write x=3
-then at 225ms write x=4
-then when leader write x=5 to leader
-then when reply write x=6
+then at 225ms write x=3
+then when leader write x=4 to leader
 ";
 
-/// Time at which the first screen starts, just before the fourth write.
+/// The widths and heights at which the picture is laid out. The first that fits is scaled up, so that
+/// the picture matches the placeholder that precedes it. `static/style.css` makes the same choice.
+pub const PICTURE_SIZES: [(f64, f64); 2] = [(720.0, 480.0), (344.0, 340.0)];
+
+/// Time at which the first screen starts, just before the third write.
 const START: Time = Time(224_000);
-/// Time by which every server has applied the fourth write.
+/// Time by which every server has applied the third write.
 pub const READY: Time = Time(300_000);
 /// The number of writes before the crash.
-const WRITES_BEFORE: u64 = 4;
+const WRITES_BEFORE: u64 = 3;
 const FIRST_LEADER: ServerId = ServerId(1);
 const SECOND_LEADER: ServerId = ServerId(3);
 
@@ -55,7 +58,7 @@ pub fn first_crash() -> Vec<Action> {
 pub fn second_crash() -> Vec<Action> {
     let write = Action::Write {
         key: "x".to_owned(),
-        value: "7".to_owned(),
+        value: "5".to_owned(),
         to: Some(Selector::Server(ServerId(2))),
     };
     vec![Action::Crash(SECOND_LEADER.into()), write]
@@ -153,8 +156,8 @@ fn stage(run: &Run) -> Stage {
 }
 
 fn has_finished(world: &ScenarioWorld) -> bool {
-    // Six writes, and a no-op from each leader.
-    let has_applied_all = |host: &Host| host.node().last_applied() >= Index(8);
+    // Four writes, and a no-op from each leader.
+    let has_applied_all = |host: &Host| host.node().last_applied() >= Index(6);
     let mut running = world.hosts().iter().filter(|host| host.is_up());
     running.all(has_applied_all)
 }
@@ -197,18 +200,18 @@ mod tests {
             run.world()
                 .hosts()
                 .iter()
-                .all(|host| commands(host).len() == 4)
+                .all(|host| commands(host).len() == 3)
         );
     }
 
     #[test]
-    fn the_story_is_true_and_takes_under_twenty_seconds_whenever_the_user_clicks() {
-        let all_writes: Vec<String> = (1..=6).map(|value| format!("x = {value}")).collect();
+    fn the_story_is_true_and_takes_under_eleven_seconds_whenever_the_user_clicks() {
+        let all_writes: Vec<String> = (1..=4).map(|value| format!("x = {value}")).collect();
         for click_us in (READY.0..READY.0 + 1_000_000).step_by(3_700) {
             let mut run = run();
             run.seek_time(Time(click_us));
             for host in run.world().hosts() {
-                assert_eq!(host.store().get("x"), Some("4"), "at {click_us}");
+                assert_eq!(host.store().get("x"), Some("3"), "at {click_us}");
             }
             perform(&mut run, Time(click_us), first_crash());
             let mut pacer = Pacer::at(&run, Time(click_us));
@@ -216,10 +219,10 @@ mod tests {
             while stages.last() != Some(&Stage::Finished) {
                 pacer.advance(&mut run, &mut 1_000.0, Plan::default());
                 let (world, stage) = (run.world(), view(&run).stage);
-                assert!(pacer.screen_ms() < 20_000.0, "at {click_us}: {stages:?}");
+                assert!(pacer.screen_ms() < 11_000.0, "at {click_us}: {stages:?}");
                 let has_leader = world.hosts().iter().any(Host::is_leader);
                 assert_eq!(has_leader, stage >= Stage::Elected);
-                assert_eq!(world.clients()[0].completed() > 4, stage >= Stage::Resumed);
+                assert_eq!(world.clients()[0].completed() > 3, stage >= Stage::Resumed);
                 stages.push(stage);
             }
             assert!(stages.is_sorted(), "{stages:?}");

@@ -38,6 +38,9 @@ pub(super) const TESTS: &[BrowserTest] = &[
     )),
 ];
 
+/// Returns the box of the first lane that is displayed.
+const FIRST_LANE: &str = "const box = [...document.querySelectorAll('.lane > *')].map(lane => lane.getBoundingClientRect()).find(box => box.width); return [box.x, box.y, box.width, box.height].map(Math.round)";
+
 fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
     let script = format!(
         "return document.querySelector('{selector}')?.textContent.includes({})",
@@ -57,10 +60,10 @@ fn failover(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "Another took over. No write was lost.",
     )?;
     let has_paused = "return !raftworks.state().playing && !!document.querySelector('[data-command=crash-again]')";
-    browser.wait("playback to pause after two new writes", has_paused)?;
+    browser.wait("playback to pause after the new write", has_paused)?;
     let values = browser
         .run("return raftworks.state().servers.map(server => server.up && server.state.x)")?;
-    check_eq("the values", values, json!([false, "6", "6"]))?;
+    check_eq("the values", values, json!([false, "4", "4"]))?;
     check_eq("the top of the buttons", browser.run(top)?, before)?;
 
     browser.click("[data-command=crash-again]")?;
@@ -73,12 +76,19 @@ fn failover(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn early_click(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     block(browser, &["*_bg.wasm"])?;
     browser.navigate(&server.url("index.html"))?;
+    let placeholder = browser.run(FIRST_LANE)?;
     browser.click(".first [data-command=crash-leader]")?;
     block(browser, &[])?;
 
     // The link keeps the action, however far playback has come.
     let has_crashed = "return window.raftworks?.link().includes('crash')";
     browser.wait("the leader to crash", has_crashed)?;
+    browser.wait_for_render()?;
+    check_eq(
+        "the place of the lanes",
+        browser.run(FIRST_LANE)?,
+        placeholder,
+    )?;
     // Discard the errors for the blocked module.
     browser.take_console_errors().map(drop)
 }
