@@ -40,9 +40,9 @@ const [code] = arguments;
 const edit = async (stage, text) => { build(stage, text); await until(() => document.querySelector('[data-part=editor] > div')?.shadowRoot.querySelector('.cm-line') && document.querySelector('.cluster .server')); };
 const test = async (stage, text, brief) => { await edit(stage, text); await press('[data-command=run-tests]'); await there(`[data-brief=${brief}]`); };
 const advance = async us => { raftworks.seekTime(raftworks.state().time_us + us); for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame); };
+const write = async (client, us) => { await press(`[data-client='${client}'] [data-command=write]`); await advance(us); };
 const partition = async () => {
   await there('.toolbar'); raftworks.pause(); raftworks.seekTime(700000); raftworks.act('partition 1 2 | rest drop-in-flight'); await advance(500000);
-  for (const client of [0, 1]) { await press(`[data-client='${client}'] [data-command=write]`); await advance(100000); }
 };
 const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
 ";
@@ -110,11 +110,15 @@ pub(crate) const VIEWS: &[PageView] = &[
         "index.html#tab=explore&v=2&scenario=challenge-lost-write",
         "await there('[data-part=challenge]'); raftworks.act('write x=1 to 1 from client 0'); raftworks.act('campaign 2'); raftworks.seekTime(400000); await there('[data-command=next-challenge]')",
     ),
-    view("explore", EXPLORE, "await partition()"),
+    view(
+        "explore",
+        EXPLORE,
+        "await partition(); await write(1, 20000); await write(0, 16500)",
+    ),
     view(
         "healed",
         EXPLORE,
-        "await partition(); await press('[data-command=heal]'); await advance(300000); await there('.cluster .overwritten')",
+        "await partition(); await write(0, 100000); await write(1, 100000); await press('[data-command=heal]'); await advance(300000); await there('.cluster .overwritten')",
     ),
     view("step", "index.html", "await onTo('[data-part=step]')"),
     view(
