@@ -8,9 +8,9 @@ use crate::t;
 /// Minimum fixed rate, in virtual seconds per second.
 const MIN_RATE: f64 = 0.001;
 /// Maximum fixed rate, in virtual seconds per second.
-pub const MAX_RATE: f64 = 100.0;
+const MAX_RATE: f64 = 100.0;
 /// The playback time of a scenario that has an `application`, in seconds.
-pub const APPLICATION_PLAYBACK_S: u64 = 14;
+const APPLICATION_PLAYBACK_S: u64 = 14;
 
 /// A multiple of the [`Pacer`](super::Pacer)'s own speed, or a fixed rate.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]

@@ -1,6 +1,6 @@
 //! Plays a run, and notes when each thing appears and disappears.
 //!
-//! It keeps its own time, and trusts none of the ages that the pacer reports.
+//! It keeps its own time, and does not trust the pacer's screen clock.
 
 use std::sync::Arc;
 

@@ -34,8 +34,6 @@ pub struct ShownMessage<'a> {
     pub is_important: bool,
     /// The fraction of the link that it has crossed, from 0 to 1.
     pub progress: f64,
-    /// Screen time since it appeared.
-    pub age_ms: f64,
     /// Its loss, if that has happened.
     pub loss: Option<Loss>,
 }
@@ -293,7 +291,6 @@ impl Flight {
             has_words: self.has_words,
             is_important: self.is_important,
             progress: self.progress(now),
-            age_ms: now.screen_ms - self.since_ms,
             loss: None,
         }
     }

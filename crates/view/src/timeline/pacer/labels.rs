@@ -15,8 +15,6 @@ pub struct ShownLabel<'a> {
     pub label: &'a Label,
     /// Index of the event that it describes.
     pub event: u64,
-    /// Screen time since it appeared.
-    pub age_ms: f64,
     /// Whether it is new, or of the same kind as the newest label.
     pub is_prominent: bool,
 }
@@ -56,12 +54,11 @@ struct ServerState {
 }
 
 impl Labels {
-    pub(super) fn shown(&self, screen_ms: f64) -> impl Iterator<Item = ShownLabel<'_>> {
+    pub(super) fn shown(&self) -> impl Iterator<Item = ShownLabel<'_>> {
         let newest = self.0.last().map(|posted| posted.label.kind);
         self.0.iter().map(move |posted| ShownLabel {
             label: &posted.label,
             event: posted.event,
-            age_ms: screen_ms - posted.since.screen_ms,
             is_prominent: posted.is_new || Some(posted.label.kind) == newest,
         })
     }

@@ -229,7 +229,7 @@ impl Pacer {
 
     /// Returns the labels, oldest first. Each server or client has at most one.
     pub fn labels(&self) -> impl Iterator<Item = ShownLabel<'_>> {
-        self.scene.labels.shown(self.screen_ms())
+        self.scene.labels.shown()
     }
 
     /// Returns whether a wait passes so quickly that routine messages would only flicker.
