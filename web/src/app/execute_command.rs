@@ -96,7 +96,6 @@ pub(super) fn execute_command(
             player.restart(new_seed.then(platform::random_seed));
             learn::start_playback(player);
         }
-        UiCommand::SwitchBranch(id) => player.update(|playback| playback.switch_branch(id)),
         UiCommand::OpenDocs => platform::open_tab(platform::BOOK_URL),
         UiCommand::CycleTheme => platform::cycle_theme(),
         UiCommand::CloseRecording => {

@@ -228,9 +228,6 @@ fn rule_row(player: &Player, rule: Rule) -> Html {
 #[component]
 fn RuleList(ui: &UiContext) -> Html {
     let query = use_state_eq(String::new);
-    let groups = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        rules(run.world())
-    });
     let oninput = {
         let query = query.setter();
         Callback::from(move |event: InputEvent| {
@@ -249,12 +246,12 @@ fn RuleList(ui: &UiContext) -> Html {
             .contains(&needle)
             .then(|| rule_row(&ui.player, rule))
     };
-    let groups = groups.iter().filter_map(|(heading, group)| {
-        let rows: Vec<Html> = group.iter().filter_map(|rule| row(rule.rule)).collect();
+    let groups = rules().into_iter().filter_map(|(heading, group)| {
+        let rows: Vec<Html> = group.into_iter().filter_map(row).collect();
         (!rows.is_empty()).then(|| {
             html! {
-                <section key={*heading}>
-                    <h2 class="group">{ *heading }</h2>
+                <section key={heading}>
+                    <h2 class="group">{ heading }</h2>
                     <ul class="list">{ for rows }</ul>
                 </section>
             }

@@ -54,22 +54,6 @@ pub use words::{
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run_of;
-
-    #[test]
-    fn event_sentences_are_short_and_complete() {
-        for file in crate::scenarios::LIST {
-            let mut run = run_of(file.text(), 0);
-            let until = run.scenario().until;
-            while run.next_time().is_some_and(|time| time <= until) {
-                let event = run.step_forward().unwrap();
-                let text = event_sentence(event).text;
-                let first = text.chars().next().unwrap();
-                assert!(text.ends_with('.') && !first.is_lowercase(), "{text}");
-                assert!(text.chars().count() < 180, "{text}");
-            }
-        }
-    }
 
     /// Users search for the symptom that they see, rather than for the paper's term.
     #[test]

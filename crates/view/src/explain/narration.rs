@@ -6,12 +6,9 @@
 //! Raft paper's terms for it. The [`Audience`] determines when the scenario's caption takes
 //! precedence.
 
-use std::sync::Arc;
-
 use raftworks_scenario::{CaptionTopic, Directive, Run, ScenarioWorld};
 use raftworks_sim::{EventKind, Term};
 
-use crate::describe::Sentence;
 use crate::explain::status::{Repair, cluster_status, observed_status};
 use crate::explain::write_fates::write_fates;
 use crate::explain::{news, request_result};
@@ -119,8 +116,6 @@ pub struct Narration {
     pub cells: Vec<InlineCell>,
     /// Footnote with the paper's terms for the last event, the section number and the event number.
     pub paper: String,
-    /// The number of the last event, if any.
-    pub event: Option<u64>,
     /// A button that undoes an active fault.
     pub repair: Option<Repair>,
     /// CSS class for the color of the leader's term, used for inline icons.
@@ -145,7 +140,7 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
     let last = world.last_event();
     let event = describe::last_event_sentence(world);
     let mut paper: Vec<String> = vec![event.paper.to_owned(), event.section.to_owned()];
-    paper.extend(last.map(|event| event_label(event.number)));
+    paper.extend(last.map(|event| t!("player-event", event = event.number)));
     paper.retain(|part| !part.is_empty());
     let leader = world.leader().and_then(|id| world.host(id));
     let term = leader.map_or(Term(0), |host| host.node().term());
@@ -155,7 +150,6 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
         details: Vec::new(),
         cells: Vec::new(),
         paper: paper.join(" \u{b7} "),
-        event: last.map(|event| event.number),
         repair: None,
         term_class: term_class(term),
     };
@@ -289,29 +283,6 @@ fn find_word(text: &str, word: &str) -> Option<usize> {
     })
 }
 
-/// The text that describes the current position in a run.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct CaptionView {
-    /// The scenario's current caption.
-    pub text: Option<Arc<str>>,
-    /// Description of the latest event.
-    pub event: Sentence,
-    /// Index of the latest event, or `None` before the first event.
-    pub number: Option<u64>,
-}
-
-/// Returns the current caption and a description of the latest event.
-pub fn caption(world: &ScenarioWorld) -> CaptionView {
-    let last = world.last_event();
-    CaptionView {
-        text: world
-            .caption()
-            .map(|caption| emphasis::plain(&caption.text).into()),
-        event: describe::last_event_sentence(world),
-        number: last.map(|event| event.number),
-    }
-}
-
 /// An inline icon in a caption, drawn like the corresponding element of the cluster view.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CaptionIcon {
@@ -331,11 +302,6 @@ fn icon_words() -> Vec<(&'static str, CaptionIcon)> {
         .into_iter()
         .flat_map(|(words, icon)| words.split(", ").map(move |word| (word, icon)));
     each.collect()
-}
-
-/// Returns the label that refers to an event by its number.
-fn event_label(number: u64) -> String {
-    t!("player-event", event = number)
 }
 
 #[cfg(test)]
@@ -403,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn bold_terms_survive_the_split_and_plain_text_has_no_markers() {
+    fn bold_terms_survive_the_split() {
         let text = "servers 3\nat 0s say \"It is **elected.** The **leader** writes.\"\n";
         let run = run_of(text, 1_000);
         let playhead = Playhead {
@@ -420,24 +386,10 @@ mod tests {
                 CaptionPiece::Text(" writes.".to_owned()),
             ]
         );
-        let plain = caption(run.world()).text;
-        assert_eq!(plain.as_deref(), Some("It is elected. The leader writes."));
     }
 
     #[test]
     fn reading_time_depends_on_word_count() {
         assert!((reading_ms("Three small words") - 1_750.0).abs() < 1e-9);
-    }
-
-    #[test]
-    fn caption_has_scenario_text_and_latest_event() {
-        let text = "servers 3\nwhen leader say \"Somebody leads.\"\n";
-        let run = run_of(text, 0);
-        assert_eq!(caption(run.world()).text, None);
-        assert_eq!(caption(run.world()).event, describe::initial_sentence());
-        let run = run_of(text, 1_000_000);
-        let view = caption(run.world());
-        assert_eq!(view.text.as_deref(), Some("Somebody leads."));
-        assert_eq!(view.number, Some(run.moment() - 1));
     }
 }

@@ -1,16 +1,15 @@
 //! Builds the data for the playground's timeline from the events of a run. The timeline shows Raft
-//! terms and outages as spans, important events as labels, and other events as tick marks.
+//! terms and outages as spans, important events as labels, and commits as tick marks.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
 use raftworks_check::downtime::Outage;
 use raftworks_scenario::{MarkKind, Run, RunMark};
-use raftworks_sim::{Role, ServerId, Term};
+use raftworks_sim::{Role, Term};
 
 use super::{
-    Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, OutageSpan, TermBand, TimelineView, WIDTH,
-    end_us,
+    Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, TermBand, TimelineView, WIDTH, end_us,
 };
 use crate::markup::number::tenths;
 use crate::markup::term_colours::term_class;
@@ -36,21 +35,9 @@ pub struct TimelineBuilder {
     bands: Vec<TermBand>,
     /// Highest term that had a leader.
     last_led_term: Term,
-    /// Ongoing outages: the server (`None` for a partition) and the start position.
-    open_outages: Vec<(Option<ServerId>, f64)>,
-    outages: Vec<OutageSpan>,
-    lanes: [Ticks; LANES.len()],
+    commits: Ticks,
     milestones: VecDeque<Milestone>,
 }
-
-/// The kinds of marks drawn as ticks, in the order of [`TimelineBuilder::lanes`].
-const LANES: [MarkKind; 5] = [
-    MarkKind::Commit,
-    MarkKind::Election,
-    MarkKind::Caption,
-    MarkKind::ClientDone,
-    MarkKind::Violation,
-];
 
 /// A row of vertical ticks of height 1, as SVG path data.
 #[derive(Default)]
@@ -108,7 +95,7 @@ impl TimelineBuilder {
             self.processed += 1;
             self.last = Some(*mark);
         }
-        let mut view = self.view(run, x_of(run.frontier_time().0));
+        let mut view = self.view(x_of(run.frontier_time().0));
         for outage in outages(run) {
             let from = x_of(outage.start.0);
             let to = outage.end.map_or(view.frontier, |end| x_of(end.0));
@@ -123,23 +110,13 @@ impl TimelineBuilder {
 
     fn add_mark(&mut self, mark: &RunMark, x: f64) {
         if (self.clip.start_us..=self.end_us).contains(&mark.time.0) {
-            if let Some(lane) = LANES.iter().position(|kind| *kind == mark.kind) {
-                self.lanes[lane].add(x);
+            if mark.kind == MarkKind::Commit {
+                self.commits.add(x);
             }
             self.add_milestone(mark, x);
         }
-        let target = mark.server;
-        match mark.kind {
-            MarkKind::Leader => self.begin_band(mark.term, x),
-            MarkKind::Crash | MarkKind::Pause => self.open_outages.push((target, x)),
-            MarkKind::Partition
-                if !self.open_outages.iter().any(|(server, _)| server.is_none()) =>
-            {
-                self.open_outages.push((None, x));
-            }
-            MarkKind::Restart | MarkKind::Resume => self.end_outage(target, x),
-            MarkKind::Heal => self.end_outage(None, x),
-            _ => {}
+        if mark.kind == MarkKind::Leader {
+            self.begin_band(mark.term, x);
         }
     }
 
@@ -188,40 +165,17 @@ impl TimelineBuilder {
         }
     }
 
-    fn end_outage(&mut self, target: Option<ServerId>, to: f64) {
-        if let Some(index) = self
-            .open_outages
-            .iter()
-            .position(|(server, _)| *server == target)
-        {
-            let (server, x) = self.open_outages.remove(index);
-            self.outages.push(outage(server, x, to));
-        }
-    }
-
-    fn view(&self, run: &Run, end: f64) -> TimelineView {
+    fn view(&self, end: f64) -> TimelineView {
         let mut bands = self.bands.clone();
         if let Some(last) = bands.last_mut() {
             last.width = end - last.x;
         }
         bands.retain(|band| band.width >= MIN_BAND_WIDTH);
-        let ongoing = self
-            .open_outages
-            .iter()
-            .map(|&(target, x)| outage(target, x, end));
-        let [commits, elections, captions, replies, violations] =
-            self.lanes.each_ref().map(|lane| lane.path.clone());
         TimelineView {
             milestones: self.milestones.iter().copied().collect(),
             bands,
             downtime: Vec::new(),
-            outages: self.outages.iter().cloned().chain(ongoing).collect(),
-            servers: run.server_lanes() as u64,
-            commits,
-            elections,
-            captions,
-            replies,
-            violations,
+            commits: self.commits.path.clone(),
             start_us: self.clip.start_us,
             end_us: self.end_us,
             frontier: end,
@@ -252,11 +206,6 @@ fn outages(run: &Run) -> Vec<Outage> {
         }
     }
     periods
-}
-
-fn outage(server: Option<ServerId>, x: f64, to: f64) -> OutageSpan {
-    let width = (to - x).max(1.0);
-    OutageSpan { x, width, server }
 }
 
 #[cfg(test)]
@@ -297,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn term_bands_are_ordered_and_outages_have_a_duration() {
+    fn term_bands_are_ordered_and_commits_have_ticks() {
         let text = "servers 5\nclient pause 20ms\nat 1s crash leader\nat 2s restart down\n\
                     at 3s partition 1 2 | rest\nat 4s heal\nuntil 5s\n";
         let view = timeline(&run_of(text, 5_000_000));
@@ -306,11 +255,7 @@ mod tests {
         for pair in view.bands.windows(2) {
             assert!(pair[0].x + pair[0].width <= pair[1].x + 0.01);
         }
-        let down = view.outages.iter().find(|o| o.server.is_some()).unwrap();
-        assert!((down.x - WIDTH / 5.0).abs() < 2.0 && (down.width - WIDTH / 5.0).abs() < 2.0);
-        assert!(view.outages.iter().any(|outage| outage.server.is_none()));
-        assert!(view.commits.starts_with('M') && view.elections.starts_with('M'));
-        assert_eq!(view.violations, "");
+        assert!(view.commits.starts_with('M'));
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! View model of the timeline: the terms, outages and notable events of a run so far.
 //!
-//! Horizontal positions range from 0 to [`WIDTH`]. Tick marks of one kind are at least two units
+//! Horizontal positions range from 0 to [`WIDTH`]. Tick marks are at least two units
 //! apart, so their number is bounded however long the run is.
 //!
 //! - `builder`: collects the terms, outages and events.
@@ -22,7 +22,6 @@ pub use announcer::Announcer;
 pub use builder::TimelineBuilder;
 pub use pacer::{Loss, Pacer, Plan, Progress, ShownLabel, ShownMessage, Stop};
 use raftworks_scenario::Run;
-use raftworks_sim::ServerId;
 pub use reading::{reading_ms, split_first_sentence};
 pub use speed::Speed;
 
@@ -45,17 +44,6 @@ pub struct TermBand {
     pub x: f64,
     /// Width, in timeline units.
     pub width: f64,
-}
-
-/// A period during which a server was crashed or paused, or the network was partitioned.
-#[derive(Clone, PartialEq, Debug)]
-pub struct OutageSpan {
-    /// Left edge, in timeline units.
-    pub x: f64,
-    /// Width, in timeline units.
-    pub width: f64,
-    /// The affected server, or `None` for a partition.
-    pub server: Option<ServerId>,
 }
 
 /// A notable event that gets a label on the timeline.
@@ -97,20 +85,8 @@ pub struct TimelineView {
     pub bands: Vec<TermBand>,
     /// The [outages](raftworks_check::downtime), in timeline units and chronological order.
     pub downtime: Vec<std::ops::Range<f64>>,
-    /// Crashes, pauses and partitions.
-    pub outages: Vec<OutageSpan>,
-    /// Number of servers, for assigning rows to `outages`.
-    pub servers: u64,
     /// SVG path data with a tick of height 1 for each commit.
     pub commits: String,
-    /// SVG path data with a tick for each election.
-    pub elections: String,
-    /// SVG path data with a tick for each caption.
-    pub captions: String,
-    /// SVG path data with a tick for each completed client request.
-    pub replies: String,
-    /// SVG path data with a tick for each violation.
-    pub violations: String,
     /// Time at the left edge, in microseconds.
     pub start_us: u64,
     /// Time at the right edge, in microseconds.

@@ -49,8 +49,6 @@ pub enum UiCommand {
         /// Whether to use a new seed instead of repeating the same run.
         new_seed: bool,
     },
-    /// Switches to the branch with this ID.
-    SwitchBranch(u32),
     /// Cycles through the light, dark and system themes.
     CycleTheme,
     /// Opens the book.
@@ -101,7 +99,6 @@ impl UiCommand {
             UiCommand::Act(_)
             | UiCommand::OpenInExplore
             | UiCommand::Restart { .. }
-            | UiCommand::SwitchBranch(_)
             | UiCommand::Write
             | UiCommand::Playback(PlaybackCommand::Undo | PlaybackCommand::Redo)
             | UiCommand::Ui(
