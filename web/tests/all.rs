@@ -5,6 +5,8 @@
 mod challenges;
 #[cfg(target_arch = "wasm32")]
 mod controls;
+#[cfg(target_arch = "wasm32")]
+mod diagrams;
 mod digests;
 #[cfg(target_arch = "wasm32")]
 mod embed;

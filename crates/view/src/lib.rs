@@ -11,11 +11,11 @@
 //! - `explain`: status text, captions, counterexamples and the causes of an event.
 //! - `cluster`: the drawing of the cluster, its colours and its export as SVG.
 //! - `controls`: the table of named scenario lines that act on the cluster.
-//! - `panels`: logs, events, state and the other panels.
-//! - `editor`: error highlighting, completion and seed checks for the scenario editor.
+//! - `panels`: events, state and the other panels.
+//! - `editor`: error highlighting and completion for the scenario editor.
 //! - `sequence`: the sequence diagram.
 //! - `timeline`: the timeline, the playhead and the playback speed.
-//! - `selection`: what is selected or hovered, shared by all views.
+//! - `selection`: what is selected, shared by all views.
 //! - `scenarios`: the built-in scenarios.
 //! - `describe`: names and sentences for the simulator's values.
 //! - `i18n`: the message catalogs and number formatting.

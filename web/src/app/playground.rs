@@ -13,7 +13,6 @@ use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
 use crate::components::file_drop::use_dropped_files;
 use crate::components::header::header;
-use crate::components::hover::use_hover_highlighting;
 use crate::components::menu::use_menu_dismissal;
 use crate::components::playback_controls::{PlaybackControls, UndoButtons};
 use crate::components::toolbar::Toolbar;
@@ -31,7 +30,6 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let (state, player) = (&ui.state, &ui.player);
     use_shortcuts(ui);
     use_menu_dismissal();
-    use_hover_highlighting(player);
     use_players_tab(ui);
     let is_recording = use_recording(ui);
     let dropped = use_dropped_files();

@@ -16,7 +16,6 @@ pub(crate) mod figure_button;
 pub mod file_drop;
 pub mod header;
 mod hooks;
-pub mod hover;
 pub mod icons;
 pub mod menu;
 pub mod playback_controls;

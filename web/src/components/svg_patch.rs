@@ -16,7 +16,6 @@ use raftworks_view::selection::Selection;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
-use super::hover::HIGHLIGHT_ATTRIBUTE;
 use crate::platform;
 
 const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
@@ -75,7 +74,6 @@ impl SvgPatcher {
             return MountedPart::new(part);
         };
         let spare = self.pool.remove(index)?;
-        let _ = spare.element.remove_attribute(HIGHLIGHT_ATTRIBUTE);
         Some(spare.update(part))
     }
 
@@ -102,7 +100,7 @@ fn set_attribute(element: &Element, name: &str, value: &str) {
 }
 
 /// Returns the attributes of a part's group. An empty value means that the attribute is absent.
-fn attributes(part: &SvgPart) -> [(&'static str, &str); 7] {
+fn attributes(part: &SvgPart) -> [(&'static str, &str); 6] {
     let (role, tab_index) = match part.control {
         Some(Control::Select(Selection::Server(_) | Selection::Client(_))) => ("button", "0"),
         // Links and messages are too many for the Tab order. They have their own shortcuts.
@@ -113,7 +111,6 @@ fn attributes(part: &SvgPart) -> [(&'static str, &str); 7] {
     };
     [
         ("data-key", &part.key),
-        ("data-of", &part.hover_target),
         ("class", &part.class),
         ("role", role),
         ("tabindex", tab_index),

@@ -3,129 +3,34 @@
 //!
 //! Shapes are painted in batches, so that each style is set only once.
 
-use std::rc::Rc;
-
-use raftworks_scenario::Run;
-use raftworks_view::sequence::display_list::{
-    DiagramShape, DisplayList, LabelBackground, PAINTS, Paint,
-};
+use raftworks_view::sequence::display_list::{DiagramShape, DisplayList, PAINTS, Paint};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
-use yew::Callback;
 
 use crate::platform;
-use crate::player::{Player, Subscription, UpdateRate};
 
 const FONT: &str = "500 11px Inter, -apple-system, \"Segoe UI\", Roboto, Arial, sans-serif";
-
-/// Zoom factor per button press.
-pub(super) const ZOOM_STEP: f64 = 1.6;
-/// Pan distance per button press, as a fraction of the visible range.
-pub(super) const PAN_STEP: f64 = 0.35;
-/// Distance beyond which a pointer movement is a drag instead of a click, in CSS pixels.
-const DRAG_THRESHOLD_PX: f64 = 4.0;
-
-/// A pressed pointer, which may turn out to be a click or a drag. Positions are in CSS pixels.
-pub(super) struct Drag {
-    start: (f64, f64),
-    last_x: f64,
-    has_moved: bool,
-}
-
-impl Drag {
-    pub(super) fn new(start: (f64, f64)) -> Drag {
-        Drag {
-            start,
-            last_x: start.0,
-            has_moved: false,
-        }
-    }
-
-    /// Moves the pointer to `x`. Returns the fraction of `width` to pan by, or `None` while this
-    /// may still be a click.
-    pub(super) fn move_to(&mut self, x: f64, width: f64) -> Option<f64> {
-        self.has_moved |= (x - self.start.0).abs() > DRAG_THRESHOLD_PX;
-        if !self.has_moved {
-            return None;
-        }
-        let last_x = std::mem::replace(&mut self.last_x, x);
-        Some((last_x - x) / width.max(1.0))
-    }
-
-    /// Releases the pointer. Returns the position of the click, unless it was a drag.
-    pub(super) fn release(self) -> Option<(f64, f64)> {
-        (!self.has_moved).then_some(self.start)
-    }
-}
-
-/// Subscriptions that keep a canvas up to date with the player, the system theme and its
-/// container's size.
-pub(super) struct RedrawSubscriptions {
-    player: Player,
-    _subscriptions: [Subscription; 2],
-    _theme: Option<platform::Listener>,
-    size_watcher: Option<platform::SizeWatcher>,
-}
-
-impl RedrawSubscriptions {
-    /// Calls `draw` on every frame with the simulated time in microseconds, and `changed` when the
-    /// run changes.
-    pub(super) fn new(
-        player: &Player,
-        draw: impl Fn(&Run, u64) + 'static,
-        changed: Callback<()>,
-    ) -> RedrawSubscriptions {
-        let theme = {
-            let player = player.clone();
-            platform::on_system_theme(move || player.request_redraw())
-        };
-        RedrawSubscriptions {
-            player: player.clone(),
-            _subscriptions: [
-                player.on_frame(Rc::new(move |run, pacer| draw(run, pacer.now().0))),
-                player.on_change(UpdateRate::Throttled, changed),
-            ],
-            _theme: theme,
-            size_watcher: None,
-        }
-    }
-
-    /// Passes the width and height of `element` to `on_resize` whenever they change, and requests a
-    /// redraw.
-    pub(super) fn watch_size(
-        &mut self,
-        element: &Element,
-        on_resize: impl Fn((f64, f64)) + 'static,
-    ) {
-        let player = self.player.clone();
-        self.size_watcher = platform::SizeWatcher::watch(element, move |width, height| {
-            on_resize((width, height));
-            player.request_redraw();
-        });
-    }
-}
 
 /// Cached palette, keyed by the theme that it was read for.
 pub(super) type PaletteCache = ((Option<String>, bool), Vec<String>);
 
 /// Re-reads the palette from CSS if the cache is empty or the theme has changed.
-pub(super) fn refresh_palette(element: &Element, cache: &mut PaletteCache) {
+fn refresh_palette(element: &Element, cache: &mut PaletteCache) {
     let theme = platform::theme();
     if cache.1.is_empty() || cache.0 != theme {
         *cache = (theme, platform::custom_properties(element, &PAINTS));
     }
 }
 
-/// Paints a display list. `colors` must be in palette order, and `ratio` is device pixels per CSS
-/// pixel.
-///
-/// Returns `None` if the canvas has no 2D context.
+/// Paints a display list. Returns `None` if the canvas has no 2D context.
 pub(super) fn paint(
     canvas: &HtmlCanvasElement,
     list: &DisplayList,
-    colors: &[String],
-    ratio: f64,
+    palette: &mut PaletteCache,
 ) -> Option<()> {
+    refresh_palette(canvas, palette);
+    let (_, colors) = &*palette;
+    let ratio = platform::pixel_ratio();
     let context = canvas.get_context("2d").ok().flatten()?;
     let context: CanvasRenderingContext2d = context.dyn_into().ok()?;
     let (width, height) = (
@@ -167,7 +72,7 @@ pub(super) fn paint(
     context.set_stroke_style_str(color(Paint::Surface));
     for label in &list.labels {
         context.set_text_align(if label.centred { "center" } else { "start" });
-        if label.background != LabelBackground::Transparent {
+        if label.has_halo {
             let _ = context.stroke_text(&label.text, label.x, label.y);
         }
         context.set_fill_style_str(color(label.paint));

@@ -15,9 +15,8 @@ use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::upcoming::SelectablePanelProps;
 use super::virtual_list::{ListHandle, use_list, use_scroll_sync};
-use crate::components::{button_if, use_view_model};
+use crate::components::{UiContext, button_if, use_view_model};
 use crate::player::{Player, UpdateRate};
 
 /// The element ID of the filter's text field.
@@ -35,8 +34,8 @@ pub(crate) fn event_row_px() -> f64 {
 
 /// The event list panel.
 #[component]
-pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
-    let player = &props.player;
+pub(crate) fn EventList(ui: &UiContext) -> Html {
+    let player = &ui.player;
     use_effect_with(player.clone(), |player| {
         player.set_search_visible(true);
         let player = player.clone();
@@ -62,7 +61,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
     use_scroll_sync(&list, view.total, view.first);
     let cursor = use_state_eq(|| None::<u64>);
     let seek = {
-        let (player, select) = (player.clone(), props.select.clone());
+        let (player, select) = (player.clone(), ui.select_callback());
         use_callback((), move |to: (u64, Selection), ()| {
             player.pause_after_event(to.0);
             if to.1 != Selection::Nothing {
@@ -75,7 +74,7 @@ pub(crate) fn EventList(props: &SelectablePanelProps) -> Html {
     let id = chosen.map(|row| format!("event-row-{row}"));
     html! {
         <section class="panel events" data-part="events" aria-label={t!("panel-events")}>
-            <FilterBar player={player.clone()} />
+            <FilterBar ..ui.clone() />
             <div class="rows" ref={list.container.clone()} role="listbox" tabindex="0" aria-label={t!("panel-events")}
                 aria-activedescendant={id} onscroll={list.onscroll(view.total)} {onkeydown}>
                 { list.wrap_rows(view.rows.iter().map(|row| event_row(&seek, row, *cursor)).collect()) }
@@ -110,7 +109,6 @@ fn event_row(seek: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
             role="option"
             aria-selected={row.is_current.to_string()}
             data-event={row.number.to_string()}
-            data-of={row.hover_target.to_string()}
             {onclick}
         >
             <span class="event-time">{ &row.time }</span>
@@ -159,16 +157,10 @@ fn list_key_handler(
     })
 }
 
-/// Properties of [`FilterBar`].
-#[derive(Properties, PartialEq)]
-struct FilterBarProps {
-    player: Player,
-}
-
 /// The text field and the menus that filter the list, and the number of matches.
 #[component]
-fn FilterBar(props: &FilterBarProps) -> Html {
-    let player = &props.player;
+fn FilterBar(ui: &UiContext) -> Html {
+    let player = &ui.player;
     let view = use_view_model(
         player,
         UpdateRate::Throttled,

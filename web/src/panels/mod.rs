@@ -7,6 +7,7 @@
 mod branch_menu;
 mod canvas;
 mod controls;
+mod diagram;
 pub(crate) mod events;
 mod inspector;
 mod members;
@@ -35,12 +36,11 @@ use crate::player::Player;
 
 /// Renders the open panel, or else the controls of the selection.
 pub(crate) fn panel(ui: &UiContext) -> Html {
-    let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
     match ui.state.panel.unwrap_or(Panel::Controls) {
-        Panel::Events => html! { <EventList {player} {selection} {select} /> },
-        Panel::Values => html! { <StateMachinePanel {player} {selection} {select} /> },
-        Panel::Requests => html! { <OperationsPanel {player} {selection} {select} /> },
-        Panel::Next => html! { <UpcomingEvents {player} {selection} {select} /> },
+        Panel::Events => html! { <EventList ..ui.clone() /> },
+        Panel::Values => html! { <StateMachinePanel ..ui.clone() /> },
+        Panel::Requests => html! { <OperationsPanel ..ui.clone() /> },
+        Panel::Next => html! { <UpcomingEvents ..ui.clone() /> },
         Panel::Controls => html! { <Inspector ..ui.clone() /> },
         Panel::Members => html! { <MembersForm ..ui.clone() /> },
         Panel::Properties => html! { <properties::PropertiesPanel ..ui.clone() /> },
@@ -51,10 +51,9 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
 
 /// Renders the sequence diagram in place of the cluster view.
 pub(crate) fn sequence_view(ui: &UiContext) -> Html {
-    let (player, selection, select) = (ui.player.clone(), ui.state.selection, ui.select_callback());
     html! {
         <section class="stage drawn" data-part="cluster">
-            <SequenceDiagram {player} {selection} {select} />
+            <SequenceDiagram ..ui.clone() />
         </section>
     }
 }

@@ -2,22 +2,20 @@
 //! and show that server's key-value data and indexes.
 
 use raftworks_view::panels::state::{ServerHeading, StateCell, StateColumn, state};
-use raftworks_view::selection::hover::HoverTarget;
-use raftworks_view::selection::{Selection, lane_of};
+use raftworks_view::selection::Selection;
 use raftworks_view::{describe, panels, t};
 use yew::prelude::*;
 
-use super::upcoming::SelectablePanelProps;
-use crate::components::use_view_model;
+use crate::components::{UiContext, use_view_model};
 use crate::player::UpdateRate;
 
 /// Compares the state machines of all servers.
 #[component]
-pub(crate) fn StateMachinePanel(props: &SelectablePanelProps) -> Html {
+pub(crate) fn StateMachinePanel(ui: &UiContext) -> Html {
     let view = use_view_model(
-        &props.player,
+        &ui.player,
         UpdateRate::Throttled,
-        props.selection,
+        ui.state.selection,
         |selection, run, _| state(run, *selection),
     );
     html! {
@@ -25,18 +23,18 @@ pub(crate) fn StateMachinePanel(props: &SelectablePanelProps) -> Html {
             if view.keys.is_empty() {
                 <p class="quiet">{ t!("panel-no-keys") }</p>
             } else {
-                { table(props, t!("panel-state"), &view.servers, &view.keys) }
+                { table(ui, t!("panel-state"), &view.servers, &view.keys) }
                 if view.omitted_keys > 0 { <p class="quiet">{ t!("panel-more-keys", count = view.omitted_keys) }</p> }
                 <p class="panel-foot quiet">{ t!("panel-state-hint") }</p>
             }
             <div data-part="indexes">
-                { table(props, t!("panel-indexes"), &view.servers, &view.indexes) }
+                { table(ui, t!("panel-indexes"), &view.servers, &view.indexes) }
                 <p class="panel-foot quiet" data-part="log-note">{ &view.leader_note }</p>
             </div>
             if !view.failure_detection.is_empty() {
                 <details class="folded">
                     <summary>{ t!("panel-detection") }</summary>
-                    { table(props, t!("panel-detection"), &view.servers, &view.failure_detection) }
+                    { table(ui, t!("panel-detection"), &view.servers, &view.failure_detection) }
                 </details>
             }
         </section>
@@ -45,7 +43,7 @@ pub(crate) fn StateMachinePanel(props: &SelectablePanelProps) -> Html {
 
 /// Renders a table with one row per server.
 fn table(
-    props: &SelectablePanelProps,
+    ui: &UiContext,
     label: &'static str,
     servers: &[ServerHeading],
     columns: &[StateColumn],
@@ -64,7 +62,7 @@ fn table(
                 <tbody>
                     { for servers.iter().enumerate().map(|(index, server)| html! {
                         <tr key={server.id.0.to_string()}>
-                            { server_header(props, server) }
+                            { server_header(ui, server) }
                             { for columns.iter().filter_map(|column| column.cells.get(index)).map(cell) }
                         </tr>
                     }) }
@@ -74,16 +72,16 @@ fn table(
     }
 }
 
-fn server_header(props: &SelectablePanelProps, server: &ServerHeading) -> Html {
+fn server_header(ui: &UiContext, server: &ServerHeading) -> Html {
     let selection = Selection::Server(server.id);
-    let is_selected = props.selection == selection;
-    let onclick = props.select.reform(move |_: MouseEvent| selection);
+    let is_selected = ui.state.selection == selection;
+    let onclick = ui.select_callback().reform(move |_: MouseEvent| selection);
     let class = classes!(
         (!server.up).then_some("down"),
         is_selected.then_some("selected")
     );
     html! {
-        <th scope="row" data-of={HoverTarget::server(lane_of(server.id)).to_string()} {class}>
+        <th scope="row" {class}>
             <button type="button" class="bare" aria-pressed={is_selected.to_string()} {onclick}>
                 <b>{ format!("S{}", server.id) }</b>{ " " }<small>{ server.role }</small>
             </button>

@@ -7,23 +7,14 @@ use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use crate::components::{button, use_view_model};
-use crate::player::{Player, UpdateRate};
-
-/// Properties of panels that can change the selection.
-#[derive(Properties, PartialEq)]
-pub(crate) struct SelectablePanelProps {
-    pub player: Player,
-    pub selection: Selection,
-    /// Called when the user selects something.
-    pub select: Callback<Selection>,
-}
+use crate::components::{UiContext, button, use_view_model};
+use crate::player::UpdateRate;
 
 /// Lists the upcoming events.
 #[component]
-pub(crate) fn UpcomingEvents(props: &SelectablePanelProps) -> Html {
+pub(crate) fn UpcomingEvents(ui: &UiContext) -> Html {
     let view = use_view_model(
-        &props.player,
+        &ui.player,
         UpdateRate::Throttled,
         (),
         |(), run, playhead| upcoming_events(run, playhead.time_us),
@@ -31,7 +22,7 @@ pub(crate) fn UpcomingEvents(props: &SelectablePanelProps) -> Html {
     html! {
         <section class="panel next" data-part="coming" aria-label={t!("panel-next")}>
             <ol class="next-rows" onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}>
-                { for view.rows.iter().map(|row| upcoming_row(props, row)) }
+                { for view.rows.iter().map(|row| upcoming_row(ui, row)) }
             </ol>
             <p class="panel-foot quiet">
                 { if view.rows.is_empty() { t!("panel-nothing-pending") } else { t!("panel-next-hint") } }
@@ -41,9 +32,9 @@ pub(crate) fn UpcomingEvents(props: &SelectablePanelProps) -> Html {
     }
 }
 
-fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
+fn upcoming_row(ui: &UiContext, row: &UpcomingRow) -> Html {
     let selection = row.selection;
-    let is_selected = selection != Selection::Nothing && selection == props.selection;
+    let is_selected = selection != Selection::Nothing && selection == ui.state.selection;
     let when = row
         .in_us
         .map_or(t!("panel-waits").to_owned(), upcoming::format_delay);
@@ -58,7 +49,7 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
     let line = if selection == Selection::Nothing {
         html! { <span class="next-line">{ text }</span> }
     } else {
-        let onclick = props.select.reform(move |_: MouseEvent| selection);
+        let onclick = ui.select_callback().reform(move |_: MouseEvent| selection);
         html! {
             <button
                 type="button"
@@ -71,17 +62,12 @@ fn upcoming_row(props: &SelectablePanelProps, row: &UpcomingRow) -> Html {
         }
     };
     html! {
-        <li
-            key={row.key.clone()}
-            {class}
-            data-next={row.class}
-            data-of={row.hover_target.map(|target| target.to_string())}
-        >
+        <li key={row.key.clone()} {class} data-next={row.class}>
             { line }
             <span class="next-actions">
                 { for row.buttons.iter().map(|(kind, action)| {
                     let (label, title) = upcoming::button_labels(*kind);
-                    let (player, action) = (props.player.clone(), action.clone());
+                    let (player, action) = (ui.player.clone(), action.clone());
                     button(label, action_name(*kind), title, Callback::from(move |()| player.act(action.clone())))
                 }) }
             </span>

@@ -140,6 +140,3 @@ inspector-received = received
 inspector-bytes = { $count } bytes
 inspector-installed = installed
 inspector-refused = refused
-
-## Logs
-

@@ -16,7 +16,3 @@ sequence-zoom-out = Zoom out
 sequence-zoom-in = Zoom in
 sequence-all = Whole run
 sequence-zoom-all = Show the whole run
-sequence-earlier = Earlier
-sequence-later = Later
-sequence-follow = Follow
-sequence-follow-title = Keep the playhead in view

@@ -13,7 +13,6 @@ use super::{Control, SvgPart, classes};
 use crate::describe::cell_text;
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::markup::term_colours::term_class;
-use crate::selection::Selection;
 use crate::t;
 
 /// The least height of a pointer target, in CSS pixels.
@@ -149,7 +148,7 @@ impl LogView {
         let class = classes(&["log"], &[(self.is_down, "is-down")]);
         let mut part = SvgPart::decorative(format!("log-{}", self.id), class, drawing);
         part.accessible_name = self.accessible_name();
-        part.highlighting(Selection::Server(self.id))
+        part
     }
 
     fn draw_slot(&self, drawing: &mut Drawing, at: Point, slot: &Slot) {

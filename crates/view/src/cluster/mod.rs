@@ -53,7 +53,6 @@ pub use window::LogScroll;
 use crate::markup::number::tenths;
 use crate::markup::svg::{Drawing, Point};
 use crate::selection::Selection;
-use crate::selection::hover::HoverTarget;
 
 /// UI state that affects how the cluster is drawn.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -88,8 +87,6 @@ pub struct SvgPart {
     pub accessible_name: String,
     /// What the user can do with the part.
     pub control: Option<Control>,
-    /// Serialized `HoverTarget`, used to highlight related elements across views.
-    pub hover_target: String,
     /// SVG markup inside the group.
     pub markup: String,
     /// Whether the part belongs to a message. Its element can later serve one that looks the same.
@@ -149,16 +146,8 @@ impl SvgPart {
         SvgPart {
             accessible_name,
             control: Some(Control::Select(target)),
-            ..SvgPart::decorative(key, class, drawing).highlighting(target)
+            ..SvgPart::decorative(key, class, drawing)
         }
-    }
-
-    /// Links the part to everything that shows `target`, for highlighting on hover.
-    fn highlighting(mut self, target: Selection) -> SvgPart {
-        self.hover_target = HoverTarget::from_selection(target)
-            .unwrap_or_default()
-            .to_string();
-        self
     }
 }
 

@@ -254,5 +254,5 @@ pub(super) fn lane(layout: &Layout, id: ServerId, class: &str) -> SvgPart {
             format!("M{x} {y}h{length}q{r} 0 {r} {r}v{side}q0 {r}-{r} {r}H{x}A1 1 0 0 1 {x} {y}");
         drawing.path("band", &path, None);
     }
-    SvgPart::decorative(format!("lane-{id}"), class, drawing).highlighting(Selection::Server(id))
+    SvgPart::decorative(format!("lane-{id}"), class, drawing)
 }

@@ -18,7 +18,6 @@ use crate::markup::shorten;
 use crate::markup::svg::{Anchor, Drawing};
 use crate::markup::term_colours::term_class;
 use crate::panels::members::{MemberRole, effective_configuration, member_role};
-use crate::selection::Selection;
 use crate::t;
 
 /// Maximum number of characters shown of a value.
@@ -285,7 +284,6 @@ impl StatusView {
             .draw(&mut drawing, class, value);
         }
         SvgPart::decorative(format!("status-{}", self.id), class, drawing)
-            .highlighting(Selection::Server(self.id))
     }
 
     fn draw_role(

@@ -11,7 +11,6 @@ use crate::describe::{self, client_name, lane, message_name};
 use crate::i18n::{self, duration};
 use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
-use crate::selection::hover::HoverTarget;
 use crate::t;
 
 /// Maximum number of upcoming simulator events to list.
@@ -35,8 +34,6 @@ pub struct UpcomingRow {
     pub text: String,
     /// The selection to make when the row is clicked.
     pub selection: Selection,
-    /// The servers and log entries to highlight on hover.
-    pub hover_target: Option<HoverTarget>,
     /// The row's buttons, each with its action.
     pub buttons: Vec<(UpcomingButton, Action)>,
 }
@@ -113,7 +110,6 @@ fn empty_row(key: String, class: &'static str) -> UpcomingRow {
         term_class: String::new(),
         text: String::new(),
         selection: Selection::Nothing,
-        hover_target: None,
         buttons: Vec::new(),
     }
 }
@@ -131,7 +127,7 @@ fn with_time(mut row: UpcomingRow, now_us: u64, at: Option<Time>) -> UpcomingRow
 }
 
 fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
-    let mut row = match &upcoming.kind {
+    let row = match &upcoming.kind {
         UpcomingKind::Operator(action) => {
             let mut row = empty_row("operator".to_owned(), "plan");
             row.text = describe::planned_join_step(action);
@@ -165,13 +161,6 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
             row.selection = Selection::Client(client.0);
             row
         }
-    };
-    row.hover_target = match &upcoming.kind {
-        UpcomingKind::Message(id) => {
-            let in_flight = run.world().in_flight_message(*id);
-            in_flight.map(HoverTarget::from_message)
-        }
-        _ => HoverTarget::from_selection(row.selection),
     };
     with_time(row, now_us, upcoming.at)
 }

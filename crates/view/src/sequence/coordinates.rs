@@ -4,6 +4,7 @@
 use raftworks_scenario::{EventIndex, EventSummary, EventTag, Run};
 use raftworks_sim::Time;
 
+use super::axis::AXIS_HEIGHT;
 use super::viewport::ViewWindow;
 
 /// Look-ahead past the end of the window, in microseconds, for messages that were sent inside it.
@@ -22,8 +23,6 @@ pub struct Plot<'a> {
     pub width: f64,
     /// Height of the drawing area, in pixels.
     pub height: f64,
-    /// The y coordinate where the lanes begin, below the axis.
-    pub top: f64,
     lane_count: usize,
 }
 
@@ -44,12 +43,8 @@ pub enum EventGeometry {
 }
 
 impl<'a> Plot<'a> {
-    /// Creates a plot whose lanes share the height below `top`, if the run has an event index.
-    pub fn new(
-        run: &'a Run,
-        window: ViewWindow,
-        (width, height, top): (f64, f64, f64),
-    ) -> Option<Plot<'a>> {
+    /// Creates a plot whose lanes share the height below the axis, if the run has an event index.
+    pub fn new(run: &'a Run, window: ViewWindow, (width, height): (f64, f64)) -> Option<Plot<'a>> {
         Some(Plot {
             run,
             event_index: run.event_index()?,
@@ -57,14 +52,13 @@ impl<'a> Plot<'a> {
             unfolds_heartbeats: false,
             width,
             height,
-            top,
             lane_count: run.server_lanes() + run.world().clients().len(),
         })
     }
 
     /// Returns the height of a lane, in pixels.
     pub fn row_height(&self) -> f64 {
-        (self.height - self.top) / self.lane_count as f64
+        (self.height - AXIS_HEIGHT) / self.lane_count as f64
     }
 
     /// Returns the index and y coordinate of each lane.
@@ -74,22 +68,12 @@ impl<'a> Plot<'a> {
 
     /// Returns the y coordinate of a lane's centre line, or `None` if it does not exist yet.
     pub fn y_of(&self, lane: usize) -> Option<f64> {
-        (lane < self.lane_count).then(|| self.top + (lane as f64 + 0.5) * self.row_height())
-    }
-
-    /// Converts microseconds to an x coordinate.
-    pub fn x_of(&self, position: f64) -> f64 {
-        (position - self.window.from) / self.window.span * self.width
-    }
-
-    /// Converts an x coordinate to microseconds.
-    pub fn position_at(&self, x: f64) -> f64 {
-        self.window.from + x / self.width.max(1.0) * self.window.span
+        (lane < self.lane_count).then(|| AXIS_HEIGHT + (lane as f64 + 0.5) * self.row_height())
     }
 
     /// Returns the x coordinate of `time`.
     pub fn x_at(&self, time: Time) -> f64 {
-        self.x_of(time.0 as f64)
+        self.window.x_of(time.0, self.width)
     }
 
     /// Returns the half-open range of event indexes inside the window.
@@ -142,7 +126,7 @@ impl<'a> Plot<'a> {
     /// In a dense plot, returns the last event at or before `x`, ignoring `y` and `reach`.
     pub fn nearest(&self, x: f64, y: f64, reach: f64) -> Option<u64> {
         if self.is_dense() {
-            let position = self.position_at(x).max(0.0);
+            let position = self.window.position_at(x, self.width).max(0.0);
             let number = self.number_at(position).saturating_sub(1);
             return self
                 .event_index

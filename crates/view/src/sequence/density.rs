@@ -5,6 +5,7 @@
 
 use raftworks_scenario::{EventFlags, EventTag};
 
+use super::axis::AXIS_HEIGHT;
 use super::display_list::{DisplayList, Paint, ShapeStyle};
 use super::{Plot, term_paint};
 
@@ -98,7 +99,7 @@ fn draw_mark(
     if is_violation {
         list.line(
             ShapeStyle::stroke(6, Paint::Bad, 25, 100),
-            [x, plot.top, x, plot.height],
+            [x, AXIS_HEIGHT, x, plot.height],
         );
         return;
     }
@@ -117,7 +118,7 @@ fn draw_mark(
         ),
         None => {
             let divider = ShapeStyle::stroke(4, Paint::Muted, 12, 80).dashed();
-            list.line(divider, [x, plot.top, x, plot.height]);
+            list.line(divider, [x, AXIS_HEIGHT, x, plot.height]);
         }
     }
 }

@@ -133,17 +133,8 @@ pub struct TextLabel {
     pub paint: Paint,
     /// Whether the text is centred on `x`.
     pub centred: bool,
-    /// Background that separates the text from the shapes beneath it.
-    pub background: LabelBackground,
-}
-
-/// Background that keeps a label legible on top of other shapes.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum LabelBackground {
-    /// No background.
-    Transparent,
-    /// An outline in the surface colour around each glyph.
-    Halo,
+    /// Whether an outline keeps the text legible on top of other shapes.
+    pub has_halo: bool,
 }
 
 /// The shapes and labels of a diagram.
@@ -191,6 +182,20 @@ impl DisplayList {
         self.add(style, DiagramShape::Dot([x, y, r]));
     }
 
+    /// Adds a label that starts at `x`, and returns it for further styling.
+    pub fn label(&mut self, paint: Paint, x: f64, y: f64, text: String) -> &mut TextLabel {
+        let index = self.labels.len();
+        self.labels.push(TextLabel {
+            x,
+            y,
+            text,
+            paint,
+            centred: false,
+            has_halo: false,
+        });
+        &mut self.labels[index]
+    }
+
     /// Sorts the batches into drawing order. Call this after adding the last shape.
     pub fn finish(&mut self) {
         self.batches.sort_by_key(|(style, _)| *style);
@@ -202,7 +207,8 @@ impl DisplayList {
     }
 
     /// Returns the total number of shapes.
-    pub fn shape_count(&self) -> usize {
+    #[cfg(test)]
+    pub(crate) fn shape_count(&self) -> usize {
         self.batches.iter().map(|(_, shapes)| shapes.len()).sum()
     }
 
@@ -272,7 +278,7 @@ fn write_label(svg: &mut String, label: &TextLabel, paint: &str, surface: &str) 
         svg,
         "<text x=\"{x}\" y=\"{y}\" font-size=\"11\" text-anchor=\"{anchor}\" fill=\"{paint}\""
     );
-    if label.background != LabelBackground::Transparent {
+    if label.has_halo {
         let _ = write!(
             svg,
             " stroke=\"{surface}\" stroke-width=\"3\" paint-order=\"stroke\""

@@ -4,13 +4,14 @@
 use raftworks_scenario::{EventFlags, EventSummary, EventTag};
 use raftworks_sim::{DeliveryOutcome, InFlightMessage, Term, Time};
 
+use super::axis::AXIS_HEIGHT;
 use super::display_list::{DiagramShape, DisplayList, Paint, ShapeStyle};
 use super::heartbeats::Folds;
 use super::placement::{Badge, LabelPlacer, along_arrow, badge_width};
 use super::transcript::Replay;
 use super::{EventGeometry, Highlight, Plot, term_paint};
 use crate::describe::{Label, MessageWords, Tone, WordsKind};
-use crate::selection::hover::{HoverTarget, lane_of_address};
+use crate::selection::{Selection, lane_of, lane_of_address};
 use crate::t;
 
 /// Maximum number of arrows in view that get their words.
@@ -70,9 +71,9 @@ fn draw_events<'a>(
         draw_divider(list, plot, summary);
         match (plot.geometry(summary), &event.message) {
             (Some(EventGeometry::Arrow { from, to }), Some(words)) if from.0 < plot.width => {
-                let is_highlighted = is_highlighted(plot, number, summary, highlight);
-                let is_chosen = is_highlighted && highlight.external_hover.is_none();
-                if plot.is_folded(summary) && !is_chosen {
+                let is_highlighted = highlight.hover == Some(number)
+                    || is_selected(plot, summary, highlight.selection);
+                if plot.is_folded(summary) && !is_highlighted {
                     if number < plot.run.moment() && to.0 <= plot.width {
                         folds.add(summary, from.0, to.0);
                     }
@@ -107,32 +108,21 @@ fn paint_of(tone: Tone, term: Term) -> Paint {
     }
 }
 
-fn is_highlighted(
-    plot: &Plot<'_>,
-    number: u64,
-    summary: &EventSummary,
-    highlight: Highlight,
-) -> bool {
-    let between = highlight.link.is_some_and(|(a, b)| {
-        let ends = (summary.lane(), summary.sender_lane());
-        ends == (Some(a), Some(b)) || ends == (Some(b), Some(a))
-    });
-    let message = highlight
-        .message
-        .is_some_and(|(cause, to)| summary.cause() == Some(cause) && summary.lane() == Some(to));
-    // Hovering in the diagram takes precedence over hovering in other views.
-    let hovered = highlight
-        .external_hover
-        .filter(|_| highlight.hover.is_none());
-    between
-        || message
-        || highlight.hover == Some(number)
-        || hovered.is_some_and(|target| {
-            target.highlights(HoverTarget::from_event(
-                summary,
-                plot.event_index.server_lanes(),
-            ))
-        })
+/// Returns whether the message that ends in this event is selected, or travels on the selected link.
+fn is_selected(plot: &Plot<'_>, summary: &EventSummary, selection: Selection) -> bool {
+    match selection {
+        Selection::Link(a, b) => {
+            let ends = [summary.lane(), summary.sender_lane()];
+            ends.contains(&Some(lane_of(a))) && ends.contains(&Some(lane_of(b)))
+        }
+        Selection::Message(id) => {
+            let receiver = lane_of_address(id.to, plot.run.server_lanes());
+            let message = plot.run.world().in_flight_message(id);
+            summary.lane() == Some(receiver)
+                && message.is_some_and(|message| summary.cause() == Some(message.sent_in))
+        }
+        _ => false,
+    }
 }
 
 /// Draws a message arrow. Routine messages are faint; lost ones are dashed and end in a cross.
@@ -200,7 +190,7 @@ fn draw_divider(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary)
         return;
     };
     let x = plot.x_at(summary.time);
-    list.line(style, [x, plot.top, x, plot.height]);
+    list.line(style, [x, AXIS_HEIGHT, x, plot.height]);
 }
 
 /// Draws the part of its way that a message has travelled by `now`.

@@ -4,17 +4,17 @@
 use raftworks_scenario::RoleChange;
 use raftworks_sim::{Role, Time};
 
-use super::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
-use super::viewport::axis_step;
+use super::axis::draw_axis;
+use super::display_list::{DisplayList, Paint, ShapeStyle};
 use super::{Highlight, Plot, term_paint};
-use crate::selection::lane_of;
-use crate::{describe, t};
+use crate::selection::{Selection, lane_of};
+use crate::t;
 
 pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight, now: Time) {
-    draw_axis(list, plot);
+    draw_axis(list, plot.window);
     for (lane, y) in plot.lanes() {
         let height = plot.row_height();
-        if highlight.lane == Some(lane) {
+        if highlight.selection == Selection::from_lane(lane, plot.run.server_lanes()) {
             let band = ShapeStyle::fill(0, Paint::Soft, 100);
             list.rect(band, [0.0, y - height / 2.0, plot.width, height]);
         }
@@ -24,29 +24,6 @@ pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>, highlight: Highlight
         );
     }
     draw_roles(list, plot, now);
-}
-
-fn draw_axis(list: &mut DisplayList, plot: &Plot<'_>) {
-    let window = plot.window;
-    let step = axis_step(window.span, (plot.width / 90.0).max(2.0));
-    let mut position = (window.from / step).ceil() * step;
-    while position <= window.from + window.span {
-        let x = plot.x_of(position);
-        list.line(
-            ShapeStyle::stroke(0, Paint::Line, 10, 60),
-            [x, plot.top, x, plot.height],
-        );
-        let text = describe::axis_time(position as u64, step as u64);
-        list.labels.push(TextLabel {
-            x: x + 3.0,
-            y: 14.0,
-            text,
-            paint: Paint::Muted,
-            centred: false,
-            background: LabelBackground::Transparent,
-        });
-        position += step;
-    }
 }
 
 /// Draws each server's role as a bar along its lane: thick for a leader, medium for a candidate,
@@ -104,13 +81,7 @@ fn draw_role_span(list: &mut DisplayList, plot: &Plot<'_>, change: &RoleChange, 
     );
     let wide = right - left > 96.0 && !change.paused;
     if change.role == Some(Role::Leader) && wide {
-        list.labels.push(TextLabel {
-            x: left + 6.0,
-            y: y + 4.0,
-            text: t!("sequence-leads", term = change.term),
-            paint: Paint::Surface,
-            centred: false,
-            background: LabelBackground::Transparent,
-        });
+        let text = t!("sequence-leads", term = change.term);
+        list.label(Paint::Surface, left + 6.0, y + 4.0, text);
     }
 }

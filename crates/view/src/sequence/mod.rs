@@ -8,10 +8,12 @@
 //!
 //! - `lanes`, `events`, `density`: the background, the detailed view and the zoomed-out view.
 //! - `viewport`, `coordinates`: zoom and pan, and the mapping to pixels.
+//! - `axis`: the time axis and the playhead, which the requests diagram has too.
 //! - `display_list`: the output.
 //! - `transcript`, `placement`: the words, and their positions and shapes.
 //! - `heartbeats`: the folding of heartbeats that change nothing.
 
+pub(crate) mod axis;
 mod coordinates;
 mod density;
 pub mod display_list;
@@ -25,27 +27,22 @@ pub mod viewport;
 #[cfg(test)]
 mod tests;
 
-pub use coordinates::{EventGeometry, Plot};
-use display_list::{DisplayList, Paint, ShapeStyle};
+use coordinates::EventGeometry;
+pub use coordinates::Plot;
+use display_list::{DisplayList, Paint};
 use raftworks_sim::{Term, Time};
 pub use transcript::Transcript;
 
 use crate::markup::term_colours;
-use crate::selection::hover::HoverTarget;
+use crate::selection::Selection;
 
 /// The selected and hovered elements, which the diagram emphasizes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Highlight {
-    /// The lane of the selected server or client.
-    pub lane: Option<usize>,
-    /// Lanes at the two ends of the selected link.
-    pub link: Option<(usize, usize)>,
-    /// The selected message, as the index of the event that sent it and the receiver's lane.
-    pub message: Option<(u64, usize)>,
-    /// Index of the event under the pointer.
+    /// The selected server, client, link or message.
+    pub selection: Selection,
+    /// Number of the event under the pointer or, in the requests diagram, of the operation.
     pub hover: Option<u64>,
-    /// The element hovered in another view.
-    pub external_hover: Option<HoverTarget>,
 }
 
 /// Renders the visible part of the run, with the playhead at `now`.
@@ -63,29 +60,9 @@ pub fn draw(
         let replay = transcript.cover(plot.run, plot.range_with_lookahead());
         events::draw(&mut list, plot, replay, highlight, now);
     }
-    draw_playhead(&mut list, plot, now);
+    axis::draw_playhead(&mut list, plot.window, now);
     list.finish();
     list
-}
-
-/// Draws the playhead and dims everything after it.
-fn draw_playhead(list: &mut DisplayList, plot: &Plot<'_>, now: Time) {
-    let x = plot.x_at(now);
-    if x < plot.width {
-        let left = x.max(0.0);
-        let overlay = ShapeStyle::fill(7, Paint::Surface, 60);
-        list.rect(
-            overlay,
-            [left, plot.top, plot.width - left, plot.height - plot.top],
-        );
-    }
-    if (-1.0..=plot.width + 1.0).contains(&x) {
-        list.line(
-            ShapeStyle::stroke(8, Paint::Ink, 20, 100),
-            [x, 0.0, x, plot.height],
-        );
-        list.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
-    }
 }
 
 /// Returns the colour of a term.

@@ -1,7 +1,8 @@
 //! Places the labels of the sequence diagram so that none overlaps another.
 
 use super::Plot;
-use super::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
+use super::axis::AXIS_HEIGHT;
+use super::display_list::{DisplayList, Paint, ShapeStyle};
 use crate::describe::Tone;
 
 /// Distance that an arrow's label keeps from the lanes and their markers, in pixels.
@@ -105,14 +106,8 @@ impl LabelPlacer {
             }
             self.taken.push(rect);
             let paint = badge.draw(list, rect);
-            list.labels.push(TextLabel {
-                x: left + width / 2.0,
-                y: y + 4.0,
-                text: text.to_owned(),
-                paint,
-                centred: true,
-                background: LabelBackground::Transparent,
-            });
+            let text = text.to_owned();
+            list.label(paint, left + width / 2.0, y + 4.0, text).centred = true;
             return Some((x, y));
         }
         None
@@ -142,7 +137,7 @@ pub(super) fn overlap([x, y, width, height]: [f64; 4], other: [f64; 4]) -> bool 
 pub(super) fn along_arrow(plot: &Plot<'_>, near: (f64, f64), far: (f64, f64)) -> Vec<(f64, f64)> {
     let (row, rise) = (plot.row_height(), (far.1 - near.1).abs());
     let clearance = LANE_CLEARANCE.min(row / 2.0 - STEP / 2.0);
-    let is_between_lanes = |y: f64| ((y - plot.top) % row - row / 2.0).abs() >= clearance;
+    let is_between_lanes = |y: f64| ((y - AXIS_HEIGHT) % row - row / 2.0).abs() >= clearance;
     let fractions = (1..(rise / STEP) as u32).map(|step| f64::from(step) * STEP / rise);
     let points = fractions.map(|fraction| {
         (

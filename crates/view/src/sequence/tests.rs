@@ -1,17 +1,18 @@
 //! Tests that the sequence diagram matches the run it is drawn from.
 
 use raftworks_scenario::{EventTag, Run};
-use raftworks_sim::{Action, EventKind, Selector, Time};
+use raftworks_sim::{Action, EventKind, Selector, ServerId, Time};
 
 use super::display_list::{DiagramShape, DisplayList, PAINTS, Paint};
 use super::placement::{badge_width, overlap};
 use super::viewport::ViewWindow;
 use super::{EventGeometry, Highlight, Plot, Transcript, draw};
 use crate::run_of;
+use crate::selection::Selection;
 
 const FAULTS: &str = "servers 3\nclient pause 20ms\nat 400ms crash leader\n\
                       at 900ms restart down\nat 1200ms partition 1 | rest\nat 1500ms heal\n";
-const SIZE: (f64, f64, f64) = (700.0, 420.0, 22.0);
+const SIZE: (f64, f64) = (700.0, 420.0);
 
 fn plot(run: &Run, window: ViewWindow) -> Plot<'_> {
     Plot::new(run, window, SIZE).unwrap()
@@ -36,7 +37,6 @@ fn window_around(time_us: f64) -> ViewWindow {
     ViewWindow {
         from: time_us - 20_000.0,
         span: 60_000.0,
-        ..ViewWindow::default()
     }
 }
 
@@ -74,7 +74,7 @@ fn messages_are_arrows_from_sender_to_receiver() {
         assert!(from.0 < to.0, "time runs to the right");
         let y = plot.y_of(summary.lane().unwrap()).unwrap();
         assert!((to.1 - y).abs() < 1e-9 && (from.1 - y).abs() > 1.0);
-        let x = plot.x_of(event.time.0 as f64);
+        let x = plot.x_at(event.time);
         assert!((to.0 - x).abs() < 1e-6);
         let (x, y) = (f64::midpoint(from.0, to.0), f64::midpoint(from.1, to.1));
         let near = plot
@@ -190,9 +190,8 @@ fn selection_is_highlighted_and_svg_is_complete() {
     let run = run_of(FAULTS, 2_000_000);
     let plot = plot(&run, window_around(300_000.0));
     let highlight = Highlight {
-        lane: Some(0),
-        link: Some((0, 1)),
-        ..Highlight::default()
+        selection: Selection::Link(ServerId(1), ServerId(2)),
+        hover: None,
     };
     let list = render_with(&plot, &mut Transcript::default(), highlight);
     let has_accent = |list: &DisplayList| {
@@ -263,11 +262,7 @@ fn labels_never_overlap() {
             window_from(f64::from(step) * 100_000.0),
         )));
         let mut badges = Vec::new();
-        for label in list
-            .labels
-            .iter()
-            .filter(|label| label.centred && label.y > SIZE.2)
-        {
+        for label in list.labels.iter().filter(|label| label.centred) {
             let width = badge_width(&label.text);
             let badge = [label.x - width / 2.0, label.y, width, 15.0];
             assert!(

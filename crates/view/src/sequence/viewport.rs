@@ -17,8 +17,6 @@ pub struct ViewWindow {
     pub from: f64,
     /// Length of the visible range.
     pub span: f64,
-    /// Whether the window scrolls to keep the playhead visible.
-    pub follows_playhead: bool,
 }
 
 impl Default for ViewWindow {
@@ -26,12 +24,21 @@ impl Default for ViewWindow {
         ViewWindow {
             from: 0.0,
             span: INITIAL_SPAN_US,
-            follows_playhead: true,
         }
     }
 }
 
 impl ViewWindow {
+    /// Returns the x coordinate of a time in a diagram that is `width` pixels wide.
+    pub fn x_of(self, time_us: u64, width: f64) -> f64 {
+        (time_us as f64 - self.from) / self.span * width
+    }
+
+    /// Returns the position at the coordinate `x` of a diagram that is `width` pixels wide.
+    pub fn position_at(self, x: f64, width: f64) -> f64 {
+        self.from + x / width.max(1.0) * self.span
+    }
+
     /// Scales the span by `factor` while keeping the position `around` fixed on screen. A factor
     /// below 1 zooms in.
     pub fn zoom(&mut self, factor: f64, around: f64, end: f64) {
@@ -42,9 +49,8 @@ impl ViewWindow {
         self.clamp_to_run(end);
     }
 
-    /// Scrolls by `fraction` of the span and stops following the playhead.
+    /// Scrolls by `fraction` of the span.
     pub fn pan(&mut self, fraction: f64, end: f64) {
-        self.follows_playhead = false;
         self.from += fraction * self.span;
         self.clamp_to_run(end);
     }
@@ -111,7 +117,7 @@ mod tests {
         }
         assert!(window.from.abs() < 1e-6 && window.span <= end * MAX_SPAN_FACTOR);
         window.pan(50.0, end);
-        assert!(window.from < end && !window.follows_playhead);
+        assert!(window.from < end);
     }
 
     #[test]

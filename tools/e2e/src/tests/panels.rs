@@ -33,11 +33,6 @@ pub(super) const TESTS: &[BrowserTest] = &[
         upcoming_events,
     )),
     test(
-        "hover_and_focus_highlight_a_server_in_other_views",
-        RUN,
-        hover_highlight,
-    ),
-    test(
         "the_sequence_diagram_can_be_zoomed_and_panned",
         RUN,
         sequence,
@@ -174,24 +169,6 @@ fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .map(drop)
 }
 
-fn hover_highlight(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let highlighted = "return [...new Set([...document.querySelectorAll('.server[data-lit]')].map(server => server.dataset.key))]";
-    browser.click("[data-tab=values]")?;
-    let (x, y) = browser.center_of("[data-part=indexes] tbody tr:nth-child(4) th")?;
-    browser.hover_at(x, y)?;
-    browser.wait_for_render()?;
-    check_eq(
-        "the highlighted server in the cluster view",
-        browser.run(highlighted)?,
-        json!(["server-4"]),
-    )?;
-    // Keyboard focus highlights like hovering does, including in the tables.
-    browser.hover_at(5.0, 5.0)?;
-    browser.run("document.querySelector('[data-key=server-2]').focus()")?;
-    browser.wait_for_render()?;
-    let rows = "return [...document.querySelectorAll('[data-part=indexes] th[data-lit]')].map(heading => heading.innerText.slice(0, 2))";
-    check_eq("the highlighted row", browser.run(rows)?, json!(["S2"]))
-}
 
 const CANVAS: &str = "[data-part=diagram] canvas";
 

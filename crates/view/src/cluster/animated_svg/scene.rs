@@ -9,15 +9,14 @@ use raftworks_sim::Time;
 use crate::cluster::{DisplayOptions, Painter, Pose, SvgPart, Viewport};
 use crate::describe;
 use crate::markup::svg::Point;
-use crate::sequence::display_list::{LabelBackground, PAINTS, Paint, TextLabel};
+use crate::sequence::display_list::{PAINTS, Paint};
 use crate::sequence::viewport::ViewWindow;
 use crate::sequence::{Highlight, Plot, Transcript, draw};
 use crate::timeline::Pacer;
 
 /// Width reserved for the lane names, in CSS pixels.
 const LANE_NAMES_WIDTH: f64 = 64.0;
-/// Height of the time axis and of the margin above it, in CSS pixels.
-const AXIS_HEIGHT: f64 = 22.0;
+/// Height of the margin above the time axis, in CSS pixels.
 const TOP_MARGIN: f64 = 12.0;
 /// Time simulated past the end of the range, in microseconds, so that messages sent within it have
 /// a complete arrow.
@@ -135,21 +134,15 @@ impl Sequence {
 
     fn draw(&self, run: &Run, height: f64) -> String {
         let servers = run.server_lanes();
-        let Some(plot) = Plot::new(run, self.window, (self.width, height, AXIS_HEIGHT)) else {
+        let Some(plot) = Plot::new(run, self.window, (self.width, height)) else {
             return String::new();
         };
         // Put the diagram's own playhead out of view; the animated overlay replaces it.
         let now = Time((self.window.from + 2.0 * self.window.span) as u64);
         let mut list = draw(&plot, &mut Transcript::default(), Highlight::default(), now);
         for (lane, y) in plot.lanes() {
-            list.labels.push(TextLabel {
-                x: 12.0 - LANE_NAMES_WIDTH,
-                y: y + 4.0,
-                text: describe::lane(lane, servers),
-                paint: Paint::Ink,
-                centred: false,
-                background: LabelBackground::Transparent,
-            });
+            let text = describe::lane(lane, servers);
+            list.label(Paint::Ink, 12.0 - LANE_NAMES_WIDTH, y + 4.0, text);
         }
         let colour = |name: &str| match name {
             "--page" => "var(--stage)".to_owned(),

@@ -14,7 +14,6 @@ use crate::describe::{self, MessageWords, WordsKind};
 use crate::markup::svg::Drawing;
 use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
-use crate::selection::hover::HoverTarget;
 use crate::t;
 use crate::timeline::ShownMessage;
 
@@ -213,7 +212,6 @@ impl Flight {
                 &accessible_name(message),
             )
         };
-        part.hover_target = HoverTarget::from_message(message).to_string();
         part.is_transient = true;
 
         self.part = Rc::new(part);

@@ -260,7 +260,7 @@ fn the_name_of_a_button_starts_with_its_visible_text() {
                 part.accessible_name.starts_with(&screen.text(&part.key)),
                 "{part:?}"
             );
-            assert!(!part.accessible_name.is_empty() && !part.hover_target.is_empty());
+            assert!(!part.accessible_name.is_empty());
         }
     }
 }

@@ -12,7 +12,6 @@ use raftworks_scenario::Run;
 
 use super::virtual_list::VirtualList;
 use crate::selection::Selection;
-use crate::selection::hover::HoverTarget;
 use crate::{describe, i18n};
 
 /// The caption cache is cleared when it grows beyond this size.
@@ -42,8 +41,6 @@ pub struct EventRow {
     pub is_future: bool,
     /// Whether this is the last event before the playhead.
     pub is_current: bool,
-    /// The servers and log entries to highlight on hover.
-    pub hover_target: HoverTarget,
     /// The selection to make when the user jumps to this event.
     pub selection: Selection,
 }
@@ -133,7 +130,6 @@ pub fn events(
             text: captions.by_event.get(&number).cloned().unwrap_or_default(),
             is_future: number >= run.moment(),
             is_current: number + 1 == run.moment(),
-            hover_target: HoverTarget::from_event(summary, servers),
             selection: summary.lane().map_or(Selection::Nothing, |lane| {
                 Selection::from_lane(lane, servers)
             }),

@@ -7,16 +7,17 @@
 use raftworks_check::history::OperationStatus;
 use raftworks_check::{LinearizabilityResult, OperationRecord};
 use raftworks_scenario::{Run, ScenarioWorld};
-use raftworks_sim::{CommandResult, Index, Invocation, ResponseBody};
+use raftworks_sim::{CommandResult, Index, Invocation, ResponseBody, Time};
 
 use crate::describe::{client_name, outcome};
 use crate::i18n::time;
-use crate::sequence::display_list::{DisplayList, LabelBackground, Paint, ShapeStyle, TextLabel};
-use crate::sequence::viewport::{ViewWindow, axis_step};
+use crate::selection::Selection;
+use crate::sequence::Highlight;
+use crate::sequence::axis::{AXIS_HEIGHT, draw_axis, draw_playhead};
+use crate::sequence::display_list::{DisplayList, Paint, ShapeStyle};
+use crate::sequence::viewport::ViewWindow;
 use crate::{describe, t};
 
-/// Height of the time axis above the lanes, in pixels.
-pub const AXIS_HEIGHT: f64 = 22.0;
 /// Height of a bar, and of the line that contains it, in pixels.
 const BAR_HEIGHT: f64 = 20.0;
 const LINE_HEIGHT: f64 = 27.0;
@@ -73,15 +74,6 @@ pub struct HistoryDiagram {
     pub bars: Vec<OperationBar>,
     /// Number of lines in each client's lane.
     lines: Vec<usize>,
-}
-
-/// The parts of the diagram to highlight.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct HistoryHighlight {
-    /// The id of the selected client.
-    pub client: Option<u32>,
-    /// The number of the selected operation.
-    pub operation: Option<u64>,
 }
 
 fn status(record: &OperationRecord) -> BarStatus {
@@ -231,12 +223,12 @@ impl HistoryDiagram {
     /// Returns the bar nearest to `(x, y)`, if one is within `tolerance` pixels.
     pub fn hit_test(
         &self,
-        window: &ViewWindow,
+        window: ViewWindow,
         width: f64,
         (x, y): (f64, f64),
         tolerance: f64,
     ) -> Option<&OperationBar> {
-        let x_of = |us: u64| time_to_x(us, window, width);
+        let x_of = |us: u64| window.x_of(us, width);
         let near = |bar: &&OperationBar| {
             let right = bar.to_us.map_or(width, x_of);
             let inside = x_of(bar.from_us) - tolerance <= x && x <= right + tolerance;
@@ -250,19 +242,19 @@ impl HistoryDiagram {
         self.bars.iter().filter(near).min_by_key(distance)
     }
 
-    /// Draws the diagram with the playhead at `now_us`.
+    /// Draws the diagram with the playhead at `now`.
     pub fn draw(
         &self,
-        window: &ViewWindow,
+        window: ViewWindow,
         (width, height): (f64, f64),
-        highlight: HistoryHighlight,
-        now_us: u64,
+        highlight: Highlight,
+        now: Time,
     ) -> DisplayList {
         let mut list = DisplayList::new(width, height);
-        let x_of = |us: u64| time_to_x(us, window, width);
-        draw_axis(&mut list, window, height);
+        let x_of = |us: u64| window.x_of(us, width);
+        draw_axis(&mut list, window);
         for (client, top, lane_height) in self.lanes() {
-            if highlight.client == Some(client) {
+            if highlight.selection == Selection::Client(client) {
                 list.rect(
                     ShapeStyle::fill(0, Paint::Soft, 100),
                     [0.0, top, width, lane_height],
@@ -272,41 +264,14 @@ impl HistoryDiagram {
                 ShapeStyle::stroke(1, Paint::Line, 10, 100),
                 [0.0, top, width, top],
             );
-        }
-        for (client, top, _) in self.lanes() {
-            list.labels.push(TextLabel {
-                x: 6.0,
-                y: top + 13.0,
-                text: describe::lane(client as usize, 0),
-                paint: Paint::Muted,
-                centred: false,
-                background: LabelBackground::Halo,
-            });
+
+            let text = describe::lane(client as usize, 0);
+            list.label(Paint::Muted, 6.0, top + 13.0, text).has_halo = true;
         }
         for bar in &self.bars {
-            self.draw_bar(
-                &mut list,
-                bar,
-                &x_of,
-                highlight.operation == Some(bar.number),
-            );
+            self.draw_bar(&mut list, bar, &x_of, highlight.hover == Some(bar.number));
         }
-        let x = x_of(now_us);
-        if x < width {
-            let left = x.max(0.0);
-            let overlay = ShapeStyle::fill(7, Paint::Surface, 60);
-            list.rect(
-                overlay,
-                [left, AXIS_HEIGHT, width - left, height - AXIS_HEIGHT],
-            );
-        }
-        if (-1.0..=width + 1.0).contains(&x) {
-            list.line(
-                ShapeStyle::stroke(8, Paint::Ink, 20, 100),
-                [x, 0.0, x, height],
-            );
-            list.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
-        }
+        draw_playhead(&mut list, window, now);
         list.finish();
         list
     }
@@ -324,10 +289,10 @@ impl HistoryDiagram {
         let left = x_of(bar.from_us).max(-20.0);
         let right = bar.to_us.map_or(list.width + 20.0, x_of);
         let right = right.clamp(left + 2.0, list.width + 20.0);
-        let paint = match (bar.violating, is_highlighted) {
-            (true, _) => Paint::Bad,
-            (false, true) => Paint::Accent,
-            (false, false) => Paint::Ink,
+        let paint = if bar.violating {
+            Paint::Bad
+        } else {
+            Paint::Ink
         };
         let stroke_width = if is_highlighted || bar.violating {
             26
@@ -378,14 +343,9 @@ impl HistoryDiagram {
             );
         }
         if (right - left) > bar.label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
-            list.labels.push(TextLabel {
-                x: left.max(0.0) + 6.0,
-                y: y + BAR_HEIGHT / 2.0 + 4.0,
-                text: bar.label.clone(),
-                paint,
-                centred: false,
-                background: LabelBackground::Halo,
-            });
+            let text = bar.label.clone();
+            list.label(paint, left.max(0.0) + 6.0, y + BAR_HEIGHT / 2.0 + 4.0, text)
+                .has_halo = true;
         }
     }
 }
@@ -404,28 +364,6 @@ fn violating(world: &ScenarioWorld) -> Vec<u64> {
         .filter(|suspicion| suspicion.analysis.result == LinearizabilityResult::NotLinearizable);
     let both = proven.flat_map(|suspicion| [suspicion.analysis.stuck, suspicion.analysis.conflict]);
     both.flatten().collect()
-}
-
-/// Draws the time axis and its grid lines.
-fn draw_axis(list: &mut DisplayList, window: &ViewWindow, height: f64) {
-    let step = axis_step(window.span, list.width / 90.0);
-    let mut at = (window.from / step).ceil() * step;
-    while at < window.from + window.span {
-        let x = (at - window.from) / window.span * list.width;
-        list.line(
-            ShapeStyle::stroke(0, Paint::Line, 10, 100),
-            [x, AXIS_HEIGHT - 5.0, x, height],
-        );
-        list.labels.push(TextLabel {
-            x: x + 4.0,
-            y: 14.0,
-            text: describe::axis_time(at.max(0.0) as u64, step as u64),
-            paint: Paint::Muted,
-            centred: false,
-            background: LabelBackground::Transparent,
-        });
-        at += step;
-    }
 }
 
 /// Returns the time that the diagram keeps in view while it follows the playhead at `now_us`.
@@ -462,15 +400,7 @@ pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {
 pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
     let record = run.latest().history().get(number)?;
     let effects = effects(run.latest().history().records());
-    Some(operation_label(
-        record,
-        linearization_point(&effects, record),
-    ))
-}
-
-/// Describes an operation in one sentence. `point` is the time of its linearization point in
-/// microseconds, if known.
-fn operation_label(record: &OperationRecord, point: Option<u64>) -> String {
+    let point = linearization_point(&effects, record);
     let effect = match (point, &record.effect) {
         (Some(at), Some(effect)) => t!("panel-took-effect", time = time(at), index = effect.index),
         (Some(at), None) => t!("panel-saw", time = time(at)),
@@ -502,24 +432,19 @@ fn operation_label(record: &OperationRecord, point: Option<u64>) -> String {
     };
     let name = client_name(record.client.0);
     let asked = time(record.invoked.time.0);
-    t!(
+    Some(t!(
         "panel-operation",
         client = name,
         invocation = record.invocation,
         asked,
         effect,
         end
-    )
+    ))
 }
 
 /// Returns the height of a lane with `lines` lines, in pixels.
 fn lane_height(lines: usize) -> f64 {
     LANE_HEADER_HEIGHT + lines as f64 * LINE_HEIGHT + LANE_PADDING
-}
-
-/// Returns the x coordinate of a time in a chart that is `width` pixels wide.
-fn time_to_x(time_us: u64, window: &ViewWindow, width: f64) -> f64 {
-    (time_us as f64 - window.from) / window.span * width
 }
 
 #[cfg(test)]

@@ -112,7 +112,6 @@ fn bars_can_be_hit_and_seek_to_their_events() {
     let window = ViewWindow {
         from: 0.0,
         span: 3e6,
-        ..ViewWindow::default()
     };
     let diagram = HistoryDiagram::new(&run, 0, 3_000_000, 900.0);
     assert!(diagram.bars.len() <= 900 * diagram.lines.iter().sum::<usize>());
@@ -124,10 +123,10 @@ fn bars_can_be_hit_and_seek_to_their_events() {
         .clone();
     let x = bar.from_us as f64 / 3e6 * 900.0 + 1.0;
     let found = diagram
-        .hit_test(&window, 900.0, (x, diagram.y_of(&bar)), 4.0)
+        .hit_test(window, 900.0, (x, diagram.y_of(&bar)), 4.0)
         .unwrap();
     assert_eq!((found.client, found.line), (bar.client, bar.line));
-    assert_eq!(diagram.hit_test(&window, 900.0, (x, 2.0), 4.0), None);
+    assert_eq!(diagram.hit_test(window, 900.0, (x, 2.0), 4.0), None);
     let record = run.world().history().get(bar.number).unwrap().clone();
     assert_eq!(
         seek_target(&run, bar.number, 0),
@@ -137,10 +136,10 @@ fn bars_can_be_hit_and_seek_to_their_events() {
     assert_eq!(seek_target(&run, bar.number, u64::MAX), Some(end.event + 1));
     // The diagram does not depend on the playhead.
     let list = diagram.draw(
-        &window,
+        window,
         (900.0, diagram.height()),
-        HistoryHighlight::default(),
-        3_000_000,
+        Highlight::default(),
+        Time(3_000_000),
     );
     run.seek(100);
     assert_eq!(HistoryDiagram::new(&run, 0, 3_000_000, 900.0), diagram);

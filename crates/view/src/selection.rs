@@ -1,10 +1,6 @@
 //! The server, client, message or link that the user has selected, shared by all views.
-//!
-//! - `hover`: linked highlighting of the element under the pointer.
 
-pub mod hover;
-
-use raftworks_sim::{MessageId, ServerId, World};
+use raftworks_sim::{Address, MessageId, ServerId, World};
 
 /// The element that the user has selected. All views share one selection.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -50,4 +46,12 @@ impl Selection {
 /// Returns the zero-based lane index of a server.
 pub fn lane_of(server: ServerId) -> usize {
     (server.0 as usize).saturating_sub(1)
+}
+
+/// Returns the lane of a server or client. Servers come first, then clients.
+pub(crate) fn lane_of_address(address: Address, servers: usize) -> usize {
+    match address {
+        Address::Server(id) => lane_of(id),
+        Address::Client(id) => servers + id.0 as usize,
+    }
 }

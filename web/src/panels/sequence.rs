@@ -1,0 +1,129 @@
+//! The sequence (space-time) diagram, with one lane per server and client.
+
+use std::cell::{Cell, RefCell};
+
+use raftworks_scenario::Run;
+use raftworks_sim::{EventKind, Time};
+use raftworks_view::app::state::UiChange;
+use raftworks_view::selection::Selection;
+use raftworks_view::sequence::display_list::DisplayList;
+use raftworks_view::sequence::{Plot, Transcript, draw};
+use raftworks_view::{describe, i18n, t};
+use yew::prelude::*;
+
+use super::diagram::{Chart, Diagram, use_diagram};
+use crate::components::{UiContext, use_view_model};
+use crate::player::UpdateRate;
+
+/// The sequence diagram, with its buttons and the names of its lanes.
+#[component]
+pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
+    let chart = use_memo((), |()| Sequence::default());
+    let diagram = use_diagram(ui, chart.clone());
+    let unfolds = use_state(|| false);
+    chart.unfolds_heartbeats.set(*unfolds);
+    let (servers, clients) =
+        *use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+            (run.server_lanes(), run.world().clients().len())
+        });
+
+    let lanes = servers + clients;
+    let events = ui.player.with(|run, _| run.frontier());
+    let hovered = diagram.highlight.get().hover;
+    let hint = ui.player.with(|run, _| describe_event(run, hovered?));
+    let is_pressed = unfolds.to_string();
+    html! {
+        <section class="diagram" data-part="diagram" aria-label={t!("sequence-name")}>
+            <div class="diagram-bar">
+                { diagram.zoom_buttons() }
+                <button
+                    type="button"
+                    class="button"
+                    data-action="unfold-heartbeats"
+                    title={t!("sequence-unfold-title")}
+                    aria-pressed={is_pressed}
+                    onclick={move |_| unfolds.set(!*unfolds)}
+                >
+                    { t!("sequence-unfold") }
+                </button>
+            </div>
+            <div class="diagram-body">
+                <div class="lane-names">{ for (0..lanes).map(|lane| lane_name(ui, lane, servers)) }</div>
+                { diagram.surface(ui, t!("sequence-spoken", events, lanes)) }
+            </div>
+            <p class="diagram-hint quiet" data-part="diagram-hint">{ hint.as_deref().unwrap_or(t!("sequence-hint")) }</p>
+        </section>
+    }
+}
+
+fn lane_name(ui: &UiContext, lane: usize, servers: usize) -> Html {
+    let selection = Selection::from_lane(lane, servers);
+    html! {
+        <button
+            type="button"
+            class="bare"
+            data-lane={lane.to_string()}
+            aria-pressed={(ui.state.selection == selection).to_string()}
+            onclick={ui.change_on_click(UiChange::Select(selection))}
+        >
+            <b>{ describe::lane(lane, servers) }</b>
+        </button>
+    }
+}
+
+fn describe_event(run: &Run, number: u64) -> Option<String> {
+    // Undo may have removed the event since the user pointed at it.
+    let time = run.event_index()?.summaries().get(number as usize)?.time;
+    let sentence = describe::event_sentence(&run.event_at(number)?).text;
+    Some(format!("#{number} · {} · {sentence}", i18n::time(time.0)))
+}
+
+#[derive(Default)]
+struct Sequence {
+    transcript: RefCell<Transcript>,
+    unfolds_heartbeats: Cell<bool>,
+}
+
+impl Sequence {
+    fn plot<'a>(&self, diagram: &Diagram, run: &'a Run) -> Option<Plot<'a>> {
+        let mut plot = Plot::new(run, diagram.window.get(), diagram.size.get())?;
+        plot.unfolds_heartbeats = self.unfolds_heartbeats.get();
+        Some(plot)
+    }
+}
+
+impl Chart for Sequence {
+    /// Leaves room for the words on a typical message.
+    fn initial_us_per_px(&self) -> f64 {
+        250.0
+    }
+
+    fn followed_us(&self, _: &Run, now: Time) -> u64 {
+        now.0
+    }
+
+    fn draw(&self, diagram: &Diagram, run: &Run, now: Time) -> Option<DisplayList> {
+        let plot = self.plot(diagram, run)?;
+        let mut transcript = self.transcript.borrow_mut();
+        Some(draw(&plot, &mut transcript, diagram.highlight.get(), now))
+    }
+
+    fn item_at(&self, diagram: &Diagram, run: &Run, (x, y): (f64, f64), reach: f64) -> Option<u64> {
+        self.plot(diagram, run)?.nearest(x, y, reach)
+    }
+
+    /// The first half of an arrow leads to its message in flight, and the second to its receiver.
+    fn destination(&self, run: &Run, number: u64, time_us: u64) -> Option<(u64, Selection)> {
+        let summaries = run.event_index()?.summaries();
+        let event = run.event_at(number)?;
+        if let EventKind::Delivered { message, .. } | EventKind::Lost { message, .. } = event.kind
+            && let Some(cause) = event.cause
+            && time_us < summaries.get(cause as usize)?.time.0.midpoint(event.time.0)
+        {
+            return Some((cause + 1, Selection::Message(message)));
+        }
+        let lane = summaries.get(number as usize)?.lane();
+        let selection = lane.map(|lane| Selection::from_lane(lane, run.server_lanes()));
+        Some((number + 1, selection.unwrap_or_default()))
+    }
+}
