@@ -3,7 +3,7 @@
 
 use raftworks_view::panels::state::{ServerHeading, StateCell, StateColumn, state};
 use raftworks_view::selection::Selection;
-use raftworks_view::{describe, panels, t};
+use raftworks_view::{describe, t};
 use yew::prelude::*;
 
 use crate::components::{UiContext, use_view_model};
@@ -96,14 +96,6 @@ fn cell(cell: &StateCell) -> Html {
         <td {class} {title}>
             <span>{ cell.value.as_deref().unwrap_or(describe::NO_VALUE) }</span>
             if cell.differs { <span class="hidden">{ t!("panel-differs") }</span> }
-            if let Some(pending) = &cell.pending {
-                <span
-                    class={classes!("pending", pending.committed.then_some("sure"))}
-                    title={panels::state::pending_title(pending.index, pending.committed)}
-                >
-                    { "→ " }{ &pending.text }
-                </span>
-            }
         </td>
     }
 }
