@@ -74,7 +74,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
         EmbedControls::Full | EmbedControls::Basic
     );
     let is_interactive = embedding.controls == EmbedControls::Full;
-    let outcome = is_interactive.then(|| html! { <BetOutcome player={player.clone()} /> });
+    let outcome = is_interactive.then(|| html! { <BetOutcome ..ui.clone() /> });
     let class = classes!(
         "player",
         "embed",
@@ -103,7 +103,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                     } else {
                         <CaptionPane ui={ui.clone()} after={outcome}>
                             if is_interactive {
-                                <Prompt player={player.clone()} />
+                                <Prompt ..ui.clone() />
                             }
                         </CaptionPane>
                     }
@@ -160,18 +160,13 @@ fn recording_view(
 
 /// Renders one view. All views except the cluster view are in the lazily loaded module.
 fn view(ui: &UiContext, view: EmbedView, lazy: Option<Panels>) -> Html {
-    let with_change = |change| UiContext {
-        state: Rc::new(ui.state.with_change(&change)),
-        ..ui.clone()
-    };
     match (view, lazy) {
         (EmbedView::Cluster, _) => html! { <ClusterPane ui={ui.clone()} /> },
-        (EmbedView::Sequence, Some(lazy)) => {
-            (lazy.sequence_view)(&with_change(UiChange::SetMainView(MainView::Sequence)))
-        }
-        (EmbedView::Panel(panel), Some(lazy)) => {
-            (lazy.panel)(&with_change(UiChange::ShowPanel(panel)))
-        }
+        (EmbedView::Sequence, Some(lazy)) => (lazy.sequence_view)(ui),
+        (EmbedView::Panel(panel), Some(lazy)) => (lazy.panel)(&UiContext {
+            state: Rc::new(ui.state.with_change(&UiChange::ShowPanel(panel))),
+            ..ui.clone()
+        }),
         (EmbedView::Crdt | EmbedView::RecordingPanels, _) | (_, None) => Html::default(),
     }
 }

@@ -155,7 +155,7 @@ impl RunLayout<'_> {
             } else if player.live().is_some() {
                 { ui.live_part(LivePart::Caption(replacement)) }
             } else if is_course {
-                <Learn ui={ui.clone()} />
+                <Learn ..ui.clone() />
             } else if ui.state.tab == Tab::BreakIt {
                 { self.failures.map(|failures| (failures.break_it)(ui, self.failure.counterexample.clone())) }
             } else {

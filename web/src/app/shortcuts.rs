@@ -7,7 +7,9 @@
 use std::rc::Rc;
 
 use raftworks_sim::ServerId;
-use raftworks_view::app::commands::{BuildCommand, UiCommand, context_commands, global_commands};
+use raftworks_view::app::commands::{
+    BuildCommand, PlaybackCommand, UiCommand, context_commands, global_commands,
+};
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::selection::Selection;
 use wasm_bindgen::{JsCast, JsValue};
@@ -135,12 +137,8 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
         "Enter" => perform_invited_action(ui),
         "Shift+→" => run(UiCommand::Build(BuildCommand::NextStep)),
         "Shift+←" => run(UiCommand::Build(BuildCommand::PreviousStep)),
-        "PageDown" => run(UiCommand::Playback(
-            raftworks_view::app::commands::PlaybackCommand::Forward,
-        )),
-        "PageUp" => run(UiCommand::Playback(
-            raftworks_view::app::commands::PlaybackCommand::Back,
-        )),
+        "PageDown" => run(UiCommand::Playback(PlaybackCommand::Forward)),
+        "PageUp" => run(UiCommand::Playback(PlaybackCommand::Back)),
         "M" | "Shift+M" => {
             platform::cycle_focus(MESSAGE_SELECTOR, event.shift_key());
             true

@@ -142,12 +142,9 @@ pub(crate) fn restore_explore_history(player: &Player) {
 pub(crate) fn use_url_sync(ui: &UiContext) {
     let last_url = use_mut_ref(LastUrl::default);
     let timer = use_mut_ref(TaskTimer::default);
-    let url_state = use_mut_ref(UrlState::default);
+    let url_state = use_mut_ref(|| Rc::clone(&ui.state));
     let lab_query = ui.state.lab_query().to_owned();
-    *url_state.borrow_mut() = UrlState {
-        state: Rc::clone(&ui.state),
-        lab_query: lab_query.clone(),
-    };
+    *url_state.borrow_mut() = Rc::clone(&ui.state);
     {
         let (last_url, run) = (Rc::clone(&last_url), ui.run.clone());
         let (timer, url_state) = (Rc::clone(&timer), Rc::clone(&url_state));
@@ -168,7 +165,7 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
                 timer.borrow().cancel();
                 match open(&player, &fragment) {
                     Ok((tab, lab_query)) => {
-                        let was_presenting = url_state.borrow().state.is_presenting;
+                        let was_presenting = url_state.borrow().is_presenting;
                         if share_link::is_presentation(&fragment) != was_presenting {
                             run.emit(UiCommand::Ui(UiChange::TogglePresentation));
                         }
@@ -207,18 +204,7 @@ pub(crate) fn use_url_sync(ui: &UiContext) {
     });
 }
 
-/// The UI state that is encoded in the URL.
-#[derive(Default)]
-struct UrlState {
-    state: Rc<AppState>,
-    lab_query: String,
-}
-
-fn write_url(
-    player: &Player,
-    UrlState { state, lab_query }: &UrlState,
-    last_url: &Rc<RefCell<LastUrl>>,
-) {
+fn write_url(player: &Player, state: &AppState, last_url: &Rc<RefCell<LastUrl>>) {
     // Do not overwrite the URL before the lab has parsed its query, before the UI has followed the
     // player to another tab, or while a replay is still heading for the position that it names.
     if state.pending_lab_query.is_some()
@@ -234,7 +220,7 @@ fn write_url(
         .map_or("", |(_, run_fragment)| run_fragment);
     let mut fragment = match player.live() {
         Some(_) => LIVE_FRAGMENT.to_owned(),
-        None => share_link::with_tab(state.tab, lab_query, run_fragment),
+        None => share_link::with_tab(state.tab, state.lab_query(), run_fragment),
     };
     if state.is_presenting {
         fragment.push_str(share_link::PRESENTATION_SUFFIX);

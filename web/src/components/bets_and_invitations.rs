@@ -10,7 +10,7 @@ use raftworks_view::t;
 use yew::prelude::*;
 
 use super::step_controls::focus_next_button;
-use super::use_view_model;
+use super::{UiContext, use_view_model};
 use crate::player::{Playback, Player, UpdateRate};
 
 /// Returns the pending invitation, unless the caption has a question that must be answered first.
@@ -41,16 +41,9 @@ pub fn is_bet_open(player: &Player, world: &ScenarioWorld) -> bool {
     })
 }
 
-/// Properties of [`BetOutcome`].
-#[derive(Properties, PartialEq)]
-pub struct BetOutcomeProps {
-    /// Shared player handle.
-    pub player: Player,
-}
-
 /// The result of the user's bet, shown with the caption that decides it.
 #[component]
-pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
+pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
     let outcome = use_view_model(
         player,
         UpdateRate::Throttled,
@@ -74,17 +67,9 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
     }
 }
 
-/// Properties of [`Prompt`].
-#[derive(Properties, PartialEq)]
-pub struct PromptProps {
-    /// Shared player handle.
-    pub player: Player,
-}
-
 /// The text and buttons below a caption that asks the user to bet or to perform an action.
 #[component]
-pub fn Prompt(props: &PromptProps) -> Html {
-    let player = &props.player;
+pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
     let view = use_view_model(
         player,
         UpdateRate::Throttled,

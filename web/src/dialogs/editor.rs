@@ -319,7 +319,7 @@ fn errors(state: &EditorState, view: &EditorView) -> Html {
                 }
             }) }
             if count > MAX_LISTED_ERRORS {
-                <li class="quiet">{ labels::more_errors(count - MAX_LISTED_ERRORS) }</li>
+                <li class="quiet">{ t!("editor-more-errors", count = count - MAX_LISTED_ERRORS) }</li>
             }
         </ul>
     }
@@ -397,7 +397,7 @@ fn on_file_selected(state: &EditorState) -> Callback<Event> {
 async fn read_file(file: &web_sys::File) -> Result<String, String> {
     let (bytes, max_bytes) = (file.size() as u64, MAX_TEXT_BYTES as u64);
     if bytes > max_bytes {
-        return Err(labels::file_too_large(bytes, max_bytes));
+        return Err(t!("editor-file-too-large", bytes, limit = max_bytes));
     }
     let text = wasm_bindgen_futures::JsFuture::from(file.unchecked_ref::<web_sys::Blob>().text());
     let text = text.await.ok().and_then(|text| text.as_string());

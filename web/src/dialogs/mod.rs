@@ -18,7 +18,7 @@ use palette::CommandPalette;
 use raftworks_scenario::recording::Recording;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
-use raftworks_view::{app, t};
+use raftworks_view::t;
 use share::ShareDialog;
 use table_of_contents::Contents;
 use web_sys::HtmlDialogElement;
@@ -271,7 +271,7 @@ async fn open_scenario_file(player: Player, file: web_sys::File) {
 fn title(dialog: Dialog, tab: Tab) -> &'static str {
     match dialog {
         Dialog::Palette => t!("palette-title"),
-        Dialog::Contents => app::labels::contents(),
+        Dialog::Contents => t!("command-contents"),
         Dialog::Recap => t!("recap-title"),
         Dialog::Edit => t!("editor-title"),
         Dialog::Share if tab == Tab::Build => raftworks_stages::t!("share-code-title"),

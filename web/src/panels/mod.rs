@@ -19,12 +19,12 @@ mod steps;
 mod upcoming;
 pub(crate) mod virtual_list;
 
+pub(crate) use branch_menu::BranchMenu;
 use events::EventList;
 pub(crate) use inspector::Inspector;
 use members::MembersForm;
 use operations::OperationsPanel;
 use raftworks_view::app::state::Panel;
-use raftworks_view::explain::why::{WhyStep, answer};
 use sequence::SequenceDiagram;
 use state::StateMachinePanel;
 pub(crate) use steps::step_list;
@@ -32,7 +32,6 @@ use upcoming::UpcomingEvents;
 use yew::prelude::*;
 
 use crate::components::UiContext;
-use crate::player::Player;
 
 /// Renders the open panel, or else the controls of the selection.
 pub(crate) fn panel(ui: &UiContext) -> Html {
@@ -56,15 +55,4 @@ pub(crate) fn sequence_view(ui: &UiContext) -> Html {
             <SequenceDiagram ..ui.clone() />
         </section>
     }
-}
-
-/// Renders the branch menu, if there are at least two branches.
-pub(crate) fn branch_menu(ui: &UiContext) -> Html {
-    html! { <branch_menu::BranchMenu ..ui.clone() /> }
-}
-
-/// Pauses playback, and returns event `number` followed by its causes.
-pub(crate) fn answer_now(player: &Player, number: u64) -> Vec<WhyStep> {
-    player.pause();
-    player.with(|run, _| answer(run, number))
 }

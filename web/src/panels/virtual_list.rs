@@ -20,6 +20,7 @@ use crate::platform::SizeWatcher;
 const BOTTOM_PADDING_PX: f64 = 120.0;
 
 /// DOM references and scroll state of a virtualized list.
+#[derive(Clone)]
 pub(crate) struct ListHandle {
     /// The scrolling container.
     pub container: NodeRef,
@@ -126,15 +127,8 @@ impl ListHandle {
 /// are known.
 #[hook]
 pub(crate) fn use_scroll_sync(list: &ListHandle, total: u64, first: u64) {
-    let again = ListHandle {
-        container: list.container.clone(),
-        spacer: list.spacer.clone(),
-        first: list.first.clone(),
-        count: list.count,
-        row_px: list.row_px,
-        last_scroll_top: Rc::clone(&list.last_scroll_top),
-    };
+    let list = list.clone();
     use_effect_with((total, first, list.count), move |(total, first, _)| {
-        again.sync_scroll(*total, *first);
+        list.sync_scroll(*total, *first);
     });
 }

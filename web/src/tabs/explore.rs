@@ -105,7 +105,7 @@ fn panel_links(ui: &UiContext) -> Html {
     });
     html! {
         <>
-            { panels::branch_menu(ui) }
+            <panels::BranchMenu ..ui.clone() />
             <div class="panel-links" role="group" aria-label={t!("player-panels")}>{ for links }</div>
         </>
     }
@@ -295,7 +295,10 @@ struct AnswerProps {
 #[component]
 fn Answer(props: &AnswerProps) -> Html {
     let player = &props.ui.player;
-    let steps = use_memo(props.event, |event| panels::answer_now(player, *event));
+    let steps = use_memo(props.event, |event| {
+        player.pause();
+        player.with(|run, _| why::answer(run, *event))
+    });
     // The answer describes events that no longer exist once the history has been rewritten.
     let asked_in = use_memo(props.event, |_| player.generation());
     let generation = use_view_model(

@@ -112,13 +112,6 @@ fn resume_chapter(player: &Player) -> bool {
     true
 }
 
-/// Properties of [`Learn`].
-#[derive(Properties, PartialEq)]
-pub struct LearnProps {
-    /// Shared UI context.
-    pub ui: UiContext,
-}
-
 /// State of the course at the playhead.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct CourseState {
@@ -146,8 +139,8 @@ fn course_state(player: &Player, run: &Run) -> CourseState {
 
 /// The first screen, or the chapter's caption with its prompts.
 #[component]
-pub fn Learn(props: &LearnProps) -> Html {
-    let (ui, player) = (&props.ui, &props.ui.player);
+pub fn Learn(ui: &UiContext) -> Html {
+    let player = &ui.player;
     let state = use_view_model(
         player,
         UpdateRate::Throttled,
@@ -179,10 +172,10 @@ pub fn Learn(props: &LearnProps) -> Html {
     let Some(number) = state.chapter else {
         return html! { <Introduction ..ui.clone() /> };
     };
-    let outcome = html! { <BetOutcome player={player.clone()} /> };
+    let outcome = html! { <BetOutcome ..ui.clone() /> };
     html! {
         <CaptionPane ui={ui.clone()} after={outcome}>
-            <Prompt player={player.clone()} />
+            <Prompt ..ui.clone() />
             if state.is_taken_over {
                 <p class="more prompt" data-part="experiment">{ t!("player-chapter-paused") }</p>
             }

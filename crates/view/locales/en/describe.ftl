@@ -279,9 +279,6 @@ extension-read-confirmed = S{ $server } can serve the read once it has applied e
 extension-read-refused = S{ $server } refuses a read: { $reason }.
     .paper = every read is either served or refused
     .section = dissertation 6.4
-extension-decides = S{ $server } processes an event.
-    .paper = { "" }
-    .section = { "" }
 
 ## User and scenario actions
 

@@ -52,8 +52,3 @@ pub fn heading(category: CommandCategory) -> &'static str {
         CommandCategory::Setting => t!("player-category-setting"),
     }
 }
-
-/// Returns the title of the table of contents.
-pub fn contents() -> &'static str {
-    t!("command-contents")
-}

@@ -14,6 +14,7 @@ use super::geometry::{ORIGIN, RoundedBox, Route};
 use super::layout::Layout;
 use super::text::{self, TextBox};
 use super::{SvgPart, classes};
+use crate::controls::is_cut;
 use crate::i18n::duration;
 use crate::markup::svg::{Drawing, curve_to, polyline};
 use crate::selection::Selection;
@@ -67,10 +68,6 @@ fn typical_us(delay: DelayDistribution) -> u64 {
         DistributionShape::Uniform => u64::midpoint(delay.min_us, delay.max_us),
         DistributionShape::LogNormal => delay.min_us.saturating_mul(delay.max_us).isqrt(),
     }
-}
-
-pub(super) fn is_cut(world: &ScenarioWorld, from: ServerId, to: ServerId) -> bool {
-    world.link(from, to).is_some_and(|link| link.cut)
 }
 
 /// Returns the route of a direction that is cut, which runs beside the one that still works.

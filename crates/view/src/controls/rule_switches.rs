@@ -11,7 +11,7 @@ use crate::{describe, t};
 /// demonstrates.
 pub fn rules() -> Vec<(&'static str, Vec<Rule>)> {
     let tutorial_rules: Vec<Rule> = (1..=chapter_count()).filter_map(chapter_rule).collect();
-    let mut groups = vec![(describe::starter_rules(), tutorial_rules.clone())];
+    let mut groups = vec![(t!("rules-first"), tutorial_rules.clone())];
     let others = Rule::all()
         .into_iter()
         .filter(|rule| !tutorial_rules.contains(rule));

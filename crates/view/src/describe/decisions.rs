@@ -57,6 +57,7 @@ pub(super) fn election_reason(reason: ElectionReason) -> &'static str {
     }
 }
 
+#[expect(clippy::too_many_lines, reason = "one arm for each note")]
 pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
     match note {
         Note::ElectionStarted { term, reason } => {
@@ -138,7 +139,98 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
         },
         Note::CommitWithheld { index, term } => sentence!("note-withheld", index, term, server),
         Note::TimerReset { .. } => sentence!("note-timer-reset", server),
-        other => extension_sentence(server, other),
+        Note::PreElectionStarted { term, reason } => {
+            let cause = election_reason(*reason);
+            sentence!("extension-pre-election", server, reason = cause, term)
+        }
+        Note::PreVoteGranted { candidate, .. } => {
+            sentence!("extension-pre-vote-granted", server, candidate)
+        }
+        Note::PreVoteRefused {
+            candidate, reason, ..
+        } => vote_refused(
+            server,
+            &t!("extension-refuses-pre-vote", server, candidate),
+            reason,
+        ),
+        Note::PreVoteCounted {
+            voter,
+            granted,
+            votes,
+            needed,
+        } => {
+            if *granted {
+                sentence!("extension-would-vote", server, voter, votes, needed)
+            } else {
+                sentence!("extension-would-not-vote", server, voter, votes, needed)
+            }
+        }
+        Note::FollowerRegressed {
+            follower,
+            match_index,
+            ..
+        } => sentence!("extension-regressed", server, follower, match_index),
+        Note::ConfigurationAppended { index } => {
+            sentence!("extension-configuration-appended", server, index)
+        }
+        Note::ConfigurationFellBack { index } => {
+            sentence!("extension-configuration-fell-back", server, index)
+        }
+        Note::ConfigurationCommitted { index } => {
+            sentence!("extension-configuration-committed", server, index)
+        }
+        Note::CaughtUp { follower, rounds } => {
+            sentence!("extension-caught-up", server, follower, rounds)
+        }
+        Note::TransferStarted { target } => sentence!("extension-transfer-started", server, target),
+        Note::TransferAsked { target } => sentence!("extension-transfer-asked", server, target),
+        Note::TransferEnded { target, end } => {
+            let cause = match end {
+                TransferEnd::TimedOut => t!("extension-took-too-long"),
+                TransferEnd::Replaced => t!("extension-replaced"),
+            };
+            sentence!("extension-transfer-ended", server, target, reason = cause)
+        }
+        Note::SnapshotTaken { last, compacted_to } => {
+            sentence!(
+                "extension-snapshot-taken",
+                server,
+                index = last.index,
+                compacted_to
+            )
+        }
+        Note::SnapshotStarted { follower, last } => {
+            sentence!(
+                "extension-snapshot-started",
+                follower,
+                server,
+                index = last.index
+            )
+        }
+        Note::SnapshotSent { follower, last } => {
+            sentence!(
+                "extension-snapshot-sent",
+                follower,
+                server,
+                index = last.index
+            )
+        }
+        Note::SnapshotInstalled { last, kept_log } => {
+            if *kept_log {
+                sentence!("extension-installed-log-kept", server, index = last.index)
+            } else {
+                sentence!(
+                    "extension-installed-log-dropped",
+                    server,
+                    index = last.index
+                )
+            }
+        }
+        Note::ReadWaits { index, .. } => sentence!("extension-read-waits", server, index),
+        Note::ReadConfirmed { index, .. } => sentence!("extension-read-confirmed", server, index),
+        Note::ReadRefused { reason, .. } => {
+            sentence!("extension-read-refused", server, reason)
+        }
     }
 }
 
@@ -257,110 +349,5 @@ fn append_refused(server: ServerId, leader: ServerId, reason: &AppendRefusal) ->
                 leader_term = leader.term
             )
         }
-    }
-}
-
-/// Describes a decision about PreVote, membership, leadership transfer, snapshots or reads.
-pub(super) fn extension_sentence(server: ServerId, note: &Note) -> Sentence {
-    match note {
-        Note::PreElectionStarted { term, reason } => {
-            let cause = election_reason(*reason);
-            sentence!("extension-pre-election", server, reason = cause, term)
-        }
-        Note::PreVoteGranted { candidate, .. } => {
-            sentence!("extension-pre-vote-granted", server, candidate)
-        }
-        Note::PreVoteRefused {
-            candidate, reason, ..
-        } => vote_refused(
-            server,
-            &t!("extension-refuses-pre-vote", server, candidate),
-            reason,
-        ),
-        Note::PreVoteCounted {
-            voter,
-            granted,
-            votes,
-            needed,
-        } => {
-            if *granted {
-                sentence!("extension-would-vote", server, voter, votes, needed)
-            } else {
-                sentence!("extension-would-not-vote", server, voter, votes, needed)
-            }
-        }
-        Note::FollowerRegressed {
-            follower,
-            match_index,
-            ..
-        } => sentence!("extension-regressed", server, follower, match_index),
-        Note::ConfigurationAppended { index } => {
-            sentence!("extension-configuration-appended", server, index)
-        }
-        Note::ConfigurationFellBack { index } => {
-            sentence!("extension-configuration-fell-back", server, index)
-        }
-        Note::ConfigurationCommitted { index } => {
-            sentence!("extension-configuration-committed", server, index)
-        }
-        Note::CaughtUp { follower, rounds } => {
-            sentence!("extension-caught-up", server, follower, rounds)
-        }
-        other => transfer_snapshot_or_read(server, other),
-    }
-}
-
-fn transfer_snapshot_or_read(server: ServerId, note: &Note) -> Sentence {
-    match note {
-        Note::TransferStarted { target } => sentence!("extension-transfer-started", server, target),
-        Note::TransferAsked { target } => sentence!("extension-transfer-asked", server, target),
-        Note::TransferEnded { target, end } => {
-            let cause = match end {
-                TransferEnd::TimedOut => t!("extension-took-too-long"),
-                TransferEnd::Replaced => t!("extension-replaced"),
-            };
-            sentence!("extension-transfer-ended", server, target, reason = cause)
-        }
-        Note::SnapshotTaken { last, compacted_to } => {
-            sentence!(
-                "extension-snapshot-taken",
-                server,
-                index = last.index,
-                compacted_to
-            )
-        }
-        Note::SnapshotStarted { follower, last } => {
-            sentence!(
-                "extension-snapshot-started",
-                follower,
-                server,
-                index = last.index
-            )
-        }
-        Note::SnapshotSent { follower, last } => {
-            sentence!(
-                "extension-snapshot-sent",
-                follower,
-                server,
-                index = last.index
-            )
-        }
-        Note::SnapshotInstalled { last, kept_log } => {
-            if *kept_log {
-                sentence!("extension-installed-log-kept", server, index = last.index)
-            } else {
-                sentence!(
-                    "extension-installed-log-dropped",
-                    server,
-                    index = last.index
-                )
-            }
-        }
-        Note::ReadWaits { index, .. } => sentence!("extension-read-waits", server, index),
-        Note::ReadConfirmed { index, .. } => sentence!("extension-read-confirmed", server, index),
-        Note::ReadRefused { reason, .. } => {
-            sentence!("extension-read-refused", server, reason)
-        }
-        _ => sentence!("extension-decides", server),
     }
 }

@@ -207,11 +207,6 @@ pub fn fault_text(rule: Rule, server: ServerId) -> (String, &'static str) {
     }
 }
 
-/// Returns the heading for the rules that the course teaches, which are listed first.
-pub fn starter_rules() -> &'static str {
-    t!("rules-first")
-}
-
 /// Returns the heading for a group of rules.
 pub fn rule_group(group: RuleGroup) -> &'static str {
     match group {

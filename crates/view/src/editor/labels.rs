@@ -15,16 +15,6 @@ pub fn errors(errors: &[ParseError]) -> String {
     }
 }
 
-/// Returns the note that `count` further errors are not listed.
-pub fn more_errors(count: usize) -> String {
-    t!("editor-more-errors", count)
-}
-
-/// Returns the error message for a file of `bytes` bytes that exceeds the size limit.
-pub fn file_too_large(bytes: u64, limit: u64) -> String {
-    t!("editor-file-too-large", bytes, limit)
-}
-
 /// Returns the pages of the book about the scenario language, with their link texts.
 pub fn editor_help() -> [(&'static str, &'static str); 2] {
     [

@@ -17,7 +17,7 @@ use crate::t;
 const MAX_ROWS: usize = 80;
 
 /// A pending event. An earlier event can still cancel or move it.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct UpcomingRow {
     /// Unique key of the row.
     pub key: String,
@@ -92,11 +92,9 @@ pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
                 .position(|row| !before(row))
                 .unwrap_or(rows.len())
         };
-        let mut user_row = empty_row(format!("own-{}", action.number), "plan");
-        user_row.in_us = Some(action.time.0.saturating_sub(now_us));
-        user_row.time = i18n::time(action.time.0);
-        user_row.text = describe::planned_action(&action.action);
-        rows.insert(index, user_row);
+        let mut row = empty_row(format!("own-{}", action.number), "plan");
+        row.text = describe::planned_action(&action.action);
+        rows.insert(index, with_time(row, now_us, Some(action.time)));
     }
     UpcomingView { rows, omitted }
 }
@@ -104,13 +102,8 @@ pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
 fn empty_row(key: String, class: &'static str) -> UpcomingRow {
     UpcomingRow {
         key,
-        in_us: None,
-        time: String::new(),
         class,
-        term_class: String::new(),
-        text: String::new(),
-        selection: Selection::Nothing,
-        buttons: Vec::new(),
+        ..UpcomingRow::default()
     }
 }
 
@@ -365,7 +358,7 @@ mod tests {
             let mut messages = rows.into_iter().filter(|row| row.class == "message");
             messages.next_back().unwrap()
         };
-        while fewer_than_two_messages(&run) {
+        while run.world().in_flight_messages().count() < 2 {
             run.step_forward();
         }
         let row = last_message(&run);
@@ -374,11 +367,6 @@ mod tests {
             upcoming_events(&run, run.world().now().0).rows[0].key,
             row.key
         );
-    }
-
-    fn fewer_than_two_messages(run: &Run) -> bool {
-        let rows = upcoming_events(run, run.world().now().0).rows;
-        rows.iter().filter(|row| row.class == "message").count() < 2
     }
 
     #[test]

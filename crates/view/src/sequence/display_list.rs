@@ -23,8 +23,6 @@ pub enum Paint {
     Accent,
     /// Property violations only.
     Bad,
-    /// Successes, such as commits and client replies.
-    Ok,
     /// Background of the diagram.
     Surface,
     /// A term colour, from 0 to 8.
@@ -32,9 +30,9 @@ pub enum Paint {
 }
 
 /// The CSS custom property for each colour, indexed by [`Paint::index`].
-pub const PAINTS: [&str; 17] = [
-    "--line", "--soft", "--muted", "--ink", "--ink", "--bad", "--muted", "--page", "--t0", "--t1",
-    "--t2", "--t3", "--t4", "--t5", "--t6", "--t7", "--t8",
+pub const PAINTS: [&str; 16] = [
+    "--line", "--soft", "--muted", "--ink", "--ink", "--bad", "--page", "--t0", "--t1", "--t2",
+    "--t3", "--t4", "--t5", "--t6", "--t7", "--t8",
 ];
 
 impl Paint {
@@ -47,9 +45,8 @@ impl Paint {
             Paint::Ink => 3,
             Paint::Accent => 4,
             Paint::Bad => 5,
-            Paint::Ok => 6,
-            Paint::Surface => 7,
-            Paint::Term(term) => 8 + usize::from(term.min(8)),
+            Paint::Surface => 6,
+            Paint::Term(term) => 7 + usize::from(term.min(8)),
         }
     }
 }
@@ -72,13 +69,7 @@ pub struct ShapeStyle {
 impl ShapeStyle {
     /// Creates a fill style.
     pub const fn fill(level: u8, paint: Paint, opacity_percent: u8) -> ShapeStyle {
-        ShapeStyle {
-            level,
-            paint,
-            width_tenths: 0,
-            opacity_percent,
-            dashed: false,
-        }
+        ShapeStyle::stroke(level, paint, 0, opacity_percent)
     }
 
     /// Creates a solid stroke style.

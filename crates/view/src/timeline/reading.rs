@@ -4,12 +4,12 @@
 pub fn split_first_sentence(text: &str) -> (&str, &str) {
     let ends = text
         .char_indices()
-        .filter(|(_, c)| matches!(c, '.' | '?' | '!' | ':'));
+        .filter(|(_, c)| matches!(c, '.' | '?' | '!'));
     for (offset, c) in ends {
         let after = offset + c.len_utf8();
         let rest = &text[after..];
         let next = rest.strip_prefix(' ').and_then(|rest| rest.chars().next());
-        if c != ':' && next.is_some_and(|c| !c.is_lowercase()) {
+        if next.is_some_and(|c| !c.is_lowercase()) {
             return (&text[..after], rest.trim_start());
         }
     }

@@ -6,7 +6,7 @@ use raftworks_sim::Host;
 use super::clients::{read_from, write_to};
 use super::{CommandCategory, CommandItem, UiCommand};
 use crate::command_name;
-use crate::controls::{Button, Prominence, buttons, is_cut, refusal};
+use crate::controls::{Button, Prominence, buttons, refusal};
 use crate::selection::Selection;
 
 /// Returns the main commands for `selection` that are possible now. They have the keyboard
@@ -58,8 +58,7 @@ pub fn selection_buttons(world: &ScenarioWorld, selection: Selection) -> Vec<But
 
 /// Returns whether any link between two servers is cut.
 pub fn has_cut_links(world: &ScenarioWorld) -> bool {
-    let ids = || world.hosts().iter().map(Host::id);
-    ids().any(|from| ids().any(|to| is_cut(world, from, to)))
+    world.links().any(|link| link.cut)
 }
 
 /// Returns a command for each of the `buttons` that would have an effect now.

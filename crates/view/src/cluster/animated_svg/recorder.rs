@@ -53,10 +53,7 @@ impl Recorder {
 
     /// Plays `run` until the caption changes or playback ends, and returns which it was.
     pub(super) fn play(&mut self, run: &mut Run, pacer: &mut Pacer, stop: Stop) -> Progress {
-        let plan = Plan {
-            stop: Some(stop),
-            ..Plan::default()
-        };
+        let plan = Plan::to(stop);
         let mut parts = Vec::new();
         loop {
             // Make all instant changes first. The states between them are never seen.

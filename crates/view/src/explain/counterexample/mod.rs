@@ -135,22 +135,16 @@ pub fn failure_event(run: &Run) -> Option<u64> {
 /// assert!(counterexample.steps.len() >= 2);
 /// ```
 pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
-    match failure::failing_violation(run) {
-        Some(violation) if run.world().capabilities().is_some() => {
-            let mut run = run.fork();
-            run.seek(violation.event + 1);
-            Some(explain_recording(
-                &run,
-                &RecordedFailure::Violation(violation),
-            ))
-        }
-        Some(violation) => {
-            let mut run = run.fork();
-            run.seek(violation.event + 1);
-            Some(explain_violation(&run, &violation))
-        }
-        None => explain_stall(run),
+    let Some(violation) = failure::failing_violation(run) else {
+        return explain_stall(run);
+    };
+    let mut run = run.fork();
+    run.seek(violation.event + 1);
+    if run.world().capabilities().is_some() {
+        let failure = RecordedFailure::Violation(violation);
+        return Some(explain_recording(&run, &failure));
     }
+    Some(explain_violation(&run, &violation))
 }
 
 fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {

@@ -9,13 +9,9 @@ use super::*;
 use crate::run_of;
 use crate::scenarios::rule_examples::example;
 
-/// Runs the example scenario of `rule` to its end.
 fn run_example(rule: Rule) -> Run {
-    let scenario = Arc::new(Scenario::parse(example(rule)).unwrap());
-    let (seed, until) = (scenario.seed, scenario.until);
-    let mut run = Run::new(scenario, seed).with_event_index();
-    run.seek_time(until);
-    run
+    let until = Scenario::parse(example(rule)).unwrap().until;
+    crate::run_of(example(rule), until.0)
 }
 
 #[test]

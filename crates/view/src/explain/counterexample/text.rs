@@ -4,7 +4,7 @@
 use raftworks_check::{Property, ViolationDetail};
 use raftworks_sim::Rule;
 
-use crate::describe::rule_text;
+use crate::describe::{self, rule_text};
 use crate::t;
 
 /// Returns the headline for a violation.
@@ -46,9 +46,7 @@ pub(super) fn headline(violation: &ViolationDetail) -> String {
 
 /// Turns a phrase into a sentence by capitalizing it and appending a period.
 pub(super) fn to_sentence(phrase: &str) -> String {
-    let mut chars = phrase.chars();
-    let first = chars.next().into_iter().flat_map(char::to_uppercase);
-    first.chain(chars).chain(['.']).collect()
+    describe::capitalize(phrase) + "."
 }
 
 /// Returns the sentence that states the disabled `rule`.

@@ -332,11 +332,11 @@ impl HistoryDiagram {
         if let Some(linearization_point) = bar.linearized_at_us {
             let x = x_of(linearization_point);
             list.line(
-                ShapeStyle::stroke(4, Paint::Ok, 16, 100),
+                ShapeStyle::stroke(4, Paint::Muted, 16, 100),
                 [x, y - 3.0, x, y + BAR_HEIGHT + 3.0],
             );
             list.dot(
-                ShapeStyle::fill(5, Paint::Ok, 100),
+                ShapeStyle::fill(5, Paint::Muted, 100),
                 x,
                 y + BAR_HEIGHT / 2.0,
                 4.2,
