@@ -12,7 +12,7 @@
 //! - `build`: the Build tab, in which the user writes and tests their own Raft server.
 //! - `diagnose`: the report on the logs of a real cluster.
 //! - `recording`: opens and shows recordings of other implementations.
-//! - `panels`: logs, events, the sequence diagram and the other panels.
+//! - `panels`: events, the sequence diagram and the other panels.
 //! - `components`: header, caption, cluster view, timeline and shared widgets.
 //! - `player`: the current run and its playback.
 //! - `platform`: browser APIs.
@@ -36,7 +36,7 @@ pub mod player;
 mod recording;
 pub mod tabs;
 
-use app::{App, AppMode, AppProps, url_sync};
+use app::{App, AppProps, url_sync};
 use player::{Playback, Player};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::share_link;
@@ -49,14 +49,10 @@ pub fn start() {
     else {
         return;
     };
-    let mode = if root.get_attribute("data-mode").as_deref() == Some("embed") {
-        AppMode::Embed
-    } else {
-        AppMode::Playground
-    };
+    let is_embed = root.get_attribute("data-mode").as_deref() == Some("embed");
     let player = Player::new();
     wasm_bindgen_futures::spawn_local(async move {
-        let state = match open_initial(mode, &player).await {
+        let state = match open_initial(is_embed, &player).await {
             Ok(state) => state,
             Err(reason) => return platform::show_error(&root, &reason),
         };
@@ -86,13 +82,13 @@ pub fn mount(root: web_sys::Element, player: Player, state: AppState) -> yew::Ap
 ///
 /// An embed with invalid settings returns an error message instead of falling back to other
 /// content.
-async fn open_initial(mode: AppMode, player: &Player) -> Result<AppState, String> {
+async fn open_initial(is_embed: bool, player: &Player) -> Result<AppState, String> {
     let with_tab = |tab| AppState {
         tab,
         ..AppState::default()
     };
     let fragment = platform::fragment();
-    if mode == AppMode::Embed {
+    if is_embed {
         let mut slice_start_ms = platform::now_ms();
         let pause = async || {
             if platform::now_ms() - slice_start_ms > player::SLICE_MS {

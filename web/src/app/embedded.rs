@@ -18,8 +18,7 @@ use crate::components::figure_button::FigureButton;
 use crate::components::icons::{Icon, icon};
 use crate::components::playback_controls::PlaybackControls;
 use crate::components::toolbar::Toolbar;
-use crate::components::{UiContext, action_bar, use_view_model};
-use crate::player::UpdateRate;
+use crate::components::{UiContext, action_bar, use_player};
 use crate::recording::Part;
 use crate::tabs::challenge;
 use crate::tabs::counterexample::{FailureDisplay, use_failure};
@@ -56,12 +55,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let recording = recording.filter(|_| ui.state.is_recording);
     use_menu_shortcuts(ui);
     let failure = use_failure(ui, recording.map(|module| module.analyzer));
-    let link = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, _, _| player.link(),
-    );
+    let link = use_player(player, |player, _, _| player.link());
     // Without a hosted playground, the link is only a fragment.
     let has_playground = !link.starts_with('#');
     // The playground has no copy of a recording that the element has sent.

@@ -31,15 +31,6 @@ use crate::components::status_bar::{Announcements, StatusBar};
 use crate::components::{UiContext, use_view_model};
 use crate::player::{Player, UpdateRate};
 
-/// Mode in which the application runs.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum AppMode {
-    /// The full playground.
-    Playground,
-    /// A compact player embedded in a third-party page.
-    Embed,
-}
-
 /// Properties of [`App`].
 #[derive(Properties, PartialEq)]
 pub struct AppProps {

@@ -16,7 +16,7 @@ use crate::components::header::header;
 use crate::components::menu::use_menu_dismissal;
 use crate::components::playback_controls::{PlaybackControls, UndoButtons};
 use crate::components::toolbar::Toolbar;
-use crate::components::{UiContext, action_bar, use_view_model};
+use crate::components::{UiContext, action_bar, use_player, use_view_model};
 use crate::player::{LivePart, Player, UpdateRate};
 use crate::recording::Part;
 use crate::tabs::counterexample::{FailureDisplay, use_failure};
@@ -204,7 +204,7 @@ impl RunLayout<'_> {
 /// and challenges explain their own outcomes, and do without it.
 #[hook]
 fn use_failures_module(ui: &UiContext, is_recording: bool, is_challenge: bool) -> Option<Failures> {
-    let may_fail = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+    let may_fail = use_player(&ui.player, |_, run, _| {
         let world = run.latest();
         !world.violations().is_empty() || !world.ever_disabled_rules().is_empty()
     });

@@ -8,7 +8,7 @@ use raftworks_view::scenarios;
 use yew::prelude::*;
 
 use super::bundles::Unavailable;
-use super::controller::{self, change, pause_at};
+use super::controller::{self, change};
 use super::state::{Brief, HINTS, Outcome, State, Test, TestResult};
 use super::tested_run::LANGUAGE;
 use super::text::{quote, rich};
@@ -250,7 +250,7 @@ fn steps(
     let item = |(index, step): (usize, &Step)| {
         let (player, moment) = (frame.ui.player.clone(), step.moment);
         let onclick = jump.reform(move |_: MouseEvent| {
-            pause_at(&player, moment);
+            player.pause_at(moment);
             None
         });
         let is_last = index + 1 == explanation.steps.len();

@@ -7,7 +7,6 @@ use raftworks_stages::t;
 use raftworks_view::markup::term_colours::term_class;
 use yew::prelude::*;
 
-use super::controller::pause_at;
 use super::tested_run::{ShownCall, TestedRun};
 use super::text::rich;
 use super::view::Frame;
@@ -89,7 +88,7 @@ fn row(row: &PanelRow) -> Html {
 fn console(player: &Player, lines: &[ConsoleLine]) -> Html {
     let line = |(index, line): (usize, &ConsoleLine)| {
         let (player, moment) = (player.clone(), line.moment);
-        let onclick = move |_: MouseEvent| pause_at(&player, moment);
+        let onclick = move |_: MouseEvent| player.pause_at(moment);
         let tabindex = (index + FOCUSABLE_LINES < lines.len()).then_some("-1");
         html! {
             <li aria-current={line.is_current.then_some("true")}>

@@ -208,12 +208,6 @@ pub(super) fn seek_step(player: &Player, is_forward: bool) {
         moments.rfind(|&moment| moment < now)
     };
     if let Some(moment) = target {
-        pause_at(player, moment);
+        player.pause_at(moment);
     }
-}
-
-/// Pauses after the first `moment` events.
-pub(super) fn pause_at(player: &Player, moment: u64) {
-    player.pause();
-    player.seek(moment);
 }

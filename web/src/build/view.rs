@@ -21,9 +21,9 @@ use super::text::rich;
 use super::{brief, call_panel, play, stage_menu};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::playback_controls::PlaybackControls;
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player};
 use crate::platform;
-use crate::player::{Playback, Player, UpdateRate};
+use crate::player::{Playback, Player};
 
 /// The inputs of one rendering, which all parts of the tab share.
 pub(super) struct Frame<'a> {
@@ -59,7 +59,7 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
     let player = &ui.player;
     let state = use_build_state();
     super::use_run_and_url(ui, &state);
-    let position = use_view_model(player, UpdateRate::Throttled, player.clone(), Position::new);
+    let position = use_player(player, Position::new);
     let frame = Frame::new(ui, &state, &position);
     use_selection_reset(ui, (controller::run_id(&state), position.moment));
     // The failing step is always in view, and scrolling to it could hide the headline.

@@ -10,8 +10,8 @@ use raftworks_view::t;
 use yew::prelude::*;
 
 use super::step_controls::focus_next_button;
-use super::{UiContext, use_view_model};
-use crate::player::{Playback, Player, UpdateRate};
+use super::{UiContext, use_player};
+use crate::player::{Playback, Player};
 
 /// Returns the pending invitation, unless the caption has a question that must be answered first.
 pub fn pending_invitation(player: &Player, world: &ScenarioWorld) -> Option<Invitation> {
@@ -44,22 +44,17 @@ pub fn is_bet_open(player: &Player, world: &ScenarioWorld) -> bool {
 /// The result of the user's bet, shown with the caption that decides it.
 #[component]
 pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
-    let outcome = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| {
-            let replayed = player.read(Playback::replayed_run);
-            let run = replayed.as_deref().unwrap_or(run);
-            let caption = run
-                .world()
-                .caption()
-                .filter(|_| !player.read(Playback::is_between_steps))?;
-            let previous = caption.number.checked_sub(1)?;
-            let bet = player.read(|playback| playback.prompts.bet(previous))?;
-            answer_feedback::bet_outcome(run.world(), bet)
-        },
-    );
+    let outcome = use_player(player, |player, run, _| {
+        let replayed = player.read(Playback::replayed_run);
+        let run = replayed.as_deref().unwrap_or(run);
+        let caption = run
+            .world()
+            .caption()
+            .filter(|_| !player.read(Playback::is_between_steps))?;
+        let previous = caption.number.checked_sub(1)?;
+        let bet = player.read(|playback| playback.prompts.bet(previous))?;
+        answer_feedback::bet_outcome(run.world(), bet)
+    });
     html! {
         if let Some(outcome) = &*outcome {
             <p class="more prompt" data-part="outcome">{ outcome }</p>
@@ -70,12 +65,7 @@ pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
 /// The text and buttons below a caption that asks the user to bet or to perform an action.
 #[component]
 pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| offer(player, run.world()),
-    );
+    let view = use_player(player, |player, run, _| offer(player, run.world()));
     let Some((action, servers)) = &*view else {
         return Html::default();
     };

@@ -1,6 +1,9 @@
 //! Helpers for rendering plain buttons.
 
+use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
+
+use crate::platform;
 
 /// Renders a button. `name` becomes its `data-action` attribute, for tests and CSS.
 ///
@@ -21,5 +24,28 @@ pub fn button_if(
     html! {
         <button type="button" class="button" data-action={name.to_owned()} {title}
             disabled={!enabled} {onclick}>{ label }</button>
+    }
+}
+
+/// Renders a button that passes one or more files to `open`. `part` identifies it in tests.
+pub fn file_button(
+    label: &str,
+    part: &'static str,
+    multiple: bool,
+    open: Callback<Vec<File>>,
+) -> Html {
+    let onchange = move |event: Event| {
+        let input: HtmlInputElement = event.target_unchecked_into();
+        let files = platform::file_list(input.files());
+        if !files.is_empty() {
+            open.emit(files);
+        }
+        // Reset the input, so that selecting the same file again fires another `change` event.
+        input.set_value("");
+    };
+    html! {
+        <label class="button file"><span>{ label }</span>
+            <input type="file" class="hidden" data-part={part} {multiple} {onchange} />
+        </label>
     }
 }

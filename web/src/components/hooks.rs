@@ -37,6 +37,16 @@ where
     rendered
 }
 
+/// Like [`use_view_model`], for a view model that depends only on the player and need not be
+/// updated in every frame.
+#[hook]
+pub fn use_player<V>(player: &Player, make: fn(&Player, &Run, Playhead) -> V) -> Rc<V>
+where
+    V: PartialEq + 'static,
+{
+    use_view_model(player, UpdateRate::Throttled, player.clone(), make)
+}
+
 /// Returns the width and height of an element in CSS pixels, and re-renders when they change.
 #[hook]
 pub fn use_size(node: &NodeRef) -> (f64, f64) {

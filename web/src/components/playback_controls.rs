@@ -11,8 +11,8 @@ use yew::prelude::*;
 use super::icons::{Icon, icon};
 use super::menu::{menu_with, on_choice};
 use super::timeline::Timeline;
-use super::{UiContext, use_view_model};
-use crate::player::{Playback, UpdateRate};
+use super::{UiContext, use_player};
+use crate::player::Playback;
 
 /// Properties of [`PlaybackControls`].
 #[derive(Properties, PartialEq)]
@@ -34,18 +34,13 @@ pub struct PlaybackControlsProps {
 #[component]
 pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     let ui = &props.ui;
-    let (is_playing, speed, is_challenge) = *use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        ui.player.clone(),
-        |player, _, playhead| {
-            (
-                playhead.playing,
-                player.read(|playback| playback.speed),
-                player.is_challenge(),
-            )
-        },
-    );
+    let (is_playing, speed, is_challenge) = *use_player(&ui.player, |player, _, playhead| {
+        (
+            playhead.playing,
+            player.read(|playback| playback.speed),
+            player.is_challenge(),
+        )
+    });
     let (label, glyph) = if is_playing {
         (t!("player-pause"), Icon::Pause)
     } else {
@@ -86,17 +81,12 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
 /// Undo and Redo, each only while it is possible.
 #[component]
 pub fn UndoButtons(ui: &UiContext) -> Html {
-    let steps = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        ui.player.clone(),
-        |player, _, _| {
-            [
-                player.read(Playback::undo_step),
-                player.read(Playback::redo_step),
-            ]
-        },
-    );
+    let steps = use_player(&ui.player, |player, _, _| {
+        [
+            player.read(Playback::undo_step),
+            player.read(Playback::redo_step),
+        ]
+    });
     let button = |name: &'static str, label: &'static str, title: String, command| {
         html! {
             <button

@@ -11,30 +11,25 @@ use yew::prelude::*;
 
 use super::caption::emphasized;
 use super::step_controls::focus_next_button;
-use super::use_view_model;
+use super::use_player;
 use crate::platform;
-use crate::player::{Answer, Playback, Player, UpdateRate};
+use crate::player::{Answer, Playback, Player};
 
 /// Renders the choices for the current caption's question, if any. The question's text is the
 /// caption itself.
 #[hook]
 pub(crate) fn use_question(player: &Player) -> Html {
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| {
-            let replayed = player.read(Playback::replayed_run);
-            let run = replayed.as_deref().unwrap_or(run);
-            let caption = run
-                .world()
-                .caption()
-                .filter(|_| !player.read(Playback::is_between_steps))?;
-            let question = caption.question.clone()?;
-            let answer = player.read(|playback| playback.prompts.answer(&question));
-            Some((question, answer))
-        },
-    );
+    let view = use_player(player, |player, run, _| {
+        let replayed = player.read(Playback::replayed_run);
+        let run = replayed.as_deref().unwrap_or(run);
+        let caption = run
+            .world()
+            .caption()
+            .filter(|_| !player.read(Playback::is_between_steps))?;
+        let question = caption.question.clone()?;
+        let answer = player.read(|playback| playback.prompts.answer(&question));
+        Some((question, answer))
+    });
     let container = use_node_ref();
     // Focus the first choice, unless the user is working elsewhere. Scroll to the explanation.
     let focus_key = view.as_ref().as_ref();

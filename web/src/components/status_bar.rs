@@ -4,7 +4,7 @@
 use raftworks_view::t;
 use yew::prelude::*;
 
-use super::{UiContext, use_view_model};
+use super::{UiContext, use_player, use_view_model};
 use crate::player::UpdateRate;
 
 /// Shows a floating status message while a module downloads or a link is replayed.
@@ -39,11 +39,8 @@ pub fn StatusBar(ui: &UiContext) -> Html {
 /// The live region from which screen readers get the decisive labels of the cluster view.
 #[component]
 pub fn Announcements(ui: &UiContext) -> Html {
-    let text = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        ui.player.clone(),
-        |player, _, _| player.read(|playback| playback.announcer.text().to_owned()),
-    );
+    let text = use_player(&ui.player, |player, _, _| {
+        player.read(|playback| playback.announcer.text().to_owned())
+    });
     html! { <p class="hidden" role="status" data-part="decisions">{ &*text }</p> }
 }

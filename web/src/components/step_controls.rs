@@ -7,9 +7,9 @@ use yew::prelude::*;
 
 use super::bets_and_invitations::{is_bet_open, pending_invitation};
 use super::icons::{Icon, icon};
-use super::{UiContext, use_view_model};
+use super::{UiContext, use_player};
 use crate::platform;
-use crate::player::{Playback, Player, StepPosition, UpdateRate};
+use crate::player::{Playback, Player, StepPosition};
 
 /// Moves the focus to Next. Call this when the user presses a button that is about to disappear.
 pub fn focus_next_button() {
@@ -73,12 +73,7 @@ fn step_view(player: &Player) -> Option<StepView> {
 #[component]
 pub fn StepControls(props: &StepControlsProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, _, _| step_view(player),
-    );
+    let view = use_player(player, |player, _, _| step_view(player));
     let Some(view) = &*view else {
         return Html::default();
     };

@@ -13,7 +13,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::timeline_playhead::{playhead_marker, use_playhead_marker};
-use super::{UiContext, use_size, use_view_model};
+use super::{UiContext, use_player, use_size, use_view_model};
 use crate::platform;
 use crate::player::{Playback, Player, Position, UpdateRate};
 
@@ -49,7 +49,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             builder.borrow_mut().update(run, player.generation())
         },
     );
-    let now = use_view_model(player, UpdateRate::Throttled, (), |(), run, playhead| {
+    let now = use_player(player, |_, run, playhead| {
         (playhead.time_us, describe::last_event_text(run.world()))
     });
     let (bar, drawing, marker) = (use_node_ref(), use_node_ref(), use_node_ref());

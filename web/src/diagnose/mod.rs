@@ -10,8 +10,10 @@ use std::rc::Rc;
 
 use raftworks_diagnose::incident::Report;
 use raftworks_view::t;
-use web_sys::{File, HtmlInputElement, HtmlTextAreaElement};
+use web_sys::{File, HtmlTextAreaElement};
 use yew::prelude::*;
+
+use crate::components::file_button;
 
 use self::read::Source;
 use self::report::ReportView;
@@ -81,7 +83,7 @@ fn Diagnose(props: &DiagnoseProps) -> Html {
     }
     if let State::Done(report) = &*state {
         let set_state = state.setter();
-        let on_add = (!files.borrow().is_empty()).then(|| on_files_selected(&open));
+        let on_add = (!files.borrow().is_empty()).then(|| open.reform(Source::Files));
         let on_back = Callback::from(move |()| {
             files.borrow_mut().clear();
             set_state.set(State::Choosing);
@@ -123,9 +125,7 @@ fn form(state: &State, pasted: &UseStateHandle<String>, open: &Callback<Source>)
             <p>{ t!("diagnose-hint") }{ " " }<b>{ t!("diagnose-private") }</b>{ " " }
                 <a href="book/diagnose.html" target="_blank" rel="noopener">{ t!("diagnose-help") }</a></p>
             <div class="button-row">
-                <label class="button file"><span>{ t!("diagnose-choose") }</span>
-                    <input type="file" class="hidden" multiple=true data-part="log-files" onchange={on_files_selected(open)} />
-                </label>
+                { file_button(t!("diagnose-choose"), "log-files", true, open.reform(Source::Files)) }
                 <span class="quiet">{ t!("diagnose-drop") }</span>
             </div>
             <textarea
@@ -160,19 +160,4 @@ fn form(state: &State, pasted: &UseStateHandle<String>, open: &Callback<Source>)
             </ul>
         </div>
     }
-}
-
-fn on_files_selected(open: &Callback<Source>) -> Callback<Event> {
-    let open = open.clone();
-    Callback::from(move |event: Event| {
-        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
-            return;
-        };
-        let files = crate::platform::file_list(input.files());
-        if !files.is_empty() {
-            open.emit(Source::Files(files));
-        }
-        // Reset the input, so that selecting the same files again fires another `change` event.
-        input.set_value("");
-    })
 }

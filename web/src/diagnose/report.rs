@@ -7,6 +7,7 @@ use raftworks_view::t;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
+use crate::components::file_button;
 use crate::platform;
 
 /// Width of the picture that is saved, in pixels.
@@ -19,7 +20,7 @@ pub(super) struct ReportProps {
     pub(super) report: Rc<Report>,
     /// Adds the files of an input element, if the report is one on files.
     #[prop_or_default]
-    pub(super) on_add: Option<Callback<Event>>,
+    pub(super) on_add: Option<Callback<Vec<web_sys::File>>>,
     /// Returns to the choice of logs.
     pub(super) on_back: Callback<()>,
 }
@@ -275,10 +276,8 @@ fn Actions(props: &ReportProps) -> Html {
     });
     html! {
         <div class="actions">
-            if let Some(onchange) = props.on_add.clone() {
-                <label class="button file"><span>{ t!("diagnose-add") }</span>
-                    <input type="file" class="hidden" multiple=true {onchange} />
-                </label>
+            if let Some(on_add) = props.on_add.clone() {
+                { file_button(t!("diagnose-add"), "more-log-files", true, on_add) }
             }
             <button type="button" class="button" onclick={copy}>{ t!("diagnose-copy") }</button>
             <button type="button" class="button" onclick={save}>{ t!("diagnose-save") }</button>

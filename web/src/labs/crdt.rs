@@ -20,7 +20,7 @@ use yew::prelude::*;
 use super::menu::menu;
 use super::page::LabPage;
 use crate::components::caption::{CaptionPane, headline};
-use crate::components::{UiContext, use_size, use_view_model};
+use crate::components::{UiContext, use_player, use_size, use_view_model};
 use crate::player::UpdateRate;
 
 /// Renders the Raft vs. CRDTs lab.
@@ -184,9 +184,7 @@ fn CrdtEmbed(ui: &UiContext) -> Html {
     let player = &ui.player;
     let cache = use_memo((), |()| ComparisonCache::default());
     // The scenario's own captions take precedence.
-    let has_caption = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
-        run.world().caption().is_some()
-    });
+    let has_caption = use_player(player, |_, run, _| run.world().caption().is_some());
     let shown = use_view_model(
         player,
         UpdateRate::Throttled,

@@ -21,8 +21,7 @@ use raftworks_view::app::state::{Tab, UiChange};
 use yew::prelude::*;
 
 use crate::components::caption::notices;
-use crate::components::{UiContext, use_view_model};
-use crate::player::UpdateRate;
+use crate::components::{UiContext, use_player};
 
 /// Renders the open lab, or else the gallery.
 pub(crate) fn render(ui: &UiContext) -> Html {
@@ -75,11 +74,6 @@ fn open_in_explore(ui: &UiContext, scenario: Scenario) {
 #[component]
 fn LabNotice(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let notice = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, _, _| player.notice(),
-    );
+    let notice = use_player(player, |player, _, _| player.notice());
     notices(player, notice.as_deref(), None)
 }

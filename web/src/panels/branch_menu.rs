@@ -5,19 +5,16 @@ use raftworks_view::app::branches::list::{BranchView, branches};
 use raftworks_view::{app, t};
 use yew::prelude::*;
 
-use crate::components::{UiContext, button, use_view_model};
-use crate::player::{Playback, Player, UpdateRate};
+use crate::components::{UiContext, button, use_player};
+use crate::player::{Playback, Player};
 
 /// The branch menu. Renders nothing until there are at least two branches.
 #[component]
 pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let list = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| player.read(|playback| branches(&playback.tree, run)),
-    );
+    let list = use_player(player, |player, run, _| {
+        player.read(|playback| branches(&playback.tree, run))
+    });
     if list.len() < 2 {
         return Html::default();
     }

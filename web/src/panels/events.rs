@@ -16,7 +16,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::virtual_list::{ListHandle, use_list, use_scroll_sync};
-use crate::components::{UiContext, button_if, use_view_model};
+use crate::components::{UiContext, button_if, use_player, use_view_model};
 use crate::player::{Player, UpdateRate};
 
 /// The element ID of the filter's text field.
@@ -161,12 +161,9 @@ fn list_key_handler(
 #[component]
 fn FilterBar(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| (player.search_status(), run.server_lanes() as u64),
-    );
+    let view = use_player(player, |player, run, _| {
+        (player.search_status(), run.server_lanes() as u64)
+    });
     let (status, servers) = &*view;
     let filter = &status.filter;
     let oninput = {

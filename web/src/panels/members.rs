@@ -12,7 +12,7 @@ use raftworks_view::t;
 use yew::prelude::*;
 
 use super::controls::{line_hint, segment};
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player, use_view_model};
 use crate::player::UpdateRate;
 
 type Roles = Vec<(ServerId, MemberRole)>;
@@ -20,9 +20,7 @@ type Roles = Vec<(ServerId, MemberRole)>;
 /// Shows the current configuration and lets the user propose a new one.
 #[component]
 pub(crate) fn MembersForm(ui: &UiContext) -> Html {
-    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        members(run.world())
-    });
+    let view = use_player(&ui.player, |_, run, _| members(run.world()));
     let draft = use_state(Roles::new);
 
     // A draft is void once a server has been added, or the run is rewound to before its addition.

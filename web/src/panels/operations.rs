@@ -17,16 +17,14 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::diagram::{Chart, Diagram, use_diagram};
-use crate::components::{UiContext, use_view_model};
-use crate::player::{Player, UpdateRate};
+use crate::components::{UiContext, use_player};
+use crate::player::Player;
 
 /// The requests diagram, with its buttons and a sentence about the highlighted request.
 #[component]
 pub(crate) fn OperationsPanel(ui: &UiContext) -> Html {
     let diagram = use_diagram(ui, Rc::new(Operations::default()));
-    let count = *use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        run.latest().history().len()
-    });
+    let count = *use_player(&ui.player, |_, run, _| run.latest().history().len());
     let hovered = diagram.highlight.get().hover;
     let description = ui.player.with(|run, _| describe_operation(run, hovered?));
     let hint = match &description {
@@ -74,7 +72,7 @@ fn move_highlight(player: &Player, diagram: &Diagram, step: i64) {
 fn seek_to_highlight(player: &Player, diagram: &Diagram) {
     if let Some(moment) = player.with(|run, _| seek_target(run, diagram.highlight.get().hover?, 0))
     {
-        player.update(|playback| playback.pause_at(moment));
+        player.pause_at(moment);
     }
 }
 

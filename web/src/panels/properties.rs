@@ -7,16 +7,14 @@ use raftworks_view::t;
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_view_model};
-use crate::player::{Player, UpdateRate};
+use crate::components::{UiContext, use_player};
+use crate::player::Player;
 
 /// The properties panel.
 #[component]
 pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let views = use_view_model(player, UpdateRate::Throttled, (), |(), run, _| {
-        properties(run.world())
-    });
+    let views = use_player(player, |_, run, _| properties(run.world()));
     html! {
         <>
             <ul class="properties">{ for views.iter().map(|(property, status)| row(player, *property, status)) }</ul>

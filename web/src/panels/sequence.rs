@@ -12,8 +12,7 @@ use raftworks_view::{describe, i18n, t};
 use yew::prelude::*;
 
 use super::diagram::{Chart, Diagram, use_diagram};
-use crate::components::{UiContext, use_view_model};
-use crate::player::UpdateRate;
+use crate::components::{UiContext, use_player};
 
 /// The sequence diagram, with its buttons and the names of its lanes.
 #[component]
@@ -22,10 +21,9 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
     let diagram = use_diagram(ui, chart.clone());
     let unfolds = use_state(|| false);
     chart.unfolds_heartbeats.set(*unfolds);
-    let (servers, clients) =
-        *use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-            (run.server_lanes(), run.world().clients().len())
-        });
+    let (servers, clients) = *use_player(&ui.player, |_, run, _| {
+        (run.server_lanes(), run.world().clients().len())
+    });
 
     let lanes = servers + clients;
     let events = ui.player.with(|run, _| run.frontier());

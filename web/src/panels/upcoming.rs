@@ -7,18 +7,14 @@ use raftworks_view::selection::Selection;
 use raftworks_view::t;
 use yew::prelude::*;
 
-use crate::components::{UiContext, button, use_view_model};
-use crate::player::UpdateRate;
+use crate::components::{UiContext, button, use_player};
 
 /// Lists the upcoming events.
 #[component]
 pub(crate) fn UpcomingEvents(ui: &UiContext) -> Html {
-    let view = use_view_model(
-        &ui.player,
-        UpdateRate::Throttled,
-        (),
-        |(), run, playhead| upcoming_events(run, playhead.time_us),
-    );
+    let view = use_player(&ui.player, |_, run, playhead| {
+        upcoming_events(run, playhead.time_us)
+    });
     html! {
         <section class="panel next" data-part="coming" aria-label={t!("panel-next")}>
             <ol class="next-rows" onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}>

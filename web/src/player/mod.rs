@@ -155,7 +155,12 @@ impl Player {
 
     /// Pauses right after the event with this number.
     pub fn pause_after_event(&self, event: u64) {
-        self.update(|playback| playback.pause_at(event + 1));
+        self.pause_at(event + 1);
+    }
+
+    /// Pauses after the first `moment` events.
+    pub fn pause_at(&self, moment: u64) {
+        self.update(|playback| playback.pause_at(moment));
     }
 
     /// Performs an action at the playhead.

@@ -5,14 +5,12 @@ use raftworks_view::recording::RecordedRun;
 use raftworks_view::{command_name, t};
 use yew::prelude::*;
 
-use super::panels::pause_at;
 use crate::components::caption::{headline, notices};
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::menu;
 use crate::components::toolbar::view_switcher;
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player};
 use crate::platform;
-use crate::player::UpdateRate;
 
 const FOCUS_DELAY_MS: u32 = 50;
 
@@ -20,16 +18,11 @@ const FOCUS_DELAY_MS: u32 = 50;
 #[component]
 pub(super) fn Caption(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, playhead| {
-            let recorded = player.recording()?;
-            let caption = recorded.caption(run.world(), playhead);
-            Some((recorded.name.clone(), caption, player.notice()))
-        },
-    );
+    let view = use_player(player, |player, run, playhead| {
+        let recorded = player.recording()?;
+        let caption = recorded.caption(run.world(), playhead);
+        Some((recorded.name.clone(), caption, player.notice()))
+    });
     let section = use_node_ref();
     use_focus_on_opening(ui, &section);
     let Some((name, caption, notice)) = &*view else {
@@ -96,22 +89,17 @@ fn title_bar(ui: &UiContext, name: &str) -> Html {
 #[component]
 pub(super) fn Toolbar(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| {
-            let recorded = player.recording()?;
-            let failure = failure_by(&recorded, run.moment());
-            Some((recorded.seed, run.frontier(), failure))
-        },
-    );
+    let view = use_player(player, |player, run, _| {
+        let recorded = player.recording()?;
+        let failure = failure_by(&recorded, run.moment());
+        Some((recorded.seed, run.frontier(), failure))
+    });
     let Some((seed, count, failure)) = (*view).clone() else {
         return Html::default();
     };
     let chip = failure.map(|(label, moment)| {
         let player = player.clone();
-        let onclick = Callback::from(move |_: MouseEvent| pause_at(&player, moment));
+        let onclick = Callback::from(move |_: MouseEvent| player.pause_at(moment));
         html! {
             <button type="button" class="chip is-bad" data-part="violation" {onclick}>
                 { icon(Icon::Cross) }{ label }

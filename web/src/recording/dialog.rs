@@ -2,13 +2,15 @@
 
 use raftworks_view::recording::examples::{EXAMPLES, Example};
 use raftworks_view::t;
-use web_sys::HtmlInputElement;
+use web_sys::File;
 use yew::prelude::*;
 
 use super::open::Source;
+use crate::components::file_button;
 
 /// Renders the dialog. `error` is the reason why the last recording could not be opened.
 pub(crate) fn dialog(open: &Callback<Source>, error: Option<&str>) -> Html {
+    let open_file = open.reform(|files: Vec<File>| Source::File(files[0].clone()));
     let example = |example: Example| {
         let onclick = open.reform(move |_: MouseEvent| Source::Example(example));
         html! {
@@ -22,14 +24,7 @@ pub(crate) fn dialog(open: &Callback<Source>, error: Option<&str>) -> Html {
             <p class="quiet">{ t!("recording-hint") }{ " " }
                 <a href="book/recordings.html" target="_blank" rel="noopener">{ t!("recording-help") }</a></p>
             <div class="button-row">
-                <label class="button file"><span>{ t!("recording-choose") }</span>
-                    <input
-                        type="file"
-                        class="hidden"
-                        data-part="recording-file"
-                        onchange={on_file_selected(open)}
-                    />
-                </label>
+                { file_button(t!("recording-choose"), "recording-file", false, open_file) }
                 <span class="quiet">{ t!("recording-drop") }</span>
             </div>
             <div role="alert">
@@ -41,18 +36,4 @@ pub(crate) fn dialog(open: &Callback<Source>, error: Option<&str>) -> Html {
             <ul class="list">{ for EXAMPLES.map(example) }</ul>
         </div>
     }
-}
-
-fn on_file_selected(open: &Callback<Source>) -> Callback<Event> {
-    let open = open.clone();
-    Callback::from(move |event: Event| {
-        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
-            return;
-        };
-        if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            open.emit(Source::File(file));
-        }
-        // Reset the input, so that selecting the same file again fires another `change` event.
-        input.set_value("");
-    })
 }

@@ -13,10 +13,10 @@ use raftworks_view::t;
 use yew::prelude::*;
 
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player};
 use crate::panels::step_list;
 use crate::platform;
-use crate::player::{Player, UpdateRate};
+use crate::player::Player;
 
 /// Number of checked properties that are named before the list is expanded.
 const NAMED_PROPERTIES: usize = 4;
@@ -34,18 +34,13 @@ pub(super) fn Panels(props: &PanelsProps) -> Html {
     let ui = &props.ui;
     let player = &ui.player;
     // The list of steps marks the one at the playhead.
-    use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| {
-            let recorded = player.recording()?;
-            let step = recorded
-                .counterexample()
-                .map(|counterexample| counterexample.step_at(run.moment()));
-            Some((player.generation(), step))
-        },
-    );
+    use_player(player, |player, run, _| {
+        let recorded = player.recording()?;
+        let step = recorded
+            .counterexample()
+            .map(|counterexample| counterexample.step_at(run.moment()));
+        Some((player.generation(), step))
+    });
     use_effect_with(ui.state.panel, |panel| {
         if *panel == Some(Panel::Steps) {
             platform::scroll_into_view(".recording-panels [aria-current=step]");
@@ -191,7 +186,7 @@ pub(crate) fn properties(player: &Player, view: &PropertiesView) -> Html {
 
 fn reported_finding(player: &Player, finding: &ReportedFinding) -> Html {
     let (player, moment) = (player.clone(), finding.moment);
-    let onclick = Callback::from(move |_: MouseEvent| pause_at(&player, moment));
+    let onclick = Callback::from(move |_: MouseEvent| player.pause_at(moment));
     html! {
         <section class="is-bad" data-verdict="reported">
             <h2>{ icon(Icon::Cross) }{ t!("recording-reported") }</h2>
@@ -201,12 +196,6 @@ fn reported_finding(player: &Player, finding: &ReportedFinding) -> Html {
             </div>
         </section>
     }
-}
-
-/// Pauses after the first `moment` events.
-pub(super) fn pause_at(player: &Player, moment: u64) {
-    player.pause();
-    player.seek(moment);
 }
 
 fn finding(player: &Player, finding: &Finding) -> Html {

@@ -19,9 +19,9 @@ use yew::prelude::*;
 
 use crate::components::caption::CaptionPane;
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player};
 use crate::platform;
-use crate::player::{Playback, Player, UpdateRate};
+use crate::player::{Playback, Player};
 use crate::tabs::counterexample::render_counterexample;
 
 /// Properties of [`BreakIt`].
@@ -41,19 +41,14 @@ pub(crate) fn render(ui: &UiContext, counterexample: Option<Rc<Counterexample>>)
 #[component]
 fn BreakIt(props: &BreakItProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
-    let view = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| {
-            (
-                run.world().disabled_rules(),
-                introduction(run),
-                player.generation(),
-                player.read(Playback::has_stop),
-            )
-        },
-    );
+    let view = use_player(player, |player, run, _| {
+        (
+            run.world().disabled_rules(),
+            introduction(run),
+            player.generation(),
+            player.read(Playback::has_stop),
+        )
+    });
     let (disabled, [title, description], generation, has_stop) = &*view;
     // The rule that the user has enabled again, and the generation of that rerun.
     let rerun = use_state(|| None::<(Rule, u64)>);

@@ -11,9 +11,8 @@ use yew::prelude::*;
 use crate::components::caption::{notices, with_cells};
 use crate::components::cluster_menu::cluster_menu;
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player};
 use crate::platform;
-use crate::player::UpdateRate;
 
 /// Renders the challenge that the player shows.
 pub(crate) fn render(ui: &UiContext) -> Html {
@@ -25,17 +24,12 @@ pub(crate) fn render(ui: &UiContext) -> Html {
 #[component]
 fn Challenge(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let state = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, playhead| {
-            (
-                challenges::view(run, Time(playhead.time_us)),
-                player.notice(),
-            )
-        },
-    );
+    let state = use_player(player, |player, run, playhead| {
+        (
+            challenges::view(run, Time(playhead.time_us)),
+            player.notice(),
+        )
+    });
     let (shows_hint, is_copied) = (use_state_eq(|| false), use_state_eq(|| false));
     // On a phone, the hint can be below the visible part of the text.
     use_effect_with(*shows_hint, |_| {

@@ -18,7 +18,7 @@ use yew::prelude::*;
 use crate::components::cluster_menu::cluster_menu_items;
 use crate::components::icons::{Icon, icon};
 use crate::components::toolbar::FurtherTools;
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player, use_view_model};
 use crate::player::{LivePart, UpdateRate};
 use crate::{panels, platform};
 
@@ -180,7 +180,7 @@ fn panel_body(ui: &UiContext, panel: Panel) -> Html {
 /// Chip that reports a violation, or a read that is not checked. The UI reserves red for violations.
 #[component]
 fn PropertyChip(ui: &UiContext) -> Html {
-    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
+    let view = use_player(&ui.player, |_, run, _| {
         let first = worst_violation(run.world());
         (
             safety::has_unchecked_read(run.world()),

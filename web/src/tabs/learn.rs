@@ -16,10 +16,10 @@ use super::introduction::Introduction;
 use crate::components::bets_and_invitations::{BetOutcome, Prompt};
 use crate::components::caption::CaptionPane;
 use crate::components::step_controls::focus_next_button;
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player};
 use crate::platform;
 use crate::platform::CHAPTER_KEY;
-use crate::player::{Playback, Player, UpdateRate};
+use crate::player::{Playback, Player};
 
 /// Returns the chapter that the user last reached, or the first one.
 pub fn saved_chapter() -> &'static ScenarioFile {
@@ -141,12 +141,7 @@ fn course_state(player: &Player, run: &Run) -> CourseState {
 #[component]
 pub fn Learn(ui: &UiContext) -> Html {
     let player = &ui.player;
-    let state = use_view_model(
-        player,
-        UpdateRate::Throttled,
-        player.clone(),
-        |player, run, _| course_state(player, run),
-    );
+    let state = use_player(player, |player, run, _| course_state(player, run));
     // Once the chapter is finished, a returning user resumes with the next one.
     use_effect_with(*state, |state| {
         let finished = state.chapter.filter(|_| state.is_finished);

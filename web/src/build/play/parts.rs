@@ -15,7 +15,7 @@ use crate::build::text::{quote, rich};
 use crate::components::caption::{headline, notices};
 use crate::components::icons::{Icon, icon};
 use crate::components::menu::menu;
-use crate::components::{UiContext, use_view_model};
+use crate::components::{UiContext, use_player, use_view_model};
 use crate::player::{LivePart, UpdateRate};
 use crate::{platform, recording};
 
@@ -131,9 +131,7 @@ fn back_button(ui: &UiContext) -> Html {
 /// The properties that are violated, checked and not checked at the playhead.
 #[component]
 fn Verdicts(ui: &UiContext) -> Html {
-    let view = use_view_model(&ui.player, UpdateRate::Throttled, (), |(), run, _| {
-        properties(run.world())
-    });
+    let view = use_player(&ui.player, |_, run, _| properties(run.world()));
     html! {
         <>
             <p class="quiet">{ t!("play-properties-note") }</p>

@@ -66,29 +66,26 @@ pub(in crate::player) mod tests {
         player.with(|run, _| run.world().digest())
     }
 
+    pub(in crate::player) fn names(player: &Player) -> Vec<String> {
+        let branches = player.read(|playback| playback.tree.branches().to_vec());
+        branches.into_iter().map(|branch| branch.name).collect()
+    }
+
     #[test]
     fn acting_forks_a_branch_only_in_the_past() {
         let player = player();
         let future = digest(&player);
         player.act(parse_action("heal").unwrap());
-        assert_eq!(player.read(|playback| playback.tree.branches().len()), 1);
+        assert_eq!(names(&player).len(), 1);
         player.update(Playback::undo);
         player.seek_time(1_000_000);
         player.act(parse_action("crash leader").unwrap());
-        assert_eq!(player.read(|playback| playback.tree.branches().len()), 2);
+        assert_eq!(names(&player).len(), 2);
         player.act(parse_action("restart down").unwrap());
         assert_eq!(player.read(|playback| playback.tree.branches().len()), 2);
         player.seek_time(2_000_000);
         assert_ne!(digest(&player), future);
-        let names = player.read(|playback| {
-            let names = playback
-                .tree
-                .branches()
-                .iter()
-                .map(|branch| branch.name.clone());
-            names.collect::<Vec<_>>()
-        });
-        assert_eq!(names[1], "crash leader");
+        assert_eq!(names(&player)[1], "crash leader");
         player.update(|playback| playback.switch_branch(0));
         player.update(|playback| playback.step_by(-1));
         player.seek_time(1_999_999);

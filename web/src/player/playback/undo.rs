@@ -239,7 +239,7 @@ mod tests {
 
     use super::*;
     use crate::player::Player;
-    use crate::player::playback::branches::tests::{digest, link, player};
+    use crate::player::playback::branches::tests::{digest, link, names, player};
 
     #[test]
     fn undo_removes_an_action_and_redo_reapplies_it() {
@@ -347,16 +347,6 @@ mod tests {
 
     #[test]
     fn undo_in_the_past_keeps_later_actions_in_a_branch() {
-        let names = |player: &Player| {
-            player.read(|playback| {
-                playback
-                    .tree
-                    .branches()
-                    .iter()
-                    .map(|branch| branch.name.clone())
-                    .collect::<Vec<_>>()
-            })
-        };
         let player = player();
         player.act(parse_action("crash 1").unwrap());
         player.seek_time(2_500_000);
