@@ -46,7 +46,7 @@ async fn only_the_majority_side_of_a_partition_keeps_its_write() {
     page.click("Heal").await;
     skip_a_second(&page).await;
     assert_eq!(page.text(HEADLINE), "x = 5 is committed. x = 4 is lost.");
-    assert_eq!(page.count(".cluster .overwritten"), 2);
+    assert_eq!(page.count(".cluster rect.overwritten"), 2);
     assert!(page.has_control("Write x = 6") && page.has_control("Partition"));
 }
 
@@ -58,8 +58,8 @@ async fn a_read_stays_on_its_side_of_a_partition() {
         page.click(request).await;
         skip_a_second(&page).await;
     }
-    assert!(page.shows("Your read of x has been waiting"));
-    assert!(page.shows("S1 is holding the read."));
+    assert_eq!(page.text(HEADLINE), "Your read of x was refused.");
+    assert!(page.shows("S1 responded that it could not serve the request."));
 
     page.click("Read S2 +3").await;
     skip_a_second(&page).await;
@@ -134,7 +134,7 @@ async fn panels_leave_the_picture_in_place_on_a_phone() {
         "[data-projection=Sequence]",
         "[data-projection=Cluster]",
         "[data-tab=events]",
-        "[data-key=server-5] .body",
+        "[data-key=server-5]",
     ] {
         page.click_on(control).await;
         assert_eq!(bounds(".stage"), picture, "{control}");

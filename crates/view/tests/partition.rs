@@ -225,11 +225,19 @@ fn the_headline_states_the_result_of_each_kind_of_request() {
 }
 
 #[test]
-fn a_side_without_a_leader_refuses_a_read() {
-    let mut run = new_cluster(5).run;
-    act(&mut run, "isolate 5");
-    wait(&mut run, 1_000);
-    act(&mut run, "read x to 5 from client 1");
-    wait(&mut run, 1_000);
-    assert_eq!(headline(&run), "Client 1’s read of x was refused.");
+fn an_isolated_server_refuses_a_read() {
+    for (server, client, expected) in [
+        (1, 0, "Your read of x was refused."),
+        (5, 1, "Client 1’s read of x was refused."),
+    ] {
+        let mut run = new_cluster(5).run;
+        act(&mut run, &format!("isolate {server}"));
+        wait(&mut run, 1_000);
+        act(
+            &mut run,
+            &format!("read x to {server} from client {client}"),
+        );
+        wait(&mut run, 1_000);
+        assert_eq!(headline(&run), expected);
+    }
 }

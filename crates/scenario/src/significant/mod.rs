@@ -33,7 +33,7 @@ use raftworks_sim::{
 
 use self::overwritten::OverwrittenEntries;
 pub use self::overwritten::OverwrittenEntry;
-pub use self::side_clients::{SideClients, SingleWrite, WriteFate};
+pub use self::side_clients::{Refusal, SideClients, SingleWrite, WriteFate};
 use self::user_requests::{UserRequests, stale_read};
 
 /// Something that has happened in a run and is worth reporting.

@@ -24,9 +24,20 @@ pub struct SideClients {
     /// Whether nothing but a heal has been done to the cluster since one of these writes was sent,
     /// committed or lost.
     pub are_latest_news: bool,
-    /// The client and sequence number of the last request that was given up because a server
-    /// responded that it is not the leader.
-    pub refused: Option<(ClientId, u64)>,
+    /// The last refusal that made a client give up a request.
+    pub refusal: Option<Refusal>,
+}
+
+/// A server's refusal of a request that was sent only once.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Refusal {
+    /// The sender of the request.
+    pub client: ClientId,
+    /// The client's sequence number for the request.
+    pub sequence: u64,
+    /// Whether the server responded that it is not the leader. If not, it gave no reason, as when
+    /// a leader cannot confirm a read in time.
+    pub is_redirect: bool,
 }
 
 /// A write that was sent only once.
@@ -90,7 +101,11 @@ impl SideClients {
         {
             self.observe_action(world, action);
         }
-        self.refused = refusal_in_last_event(world).or(self.refused);
+        if let Some(refusal) = refusal_in_last_event(world) {
+            self.refusal = Some(refusal);
+            // Only a redirect is part of a write's fate, so any other refusal is newer news.
+            self.are_latest_news &= refusal.is_redirect;
+        }
         for write in &mut self.writes {
             let was_final = write.fate.is_final();
             write.observe(world);
@@ -192,7 +207,10 @@ impl SingleWrite {
         });
         if let Some(fate) = best {
             self.fate = fate;
-        } else if refusal_in_last_event(world) == Some((self.client, self.sequence)) {
+        } else if let Some(refusal) = refusal_in_last_event(world)
+            && refusal.is_redirect
+            && (refusal.client, refusal.sequence) == (self.client, self.sequence)
+        {
             self.fate = WriteFate::Refused;
         }
     }
@@ -227,8 +245,8 @@ fn entries_with(world: &World, command: &Command) -> Vec<Position> {
     entries
 }
 
-/// Returns the request that a client has just given up because its server is not the leader.
-fn refusal_in_last_event(world: &World) -> Option<(ClientId, u64)> {
+/// Returns the refusal that has just made a client give up a request.
+fn refusal_in_last_event(world: &World) -> Option<Refusal> {
     let event = world.event();
     let EventKind::Delivered {
         packet: Some(Packet::Response(response)),
@@ -237,11 +255,17 @@ fn refusal_in_last_event(world: &World) -> Option<(ClientId, u64)> {
     else {
         return None;
     };
-    if !matches!(response.body, ResponseBody::NotLeader { .. }) {
-        return None;
-    }
+    let is_redirect = match response.body {
+        ResponseBody::NotLeader { .. } => true,
+        ResponseBody::Busy => false,
+        _ => return None,
+    };
     event.effects.iter().find_map(|effect| match *effect {
-        Effect::Abandoned { client, sequence } => Some((client, sequence)),
+        Effect::Abandoned { client, sequence } => Some(Refusal {
+            client,
+            sequence,
+            is_redirect,
+        }),
         _ => None,
     })
 }

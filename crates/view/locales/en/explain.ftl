@@ -278,6 +278,7 @@ latest-unknown = { $whose } { $request } got a response without a result.
 latest-mismatch = { $whose } compare-and-set did not match the value of { $key }.
 latest-value = { $who } read { $key } = { $value }.
 latest-no-value = { $who } read { $key }, which had no value.
+latest-not-served = S{ $server } responded that it could not serve the request.
 latest-sent = It was sent to S{ $server }.
 latest-latency = The response from S{ $server } arrived after { $duration }.
 fate-sent = { $write } was sent to S{ $server }.

@@ -256,8 +256,11 @@ fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String;
     }
 
     // The client has given the request up, and no longer knows what it was.
-    let is_refused =
-        side_clients.is_some_and(|clients| clients.refused == Some((client.id(), client.sequence)));
+    let is_refused = side_clients
+        .and_then(|clients| clients.refusal)
+        .is_some_and(|refusal| {
+            (refusal.client, refusal.sequence) == (client.id(), client.sequence)
+        });
     let result = if is_refused {
         t!("drawing-refused")
     } else {

@@ -31,6 +31,8 @@ pub enum Outcome {
     /// The client has no result yet.
     Waiting,
     /// The server responded that it is not the leader, and the client gave up.
+    Redirected,
+    /// The server responded that it could not serve the request, and the client gave up.
     Refused,
     /// The client got this result, this many microseconds after its first attempt.
     Completed(CommandResult, u64),
@@ -47,8 +49,6 @@ impl RequestResult {
         let record = records.max_by_key(|record| last_change(record))?;
 
         let contacted = record.contacted.servers().last()?;
-        let is_refused =
-            world.side_clients()?.refused == Some((record.client, record.invocation.sequence()));
         let (server, outcome) = match &record.status {
             OperationStatus::Pending => (contacted, Outcome::Waiting),
             OperationStatus::Completed {
@@ -57,9 +57,8 @@ impl RequestResult {
                 let latency_us = at.time.0 - record.invoked.time.0;
                 (*by, Outcome::Completed(outcome.clone(), latency_us))
             }
-            // After several attempts, the refusal may be a late response from another server.
-            _ if is_refused && record.contacted.count() == 1 => (contacted, Outcome::Refused),
-            OperationStatus::Abandoned { .. } | OperationStatus::Failed { .. } => return None,
+            OperationStatus::Abandoned { .. } => (contacted, refusal_of(world, record)?),
+            OperationStatus::Failed { .. } => return None,
         };
         Some(RequestResult {
             client: record.client,
@@ -80,7 +79,7 @@ impl RequestResult {
         let key = truncate(self.request.key());
         match &self.outcome {
             Outcome::Waiting => t!("latest-waiting", whose, request),
-            Outcome::Refused => t!("latest-refused", whose, request),
+            Outcome::Redirected | Outcome::Refused => t!("latest-refused", whose, request),
             Outcome::Completed(result, _) => match result {
                 CommandResult::Done => t!("latest-succeeded", whose, request),
                 CommandResult::Value { value: Some(value) } => {
@@ -97,7 +96,8 @@ impl RequestResult {
         let server = self.server;
         match self.outcome {
             Outcome::Waiting => t!("latest-sent", server),
-            Outcome::Refused => t!("fate-refused-details", server),
+            Outcome::Refused => t!("latest-not-served", server),
+            Outcome::Redirected => t!("fate-refused-details", server),
             Outcome::Completed(_, latency_us) => t!(
                 "latest-latency",
                 server,
@@ -167,6 +167,22 @@ fn has_weightier_news(world: &ScenarioWorld) -> bool {
         )
     );
     outage.is_some() || is_surprising || !world.violations().is_empty()
+}
+
+/// Returns the outcome of an abandoned request, if its client gave up because of a refusal.
+fn refusal_of(world: &ScenarioWorld, record: &OperationRecord) -> Option<Outcome> {
+    let refusal = world.side_clients()?.refusal?;
+    let is_same =
+        (refusal.client, refusal.sequence) == (record.client, record.invocation.sequence());
+    // After several attempts, the refusal may be a late response from another server.
+    if !is_same || record.contacted.count() > 1 {
+        return None;
+    }
+    Some(if refusal.is_redirect {
+        Outcome::Redirected
+    } else {
+        Outcome::Refused
+    })
 }
 
 fn last_sent<'a>(world: &'a ScenarioWorld, client: &Client) -> Option<&'a OperationRecord> {

@@ -60,7 +60,8 @@ fn holds(world: &ScenarioWorld, result: &RequestResult, sent_at: Option<Time>) -
     };
     let latency_us = world.now().0 - sent_at.unwrap().0;
     let outcome = match response.body.clone() {
-        ResponseBody::NotLeader { .. } => Outcome::Refused,
+        ResponseBody::NotLeader { .. } => Outcome::Redirected,
+        ResponseBody::Busy => Outcome::Refused,
         ResponseBody::Done { outcome, .. } => Outcome::Completed(outcome, latency_us),
         ResponseBody::Value { value, .. } => {
             Outcome::Completed(CommandResult::Value { value }, latency_us)
