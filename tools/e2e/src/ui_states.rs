@@ -319,7 +319,7 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "recording-steps",
         RECORDING,
-        "await there('[data-part=verdicts]'); await press('[data-tab=steps]'); await press('[data-step]'); key('1'); await there('[data-part=inspector]')",
+        "await there('[data-part=verdicts]'); await until(() => document.activeElement.matches('[data-part=recording]')); await press('[data-tab=steps]'); await press('[data-step]'); key('1'); await there('[data-part=inspector]')",
     ),
     view(
         "question",
