@@ -2,13 +2,9 @@
 //! inputs are in `crates/view/tests/hostile.json`. Outputs that a browser reads are also checked in
 //! `tools/e2e/src/tests/hostile.rs`.
 
-use std::fmt::Write as _;
 use std::process::Command;
-use std::sync::Arc;
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
-use raftworks_scenario::replay::export;
-use raftworks_scenario::{Run, Scenario};
 use raftworks_view::markup::escape;
 use serde_json::{Value, json};
 
@@ -269,27 +265,4 @@ fn a_shell_reads_quoted_text_as_one_word() {
         let output = Command::new("sh").args(["-c", &command]).output();
         assert_eq!(stdout(&output.expect("a shell")), format!("<{text}>"));
     }
-}
-
-#[test]
-fn rustc_reads_back_the_scenario_of_a_saved_test() {
-    let (mut program, mut expected) = (String::new(), String::new());
-    for text in strings() {
-        let scenario = Arc::new(Scenario::parse(&scenario_with(&text)).expect("a scenario"));
-        let test = export::as_test(&Run::new(Arc::clone(&scenario), 1), &text);
-        let (_, rest) = test.split_once("let text = ").expect("the scenario");
-        let (literal, _) = rest.rsplit_once("let actions: [").expect("the actions");
-        // Without --test, rustc parses the test but does not need its dependencies.
-        let _ = writeln!(program, "{test} let text = {literal} print!(\"{{text}}\");");
-        expected += &scenario.to_string();
-    }
-    let source = file("saved.rs", format!("fn main() {{ {program} }}").as_bytes());
-    let binary = temp_path("saved.exe");
-    let built = Command::new("rustc")
-        .args([&source, "-o", &binary])
-        .output();
-    let built = built.expect("rustc runs");
-    assert!(built.status.success(), "{}", stderr(&built));
-    let output = Command::new(binary).output().expect("the program runs");
-    assert_eq!(stdout(&output), expected);
 }

@@ -114,8 +114,7 @@ syntax_elements! {
     RightChoice: "a correct choice",
     Explanation: "\u{201c}because\u{201d} and the reason, or another wrong choice",
     Topic: "a topic, such as logs",
-    Layout: "a layout: ring or rows",
-    Detail: "a part of the picture, such as commands, terms or timers",
+    Detail: "a part of the picture, such as values, terms or timers",
     Move: "a move: election, cut, partition, heal, crash, restart, write or read",
 }
 

@@ -4,7 +4,7 @@ use raftworks_core::Index;
 use raftworks_sim::ReplyKind;
 use raftworks_sim::notation::DROP_IN_FLIGHT;
 
-use super::{Arrangement, CaptionTopic, CountBound, Details, MoveKind, TriggerKind};
+use super::{CaptionTopic, CountBound, Details, MoveKind, TriggerKind};
 
 /// Trigger keywords. `commit` and `apply` may be followed by a log index.
 pub(super) const TRIGGERS: [(&str, TriggerKind); 26] = [
@@ -160,13 +160,8 @@ pub(super) const TOPICS: [(&str, CaptionTopic); 10] = [
     ("progress", CaptionTopic::Progress),
 ];
 
-/// The values of `layout`.
-pub(super) const ARRANGEMENTS: [(&str, Arrangement); 2] =
-    [("ring", Arrangement::Ring), ("rows", Arrangement::Rows)];
-
 /// The parts of the picture that `show` and `hide` name.
-pub(super) const DETAILS: [(&str, Details); 9] = [
-    ("commands", Details::COMMANDS),
+pub(super) const DETAILS: [(&str, Details); 8] = [
     ("values", Details::VALUES),
     ("logs", Details::LOGS),
     ("indexes", Details::INDEXES),
@@ -202,10 +197,9 @@ pub(super) const GOAL_CONDITIONS: [&str; 8] = [
 ];
 
 /// Keywords that start a line.
-pub(super) const STATEMENTS: [&str; 32] = [
+pub(super) const STATEMENTS: [&str; 31] = [
     "title",
     "about",
-    "layout",
     "show",
     "hide",
     "moves",
@@ -238,10 +232,9 @@ pub(super) const STATEMENTS: [&str; 32] = [
 ];
 
 /// Statements that may appear at most once.
-pub(super) const UNIQUE_STATEMENTS: [&str; 21] = [
+pub(super) const UNIQUE_STATEMENTS: [&str; 20] = [
     "title",
     "about",
-    "layout",
     "show",
     "hide",
     "moves",

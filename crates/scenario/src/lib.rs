@@ -15,7 +15,7 @@
 //! - `scenario_world`: a cluster together with its script and its checks.
 //! - [`significant`]: the latest events that are worth reporting, such as a deposed leader.
 //! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
-//! - [`replay`]: seekable runs, and their export as a scenario or a Rust test.
+//! - [`replay`]: seekable runs, and their export as a scenario.
 //! - [`recording`]: saved runs of other Raft implementations.
 //!
 //! # Examples
@@ -64,7 +64,7 @@ pub use expectation_failure::{
 pub use expected_input::{Expected, InputLimit, SyntaxElement};
 pub use format::format;
 pub use keywords::CLIENT_CLAUSES;
-pub use picture::{Arrangement, Details};
+pub use picture::Details;
 pub use replay::event_index::{
     CommitRecord, EventFlags, EventIndex, EventSummary, EventTag, RoleChange,
 };

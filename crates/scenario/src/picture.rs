@@ -9,25 +9,23 @@ pub struct Details(u16);
 impl Details {
     /// The empty set.
     pub const NONE: Details = Details(0);
-    /// The command of each log entry.
-    pub const COMMANDS: Details = Details(1);
     /// The value in each server's state machine.
-    pub const VALUES: Details = Details(1 << 1);
+    pub const VALUES: Details = Details(1);
     /// The logs.
-    pub const LOGS: Details = Details(1 << 2);
+    pub const LOGS: Details = Details(1 << 1);
     /// The log indexes and the no-op entries. Without them, a log is a list of writes.
-    pub const INDEXES: Details = Details(1 << 3);
+    pub const INDEXES: Details = Details(1 << 2);
     /// The term numbers.
-    pub const TERMS: Details = Details(1 << 4);
+    pub const TERMS: Details = Details(1 << 3);
     /// The election timers.
-    pub const TIMERS: Details = Details(1 << 5);
+    pub const TIMERS: Details = Details(1 << 4);
     /// The difference between leaders, followers and candidates.
-    pub const ROLES: Details = Details(1 << 6);
+    pub const ROLES: Details = Details(1 << 5);
     /// Heartbeats and the replies to them.
-    pub const HEARTBEATS: Details = Details(1 << 7);
+    pub const HEARTBEATS: Details = Details(1 << 6);
     /// The links, the messages and the clients.
-    pub const NETWORK: Details = Details(1 << 8);
-    const ALL: Details = Details((1 << 9) - 1);
+    pub const NETWORK: Details = Details(1 << 7);
+    const ALL: Details = Details((1 << 8) - 1);
 
     /// Returns whether the set includes all of `other`.
     pub fn contains(self, other: Details) -> bool {
@@ -52,18 +50,8 @@ impl Sub for Details {
 }
 
 impl Default for Details {
-    /// Returns everything except commands and values.
+    /// Returns everything except the values.
     fn default() -> Details {
-        Details::ALL - Details::COMMANDS - Details::VALUES
+        Details::ALL - Details::VALUES
     }
-}
-
-/// The positions of the servers.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Arrangement {
-    /// A ring, with the end of each log beside its server.
-    #[default]
-    Ring,
-    /// One row per server, with the logs aligned by index.
-    Rows,
 }

@@ -1,14 +1,10 @@
-//! Tests for exporting an interactive run as an equivalent scenario or as a Rust test.
-//!
-//! One exported test is included below, which proves that it compiles and passes.
+//! Tests for exporting an interactive run as an equivalent scenario.
 
 use std::sync::Arc;
 
 use raftworks_scenario::replay::export;
 use raftworks_scenario::{Run, Scenario, parse_action};
 use raftworks_sim::Time;
-
-include!("saved/run.rs.txt");
 
 const TEXT: &str = "\
 title \"Saved \\\"runs\\\"\"
@@ -96,26 +92,4 @@ fn export_reports_where_it_diverges() {
         "# From event {event} on, this differs from the original run"
     )));
     Scenario::parse(&saved.text).expect("it is a scenario all the same");
-}
-
-/// The exported test must match the golden file included above.
-#[test]
-fn exported_test_matches_the_golden_file() {
-    let text = export::as_test(&run(), "2 of a kind: cut & heal!");
-    let text = format!(
-        "//! What `export::as_test` writes; `tests/export.rs` compares and includes it.\n\n{text}"
-    );
-    let text = text.replacen("//!", "//", 1);
-    expect_test::expect_file!["saved/run.rs.txt"].assert_eq(&text);
-}
-
-#[test]
-fn any_title_gives_a_valid_literal_and_test_name() {
-    let text = "title \"ends \\\"# here\"\nservers 1\nuntil 1s\n";
-    let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
-    let test = export::as_test(&Run::new(Arc::clone(&scenario), 1), "fn");
-    assert!(test.contains("fn run_fn()"), "{test}");
-    let literal = format!("let text = {:?};", scenario.to_string());
-    assert!(test.contains(&literal), "{test}");
-    assert!(export::as_test(&Run::new(scenario, 1), "\u{e4}\u{f6}").contains("fn run_saved()"));
 }

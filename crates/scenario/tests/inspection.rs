@@ -173,23 +173,3 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     let commits = run.event_index().unwrap().commits();
     assert!(commits.iter().all(|commit| commit.number < run.moment()));
 }
-
-/// Checks each result against the states just before and after the reported event.
-#[test]
-fn since_finds_the_event_at_which_a_condition_became_true() {
-    let mut run = run_of(SCENARIOS[0]);
-    run.seek(5_500);
-    run.seek(5_100);
-    let reached = |world: &raftworks_scenario::ScenarioWorld, slot: usize| {
-        let host = &world.hosts()[slot % 5];
-        let index = [10, 150, 300][slot / 5];
-        host.node().stable_index().0 >= index
-    };
-    let now: Vec<usize> = (0..15).filter(|slot| reached(run.world(), *slot)).collect();
-    assert!(now.len() > 6, "{now:?}");
-    let since = run.holds_since(now.len(), |world, slot| reached(world, now[slot]));
-    for (slot, since) in now.iter().zip(since) {
-        let since = since.expect("nobody had them at the beginning");
-        assert!(reached(&run.world_at(since + 1), *slot) && !reached(&run.world_at(since), *slot));
-    }
-}

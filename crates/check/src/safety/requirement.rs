@@ -55,14 +55,6 @@ impl Requirement {
     }
 }
 
-impl Property {
-    /// Returns whether this build checks the property. Those that describe the API of the core need
-    /// the `monitor` feature.
-    pub fn is_checked(self) -> bool {
-        cfg!(feature = "monitor") || !requirements(self).contains(&Requirement::Core)
-    }
-}
-
 fn requirements(property: Property) -> &'static [Requirement] {
     use Requirement::{
         Core, Log, MembershipChanges, MembershipOnAppend, Messages, Persistence, Progress,

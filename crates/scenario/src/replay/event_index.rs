@@ -80,19 +80,17 @@ impl EventFlags {
     pub const REPLY: EventFlags = EventFlags(1 << 7);
     /// A property was violated.
     pub const VIOLATION: EventFlags = EventFlags(1 << 8);
-    /// The scenario showed a caption.
-    pub const CAPTION: EventFlags = EventFlags(1 << 9);
     /// The event is an action.
-    pub const ACTION: EventFlags = EventFlags(1 << 10);
+    pub const ACTION: EventFlags = EventFlags(1 << 9);
     /// A server granted its vote.
-    pub const VOTE: EventFlags = EventFlags(1 << 11);
+    pub const VOTE: EventFlags = EventFlags(1 << 10);
     /// The message is a negative response.
-    pub const NEGATIVE: EventFlags = EventFlags(1 << 12);
+    pub const NEGATIVE: EventFlags = EventFlags(1 << 11);
     /// An election timer was reset.
-    pub const TIMER: EventFlags = EventFlags(1 << 13);
+    pub const TIMER: EventFlags = EventFlags(1 << 12);
     /// A server refused a vote or a PreVote. A leader that grants a vote refuses its pending reads,
     /// so [`EventFlags::REFUSED`] does not tell.
-    pub const VOTE_REFUSED: EventFlags = EventFlags(1 << 14);
+    pub const VOTE_REFUSED: EventFlags = EventFlags(1 << 13);
 
     /// Returns whether any of the flags in `any` is set.
     pub const fn intersects(self, any: EventFlags) -> bool {
@@ -274,14 +272,8 @@ impl EventIndex {
             .partition_point(|summary| summary.time <= time) as u64
     }
 
-    /// Records the latest event. `violations` and `caption` are the violation count and the caption
-    /// number before that event.
-    pub(crate) fn observe(
-        &mut self,
-        world: &ScenarioWorld,
-        violations: usize,
-        caption: Option<u32>,
-    ) {
+    /// Records the latest event. `violations` is the violation count before that event.
+    pub(crate) fn observe(&mut self, world: &ScenarioWorld, violations: usize) {
         let Some(event) = world.last_event() else {
             return;
         };
@@ -295,9 +287,6 @@ impl EventIndex {
         let mut summary = summarize(event, world);
         if world.violations().len() > violations {
             summary.flags |= EventFlags::VIOLATION;
-        }
-        if world.caption().map(|caption| caption.number) > caption {
-            summary.flags |= EventFlags::CAPTION;
         }
         self.summaries.push(summary);
         for (index, host) in world.hosts().iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Exports a run, including the user's actions, as a scenario file or a Rust test.
+//! Exports a run, including the user's actions, as a scenario file.
 //!
 //! A user action is anchored to an event index, whereas a scenario step is anchored to a time. The
 //! two can diverge if other events happen at the same instant, so the exported scenario is replayed
@@ -24,7 +24,7 @@ pub struct ExportedScenario {
 /// Returns the run's scenario with the run's seed and with the user's actions added as steps.
 ///
 /// An action that responds to an `invite` step replaces that step.
-pub fn with_actions(run: &Run) -> Scenario {
+fn with_actions(run: &Run) -> Scenario {
     let mut scenario = Scenario::clone(run.scenario());
     scenario.seed = run.seed();
     let is_invite = |step: &ScenarioStep| matches!(step.directive, Directive::Invite(_));
@@ -67,8 +67,8 @@ fn fresh_copy(run: &Run) -> Run {
     Run::replay(scenario, run.seed(), run.actions().to_vec())
 }
 
-/// Exports `run` as scenario text (see [`with_actions`]). Expectations that fail in this run become
-/// comments.
+/// Exports `run` as scenario text, with the user's actions as steps. Expectations that fail in this
+/// run become comments.
 pub fn as_scenario(run: &Run) -> ExportedScenario {
     let mut scenario = with_actions(run);
     let results = results(run);
@@ -102,80 +102,6 @@ pub fn as_scenario(run: &Run) -> ExportedScenario {
     }
     text.push_str(&scenario.to_string());
     ExportedScenario { text, diverges_at }
-}
-
-/// Exports `run` as the source of a Rust test, with a function name derived from `name`.
-///
-/// The test depends on `raftworks-scenario` and `raftworks-sim`. It asserts the digest, the
-/// violated properties and the result of each expectation.
-pub fn as_test(run: &Run, name: &str) -> String {
-    let mut replay = fresh_copy(run);
-    let until = end_time(run);
-    replay.seek_time(until);
-    let world = replay.world();
-    let violated: Vec<String> = world
-        .violations()
-        .iter()
-        .map(|violation| format!("{:?}", violation.property.name()))
-        .collect();
-    let holds: Vec<String> = results(run).iter().map(ToString::to_string).collect();
-    let actions: Vec<String> = run
-        .actions()
-        .iter()
-        .map(|a| format!("{:?}", a.to_string()))
-        .collect();
-    let text = string_literal(&run.scenario().to_string());
-    format!(
-        "#[test]\n\
-         fn {name}() {{\n    \
-             use std::sync::Arc;\n\n    \
-             use raftworks_scenario::{{ExpectationChecker, Run, RunAction, Scenario, parse_run_action}};\n    \
-             use raftworks_sim::Time;\n\n    \
-             let text = {text};\n    \
-             let actions: [&str; {action_count}] = [{actions}];\n    \
-             let violated: [&str; {violated_count}] = [{violated}];\n    \
-             let holds: [bool; {hold_count}] = [{holds}];\n\n    \
-             let scenario = Arc::new(Scenario::parse(text).expect(\"a scenario\"));\n    \
-             let read = |action: &&str| parse_run_action(action).expect(\"an action\");\n    \
-             let actions: Vec<RunAction> = actions.iter().map(read).collect();\n    \
-             let mut run = Run::replay(Arc::clone(&scenario), {seed}, actions);\n    \
-             let mut checker = ExpectationChecker::new(scenario);\n    \
-             checker.observe(run.world());\n    \
-             while run.next_time().is_some_and(|time| time <= Time({until}))\n        \
-                 && run.step_forward().is_some()\n    \
-             {{\n        \
-                 checker.observe(run.world());\n    \
-             }}\n    \
-             let world = run.world();\n    \
-             let properties = world.violations().iter().map(|found| found.property.name());\n    \
-             assert_eq!(properties.collect::<Vec<_>>(), violated);\n    \
-             let results = checker.finish(world).into_iter().map(|result| result.holds);\n    \
-             assert_eq!(results.collect::<Vec<_>>(), holds);\n    \
-             assert_eq!(world.digest().to_string(), \"{digest}\");\n\
-         }}\n",
-        name = identifier(name),
-        action_count = actions.len(),
-        actions = actions.join(", "),
-        violated_count = violated.len(),
-        violated = violated.join(", "),
-        hold_count = holds.len(),
-        holds = holds.join(", "),
-        seed = int_literal(run.seed()),
-        until = int_literal(until.0),
-        digest = world.digest(),
-    )
-}
-
-/// Formats `number` as a Rust literal with `_` separators.
-fn int_literal(number: u64) -> String {
-    let digits = number.to_string();
-    let groups: Vec<&str> = digits
-        .as_bytes()
-        .rchunks(3)
-        .rev()
-        .filter_map(|group| std::str::from_utf8(group).ok())
-        .collect();
-    groups.join("_")
 }
 
 /// Returns the scenario's end time or the time of the last user action, whichever is later.
@@ -214,34 +140,5 @@ fn first_difference(run: &Run, scenario: &Scenario) -> Option<u64> {
         if first != second || original.world().digest() != exported.world().digest() {
             return Some(event);
         }
-    }
-}
-
-/// Converts `name` to a valid `snake_case` identifier.
-fn identifier(name: &str) -> String {
-    let mut identifier = String::new();
-    for c in name.chars().take(80) {
-        if c.is_ascii_alphanumeric() {
-            identifier.push(c.to_ascii_lowercase());
-        } else if !identifier.is_empty() && !identifier.ends_with('_') {
-            identifier.push('_');
-        }
-    }
-    let identifier = identifier.trim_end_matches('_');
-    // The prefix avoids keywords and a leading digit.
-    match identifier {
-        "" => "run_saved".to_owned(),
-        name => format!("run_{name}"),
-    }
-}
-
-/// Returns a Rust string literal for `text`. Raw strings are easier to read, but they cannot
-/// hold their own delimiter, and rustc rejects some invisible characters in them.
-fn string_literal(text: &str) -> String {
-    let is_printable = |c: char| "\n\"'\\".contains(c) || c.escape_debug().len() == 1;
-    if text.chars().all(is_printable) && !text.contains("\"#") {
-        format!("r#\"{text}\"#")
-    } else {
-        format!("{text:?}")
     }
 }

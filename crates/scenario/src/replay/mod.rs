@@ -5,7 +5,7 @@
 //! - [`event_index`]: a compact summary of every event.
 //! - [`fingerprint`]: the digest that tells apart builds whose runs differ.
 //! - `next_change`: finds the next moment at which the cluster visibly changes.
-//! - [`export`]: saves a run as a scenario file or a Rust test.
+//! - [`export`]: saves a run as a scenario file.
 
 pub mod event_index;
 pub mod export;

@@ -272,7 +272,7 @@ impl Run {
             self.frontier_time = self.world.now();
             self.record_marks(violations, caption);
             if let Some(index) = &mut self.event_index {
-                index.observe(&self.world, violations, caption);
+                index.observe(&self.world, violations);
             }
             if self.frontier.is_multiple_of(self.checkpoint_events) {
                 self.checkpoints.push(Arc::new(self.world.clone()));
@@ -507,51 +507,6 @@ impl Run {
         }
         while cursor.moment() < moment && cursor.step(self).is_some() {}
         cursor
-    }
-
-    /// Finds the event at which each of `count` conditions last became true.
-    ///
-    /// `holds(world, i)` evaluates condition `i`, which must be true at the playhead. The result is
-    /// `None` for a condition that has held since the start. The search samples checkpoints, so it
-    /// misses an interruption that begins and ends between two of them.
-    pub fn holds_since(
-        &self,
-        count: usize,
-        holds: impl Fn(&ScenarioWorld, usize) -> bool,
-    ) -> Vec<Option<u64>> {
-        let moment = self.moment();
-        let reached = self
-            .checkpoints
-            .partition_point(|world| world.events() <= moment);
-        // For each condition, find the last checkpoint at which it was false.
-        let last_false = |condition| {
-            let mut checkpoints = self.checkpoints[..reached].iter();
-            let checkpoint = checkpoints.rfind(|world| !holds(world, condition))?;
-            Some(checkpoint.events())
-        };
-        let bases: Vec<Option<u64>> = (0..count).map(last_false).collect();
-
-        // Replaying is the expensive part, so conditions with the same checkpoint share a replay.
-        let mut distinct: Vec<u64> = bases.iter().flatten().copied().collect();
-        distinct.sort_unstable();
-        distinct.dedup();
-        let mut since = vec![None; count];
-        for base in distinct {
-            let mut cursor = self.cursor_at(base);
-            let mut was_true = vec![false; count];
-            while cursor.moment() < moment.min(base + self.checkpoint_events)
-                && let Some(world) = cursor.step(self)
-            {
-                for condition in (0..count).filter(|condition| bases[*condition] == Some(base)) {
-                    let is_true = holds(world, condition);
-                    if is_true && !was_true[condition] {
-                        since[condition] = Some(world.events() - 1);
-                    }
-                    was_true[condition] = is_true;
-                }
-            }
-        }
-        since
     }
 
     /// Returns the last checkpoint at or before `moment`.

@@ -39,7 +39,7 @@ pub use self::value::parse_time;
 use super::Scenario;
 use super::error::ParseError;
 use super::expected_input::{Expected, InputLimit, SyntaxElement};
-use super::keywords::{ARRANGEMENTS, STATEMENTS, UNIQUE_STATEMENTS};
+use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
 use super::lexer::TokenCursor;
 use super::validate::{Reference, ReferenceKind, validate};
 use crate::syntax_tree::RunAction;
@@ -257,9 +257,6 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
     match word {
         "title" => scenario.title = quoted_text(line)?,
         "about" => scenario.description = quoted_text(line)?,
-        "layout" => {
-            scenario.arrangement = line.require_one_of(SyntaxElement::Layout, &ARRANGEMENTS)?;
-        }
         "show" => scenario.details = scenario.details | picture::details(line)?,
         "hide" => scenario.details = scenario.details - picture::details(line)?,
         "seed" => scenario.seed = line.require(SyntaxElement::Number, |word| word.parse().ok())?,

@@ -1,14 +1,12 @@
-//! Parses and prints the lines that choose the picture: `layout`, `show` and `hide`.
+//! Parses and prints the lines that choose the picture: `show` and `hide`.
 
 use std::fmt::{self, Formatter};
 
-use raftworks_sim::notation::keyword_for;
-
 use super::Parsed;
 use crate::expected_input::SyntaxElement;
-use crate::keywords::{ARRANGEMENTS, DETAILS};
+use crate::keywords::DETAILS;
 use crate::lexer::TokenCursor;
-use crate::{Arrangement, Details, Scenario};
+use crate::{Details, Scenario};
 
 /// Parses the names of one or more details.
 pub(super) fn details(line: &mut TokenCursor<'_>) -> Parsed<Details> {
@@ -36,10 +34,6 @@ pub(super) fn write_details(
 }
 
 pub(super) fn write_picture(f: &mut Formatter<'_>, scenario: &Scenario) -> fmt::Result {
-    if scenario.arrangement != Arrangement::default() {
-        let word = keyword_for(&ARRANGEMENTS, &scenario.arrangement);
-        writeln!(f, "layout {word}")?;
-    }
     write_details(f, ("show", "\n"), scenario.details - Details::default())?;
     write_details(f, ("hide", "\n"), Details::default() - scenario.details)
 }

@@ -13,7 +13,7 @@ use raftworks_sim::world::InitialLink;
 use raftworks_sim::{Action, ClientId, ClusterSettings, ReplyKind, Selector};
 
 pub use self::challenge::{Challenge, Goal, GoalCondition, MoveKind};
-use crate::{Arrangement, Details};
+use crate::Details;
 
 /// A parsed scenario: cluster settings, steps and expectations.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -22,8 +22,6 @@ pub struct Scenario {
     pub title: String,
     /// A summary of what the scenario demonstrates, in a sentence or two.
     pub description: String,
-    /// The positions of the servers in the cluster view.
-    pub arrangement: Arrangement,
     /// The parts of the cluster view that are drawn at first. Captions can add more.
     pub details: Details,
     /// The goals that the user is asked to meet, if any, and the rules for doing so.
@@ -463,7 +461,6 @@ impl Default for Scenario {
         Scenario {
             title: String::new(),
             description: String::new(),
-            arrangement: Arrangement::default(),
             details: Details::default(),
             challenge: Challenge::default(),
             seed: 1,

@@ -11,8 +11,8 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use raftworks_core::{Index, ServerId, Term, Time};
 use raftworks_scenario::{
-    Arrangement, Bet, CaptionTopic, Directive, QuizQuestion, Scenario, ScenarioStep, Schedule,
-    Trigger, TriggerKind,
+    Bet, CaptionTopic, Directive, QuizQuestion, Scenario, ScenarioStep, Schedule, Trigger,
+    TriggerKind,
 };
 use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
@@ -540,7 +540,6 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
                 Scenario {
                     title,
                     description: about,
-                    arrangement: [Arrangement::Ring, Arrangement::Rows][seed as usize % 2],
                     details,
                     challenge,
                     seed,

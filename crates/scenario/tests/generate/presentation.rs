@@ -7,7 +7,6 @@ use raftworks_scenario::{Challenge, Condition, Details, Goal, GoalCondition, Mov
 
 pub(super) fn details() -> impl Strategy<Value = Details> {
     let all = vec![
-        Details::COMMANDS,
         Details::VALUES,
         Details::LOGS,
         Details::INDEXES,
@@ -18,7 +17,7 @@ pub(super) fn details() -> impl Strategy<Value = Details> {
         Details::NETWORK,
     ];
     let union = |chosen: Vec<Details>| chosen.into_iter().fold(Details::NONE, |all, one| all | one);
-    prop::sample::subsequence(all, 0..=9).prop_map(union)
+    prop::sample::subsequence(all, 0..=8).prop_map(union)
 }
 
 fn goal_condition() -> impl Strategy<Value = GoalCondition> {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_scenario::{
-    Arrangement, Challenge, Details, Directive, Run, Scenario, ScenarioWorld, parse_action,
+    Challenge, Details, Directive, Run, Scenario, ScenarioWorld, parse_action,
 };
 use raftworks_sim::{Action, Author, EventKind, Selector, Time};
 
@@ -45,7 +45,6 @@ pub fn without_script(run: &Run) -> SavedRun {
         seed: run.seed(),
         steps: Vec::new(),
         expectations: Vec::new(),
-        arrangement: Arrangement::Ring,
         details: run.scenario().details | Details::default(),
         challenge: Challenge::default(),
         ..Scenario::clone(run.scenario())

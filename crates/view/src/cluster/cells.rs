@@ -3,7 +3,6 @@
 //! A cell has the colour and the number of its entry's term, and the command below it, as in Figure 6
 //! of the paper. It is filled if the server knows that the entry is committed, and hollow otherwise.
 
-use raftworks_scenario::Details;
 use raftworks_sim::Term;
 
 use super::classes;
@@ -36,12 +35,20 @@ pub(super) struct Cell {
     pub(super) state: CellState,
 }
 
+/// The facts that cells show. A cell that is too small for both shows the first.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum CellDetails {
+    Command,
+    CommandAndTerm,
+    TermAndCommand,
+}
+
 /// The size of cells, and the details that they show.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct CellStyle {
     pub(super) width: f64,
     pub(super) height: f64,
-    pub(super) details: Details,
+    pub(super) details: CellDetails,
 }
 
 impl CellStyle {
@@ -81,13 +88,13 @@ impl CellStyle {
         let size = (0.33 * self.height).min(0.28 * self.width);
         let is_legible = self.width >= MIN_TRUNCATED_WIDTH || line(0.0, size).fits(&cell.text);
         let has_command = !cell.text.is_empty() && is_legible;
-        let has_term = self.details.contains(Details::TERMS);
+        let has_term = self.details != CellDetails::Command;
         let term = cell.term.to_string();
 
         if has_command && has_term && self.height >= TWO_LINE_HEIGHT {
             line(-0.21, size).draw(drawing, &class("cell-n"), &term);
             line(0.19, size).draw(drawing, &class("cell-n command"), &cell.text);
-        } else if has_command && (!has_term || self.details.contains(Details::COMMANDS)) {
+        } else if has_command && self.details != CellDetails::TermAndCommand {
             let size = (0.58 * self.height).min(0.31 * self.width);
             line(0.0, size).draw(drawing, &class("cell-n"), &cell.text);
         } else if has_term {

@@ -4,6 +4,7 @@ use raftworks_check::ViolationDetail;
 use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
 use raftworks_sim::{Address, ServerId, Term};
 
+use super::cells::CellDetails;
 use super::layout::Layout;
 use super::{DisplayOptions, Viewport};
 use crate::describe::Tone;
@@ -34,13 +35,15 @@ impl Context<'_> {
                 .any(|host| host.node().reports_log())
     }
 
-    /// Returns the details for cells, which decide what a cell with only one line shows. That is the
-    /// command, unless the scenario starts with logs whose terms are to be compared.
-    pub(super) fn cell_details(&self) -> Details {
-        if self.world.settings().logs.is_empty() {
-            return self.world.details() | Details::COMMANDS;
+    pub(super) fn cell_details(&self) -> CellDetails {
+        if !self.shows(Details::TERMS) {
+            CellDetails::Command
+        } else if self.world.settings().logs.is_empty() {
+            CellDetails::CommandAndTerm
+        } else {
+            // Logs that a scenario starts with are there to be compared by their terms.
+            CellDetails::TermAndCommand
         }
-        self.world.details()
     }
 
     pub(super) fn is_about(&self, topic: CaptionTopic) -> bool {

@@ -2,12 +2,11 @@
 //!
 //! Marks that carry their own words, such as labels and the clients' cards, need no entry.
 
-use raftworks_scenario::Details;
 use raftworks_sim::{Role, ServerId, Term};
 
 use super::SvgPart;
 use super::annotations::wall_path;
-use super::cells::{Cell, CellState, CellStyle};
+use super::cells::{Cell, CellDetails, CellState, CellStyle};
 use super::geometry::{ORIGIN, RoundedBox, Route, point};
 use super::links::{Emphasis, Faults, LinkView};
 use super::message::{Contents, MessageShape};
@@ -104,7 +103,7 @@ fn cell_style() -> CellStyle {
     CellStyle {
         width: 40.0,
         height: 31.0,
-        details: Details::default(),
+        details: CellDetails::CommandAndTerm,
     }
 }
 

@@ -360,7 +360,7 @@ fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
     }
 
     let details = cx.cell_details();
-    let lines = if details.contains(Details::TERMS) && layout.cell_height >= TWO_LINE_HEIGHT {
+    let lines = if cx.shows(Details::TERMS) && layout.cell_height >= TWO_LINE_HEIGHT {
         2.4
     } else {
         1.7
