@@ -169,7 +169,6 @@ fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         .map(drop)
 }
 
-
 const CANVAS: &str = "[data-part=diagram] canvas";
 
 /// Performs an action and checks that it redraws the sequence diagram.

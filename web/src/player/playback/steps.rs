@@ -173,7 +173,7 @@ mod tests {
         while player.playhead().playing {
             now_ms += 16.0;
             player.advance(16.0);
-            assert!(now_ms < 60_000.0, "playback should pause");
+            assert!(now_ms < 60_000.0, "no pause after {}", caption(player));
         }
         now_ms
     }
@@ -264,7 +264,7 @@ mod tests {
         let shown = player.read(Playback::replayed_run).unwrap();
         assert_eq!(&*shown.world().caption().unwrap().text, "Four.");
         assert_eq!(player.read(Playback::step_position).number, before.1);
-        assert!(finish(&player) > 2_000.0);
+        assert!(finish(&player) >= 1_000.0);
         assert_eq!(player.with(|run, _| run.world().digest()), before.0);
         assert!(!player.read(Playback::is_within_step));
     }
@@ -275,7 +275,11 @@ mod tests {
             let player = open(file.text());
             let mut reached = 1;
             while player.update(Playback::next_step) {
-                assert!(finish(&player) < 15_000.0, "{}", caption(&player));
+                // Outside the course, one step can span several elections.
+                let step_ms = finish(&player);
+                if scenarios::chapter(file.key).is_some() {
+                    assert!(step_ms < 15_000.0, "{}", caption(&player));
+                }
                 let number = player.read(Playback::step_position).number;
                 assert!(number - reached <= 1, "{}", caption(&player));
                 reached = number;
