@@ -1,6 +1,6 @@
 //! Limits the length of what the playground plays. Run with `--nocapture` to see the durations.
 
-use raftworks_builtin_scenarios::{CHAPTERS, CRDT, EXAMPLES};
+use raftworks_builtin_scenarios::{ATTACKS, CHAPTERS, CRDT, EXAMPLES};
 use raftworks_scenario::Scenario;
 use raftworks_sim::{Rule, Time};
 use raftworks_view::app::sandbox::{DEFAULT_SERVERS, new_cluster};
@@ -108,10 +108,19 @@ fn steps_ms(name: &str, text: &str) -> Vec<(String, f64)> {
 #[test]
 fn steps_of_chapters_and_examples_are_short() {
     for (folder, max_s) in [(CHAPTERS, 15.0), (EXAMPLES, 35.0)] {
-        // The subject of this example is a long repetition.
-        let names = folder.names().filter(|name| *name != "election-loop");
-        let steps = names.flat_map(|name| steps_ms(name, folder.get(name).unwrap()));
+        let steps = folder
+            .names()
+            .flat_map(|name| steps_ms(name, folder.get(name).unwrap()));
         assert_within(max_s, &steps.collect::<Vec<_>>());
+    }
+}
+
+#[test]
+fn an_attack_plays_for_less_than_a_minute() {
+    for name in ATTACKS.names() {
+        let mut film = Film::of(ATTACKS.get(name).unwrap(), ms(0));
+        let end = Stop::End(film.run.scenario().until);
+        assert_within(60.0, &[(name, film.play_to(end))]);
     }
 }
 
