@@ -271,3 +271,14 @@ fn rule_9_a_crowd_has_words_for_eight_messages_of_one_server() {
         );
     }
 }
+
+#[test]
+fn rule_9_a_follower_gets_one_worded_read_check_at_a_time() {
+    // The read arrives just before a heartbeat is due.
+    let mut film = healthy("at 208ms read x");
+    film.watch_until(ms(223));
+    let messages = film.pacer.messages();
+    let checks = messages.filter(|shown| shown.words.kind == WordsKind::ReadCheck);
+    let have_words: Vec<bool> = checks.map(|shown| shown.has_words).collect();
+    assert_eq!(have_words, [true, true, false, false]);
+}

@@ -145,6 +145,14 @@ impl Flights {
             if other.words.kind == new.words.kind && other.initiator() != new.initiator() {
                 return false;
             }
+            // While a read waits, every heartbeat asks the same question.
+            let is_read_check = |flight: &Flight| flight.words.kind == WordsKind::ReadCheck;
+            if is_read_check(new)
+                && is_read_check(other)
+                && other.message.id.to == new.message.id.to
+            {
+                return false;
+            }
             crowd += 1;
         }
         crowd < CROWD
