@@ -142,7 +142,13 @@ impl ServerView {
                 &[&t!("drawing-term", term), &term.to_string()],
             );
         } else if 2.0 * radius >= MIN_FONT {
-            line(0.0, 0.7).draw_first(drawing, "name", &[&name, &name[1..]]);
+            // A bare number may take the whole disc.
+            let mut line = line(0.0, 0.7);
+            if line.fits(&name) {
+                return line.draw(drawing, "name", &name);
+            }
+            line.max_width = 1.85 * radius;
+            line.draw_first(drawing, "name", &[&name[1..]]);
         }
     }
 

@@ -1,8 +1,10 @@
 //! What the elements of the picture say.
 
+use std::collections::BTreeSet;
+
 use raftworks_sim::ServerId;
 
-use super::{LAPTOP, PHONE, Screen, WRITES};
+use super::{LAPTOP, PHONE, Screen, WRITES, viewport};
 use crate::cluster::Control;
 use crate::cluster::legend::legend;
 use crate::selection::Selection;
@@ -261,6 +263,62 @@ fn the_name_of_a_button_starts_with_its_visible_text() {
                 "{part:?}"
             );
             assert!(!part.accessible_name.is_empty());
+        }
+    }
+}
+
+#[test]
+fn writes_to_a_long_key_can_be_told_apart() {
+    let log = after("write balance=10; at 500ms write balance=25").text("log-1");
+    assert!(log.ends_with("1 b…=10 1 b…=25"), "{log}");
+}
+
+#[test]
+fn every_server_of_a_small_ring_has_its_number() {
+    let screen = Screen::new(viewport(426.0, 184.0), "servers 25", 0);
+    for id in 1..=25 {
+        let name = screen.text(&format!("server-{id}"));
+        assert_eq!(name.trim_start_matches('S'), id.to_string());
+    }
+}
+
+/// Returns the classes of each element in `markup`, except for the colours of terms.
+fn styles(markup: &str) -> impl Iterator<Item = BTreeSet<String>> {
+    markup.split("class=\"").skip(1).map(|rest| {
+        let names = rest.split('"').next().unwrap().split_whitespace();
+        names
+            .filter(|name| !name.ends_with(char::is_numeric))
+            .map(str::to_owned)
+            .collect()
+    })
+}
+
+#[test]
+fn every_mark_of_the_legend_occurs_in_a_run() {
+    let mut drawn = BTreeSet::new();
+    for steps in [
+        "snapshot 1; then disk 2 stuck; then write z=1",
+        "crash 3; then campaign 2",
+        "reconfigure 1 3 learners 2",
+        "isolate 1; then write z=1 to 1 from client 0; then campaign 2; at 450ms heal",
+        "cut 1 -> 2; then cut 2 -> 1; then write z=1; at 440ms campaign 2",
+        "cut 1 -> 2; then set 1 -> 3 latency 90ms; then set 2 -> 3 loss 30%",
+        "flap 1 -> 2 every 200ms up 50%",
+    ] {
+        let mut screen = Screen::new(LAPTOP, &format!("{WRITES}; at 400ms {steps}"), 399);
+        while screen.pacer.now().0 < 600_000 {
+            screen.play(300.0);
+            for part in &screen.parts {
+                drawn.extend(styles(&format!("class=\"{}\"{}", part.class, part.markup)));
+            }
+        }
+    }
+
+    for entry in legend().into_iter().flat_map(|(_, entries)| entries) {
+        // The first element is the sample's frame.
+        for style in styles(&entry.svg).skip(1) {
+            let occurs = drawn.iter().any(|other| style.is_subset(other));
+            assert!(occurs, "{}: {style:?}", entry.description);
         }
     }
 }

@@ -10,6 +10,8 @@ use crate::t;
 
 /// Maximum length of the text in a cell.
 const MAX_CELL_CHARS: usize = 6;
+/// Length of a shortened key: its initial and an ellipsis.
+const SHORT_KEY_CHARS: usize = 2;
 /// Maximum number of entries that one search of a log looks at.
 const MAX_SEARCHED: usize = 2_000;
 
@@ -35,7 +37,7 @@ pub fn cell_text(world: &ScenarioWorld, entry: &Entry<Command>) -> String {
             if !world.is_manual_client(command.client()) || is_filler(entry, command) {
                 return String::new();
             }
-            shorten(&command_text(command), MAX_CELL_CHARS)
+            short_command_text(command)
         }
         Payload::Configuration(_) => match Change::of(world, entry) {
             Change::AddLearner(server) | Change::AddVoter(server) => format!("+S{server}"),
@@ -46,6 +48,17 @@ pub fn cell_text(world: &ScenarioWorld, entry: &Entry<Command>) -> String {
             Change::LeaveJoint | Change::Other => t!("cell-configuration").to_owned(),
         },
     }
+}
+
+/// Fits a command into a cell. The key gives way first, because the value tells two writes apart.
+fn short_command_text(command: &Command) -> String {
+    let mut text = command_text(command);
+    if let CommandKind::Set { value } = command.kind()
+        && text.chars().count() > MAX_CELL_CHARS
+    {
+        text = [&shorten(command.key(), SHORT_KEY_CHARS), "=", value].concat();
+    }
+    shorten(&text, MAX_CELL_CHARS)
 }
 
 pub(super) fn command_text(command: &Command) -> String {

@@ -153,5 +153,5 @@ pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<La
 /// Returns the text of an entry's cell, if that shows a whole command.
 fn write_name(step: &Step<'_>, entry: &Entry<Command>) -> Option<String> {
     entry.command()?;
-    Some(cell_text(step.world, entry)).filter(|name| !name.is_empty() && !name.ends_with('…'))
+    Some(cell_text(step.world, entry)).filter(|name| !name.is_empty() && !name.contains('…'))
 }

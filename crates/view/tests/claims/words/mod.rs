@@ -85,8 +85,14 @@ impl Facts<'_> {
     }
 }
 
-/// Returns whether `text` is `full`, or its beginning and an ellipsis.
+/// Returns whether `text` is `full`, or its beginning and an ellipsis. A write may also have a
+/// shortened key.
 fn abbreviates(text: &str, full: &str) -> bool {
+    if let (Some((initial, short)), Some((key, value))) =
+        (text.split_once("…="), full.split_once('='))
+    {
+        return key.starts_with(initial) && abbreviates(short, value);
+    }
     text == full
         || text
             .strip_suffix('…')
