@@ -2,7 +2,7 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::support::Page;
+use crate::support::{Device, Page};
 
 const PAUSED: &str = "scenario=clean-election&start=1s&autoplay=0";
 
@@ -42,4 +42,18 @@ async fn other_keys_change_nothing() {
 async fn an_unknown_scenario_is_reported_with_the_known_ones() {
     let error = Page::embed("scenario=nothing").await.text("[role=alert]");
     assert!(error.contains("nothing") && error.contains("figure-7"));
+}
+
+#[wasm_bindgen_test]
+async fn a_low_frame_shows_every_server() {
+    let device = Device {
+        height: 300,
+        ..Device::PHONE
+    };
+    let page = Page::embed_on(device, PAUSED).await;
+    let bottom = |selector: &str| {
+        let script = format!("document.querySelector('{selector}').getBoundingClientRect().bottom");
+        page.eval(&script).as_f64().unwrap()
+    };
+    assert!(bottom("[data-key=server-5] .body") <= bottom(".stage"));
 }
