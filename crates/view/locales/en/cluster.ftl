@@ -56,6 +56,10 @@ drawing-snapshot = snapshot
 drawing-snapshot-to = snapshot to { $index }
 drawing-outside = non-member
 drawing-votes = { $votes } of { $voters } votes
+drawing-votes-needed = { $count ->
+    [1] 1 vote, needs { $needed }
+   *[other] { $count } votes, needs { $needed }
+}
 drawing-pre-votes = { $votes } of { $voters }
 drawing-transferring = transferring to S{ $server }
 drawing-progress = nextIndex { $next }, matchIndex { $matched }
@@ -71,6 +75,9 @@ drawing-slow = slow
 drawing-forgot = lost entries
 drawing-log-full = log full
 drawing-disk-stuck = disk stuck
+drawing-not-stored = { $entry } not stored
+drawing-cannot-send = can’t send to S{ $peer }
+    .several = can’t send to { $count } servers
 drawing-disk-full = disk full
 drawing-disk-faulty = disk faulty
 drawing-disk-slow = disk slow
@@ -84,7 +91,7 @@ drawing-attacker = attacker
 drawing-posing-as = { $words } as S{ $server }
 drawing-held = held
 drawing-you = you
-drawing-your-request = you: { $request }
+drawing-request = { $client }: { $request }
 drawing-client = client { $client }
 drawing-steady = steady
 drawing-load = load
@@ -94,6 +101,7 @@ drawing-retries = tries again
 drawing-succeeded = succeeded
 drawing-lost = was lost
 drawing-refused = refused
+drawing-not-leader = not the leader
 drawing-uncommitted = uncommitted
 drawing-no-result = no result
 drawing-read-result = got { $key }={ $value }
@@ -155,7 +163,7 @@ legend-sample-refusal = no
 legend-request = Request. Select any message to see its name and fields.
 legend-agreement = Reply that agrees
 legend-refusal = Reply that refuses
-legend-entries = AppendEntries with its entries. A stack stands for more.
+legend-entries = AppendEntries with its entries. A stack says how many more it carries.
 legend-dot = Heartbeat, or another message that is routine or one of many
 legend-lost = Lost message
 legend-partition = Boundary between the sides of a network partition

@@ -169,8 +169,12 @@ impl CardView {
         }
         if lines[0].is_empty() {
             lines[0] = client_name(id);
-        } else if id == ClientId::USER.0 {
-            lines[0] = t!("drawing-your-request", request = lines[0]);
+        } else if !is_load {
+            lines[0] = t!(
+                "drawing-request",
+                client = client_name(id),
+                request = lines[0]
+            );
         }
         CardView {
             client: Some(id),
@@ -195,6 +199,11 @@ impl CardView {
         if result.is_empty() {
             line(0.0).draw(&mut drawing, "words", request);
         } else {
+            // A long request needs the room of its owner's name.
+            let request = match request.split_once(": ") {
+                Some((_, bare)) if !line(0.0).fits(request) => bare,
+                _ => request,
+            };
             line(-0.2).draw(&mut drawing, "words asks", request);
             line(0.2).draw(&mut drawing, "words", result);
         }
@@ -203,7 +212,7 @@ impl CardView {
         let Some(id) = self.client else {
             return SvgPart::decorative("attacker", class, drawing);
         };
-        let name = if id == ClientId::USER.0 {
+        let name = if request.starts_with(&client_name(id)) {
             self.lines.join(" ")
         } else {
             client_name(id)
@@ -243,7 +252,7 @@ fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String;
     if let Some(write) = write.filter(|write| write.sequence == client.sequence) {
         return Some([
             [&write.key, "=", &write.value].concat(),
-            fate_text(write).to_owned(),
+            fate_text(world, write).to_owned(),
         ]);
     }
     if let Some((invocation, response)) = client.last_completed()
@@ -316,10 +325,14 @@ fn result_text(key: &str, response: &ResponseBody) -> String {
 }
 
 /// Describes the fate of a write that was sent only once, and is no longer pending.
-fn fate_text(write: &SingleWrite) -> &'static str {
+fn fate_text(world: &ScenarioWorld, write: &SingleWrite) -> &'static str {
+    let gives_reasons = world
+        .host(write.server)
+        .is_some_and(|host| !host.node().is_external());
     match write.fate {
         _ if write.is_acknowledged => t!("drawing-succeeded"),
         WriteFate::Lost(_) => t!("drawing-lost"),
+        WriteFate::Refused if gives_reasons => t!("drawing-not-leader"),
         WriteFate::Refused => t!("drawing-refused"),
         WriteFate::Committed(_) => t!("cluster-committed"),
         WriteFate::Uncommitted(..) => t!("drawing-uncommitted"),

@@ -153,7 +153,7 @@ fn messages() -> Vec<LegendEntry> {
     let cells = Contents::Cells {
         cells: vec![cell(CellState::Open)],
         style: cell_style(),
-        has_more: true,
+        more: 2,
     };
     let lost = sample(&(request.class() + " lost"), &|drawing| {
         request.draw(drawing);

@@ -11,7 +11,6 @@ use raftworks_sim::{DelayDistribution, DistributionShape, Host, ServerId};
 
 use super::context::Context;
 use super::geometry::{ORIGIN, RoundedBox, Route};
-use super::layout::Layout;
 use super::text::{self, TextBox};
 use super::{SvgPart, classes};
 use crate::controls::is_cut;
@@ -76,6 +75,13 @@ pub(super) fn blocked_route(route: Route, font: f64) -> Route {
     let has_room = route.at(0.5).x > 5.0 * font;
     let is_downward = route.at(1.0).y > route.at(0.0).y;
     route.bent(if is_downward == has_room { 1.3 } else { -1.3 } * font)
+}
+
+/// Returns the position of the bar on a blocked route. It is near the receiver, so that even a short
+/// link has room for the arrow and a message.
+pub(super) fn one_way_bar(route: Route, ends: [RoundedBox; 2]) -> f64 {
+    let (start, end) = route.free_span(RoundedBox::default(), ends);
+    start + 0.85 * (end - start)
 }
 
 /// How much a link stands out.
@@ -157,16 +163,6 @@ fn emphasis(cx: &Context<'_>, a: &Host, b: &Host) -> Emphasis {
 impl LinkView {
     fn shows_fault(&self) -> bool {
         self.emphasis != Emphasis::Walled && self.faults != [Faults::default(); 2]
-    }
-
-    /// Returns the route on which the faults are drawn.
-    fn marked_route(&self, layout: &Layout) -> Route {
-        let route = layout.link(self.ends.0, self.ends.1);
-        match self.faults.map(|faults| faults.is_cut) {
-            [true, false] => blocked_route(route, layout.font),
-            [false, true] => blocked_route(route.reversed(), layout.font),
-            _ => route,
-        }
     }
 
     /// Describes the faults, from the most serious to the least. Where the directions differ,
@@ -265,18 +261,22 @@ impl LinkView {
     }
 }
 
-/// Draws the first half of `line`, which ends at a bar, and returns that half.
-fn draw_dead_end(drawing: &mut Drawing, line: Route, font: f64) -> Route {
+/// Draws the first half of `line`, which ends at a bar.
+fn draw_dead_end(drawing: &mut Drawing, line: Route, font: f64) {
     let half = line.section(0.0, (0.5 - 3.5 / line.length()).max(0.1));
     drawing.path("line", &half.path(), None);
     drawing.path("stop", &half.bar(1.1 * font), None);
-    half
 }
 
 /// Draws a link that is cut only in the direction of `route`, as an arrow that runs into a bar.
 /// Messages in the other direction pass beside the bar.
 fn draw_one_way(drawing: &mut Drawing, route: Route, ends: [RoundedBox; 2], font: f64) {
-    let blocked = draw_dead_end(drawing, blocked_route(route, font).between(ends), font);
+    let route = blocked_route(route, font);
+    let (start, _) = route.free_span(RoundedBox::default(), ends);
+    let blocked = route.section(start, one_way_bar(route, ends));
+    drawing.path("line", &blocked.path(), None);
+    drawing.path("stop", &blocked.bar(1.1 * font), None);
+
     let arrow = blocked.section(0.0, 1.0 - 2.5 / blocked.length());
     drawing.path("tip", &arrow.arrowhead(0.55 * font), None);
 }
@@ -294,7 +294,9 @@ fn wave(line: Route, font: f64) -> String {
 /// Names the most serious fault of each faulty link, if they are few and there is room.
 pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPart> {
     let layout = cx.layout;
-    let faulty: Vec<&LinkView> = links.iter().filter(|link| link.shows_fault()).collect();
+    let mut faulty: Vec<&LinkView> = links.iter().filter(|link| link.shows_fault()).collect();
+    // The sender's lane names a one-way cut, where no message covers it.
+    faulty.retain(|link| link.faults[0].is_cut == link.faults[1].is_cut);
     if !(1..=MAX_LABELS).contains(&faulty.len()) || !cx.options.arrows.is_empty() {
         return None;
     }
@@ -306,7 +308,7 @@ pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPa
         .filter(|link| link.faults.iter().any(|faults| faults.is_cut))
     {
         taken.push(RoundedBox::disc(
-            link.marked_route(layout).at(0.5),
+            layout.link(link.ends.0, link.ends.1).at(0.5),
             0.6 * layout.font,
         ));
     }
@@ -319,7 +321,7 @@ pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPa
             continue;
         }
         let words = link.fault_texts().swap_remove(0);
-        let route = link.marked_route(layout);
+        let route = layout.link(link.ends.0, link.ends.1);
         let plate = RoundedBox::new(
             ORIGIN,
             text::width(&words, size) + 0.8 * size,

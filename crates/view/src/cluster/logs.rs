@@ -1,7 +1,7 @@
 //! Draws each server's log as a row of cells, and the heading that the logs share.
 
 use raftworks_core::Entry;
-use raftworks_sim::{Command, CommandKind, Host, Index, Payload, ServerId, Term};
+use raftworks_sim::{Command, CommandKind, DiskState, Host, Index, Payload, ServerId, Term};
 
 use super::cells::{Cell, CellState, CellStyle};
 use super::context::Context;
@@ -212,9 +212,20 @@ impl LogView {
     }
 }
 
+/// Returns whether marking an entry until it is on disk would only be a flash without consequence.
+fn is_write_fleeting(cx: &Context<'_>, host: &Host) -> bool {
+    let (disk, settings) = (host.disk(), cx.world.settings());
+    let write_us = disk.latency().unwrap_or(settings.disk).max_us;
+    cx.viewport.is_playing
+        && disk.state() == DiskState::default()
+        && write_us < settings.link.latency.min_us / 2
+        && cx.world.ever_disabled_rules().is_empty()
+}
+
 fn slot(cx: &Context<'_>, host: &Host, index: Index) -> Slot {
     // The others may commit an entry that this server's disk has yet to store.
-    let state = if host.disk().pending().next().is_some() && index > host.node().stable_index() {
+    let is_pending = host.disk().pending().next().is_some() && index > host.node().stable_index();
+    let state = if is_pending && !is_write_fleeting(cx, host) {
         CellState::Unsynced
     } else if index <= host.committed() {
         CellState::Committed

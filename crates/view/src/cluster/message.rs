@@ -19,14 +19,12 @@ const CELL_GAP: f64 = 3.0;
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum Contents {
     Words(String),
-    /// Entries, with a stack behind them if there are more.
+    /// Entries, with a stack and a count if there are `more`.
     Cells {
         cells: Vec<Cell>,
         style: CellStyle,
-        has_more: bool,
+        more: u64,
     },
-    /// Entries, without words.
-    SmallCell,
     Dot,
     /// A routine reply, or generated load.
     SmallDot,
@@ -76,7 +74,6 @@ impl MessageShape {
                 width: cells.len() as f64 * (style.width + CELL_GAP) - CELL_GAP,
                 ..style.area(ORIGIN)
             },
-            Contents::SmallCell => RoundedBox::new(ORIGIN, font, 0.8 * font, 2.0),
             Contents::Dot => RoundedBox::new(ORIGIN, 0.7 * font, 0.7 * font, radius),
             Contents::SmallDot => RoundedBox::new(ORIGIN, 0.42 * font, 0.42 * font, radius),
         }
@@ -91,13 +88,9 @@ impl MessageShape {
                 TextBox::centred(ORIGIN, self.font, body.width - 0.5 * self.font)
                     .draw(drawing, "words", words);
             }
-            Contents::Cells {
-                cells,
-                style,
-                has_more,
-            } => {
+            Contents::Cells { cells, style, more } => {
                 let mut at = point((style.width - body.width) / 2.0, 0.0);
-                if *has_more {
+                if *more > 0 {
                     style
                         .area(at.offset(-CELL_GAP, -CELL_GAP))
                         .draw(drawing, "cell open");
@@ -106,8 +99,15 @@ impl MessageShape {
                     style.draw(drawing, at, cell);
                     at.x += style.width + CELL_GAP;
                 }
+                if *more > 0 {
+                    let corner = point(body.width / 2.0, 2.0 - body.height / 2.0);
+                    TextBox::centred(corner, 0.8 * self.font, f64::MAX).draw(
+                        drawing,
+                        "remark",
+                        &format!("+{more}"),
+                    );
+                }
             }
-            Contents::SmallCell => body.draw(drawing, "cell open"),
             Contents::Dot | Contents::SmallDot => body.draw(drawing, "plate"),
         }
     }

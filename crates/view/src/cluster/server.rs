@@ -135,8 +135,8 @@ impl ServerView {
         };
         let name = format!("S{}", self.id);
         if let Some(term) = self.term.filter(|_| radius >= MIN_RADIUS_FOR_TERM) {
-            line(-0.22, 0.56).draw(drawing, "name", &name);
-            line(0.34, 0.35).draw_first(
+            line(-0.29, 0.56).draw(drawing, "name", &name);
+            line(0.24, 0.35).draw_first(
                 drawing,
                 "term",
                 &[&t!("drawing-term", term), &term.to_string()],
@@ -157,7 +157,7 @@ impl ServerView {
         for (badge, (x, y)) in self
             .badges
             .iter()
-            .zip([(0.98, 0.72), (0.98, -0.72), (-0.9, -0.8)])
+            .zip([(0.98, -0.72), (-0.9, -0.8), (1.05, 0.85)])
         {
             let at = point(x * radius, y * radius);
             drawing.circle("badge", at, size, None);

@@ -5,7 +5,7 @@
 
 use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault};
 use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
-use raftworks_sim::{Address, Configuration, Host, Role, ServerId, Term};
+use raftworks_sim::{Address, Configuration, DiskState, Host, Role, ServerId, Term};
 
 use super::context::Context;
 use super::geometry::{RoundedBox, point};
@@ -13,7 +13,7 @@ use super::layout::Layout;
 use super::server::{Badge, MIN_RADIUS_FOR_TERM};
 use super::text::{self, TextBox};
 use super::{SvgPart, classes};
-use crate::describe::{Tone, role_name};
+use crate::describe::{Tone, cell_text, one_way_cuts, role_name};
 use crate::markup::shorten;
 use crate::markup::svg::{Anchor, Drawing};
 use crate::markup::term_colours::term_class;
@@ -35,6 +35,8 @@ pub(super) struct Status {
     /// The server's part in a joint configuration, as a tag and in words.
     pub(super) joint: Option<(&'static str, &'static str)>,
     pub(super) faults: Vec<(Badge, &'static str)>,
+    /// What a stuck disk or a one-way cut keeps the server from doing.
+    hindrance: Option<String>,
     /// The role in words. Empty if it is hidden or unknown.
     role_text: &'static str,
     /// A candidate's votes, or a leader's transfer.
@@ -66,8 +68,9 @@ impl Status {
             membership,
             joint: configuration.and_then(|configuration| joint_role(configuration, id)),
             faults: marked_faults(host, faults),
+            hindrance: hindrance(cx.world, host).filter(|_| host.is_up()),
             role_text,
-            activity: activity(host).filter(|_| has_role && host.is_up()),
+            activity: activity(cx.world, host).filter(|_| has_role && host.is_up()),
         }
     }
 
@@ -89,6 +92,7 @@ impl Status {
         facts.extend(self.activity.as_deref());
         facts.extend(self.joint.map(|(_, words)| words));
         facts.extend(self.faults.iter().map(|(_, words)| words));
+        facts.extend(self.hindrance.as_deref());
         facts.extend(
             cx.violation_label(server)
                 .filter(|label| *label != self.role_text),
@@ -114,7 +118,7 @@ fn joint_role(configuration: &Configuration, id: ServerId) -> Option<(&'static s
     }
 }
 
-fn activity(host: &Host) -> Option<String> {
+fn activity(world: &ScenarioWorld, host: &Host) -> Option<String> {
     let node = host.node();
     if let Some(server) = node.transfer_target() {
         return Some(t!("drawing-transferring", server));
@@ -129,10 +133,36 @@ fn activity(host: &Host) -> Option<String> {
     };
     let voters = node.configuration().voters();
     let (votes, voters) = (voters.iter().filter(has_granted).count(), voters.len());
+
+    // Only then does a single, known number of votes decide.
+    let is_plain = !node.configuration().is_joint()
+        && !node.is_external()
+        && world.ever_disabled_rules().is_empty();
     Some(match node.role() {
         Role::PreCandidate => t!("drawing-pre-votes", votes, voters),
+        _ if is_plain => {
+            let needed = node.configuration().members()?.quorums().election;
+            t!("drawing-votes-needed", count = votes, needed)
+        }
         _ => t!("drawing-votes", votes, voters),
     })
+}
+
+fn hindrance(world: &ScenarioWorld, host: &Host) -> Option<String> {
+    let mut peers = one_way_cuts(world, host.id());
+    if let Some(peer) = peers.next() {
+        return Some(match peers.count() {
+            0 => t!("drawing-cannot-send", peer),
+            others => t!("drawing-cannot-send.several", count = others + 1),
+        });
+    }
+
+    if host.disk().state() != DiskState::Stuck || host.node().is_external() {
+        return None;
+    }
+    let waiting = host.node().log().get(host.node().stable_index().next())?;
+    let entry = cell_text(world, waiting);
+    (waiting.command().is_some() && !entry.is_empty()).then(|| t!("drawing-not-stored", entry))
 }
 
 /// Returns the faults of `host` that its shape and role do not show.
@@ -370,7 +400,10 @@ fn label_line(cx: &Context<'_>, host: &Host, is_topic: bool) -> Option<Line> {
 
     let shown = cx.label(Address::Server(host.id()))?;
     let hides_log = cx.layout.ring.is_some() && cx.layout.is_narrow();
-    if (is_topic && !cx.viewport.is_playing) || ((is_topic || hides_log) && !shown.is_prominent) {
+    let hides_votes = host.is_up() && host.node().role() == Role::Candidate;
+    if (is_topic && !cx.viewport.is_playing)
+        || ((is_topic || hides_log || hides_votes) && !shown.is_prominent)
+    {
         return None;
     }
     // A pause would keep an old label forever, although the caption has moved on.
@@ -401,6 +434,7 @@ fn label_line(cx: &Context<'_>, host: &Host, is_topic: bool) -> Option<Line> {
 
 fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
     let faults = status.faults.iter().map(|(_, words)| *words);
+    let faults = faults.chain(status.hindrance.as_deref());
     let fact = list(fact.into_iter().chain(faults).collect());
 
     // A small server has no room for its term.
@@ -414,8 +448,16 @@ fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
         .map(|(_, words)| words);
     let detail = status.activity.as_deref().or(joint).or(term.as_deref());
     let detail = detail.filter(|_| fact.is_empty()).unwrap_or_default();
+
+    // The votes imply the role, which leaves room for the term.
+    let shows_votes =
+        status.role == Some(Role::Candidate) && status.activity.as_deref() == Some(detail);
+    let role = term
+        .as_deref()
+        .filter(|_| shows_votes)
+        .unwrap_or(status.role_text);
     Line::Role {
-        role: list(vec![status.role_text, detail]),
+        role: list(vec![role, detail]),
         fact,
         is_leader: status.role == Some(Role::Leader),
     }

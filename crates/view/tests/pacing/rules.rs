@@ -181,13 +181,23 @@ fn rule_6_the_fourth_election_is_grey_and_counted() {
     let mut film = Film::of(SPLIT_VOTES, ms(0));
     film.play_to(Stop::Time(ms(1_000)));
     assert_eq!(film.labels_of(LabelKind::Election).len(), 2 * 3);
-    assert_eq!(film.messages_of(WordsKind::VoteRequest).len(), 3);
+    assert_eq!(film.messages_of(WordsKind::VoteRequest).len(), 2 * 3);
 
     let after_seek = Film::of(SPLIT_VOTES, ms(1_000));
     for pacer in [film.pacer, after_seek.pacer] {
         assert_eq!(pacer.failed_elections(), 5);
         assert!(!pacer.is_grey(Term(3)) && pacer.is_grey(Term(4)));
     }
+}
+
+#[test]
+fn rule_6_a_contested_election_is_one_wave() {
+    let text = "servers 4\nseed 51\nat 0s campaign 2\nat 150ms write x=1 to 2\n\
+        at 210ms crash 2\nat 250ms timeout 4\nat 251ms timeout 3";
+    let mut film = Film::of(text, ms(240));
+    film.watch_for(LabelKind::Win);
+    let elections = film.labels_of(LabelKind::Election);
+    assert!(elections.iter().any(|seen| seen.thing.term == Term(4)));
 }
 
 #[test]
@@ -221,7 +231,7 @@ fn rule_7_a_script_gets_old_but_the_user_does_not() {
 fn rule_7_a_caption_makes_elections_news_again() {
     let mut film = Film::of(&format!("{SPLIT_VOTES}at 1s say \"Again.\""), ms(0));
     film.play_to(Stop::Time(ms(2_000)));
-    assert_eq!(film.messages_of(WordsKind::VoteRequest).len(), 6);
+    assert_eq!(film.messages_of(WordsKind::VoteRequest).len(), 2 * 6);
 }
 
 #[test]
@@ -230,7 +240,11 @@ fn rule_7_only_the_first_of_many_leaders_is_a_fresh_start() {
     film.watch_until(ms(3_000));
     assert!(film.run.world().hosts()[0].node().term() > Term(10));
     assert_eq!(film.labels_of(LabelKind::Win).len(), 3);
-    assert_eq!(film.messages_of(WordsKind::VoteRequest).len(), 2 * (1 + 3));
+
+    let requests = film.messages_of(WordsKind::VoteRequest);
+    let mut terms: Vec<_> = requests.iter().map(|seen| seen.thing.id.term).collect();
+    terms.dedup();
+    assert_eq!(terms.len(), 1 + 3);
 }
 
 #[test]
@@ -258,17 +272,12 @@ fn rule_8_resending_to_an_unreachable_server_is_routine() {
 }
 
 #[test]
-fn rule_9_a_crowd_has_words_for_eight_messages_of_one_server() {
-    for (servers, worded) in [(5, 4), (25, 8)] {
-        let mut film = Film::of(&format!("servers {servers}\nat 0s timeout 1 2"), ms(0));
-        film.watch_for(LabelKind::Vote);
+fn rule_9_a_crowd_has_words_for_eight_messages_of_two_servers() {
+    for (servers, worded) in [(3, 4), (5, 8), (25, 8)] {
+        let mut film = Film::of(&format!("servers {servers}\nat 0s timeout 1 2 3"), ms(0));
+        film.watch_until(ms(5));
         let requests = film.messages_of(WordsKind::VoteRequest);
         assert_eq!(requests.len(), worded);
-        assert!(
-            requests
-                .iter()
-                .all(|seen| seen.thing.id.from == requests[0].thing.id.from)
-        );
     }
 }
 

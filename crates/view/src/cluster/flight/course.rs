@@ -12,7 +12,7 @@ use crate::cluster::cells::{Cell, CellState, CellStyle};
 use crate::cluster::context::Context;
 use crate::cluster::geometry::{RoundedBox, Route, point};
 use crate::cluster::layout::{Layout, TWO_LINE_HEIGHT};
-use crate::cluster::links::blocked_route;
+use crate::cluster::links::{blocked_route, one_way_bar};
 use crate::cluster::message::{Contents, MessageShape};
 use crate::controls::is_cut;
 use crate::describe::WordsKind;
@@ -28,6 +28,8 @@ const SAMPLES: u32 = 8;
 const TRIM_COST: f64 = 12.0;
 /// The cost above which words are too covered to be read.
 const MAX_COST: f64 = 30.0;
+/// The length of a link on which words have room to travel, in font sizes.
+const MIN_WAY: f64 = 6.0;
 /// The most messages with words in a ring.
 const MAX_WORDED_IN_RING: usize = 3;
 
@@ -44,6 +46,10 @@ pub(in crate::cluster) struct Course {
     /// The boxes of the sender and the receiver.
     ends: [RoundedBox; 2],
     is_cut: bool,
+    /// Whether the receiver is down. The message then goes all the way, to be lost at the right place.
+    is_futile: bool,
+    /// The position on the route at which a cut has its bar.
+    bar: f64,
     /// The row below the first wall on the way.
     wall: Option<usize>,
     /// The virtual times at which the message is sent and would arrive, in microseconds.
@@ -59,15 +65,32 @@ impl Course {
         let wall = layout.seating.wall_between(from_row, to_row);
 
         let mut route = layout.route(from.centre, to.centre);
+        let mut bar = 0.5;
         if message
             .id
             .servers()
             .is_some_and(|(from, to)| is_cut(cx.world, from, to) && !is_cut(cx.world, to, from))
         {
             route = blocked_route(route, layout.font);
+            bar = one_way_bar(route, [from, to]);
+        } else if message.id.servers().is_none()
+            && from_row == to_row
+            && from.gap(to) < MIN_WAY * layout.font
+        {
+            // Words would fill the gap between a card and the server beside it, and could not move.
+            let [one, other] = [0.5, -0.5].map(|side| route.bent(side * MIN_WAY * layout.font));
+            let offset = |route: Route| (route.at(0.5).y - layout.height / 2.0).abs();
+            route = if offset(one) < offset(other) {
+                one
+            } else {
+                other
+            };
         }
 
+        let receiver = message.id.servers().and_then(|(_, to)| cx.world.host(to));
         let mut course = Course {
+            is_futile: receiver.is_some_and(|host| !host.is_up()),
+            bar,
             shape: dot(cx, shown),
             route,
             visible: (0.0, 1.0),
@@ -166,7 +189,9 @@ impl Course {
             return;
         };
         let body = self.shape.body();
-        if barrier(layout, self.route, body, self.wall) >= self.route.free_span(body, self.ends).0 {
+        if barrier(layout, self.route, body, self.wall, self.bar)
+            >= self.route.free_span(body, self.ends).0
+        {
             return;
         }
 
@@ -192,7 +217,7 @@ impl Course {
 
         let (start, end) = self.route.free_span(self.body.grown(2.0), self.ends);
         self.span = if self.is_cut {
-            let end = barrier(cx.layout, self.route, self.body, self.wall);
+            let end = barrier(cx.layout, self.route, self.body, self.wall, self.bar);
             (start.min(end), end)
         } else {
             let middle = start.midpoint(end);
@@ -220,7 +245,7 @@ impl Course {
                 candidates.extend(
                     [ideal - first, ideal + first].map(|rest| ((at(rest), at(rest)), first)),
                 );
-            } else if self.is_cut {
+            } else if self.is_cut || self.is_futile {
                 candidates.push(((at(first), end), first));
             } else {
                 let lasts = trims.iter().filter(|&last| first + last < 0.8);
@@ -304,13 +329,13 @@ fn origin(layout: &Layout, message: &InFlightMessage) -> Option<(RoundedBox, usi
     }
 }
 
-/// Returns the position at which `body` runs into the wall above a row, or else into a cut.
-fn barrier(layout: &Layout, route: Route, body: RoundedBox, wall: Option<usize>) -> f64 {
+/// Returns the position at which `body` runs into the wall above a row, or else a cut's `bar`.
+fn barrier(layout: &Layout, route: Route, body: RoundedBox, wall: Option<usize>, bar: f64) -> f64 {
     let Some(row) = wall else {
-        let cut = RoundedBox::disc(route.at(0.5), 4.0);
-        return 0.5
+        let cut = RoundedBox::disc(route.at(bar), 4.0);
+        return bar
             * route
-                .section(0.0, 0.5)
+                .section(0.0, bar)
                 .search(&|at| body.at(at).gap(cut) <= 0.0);
     };
 
@@ -333,8 +358,7 @@ fn barrier(layout: &Layout, route: Route, body: RoundedBox, wall: Option<usize>)
 fn dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> MessageShape {
     let words = shown.words;
     let contents = match words.kind {
-        _ if words.entry_count > 0 => Contents::SmallCell,
-        WordsKind::Load if shown.message.packet.entry_range().is_some() => Contents::SmallCell,
+        WordsKind::Load if shown.message.packet.entry_range().is_some() => Contents::Dot,
         WordsKind::HeartbeatReply | WordsKind::Load | WordsKind::LoadReply => Contents::SmallDot,
         _ => Contents::Dot,
     };
@@ -370,20 +394,20 @@ fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
         height: lines * layout.font,
         details,
     };
-    let cells: Vec<Cell> = words
-        .entries
-        .iter()
-        .map(|entry| Cell {
+    let mut entries: Vec<_> = words.entries.iter().collect();
+    let mut wordings = Vec::new();
+    while !entries.is_empty() {
+        let cells = entries.iter().map(|entry| Cell {
             term: entry.term,
             text: entry.text.clone(),
             state: CellState::Open,
-        })
-        .collect();
-    (0..cells.len())
-        .map(|skipped| Contents::Cells {
-            cells: cells[skipped..].to_vec(),
+        });
+        wordings.push(Contents::Cells {
+            cells: cells.collect(),
             style,
-            has_more: words.entry_count > (cells.len() - skipped) as u64,
-        })
-        .collect()
+            more: words.entry_count - entries.len() as u64,
+        });
+        entries.remove(entries.iter().position(|entry| !entry.is_main).unwrap_or(0));
+    }
+    wordings
 }

@@ -29,7 +29,16 @@ fn the_status_line_states_the_role_the_faults_and_the_topic() {
         ("clock 2 rate 200%", "S2 follower, clock fast"),
         ("reconfigure 1 3", "S2 non-member"),
         ("reconfigure 1 3 learners 2", "S2 learner"),
-        ("cut all -> 2; then timeout 2", "S2 candidate, 1 of 3 votes"),
+        (
+            "cut all -> 2; then timeout 2",
+            "S2 candidate, 1 vote, needs 2",
+        ),
+        ("cut 2 -> 3", "S2 follower, can’t send to S3"),
+        ("cut 2 -> all", "S2 follower, can’t send to 2 servers"),
+        (
+            "disk 2 stuck; then write z=1",
+            "S2 follower, disk stuck, z=1 not stored",
+        ),
         ("say \"Look.\" about values", "S2 follower, x=8 y=2"),
         (
             "say \"Look.\" about progress",
@@ -145,12 +154,6 @@ fn each_link_fault_has_its_own_style_and_label() {
             "cut both ways",
         ),
         (
-            "at 0s cut 2 -> 1",
-            "one-way",
-            "S2→S1 cut",
-            "cut from 2 to 1",
-        ),
-        (
             "at 0s flap 1 -> 2 every 200ms up 50%",
             "flapping",
             "S1→S2 flapping",
@@ -215,7 +218,7 @@ fn a_card_shows_the_last_request_and_its_result() {
         ("cas x 5 2", "you: x=2 no match"),
         ("read x log", "you: read x got x=8"),
         ("read z", "you: read z not found"),
-        ("write x=2 to 2 from client 0", "you: x=2 refused"),
+        ("write x=2 to 2 from client 0", "you: x=2 not the leader"),
         (
             "isolate 1; then write x=2 to 1 from client 0",
             "you: x=2 is waiting",
@@ -299,6 +302,7 @@ fn every_mark_of_the_legend_occurs_in_a_run() {
     for steps in [
         "snapshot 1; then disk 2 stuck; then write z=1",
         "crash 3; then campaign 2",
+        "crash 3; then write a=1; then write b=1; then write c=1; then write d=1; at 500ms restart 3",
         "reconfigure 1 3 learners 2",
         "isolate 1; then write z=1 to 1 from client 0; then campaign 2; at 450ms heal",
         "cut 1 -> 2; then cut 2 -> 1; then write z=1; at 440ms campaign 2",
@@ -306,7 +310,7 @@ fn every_mark_of_the_legend_occurs_in_a_run() {
         "flap 1 -> 2 every 200ms up 50%",
     ] {
         let mut screen = Screen::new(LAPTOP, &format!("{WRITES}; at 400ms {steps}"), 399);
-        while screen.pacer.now().0 < 600_000 {
+        while screen.pacer.now().0 < 700_000 {
             screen.play(300.0);
             for part in &screen.parts {
                 drawn.extend(styles(&format!("class=\"{}\"{}", part.class, part.markup)));
@@ -343,4 +347,43 @@ fn a_caption_about_terms_shows_them_in_place_of_labels_and_values() {
     for key in ["status-1", "status-2"] {
         assert!(screen.text(key).ends_with("term 1"), "{}", screen.text(key));
     }
+}
+
+#[test]
+fn a_leader_behind_a_one_way_cut_steps_down_and_then_says_why_it_refuses() {
+    let scenario = "servers 4; at 0s campaign 1; at 100ms cut 1 -> 3; then write x=1 to 1";
+    let mut screen = Screen::new(PHONE, scenario, 100);
+    assert_eq!(screen.all("one-way"), [screen.part("link-1-3")]);
+    assert!(
+        screen
+            .part("link-1-3")
+            .accessible_name
+            .ends_with("cut from 1 to 3")
+    );
+
+    screen.play_until(|screen| screen.text("status-1") == "sees term 2, steps down");
+    screen.play(1_200.0);
+    assert_eq!(screen.text("status-1"), "refuses: S3’s log is behind");
+    assert_eq!(screen.text("status-3"), "S3 term 2, 1 vote, needs 3");
+
+    screen.act("heal");
+    assert_eq!(screen.text("status-1"), "regains its link to S3");
+}
+
+#[test]
+fn a_new_leader_commits_its_no_op_and_sends_a_missed_write_on_top_of_the_stack() {
+    let scenario = "at 0s campaign 1; at 90ms crash 3; then write x=1 to 1 from client 1; \
+        when reply crash 1; then campaign 2; at 250ms restart 3";
+    let mut screen = Screen::new(PHONE, scenario, 90);
+    screen.play_until(|screen| screen.text("status-2").starts_with("commits"));
+    assert_eq!(screen.text("status-2"), "commits: majority has no-op");
+    assert_eq!(screen.text("client-1"), "client 1: x=1 succeeded");
+
+    screen.play_until(|screen| {
+        assert!(!screen.part("log-3").markup.contains("unsynced"));
+        let messages = screen.all("worded");
+        messages
+            .iter()
+            .any(|part| screen.text(&part.key) == "1 x=1 +1")
+    });
 }

@@ -18,9 +18,10 @@ pub(super) fn label(step: &Step<'_>, note: Note) -> Option<Label> {
         return (!refusal.is_routine).then(|| refusal.label(step));
     }
     let (kind, text) = match note {
-        Note::PreElectionStarted { .. } if is_forced_timeout(step) => {
-            (LabelKind::PreElection, t!("does-time-out-early").into())
-        }
+        Note::PreElectionStarted { .. } if is_forced_timeout(step) => (
+            LabelKind::PreElection,
+            t!("does-time-out-early.pre-vote").into(),
+        ),
         Note::PreElectionStarted { .. } => {
             (LabelKind::PreElection, t!("does-ask-pre-votes").into())
         }

@@ -24,6 +24,8 @@ pub struct EntryCell {
     pub term: Term,
     /// See [`cell_text`].
     pub text: String,
+    /// Whether no other entry of the message is of more interest.
+    pub is_main: bool,
 }
 
 /// Returns the text of an entry's cell, such as `x=1`, `no-op`, `+S4` or `joint`.

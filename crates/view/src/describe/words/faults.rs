@@ -1,6 +1,9 @@
 //! The labels for faults and attacks that strike one server.
 
-use raftworks_sim::{Action, Address, Attack, ClockFault, DiskFault, EventKind, Fault, LossReason};
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{
+    Action, Address, Attack, ClockFault, DiskFault, EventKind, Fault, Host, LossReason, ServerId,
+};
 
 use super::LabelKind::{self, Recovery};
 use super::{Label, Step};
@@ -101,4 +104,55 @@ fn clock_words(clock: ClockFault) -> Words {
         ClockFault::Ahead(_) => t!("has-clock.ahead"),
         ClockFault::Back(_) => t!("has-clock.back"),
     })
+}
+
+/// Returns the servers that `from` cannot send to, although they can send to it. A flapping link
+/// does not count.
+pub(crate) fn one_way_cuts(
+    world: &ScenarioWorld,
+    from: ServerId,
+) -> impl Iterator<Item = ServerId> {
+    world.hosts().iter().map(Host::id).filter(move |&to| {
+        let link = world.link(from, to);
+        link.is_some_and(|link| link.cut && link.flaps.is_none()) && is_open(world, to, from)
+    })
+}
+
+fn is_open(world: &ScenarioWorld, from: ServerId, to: ServerId) -> bool {
+    world.link(from, to).is_some_and(|link| !link.cut)
+}
+
+/// Notices the end of a one-way cut, which is easier to miss than that of a partition.
+#[derive(Clone, Debug, Default)]
+pub(super) struct OneWayCuts {
+    current: Vec<(ServerId, ServerId)>,
+    /// The cuts that the latest event has ended.
+    healed: Vec<(ServerId, ServerId)>,
+}
+
+impl OneWayCuts {
+    pub(super) fn new(world: &ScenarioWorld) -> OneWayCuts {
+        let mut cuts = OneWayCuts::default();
+        for from in world.hosts().iter().map(Host::id) {
+            cuts.current
+                .extend(one_way_cuts(world, from).map(|to| (from, to)));
+        }
+        cuts
+    }
+
+    pub(super) fn observe(&mut self, world: &ScenarioWorld) {
+        self.healed.clear();
+        if matches!(world.event().kind, EventKind::Acted { .. }) {
+            self.healed = std::mem::replace(self, OneWayCuts::new(world)).current;
+            self.healed.retain(|&(from, to)| is_open(world, from, to));
+        }
+    }
+
+    pub(super) fn label(&self, step: &Step<'_>) -> Option<Label> {
+        let &(_, peer) = self
+            .healed
+            .iter()
+            .find(|(from, _)| *from == step.host.id())?;
+        Some(step.label(Recovery, &t!("does-regain-link", peer)))
+    }
 }

@@ -258,7 +258,7 @@ impl<'a> Exchange<'a> {
             Some(refusal) if refusal.is_routine => refuse(Kind::LoadReply, t!("says-no")),
             Some(refusal) if self.message.tampering.is_none() => {
                 let reason = refusal.reason_text(self.world.details());
-                refuse(kind, t!("says-no-because", reason)).or_short(t!("says-no"))
+                refuse(kind, t!("says-no-because", reason)).or_short(refusal.short_text())
             }
             _ => refuse(kind, t!("says-no")),
         }
@@ -461,15 +461,18 @@ fn entry_words(world: &ScenarioWorld, entries: &[Entry<Command>]) -> MessageWord
     shown.retain(|entry| Interest::of(world, entry) != Interest::Hidden);
     let count = shown.len();
 
-    // Load must not crowd out the entry that the viewer follows.
+    // Load and no-ops must not crowd out the entry that the viewer follows.
+    let highest = shown.iter().map(|entry| Interest::of(world, entry)).max();
+    let is_main = |entry: &Entry<Command>| Some(Interest::of(world, entry)) == highest;
     if count > MAX_CELLS {
-        shown.retain(|entry| !Interest::of(world, entry).is_routine());
+        shown.retain(|entry| is_main(entry));
         shown.drain(..shown.len().saturating_sub(MAX_CELLS));
     }
     let cells = shown.iter().map(|entry| EntryCell {
         index: entry.index,
         term: entry.term,
         text: cell_text(world, entry),
+        is_main: is_main(entry),
     });
     let cells: Vec<_> = cells.collect();
 

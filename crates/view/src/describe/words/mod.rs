@@ -24,9 +24,11 @@ use raftworks_sim::host::host_index;
 use raftworks_sim::{Address, Host, InFlightMessage, Index, Note, Role, Round, ServerId, Term};
 
 pub use entries::{EntryCell, cell_text};
+use faults::OneWayCuts;
+pub(crate) use faults::one_way_cuts;
 pub use kinds::{LabelKind, Tone, WordsKind};
 pub use messages::MessageWords;
-use refusals::Refusals;
+use refusals::{Refusal, Refusals};
 
 use crate::markup::shorten;
 use crate::t;
@@ -85,6 +87,9 @@ pub struct Narrator {
     before: Vec<ServerState>,
     /// The servers after the latest event.
     after: Vec<ServerState>,
+    /// The highest commit index that any server was seen to have before the latest event.
+    committed: Index,
+    cuts: OneWayCuts,
     refusals: Refusals,
     /// The leader's term and the heartbeat round that each server's latest manual read waited for.
     read_rounds: Vec<Option<(Term, Round)>>,
@@ -98,6 +103,13 @@ impl Narrator {
             events: world.events(),
             before: servers.clone(),
             after: servers,
+            committed: world
+                .hosts()
+                .iter()
+                .map(Host::committed)
+                .max()
+                .unwrap_or_default(),
+            cuts: OneWayCuts::new(world),
             refusals: Refusals::default(),
             read_rounds: Vec::new(),
         }
@@ -113,6 +125,9 @@ impl Narrator {
         self.after.clear();
         self.after.extend(world.hosts().iter().map(ServerState::of));
 
+        let commits = self.before.iter().map(|server| server.commit);
+        self.committed = commits.fold(self.committed, Index::max);
+        self.cuts.observe(world);
         self.refusals.observe(world);
         self.read_rounds.resize(self.after.len(), None);
         for &(server, note) in &world.event().notes {
@@ -130,7 +145,8 @@ impl Narrator {
         messages::words(self, world, message)
     }
 
-    /// Returns the labels of the latest event, at most one for each server and client.
+    /// Returns the labels of the latest event. Each server and client has at most one, except that
+    /// a leader that steps down may go on to refuse the request.
     pub fn labels(&self, world: &ScenarioWorld) -> Vec<Label> {
         let mut labels = Vec::new();
         for (index, host) in world.hosts().iter().enumerate() {
@@ -139,11 +155,19 @@ impl Narrator {
                 world,
                 host,
                 before: before.unwrap_or_else(|| ServerState::of(host)),
+                committed: self.committed,
             };
-            labels.extend(match before {
-                Some(_) => step.main_label(),
+            let main = match before {
+                Some(_) => step.main_label().or_else(|| self.cuts.label(&step)),
                 None => Some(step.label(LabelKind::Recovery, t!("does-start"))),
-            });
+            };
+            let steps_down = main
+                .as_ref()
+                .is_some_and(|label| label.kind == LabelKind::StepDown);
+            labels.extend(main);
+            if steps_down {
+                labels.extend(step.refusal_label());
+            }
         }
         labels.extend(requests::client_label(world));
         labels
@@ -177,6 +201,8 @@ struct Step<'a> {
     world: &'a ScenarioWorld,
     host: &'a Host,
     before: ServerState,
+    /// The highest commit index in the cluster before the event.
+    committed: Index,
 }
 
 impl Step<'_> {
@@ -193,6 +219,12 @@ impl Step<'_> {
 
         labels.retain(|label| self.shows(label.kind.subject()));
         labels.into_iter().max_by_key(|label| label.kind)
+    }
+
+    fn refusal_label(&self) -> Option<Label> {
+        let mut notes = self.notes();
+        let refusal = notes.find_map(|note| Refusal::of(self.world, self.host.id(), note))?;
+        Some(refusal.label(self)).filter(|label| self.shows(label.kind.subject()))
     }
 
     fn notes(&self) -> impl Iterator<Item = Note> {

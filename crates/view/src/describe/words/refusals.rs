@@ -102,6 +102,15 @@ impl Refusal {
         }
     }
 
+    /// Returns the reply in one word. After a mismatch, "no" would seem to reject the leader.
+    pub(super) fn short_text(self) -> &'static str {
+        match self.reason {
+            Reason::Append(AppendRefusal::TooShort { .. }) => t!("reason-lacks.short"),
+            Reason::Append(AppendRefusal::TermMismatch { .. }) => t!("reason-differs.short"),
+            _ => t!("says-no"),
+        }
+    }
+
     /// Returns the label of the server that refuses.
     pub(super) fn label(self, step: &Step<'_>) -> Label {
         let index = match self.reason {
@@ -138,26 +147,31 @@ impl Refusal {
                 return label;
             }
             VoteRefusal::AlreadyVoted { for_candidate } if for_candidate == server => {
-                t!("reason-voted.itself")
+                t!("reason-voted.itself", peer)
             }
             VoteRefusal::AlreadyVoted { for_candidate } => {
-                &t!("reason-voted.label", other = for_candidate)
+                t!("reason-voted.label", peer, other = for_candidate)
             }
             VoteRefusal::LeaderAlive { leader, .. } if leader != server => {
-                &t!("reason-has-leader.label", leader)
+                t!("reason-has-leader.label", peer, leader)
             }
-            VoteRefusal::LeaderAlive { .. } | VoteRefusal::Leading => t!("reason-leading.label"),
-            VoteRefusal::LeasePromised { .. } => t!("reason-lease.label"),
+            VoteRefusal::LeaderAlive { .. } | VoteRefusal::Leading => {
+                t!("reason-leading.label", peer)
+            }
+            VoteRefusal::LeasePromised { .. } => t!("reason-lease.label", peer),
         };
-        step.label(LabelKind::VoteRefused, text)
+        step.label(LabelKind::VoteRefused, &text)
     }
 
+    /// Blames the message, because its sender may have reached the new term by now.
     fn old_term_label(self, step: &Step<'_>) -> Label {
-        let text = if step.shows(Details::TERMS) {
-            t!("reason-old-term.label", peer = self.peer)
-        } else {
-            t!("reason-outdated.label", peer = self.peer)
-        };
+        let mut text = t!("reason-outdated.label", peer = self.peer);
+        if let EventKind::Delivered { packet, .. } = &step.world.event().kind
+            && let Some(term) = packet.as_ref().map(Packet::term)
+            && step.shows(Details::TERMS)
+        {
+            text = fitting(t!("reason-old-term.label", peer = self.peer, term), &text);
+        }
         step.label(LabelKind::OldTerm, &text)
     }
 

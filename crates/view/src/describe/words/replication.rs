@@ -11,7 +11,9 @@ use crate::t;
 pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
     let node = step.host.node();
     let first = step.before.commit.next().min(index);
-    let entry = main_entry(step.world, node.log(), first, index);
+    // What an earlier leader has committed is no news, even if this one learns of it only now.
+    let first_new = step.committed.next().clamp(first, index);
+    let entry = main_entry(step.world, node.log(), first_new, index);
     if entry.is_some_and(|entry| Interest::of(step.world, entry).is_routine()) {
         return None;
     }
@@ -28,6 +30,8 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
     {
         return None;
     }
+    let noop = entry.filter(|entry| Interest::of(step.world, entry) == Interest::Noop);
+    let name = name.or(noop.map(|entry| cell_text(step.world, entry)));
     let outlined = match entry {
         Some(entry) if name.is_some() => entry.index,
         _ => index,

@@ -138,11 +138,15 @@ impl Flights {
     /// Returns whether the words of `new` fit among those sent after `recent_us` (rule 9).
     fn has_room_for(&self, new: &Flight, recent_us: f64) -> bool {
         let mut crowd = 0;
+        let mut rival = None;
         for other in &self.flying {
             if !other.has_words || other.message.sent_at.0 as f64 <= recent_us {
                 continue;
             }
-            if other.words.kind == new.words.kind && other.initiator() != new.initiator() {
+            if other.words.kind == new.words.kind
+                && other.initiator() != new.initiator()
+                && *rival.get_or_insert(other.initiator()) != other.initiator()
+            {
                 return false;
             }
             // While a read waits, every heartbeat asks the same question.

@@ -15,18 +15,21 @@ pub struct ShownLabel<'a> {
     pub label: &'a Label,
     /// Index of the event that it describes.
     pub event: u64,
-    /// Whether it is new, or of the same kind as the newest label.
+    /// Whether it is new, or only labels of its own kind have followed it.
     pub is_prominent: bool,
 }
 
-/// The labels on screen, oldest first. Each address has at most one.
+/// The labels on screen, oldest first. Each address shows at most one.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Labels(Vec<Posted>);
 
 /// A label on screen.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Posted {
     label: Label,
+    /// A second label of the same event, which takes this one's place once it has been read.
+    sequel: Option<Box<Posted>>,
     event: u64,
     since: Instant,
     premises: Premises,
@@ -35,6 +38,8 @@ pub(super) struct Posted {
     is_new: bool,
     /// Whether the clock holds for it.
     is_unread: bool,
+    /// Whether a label of another kind has appeared since.
+    is_superseded: bool,
 }
 
 /// The state that a label describes. Once that changes, the label could be false.
@@ -55,20 +60,17 @@ struct ServerState {
 
 impl Labels {
     pub(super) fn shown(&self) -> impl Iterator<Item = ShownLabel<'_>> {
-        let newest = self.0.last().map(|posted| posted.label.kind);
-        self.0.iter().map(move |posted| ShownLabel {
+        self.0.iter().map(|posted| ShownLabel {
             label: &posted.label,
             event: posted.event,
-            is_prominent: posted.is_new || Some(posted.label.kind) == newest,
+            is_prominent: posted.is_new || !posted.is_superseded,
         })
     }
 
-    /// Shows a label of the last event, unless its address has one. Returns whether it did.
+    /// Shows a label of the last event, unless its address has an older one. Returns whether it did.
     pub(super) fn post(&mut self, label: Label, world: &ScenarioWorld, now: Instant) -> bool {
-        if self.0.iter().any(|posted| posted.address() == label.at) {
-            return false;
-        }
-        self.0.push(Posted {
+        let mut new = Posted {
+            sequel: None,
             premises: Premises::of(&label, world),
             label,
             event: world.event().number,
@@ -76,7 +78,21 @@ impl Labels {
             is_from_action: performed_action(world.event()).is_some(),
             is_new: true,
             is_unread: true,
-        });
+            is_superseded: false,
+        };
+        match self.0.iter_mut().find(|old| old.address() == new.address()) {
+            Some(old) if old.event == new.event => {
+                new.since.screen_ms += READ_MS;
+                old.sequel = Some(Box::new(new));
+            }
+            Some(_) => return false,
+            None => {
+                for old in &mut self.0 {
+                    old.is_superseded |= old.label.kind != new.label.kind;
+                }
+                self.0.push(new);
+            }
+        }
         true
     }
 
@@ -86,9 +102,13 @@ impl Labels {
 
     /// Returns the screen time at which the labels that meet `condition` have been read.
     pub(super) fn read_ms(&self, condition: impl Fn(&Posted) -> bool) -> f64 {
-        let mut newest_first = self.0.iter().rev();
-        let last = newest_first.find(|posted| posted.is_unread && condition(posted));
-        last.map_or(f64::NEG_INFINITY, |posted| posted.since.screen_ms + READ_MS)
+        let unread = self
+            .0
+            .iter()
+            .filter(|posted| posted.is_unread && condition(posted));
+        unread
+            .map(|posted| posted.sequel.as_deref().unwrap_or(posted).since.screen_ms + READ_MS)
+            .fold(f64::NEG_INFINITY, f64::max)
     }
 
     pub(super) fn all_read_ms(&self) -> f64 {
@@ -109,6 +129,11 @@ impl Labels {
 
     pub(super) fn expire(&mut self, screen_ms: f64) {
         for posted in &mut self.0 {
+            if posted.expiry_ms() <= screen_ms
+                && let Some(sequel) = posted.sequel.take()
+            {
+                *posted = *sequel;
+            }
             if posted.expiry_ms() <= screen_ms {
                 posted.is_new = false;
                 posted.is_unread = false;
@@ -135,7 +160,9 @@ impl Posted {
         new: &[Label],
         latency_us: f64,
     ) -> bool {
-        if self.premises != Premises::of(&self.label, world) || starts_request(world, self.label.at)
+        // The premises of a sequel include those of the label before it.
+        let last = self.sequel.as_deref().unwrap_or(self);
+        if last.premises != Premises::of(&last.label, world) || starts_request(world, self.label.at)
         {
             return true;
         }

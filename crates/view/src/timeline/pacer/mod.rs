@@ -22,13 +22,14 @@
 //! 5. **A wait** for the next stop, or for an election timer that no leader is resetting, takes at
 //!    most 1.5 s. This overrides rule 4, but not rules 1 to 3.
 //! 6. **Repetition** becomes routine. Things of one kind that start within *L* are a *wave*, and
-//!    only three waves are news. Further elections are grey, and counted.
+//!    only three waves are news. A contested election is one wave. Further elections are grey, and
+//!    counted.
 //! 7. **A fresh start** resets those counts. It is an action, a caption, or the first new leader after
 //!    either. A script's fourth identical action is not one.
 //! 8. **A heartbeat** is important if it announces a leader, and once after a fresh start if nothing
 //!    else has happened. Entries that are resent to an unreachable server count as heartbeats.
-//! 9. **In a crowd**, only eight recent messages have words, and per kind only those of one server's
-//!    conversation.
+//! 9. **In a crowd**, only eight recent messages have words, and per kind only those of two servers'
+//!    conversations.
 //!
 //! # Frames
 //!

@@ -2,7 +2,7 @@
 
 use std::mem::discriminant;
 
-use raftworks_sim::{Action, Author, Event, EventKind};
+use raftworks_sim::{Action, Author, Event, EventKind, Term};
 
 use super::clock::Instant;
 use super::{LINGER_MS, WAVES};
@@ -10,6 +10,8 @@ use crate::describe::{LabelKind, WordsKind};
 
 /// Number of recent scripted actions among which repetitions are counted.
 const REMEMBERED_ACTIONS: usize = 64;
+/// Number of latencies over which the candidates of one term, and their voters, form one wave.
+const ELECTION_SPAN: f64 = 3.0;
 
 /// A kind of thing that can repeat.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -18,10 +20,21 @@ pub(super) enum Topic {
     Label(LabelKind),
 }
 
+impl Topic {
+    fn is_part_of_election(self) -> bool {
+        matches!(
+            self,
+            Topic::Message(WordsKind::VoteRequest | WordsKind::VoteReply)
+                | Topic::Label(LabelKind::Election | LabelKind::Vote | LabelKind::VoteRefused)
+        )
+    }
+}
+
 /// Things of one topic that start at about the same time.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Wave {
     topic: Topic,
+    term: Term,
     start: Instant,
     /// Position among the topic's waves, from 1.
     pub(super) number: u32,
@@ -34,7 +47,10 @@ impl Wave {
         self.number <= WAVES
     }
 
-    fn is_over(self, now: Instant, latency_us: f64) -> bool {
+    fn is_over(self, term: Term, now: Instant, latency_us: f64) -> bool {
+        if self.topic.is_part_of_election() && self.term == term {
+            return now.virtual_us >= self.start.virtual_us + ELECTION_SPAN * latency_us;
+        }
         // Without latency, an exchange of any length takes no virtual time. It must still get old.
         now.virtual_us >= self.start.virtual_us + latency_us
             || now.screen_ms >= self.start.screen_ms + LINGER_MS
@@ -47,9 +63,10 @@ pub(super) struct Waves(Vec<Wave>);
 
 impl Waves {
     /// Counts a thing that starts `now`, and returns its wave.
-    pub(super) fn join(&mut self, topic: Topic, now: Instant, latency_us: f64) -> Wave {
+    pub(super) fn join(&mut self, topic: Topic, term: Term, now: Instant, latency_us: f64) -> Wave {
         let first = Wave {
             topic,
+            term,
             start: now,
             number: 1,
             size: 1,
@@ -59,7 +76,7 @@ impl Waves {
             return first;
         };
 
-        if wave.is_over(now, latency_us) {
+        if wave.is_over(term, now, latency_us) {
             let number = wave.number + 1;
             *wave = Wave { number, ..first };
         } else {

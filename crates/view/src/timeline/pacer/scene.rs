@@ -1,7 +1,7 @@
 //! Turns events into the messages and labels on screen, and decides which of them are news.
 
 use raftworks_scenario::{Run, ScenarioWorld};
-use raftworks_sim::{Action, Author, DeliveryOutcome, EventKind, Host, InFlightMessage};
+use raftworks_sim::{Action, Author, DeliveryOutcome, EventKind, Host, InFlightMessage, Term};
 
 use super::clock::{Claim, Instant};
 use super::flights::Flights;
@@ -109,7 +109,9 @@ impl Scene {
         let mut has_posted = false;
         for label in labels {
             let kind = label.kind;
-            let wave = self.waves.join(Topic::Label(kind), now, self.latency_us);
+            let wave = self
+                .waves
+                .join(Topic::Label(kind), label.term, now, self.latency_us);
             if !wave.is_news() || !self.labels.post(label, world, now) {
                 continue;
             }
@@ -136,7 +138,7 @@ impl Scene {
             if kind == WordsKind::Entries && is_futile_retry(world, message) {
                 kind = WordsKind::Heartbeat;
             }
-            let is_important = self.count_message(kind, was_quiet, now);
+            let is_important = self.count_message(kind, words.term, was_quiet, now);
             self.flights
                 .launch(message, words, is_important, now, self.latency_us);
             has_important |= is_important;
@@ -145,12 +147,18 @@ impl Scene {
     }
 
     /// Counts a message towards its wave, and returns whether it is important (rules 6 and 8).
-    fn count_message(&mut self, kind: WordsKind, was_quiet: bool, now: Instant) -> bool {
+    fn count_message(
+        &mut self,
+        kind: WordsKind,
+        term: Term,
+        was_quiet: bool,
+        now: Instant,
+    ) -> bool {
         let topic = Topic::Message(kind);
         if kind == WordsKind::Heartbeat && was_quiet && self.waves.has_only(topic) {
-            return self.waves.join(topic, now, self.latency_us).number == 1;
+            return self.waves.join(topic, term, now, self.latency_us).number == 1;
         }
-        !kind.is_routine() && self.waves.join(topic, now, self.latency_us).is_news()
+        !kind.is_routine() && self.waves.join(topic, term, now, self.latency_us).is_news()
     }
 
     fn start_beat(&mut self, now: Instant) {

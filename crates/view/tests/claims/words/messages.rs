@@ -97,6 +97,8 @@ pub(super) fn is_true(
     let is_short_true = words.short_text == words.text
         || match facts.phrases.parse(&words.short_text).template {
             "pre-vote?" => message.id.kind == MessageKind::RequestPreVote,
+            "behind" => words.text.starts_with("no: lacks"),
+            "differs" => words.text.contains("differ"),
             short => !short.is_empty() && words.text.contains(short),
         };
     if warning != expected || !is_short_true || words.tone != tone(&message.packet) {

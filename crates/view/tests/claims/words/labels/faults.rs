@@ -16,6 +16,9 @@ impl Claim<'_> {
                     old_host.is_up() && !host.is_up()
                 }
                 ("restarts", _) => !old_host.is_up() && host.is_up(),
+                ("regains its link to S#", EventKind::Acted { .. }) => {
+                    !self.facts.world.link(self.id, self.phrase.server())?.cut
+                }
                 ("is paused", _) => host.is_paused(),
                 ("resumes", _) => old_host.is_paused() && host.is_running(),
                 ("loses its disk", _) => disk.last().index == Index::ZERO,

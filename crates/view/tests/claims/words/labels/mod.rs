@@ -106,8 +106,11 @@ impl Claim<'_> {
             "times out, now candidate" => is_due && runs,
             "times out, tries again" => is_due && runs && self.old.role() == Role::Candidate,
             "times out, asks pre-votes" => is_due && asks,
-            "is made to time out" => {
-                (runs || asks) && matches!(self.facts.action()?, Action::TimeOut(_))
+            "times out early, candidate" => {
+                runs && matches!(self.facts.action()?, Action::TimeOut(_))
+            }
+            "times out early, asks first" => {
+                asks && matches!(self.facts.action()?, Action::TimeOut(_))
             }
             "is told to run for leader" => {
                 runs && matches!(self.facts.action()?, Action::Campaign(_))
@@ -163,20 +166,18 @@ impl Claim<'_> {
 
     fn refusal(&self) -> Option<bool> {
         let request = self.facts.delivered()?;
-        let (reason, named) = match self.phrase.template {
-            "refuses: S#’s term is old" | "refuses: S# is out of date" => {
-                ("old term", Some(request.from))
-            }
-            "refuses: S#’s log is behind" => ("log is behind", Some(request.from)),
-            "refuses: S#’s log is short" => ("log is shorter", Some(request.from)),
-            "refuses: voted for S#" => ("already voted", self.old.voted_for()),
-            "refuses: voted for itself" if self.old.voted_for()? == self.id => {
-                ("already voted", None)
-            }
-            "refuses: still follows S#" => ("have a leader", self.new.leader()),
-            "refuses: is the leader" => ("I lead", None),
-            "refuses: a lease may hold" => ("lease may hold", None),
-            "refuses: #" => (self.phrase.arguments[0], None),
+        let second = || self.phrase.number(1);
+        let reason = match self.phrase.template {
+            "refuses S#: term # is over" if request.term.0 == second() => "old term",
+            "refuses S#’s old message" => "out of date",
+            "refuses: S#’s log is behind" => "log is behind",
+            "refuses: S#’s log is short" => "log is shorter",
+            "refuses S#: voted for S#" if self.old.voted_for()?.0 == second() => "already voted",
+            "refuses S#: voted for self" if self.old.voted_for()? == self.id => "already voted",
+            "refuses S#: follows S#" if self.new.leader()?.0 == second() => "have a leader",
+            "refuses S#: still leads" => "I lead",
+            "refuses S#: lease may hold" => "lease may hold",
+            "refuses: #" => self.phrase.arguments[0],
             _ => return None,
         };
         let compared = match request.body {
@@ -191,7 +192,7 @@ impl Claim<'_> {
         };
         Some(
             reasons(self.facts).iter().any(|known| known == reason)
-                && named.is_none_or(|named| named == self.phrase.server())
+                && (self.phrase.template == "refuses: #" || request.from == self.phrase.server())
                 && self
                     .label
                     .outlined
