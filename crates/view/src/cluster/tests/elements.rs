@@ -302,7 +302,7 @@ fn every_mark_of_the_legend_occurs_in_a_run() {
     for steps in [
         "snapshot 1; then disk 2 stuck; then write z=1",
         "crash 3; then campaign 2",
-        "crash 3; then write a=1; then write b=1; then write c=1; then write d=1; at 500ms restart 3",
+        "crash 3; at 401ms every 45ms write z=1 to 1; at 600ms restart 3",
         "reconfigure 1 3 learners 2",
         "isolate 1; then write z=1 to 1 from client 0; then campaign 2; at 450ms heal",
         "cut 1 -> 2; then cut 2 -> 1; then write z=1; at 440ms campaign 2",
@@ -310,7 +310,7 @@ fn every_mark_of_the_legend_occurs_in_a_run() {
         "flap 1 -> 2 every 200ms up 50%",
     ] {
         let mut screen = Screen::new(LAPTOP, &format!("{WRITES}; at 400ms {steps}"), 399);
-        while screen.pacer.now().0 < 700_000 {
+        while screen.pacer.now().0 < 800_000 {
             screen.play(300.0);
             for part in &screen.parts {
                 drawn.extend(styles(&format!("class=\"{}\"{}", part.class, part.markup)));
