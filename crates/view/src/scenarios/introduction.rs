@@ -24,7 +24,7 @@ at 0s timeout 1
 when commit 1 write x=1 to 1
 then when reply write x=2
 then at 225ms write x=3
-then when leader write x=4 to leader
+then when leader after 5ms write x=4 to leader
 ";
 
 /// The widths and heights at which the picture is laid out. The first that fits is scaled up, so that
@@ -108,7 +108,7 @@ pub fn view(run: &Run) -> IntroductionView {
             t!("introduction-details").to_owned(),
         ),
         Stage::Crashed => (&recovery[..1], t!("introduction-waiting").to_owned()),
-        Stage::Elected => (&recovery[..2], t!("introduction-elected").to_owned()),
+        Stage::Elected => (&recovery[..], t!("introduction-elected").to_owned()),
         Stage::Resumed | Stage::Finished => {
             let duration = i18n::duration(downtime_us(run).unwrap_or_default());
             let resumed = t!("introduction-resumed", duration);
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn the_story_is_true_and_takes_under_eleven_seconds_whenever_the_user_clicks() {
+    fn the_story_is_true_and_told_within_six_seconds_whenever_the_user_clicks() {
         let all_writes: Vec<String> = (1..=4).map(|value| format!("x = {value}")).collect();
         for click_us in (READY.0..READY.0 + 1_000_000).step_by(3_700) {
             let mut run = run();
@@ -219,7 +219,13 @@ mod tests {
             while stages.last() != Some(&Stage::Finished) {
                 pacer.advance(&mut run, &mut 1_000.0, Plan::default());
                 let (world, stage) = (run.world(), view(&run).stage);
-                assert!(pacer.screen_ms() < 11_000.0, "at {click_us}: {stages:?}");
+                // The headline is complete with the election. The next write only confirms it.
+                let is_told = view(&run).headline.len() == 3;
+                if is_told {
+                    assert!(commands(&world.hosts()[2]).starts_with(&all_writes[..3]));
+                }
+                let limit_ms = if is_told { 13_000.0 } else { 6_000.0 };
+                assert!(pacer.screen_ms() < limit_ms, "at {click_us}: {stages:?}");
                 let has_leader = world.hosts().iter().any(Host::is_leader);
                 assert_eq!(has_leader, stage >= Stage::Elected);
                 assert_eq!(world.clients()[0].completed() > 3, stage >= Stage::Resumed);
