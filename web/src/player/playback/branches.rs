@@ -85,7 +85,7 @@ pub(in crate::player) mod tests {
         assert_eq!(player.read(|playback| playback.tree.branches().len()), 2);
         player.seek_time(2_000_000);
         assert_ne!(digest(&player), future);
-        assert_eq!(names(&player)[1], "crash leader");
+        assert_eq!(names(&player)[1], "Crash");
         player.update(|playback| playback.switch_branch(0));
         player.update(|playback| playback.step_by(-1));
         player.seek_time(1_999_999);
