@@ -35,8 +35,10 @@ const REASONS: [LabelKind; 8] = [
 /// The text of the live region for labels.
 #[derive(Clone, Debug, Default)]
 pub struct Announcer {
-    /// The first event whose labels have not been collected.
-    next_event: u64,
+    /// The first event whose labels are announced.
+    first_event: u64,
+    /// The event and kind of each label in the last frame. One event may show two labels in turn.
+    on_screen: Vec<(u64, LabelKind)>,
     /// The latest label of each kind since the last announcement, oldest first.
     collected: Vec<(LabelKind, String)>,
     /// Time left until the next announcement may be made.
@@ -49,7 +51,7 @@ impl Announcer {
     /// announcement, because the caption describes where it leads.
     pub fn after(moment: u64) -> Announcer {
         Announcer {
-            next_event: moment,
+            first_event: moment,
             ..Announcer::default()
         }
     }
@@ -57,10 +59,13 @@ impl Announcer {
     /// Collects the new labels after a frame of `wall_ms`, and announces them if it is time. If
     /// `has_status` is set, another live region has the cluster's status, which is not repeated.
     pub fn update(&mut self, pacer: &Pacer, wall_ms: f64, has_status: bool) {
-        let first_event = self.next_event;
-        for shown in pacer.labels().filter(|shown| shown.event >= first_event) {
-            self.next_event = self.next_event.max(shown.event + 1);
+        let before = std::mem::take(&mut self.on_screen);
+        for shown in pacer.labels() {
             let kind = shown.label.kind;
+            self.on_screen.push((shown.event, kind));
+            if shown.event < self.first_event || before.contains(&(shown.event, kind)) {
+                continue;
+            }
             if REASONS.contains(&kind) || (OUTCOMES.contains(&kind) && !has_status) {
                 self.collected.retain(|(other, _)| *other != kind);
                 self.collected.push((kind, shown.label.sentence()));
@@ -136,6 +141,15 @@ mod tests {
         assert!(heard.contains("log is behind"), "{heard}");
         assert!(heard.contains("S2 wins"), "{heard}");
         assert!(!heard.contains("crash"), "that was earlier: {heard}");
+    }
+
+    #[test]
+    fn a_deposed_leader_is_heard_to_step_down_and_to_refuse() {
+        let text = "servers 2\nat 0s timeout 1\nat 100ms cut 1 -> 2\n\
+            at 110ms write x=1\nat 220ms timeout 2\n";
+        let heard = listen(text, Speed::Normal, true);
+        assert!(heard[0].contains("steps down"), "{heard:?}");
+        assert!(heard[1].contains("behind"), "{heard:?}");
     }
 
     #[test]
