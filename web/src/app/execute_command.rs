@@ -2,7 +2,7 @@
 
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand, client_buttons};
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
-use raftworks_view::selection;
+use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
 use super::StateStore;
@@ -52,7 +52,9 @@ pub(super) fn execute_command(
         }
         UiCommand::Ui(change) => {
             // A message would arrive before the user could read its fields.
-            if matches!(change, UiChange::Select(selection::Selection::Message(_))) {
+            if let UiChange::Select(Selection::Message(_))
+            | UiChange::ShowControls(Selection::Message(_)) = change
+            {
                 player.pause();
             }
             let next = state.with_change(&change);
@@ -74,7 +76,7 @@ pub(super) fn execute_command(
             player.autoplay();
             dispatcher.dispatch(UiChange::SwitchTab(Tab::Explore));
             dispatcher.dispatch(UiChange::EndPartition);
-            dispatcher.dispatch(UiChange::Select(selection::Selection::Nothing));
+            dispatcher.dispatch(UiChange::Select(Selection::Nothing));
         }
         UiCommand::OpenInExplore => {
             let (handle, from) = (player.clone(), player.tab());
