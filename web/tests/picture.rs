@@ -186,7 +186,7 @@ async fn a_paused_frame_explains_itself_after_a_rewind() {
     let page = cluster(Device::LAPTOP).await;
     page.api("seekTime(6000)").await;
     assert!(says(&page, REQUEST, "vote?"));
-    assert!(label(&page, 1).contains("time out"));
+    assert!(label(&page, 1).contains("times out"));
     assert!(!says(&page, ".decision", "wins"));
 }
 

@@ -66,11 +66,13 @@ fn a_block_becomes_a_player_with_a_poster() {
 
 #[test]
 fn the_poster_shows_the_first_view() {
-    let content = processed(&format!(
-        "```raft play views=logs start=2s\n{SCENARIO}```\n"
-    ));
-    assert!(content.contains("views=\"logs\""), "{content}");
-    assert!(content.contains("class=%22log%22") && !content.contains("class=%22election-timer"));
+    for (view, is_cluster) in [("logs", true), ("sequence", false)] {
+        let content = processed(&format!(
+            "```raft play views={view} start=2s\n{SCENARIO}```\n"
+        ));
+        assert!(content.contains(&format!("views=\"{view}\"")), "{content}");
+        assert_eq!(content.contains("class=%22log%22"), is_cluster, "{view}");
+    }
 }
 
 #[test]

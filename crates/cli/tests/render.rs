@@ -15,7 +15,7 @@ fn renders_stills_and_animations() {
     assert!(still.starts_with("<svg ") && !still.contains("@keyframes"));
     let range = ["--from", "900ms", "--to", "1s"];
     let animation = render(&range);
-    assert!(animation.contains("@keyframes") && animation.contains(">leader<"));
+    assert!(animation.contains("@keyframes") && animation.contains(" leader\""));
     let dark = render(&[&range[..], &["--theme", "dark"]].concat());
     assert!(dark.contains("data-theme=\"dark\""));
 }
@@ -110,7 +110,7 @@ fn invalid_options_are_errors() {
         (&["--to", "0s"], "after the start of the run"),
         (&["--from", "2s", "--to", "9s"], "--to"),
         (&["--at", "soon"], "\"soon\""),
-        (&["--view", "log"], "logs"),
+        (&["--view", "log"], "cluster, sequence"),
         (&["-o", "/nowhere/a.svg"], "cannot write /nowhere/a.svg"),
     ];
     for (options, message) in cases {
@@ -136,7 +136,7 @@ fn a_recording_is_animated_up_to_its_violation() {
         noraft 0.4.0: Leader Completeness is violated. \
         S1, leader of term 3, lacks entry 2, which was committed in term 2.";
     assert!(title.ends_with(ending), "{title}");
-    assert!(svg.contains("@keyframes") && svg.contains("violation-edge"));
+    assert!(svg.contains("@keyframes") && svg.contains(" is-wrong"));
     assert!(svg.len() < 1_000_000, "{} bytes", svg.len());
 
     let still = stdout(&raftworks(&["render", RECORDING, "--at", "10ms"]));

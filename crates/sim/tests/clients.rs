@@ -328,8 +328,12 @@ fn requests_without_retries_stay_with_an_isolated_leader() {
         at 1s stop-retrying\nat 1s read x to leader from client 1\n",
     );
     run_with_effects(&mut run, 4_000_000, |_, _| {});
-    assert_eq!(run.world().clients().len(), 2);
-    for client in run.world().clients() {
-        assert_eq!(client.current().map(|request| request.attempts), Some(1));
-    }
+    let [writer, reader] = run.world().clients() else {
+        panic!("expected two clients");
+    };
+    assert_eq!(writer.current().map(|request| request.attempts), Some(1));
+
+    // The leader cannot confirm the read, and refuses it. A retry would succeed on the other side.
+    assert!(reader.current().is_none());
+    assert_eq!((reader.sequence, reader.completed()), (1, 0));
 }
