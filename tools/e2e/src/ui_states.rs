@@ -21,7 +21,13 @@ pub(crate) struct PageView {
 
 /// JavaScript helpers for the scripts of views.
 const HELPERS: &str = "
-const until = test => new Promise(done => { const look = () => test() ? done() : requestAnimationFrame(look); look(); });
+const until = async test => {
+  const deadline = performance.now() + 60000;
+  while (!test()) {
+    if (performance.now() > deadline) throw new Error(`timed out waiting for ${test}`);
+    await new Promise(requestAnimationFrame);
+  }
+};
 const there = async selector => { await until(() => document.querySelector(selector)); return document.querySelector(selector); };
 const press = async selector => (await there(selector)).click();
 const key = name => document.body.dispatchEvent(new KeyboardEvent('keydown', { key: name, bubbles: true }));

@@ -143,7 +143,7 @@ const JOBS: &[Job] = {
             max_clicks: 1,
             given: None,
             steps: &[OnPhone("more-tools"), Panel("values")],
-            result: "const row = document.querySelector('[data-part=indexes] table')?.tBodies[0].rows[follower.id - 1]; row?.checkVisibility() && [...row.querySelectorAll('td')].map(cell => cell.innerText).join() === '4,4,5'",
+            result: "const row = document.querySelector('[data-part=indexes] table')?.tBodies[0].rows[follower.id - 1]; row?.checkVisibility() && [...row.querySelectorAll('td')].map(cell => cell.innerText).join() === '4,4,4,5'",
         },
         Job {
             name: "force a snapshot onto an isolated follower",
