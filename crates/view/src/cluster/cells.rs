@@ -15,6 +15,10 @@ use crate::t;
 
 /// Width below which a truncated command would say nothing.
 const MIN_TRUNCATED_WIDTH: f64 = 32.0;
+/// Height by which an overwritten entry overlaps the cell that replaced it.
+const MIN_OVERLAP: f64 = 2.0;
+/// Blank space above the letters of a lane's label.
+const LABEL_PADDING: f64 = 3.0;
 
 /// What a server knows about one of its entries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -110,7 +114,10 @@ impl CellStyle {
         let size = (0.28 * self.height).max(MIN_FONT);
         let has_text = room >= 0.6 * size;
         let height = if has_text { 1.25 * size } else { 5.0 };
-        let at = at.offset(0.0, self.height.midpoint(height) - 2.0);
+
+        // Between tight lanes, it covers more of its own cell to keep off the next lane's words.
+        let overlap = (height - room - LABEL_PADDING).max(MIN_OVERLAP);
+        let at = at.offset(0.0, self.height.midpoint(height) - overlap);
 
         let line = TextBox::centred(at, size, self.width - 4.0);
         let term = cell.term.to_string();
