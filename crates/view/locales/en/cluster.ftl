@@ -100,8 +100,7 @@ drawing-waiting = is waiting
 drawing-retries = tries again
 drawing-succeeded = succeeded
 drawing-lost = was lost
-drawing-refused = refused
-drawing-not-leader = not the leader
+drawing-refused = turned away
 drawing-uncommitted = uncommitted
 drawing-no-result = no result
 drawing-read-result = got { $key }={ $value }

@@ -252,7 +252,7 @@ fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String;
     if let Some(write) = write.filter(|write| write.sequence == client.sequence) {
         return Some([
             [&write.key, "=", &write.value].concat(),
-            fate_text(world, write).to_owned(),
+            fate_text(write).to_owned(),
         ]);
     }
     if let Some((invocation, response)) = client.last_completed()
@@ -325,14 +325,10 @@ fn result_text(key: &str, response: &ResponseBody) -> String {
 }
 
 /// Describes the fate of a write that was sent only once, and is no longer pending.
-fn fate_text(world: &ScenarioWorld, write: &SingleWrite) -> &'static str {
-    let gives_reasons = world
-        .host(write.server)
-        .is_some_and(|host| !host.node().is_external());
+fn fate_text(write: &SingleWrite) -> &'static str {
     match write.fate {
         _ if write.is_acknowledged => t!("drawing-succeeded"),
         WriteFate::Lost(_) => t!("drawing-lost"),
-        WriteFate::Refused if gives_reasons => t!("drawing-not-leader"),
         WriteFate::Refused => t!("drawing-refused"),
         WriteFate::Committed(_) => t!("cluster-committed"),
         WriteFate::Uncommitted(..) => t!("drawing-uncommitted"),

@@ -218,7 +218,7 @@ fn a_card_shows_the_last_request_and_its_result() {
         ("cas x 5 2", "you: x=2 no match"),
         ("read x log", "you: read x got x=8"),
         ("read z", "you: read z not found"),
-        ("write x=2 to 2 from client 0", "you: x=2 not the leader"),
+        ("write x=2 to 2 from client 0", "you: x=2 turned away"),
         (
             "isolate 1; then write x=2 to 1 from client 0",
             "you: x=2 is waiting",

@@ -242,7 +242,7 @@ fn response_says(body: &ResponseBody, phrase: &Phrase<'_>) -> bool {
         (ResponseBody::NotLeader { leader }, "ask S#") => *leader == Some(phrase.server()),
         (ResponseBody::Value { value: None, .. }, "not set")
         | (ResponseBody::NotLeader { .. }, "not leader")
-        | (ResponseBody::Overwritten, "overwritten")
+        | (ResponseBody::Overwritten, "lost my copy")
         | (ResponseBody::Busy, "try later")
         | (ResponseBody::Failed, "failed") => true,
         _ => false,
