@@ -102,8 +102,8 @@ fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
     let verbs = browser.text("[data-part=inspector]")?;
     check(&verbs, !verbs.contains("Remove"))?;
     browser.press(&["Escape"])?;
-    let opened = "return document.querySelectorAll('dialog[open], [data-panel=options]').length";
-    check_eq("options and editor", browser.run(opened)?, json!(0))?;
+    let opened = "return document.querySelectorAll('dialog[open], [data-panel=settings]').length";
+    check_eq("settings and editor", browser.run(opened)?, json!(0))?;
     check_eq("the run", digest(browser)?, before)
 }
 

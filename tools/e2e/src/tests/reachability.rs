@@ -1,5 +1,6 @@
 //! Checks that every feature is reachable in at most two actions by mouse and keyboard, and in three
-//! on a phone, and that the layout does not shift unless the view or the membership changes.
+//! on a phone, and that the layout does not shift unless the view, the membership or a partition
+//! changes.
 //!
 //! To cover a new feature, add a row to [`ROUTES`].
 
@@ -39,8 +40,17 @@ struct Route {
     by_keys: &'static [&'static str],
     /// JavaScript expression that is true once the feature is reached.
     reached: &'static str,
-    /// Whether the layout may change, because the view or the membership does.
-    changes_layout: bool,
+    may_move: MayMove,
+}
+
+/// The parts of the layout that a route is allowed to move.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MayMove {
+    Nothing,
+    /// A partition seats the servers of each side together.
+    Servers,
+    /// The view or the membership changes.
+    Everything,
 }
 
 const fn route(
@@ -56,7 +66,7 @@ const fn route(
         by_touch: None,
         by_keys,
         reached,
-        changes_layout: false,
+        may_move: MayMove::Nothing,
     }
 }
 
@@ -70,7 +80,14 @@ impl Route {
 
     const fn changing_layout(self) -> Route {
         Route {
-            changes_layout: true,
+            may_move: MayMove::Everything,
+            ..self
+        }
+    }
+
+    const fn reseating(self) -> Route {
+        Route {
+            may_move: MayMove::Servers,
             ..self
         }
     }
@@ -146,7 +163,7 @@ const ROUTES: &[Route] = &[
     route("restart a server", &[CRASHED, "[data-command=Restart]"], &["3", "c"], "raftworks.state().servers[2].up"),
     route("wipe a disk", &[CRASHED, "[data-command='Wipe disk']"], &["/", ">wipe disk"], "raftworks.link().includes('wipe+3')"),
     route("pause a server", &[SERVER, "[data-command=Pause]"], &["2", "p"], "raftworks.state().servers[1].paused"),
-    route("isolate a server", &[SERVER, "[data-command='Isolate']"], &["2", "i"], "raftworks.state().cut.length === 8"),
+    route("isolate a server", &[SERVER, "[data-command='Isolate']"], &["2", "i"], "raftworks.state().cut.length === 8").reseating(),
     route("start an election", &[SERVER, "[data-command='Start election']"], &["2", "t"], "raftworks.state().servers[1].term === 3"),
     route("a server's disk and clock settings", &[SERVER], &["2"], "!!document.querySelector('[data-control=disk]') && !!document.querySelector('[data-control=clock]')"),
     // Message and link actions.
@@ -231,7 +248,7 @@ fn follow(browser: &Browser<'_>, server: &TestServer, route: &Route, steps: &[&s
         perform(browser, step)?;
     }
     browser.wait(route.reached, &format!("return {}", route.reached))?;
-    if route.changes_layout {
+    if route.may_move == MayMove::Everything {
         return Ok(());
     }
     browser.wait_for_render()?;
@@ -240,7 +257,8 @@ fn follow(browser: &Browser<'_>, server: &TestServer, route: &Route, steps: &[&s
         .as_object()
         .into_iter()
         .flat_map(|boxes| boxes.keys());
-    let moved = names.filter(|name| before[*name] != after[*name]);
+    let is_reseated = |name: &str| route.may_move == MayMove::Servers && name.starts_with("server");
+    let moved = names.filter(|name| !is_reseated(name) && before[*name] != after[*name]);
     let moved: Vec<String> = moved
         .map(|name| {
             format!(
