@@ -35,16 +35,18 @@ const states = [
   "server down",
   "server learner",
   "server outside",
-  "message",
-  "message reply",
-  "message doomed",
+  "message request",
+  "message agreement",
+  "message refusal",
 ];
 for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
   for (const state of states) {
-    const texts = state.startsWith("message") ? ["sign"] : ["name", "term"];
+    const [shape, ...texts] = state.startsWith("message")
+      ? ["plate", "words"]
+      : ["body", "name", "term"];
     const sample = addSample(
       `${state} ${term}`,
-      `<circle class="body" r="9"/>${texts.map((name) => `<text class="${name}">5</text>`).join("")}`,
+      `<circle class="${shape}" r="9"/>${texts.map((name) => `<text class="${name}">5</text>`).join("")}`,
     );
     const body = sample.firstChild;
     const background = colorOf(body, "fill") ?? stage;
@@ -91,49 +93,44 @@ for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
   );
   band.remove();
 }
-// Links and faded messages stay in the background, but must remain visible. Thin lines need more
+// Links and routine messages stay in the background, but must remain visible. Thin lines need more
 // contrast on a dark background than on a light one.
 const isDark = luminance(stage) < 0.5;
 const blend = (color, opacity) =>
   color.map((value, index) => value * opacity + stage[index] * (1 - opacity));
 for (const [state, light, dark] of [
-  ["", 1.5, 2],
-  ["used", 2, 3],
-  ["cut", 2, 3],
-  ["slow", 3, 3],
-  ["lossy", 3, 3],
-  ["flapping", 3, 3],
+  ["link used", 1.5, 2],
+  ["link offered", 2, 3],
+  ["route", 2, 3],
+  ["link faulty cut", 2, 3],
+  ["link faulty one-way", 2, 3],
+  ["link faulty slow", 3, 3],
+  ["link faulty lossy", 3, 3],
+  ["link faulty flapping", 3, 3],
 ]) {
-  const link = addSample(`link ${state}`, '<line class="line"/>');
+  const link = addSample(state, '<path class="line"/>');
   const opacity = Number(getComputedStyle(link.firstChild).strokeOpacity);
   checkContrast(
-    `link ${state}`,
+    state,
     blend(colorOf(link.firstChild, "stroke"), opacity),
     stage,
     isDark ? dark : light,
   );
   link.remove();
 }
-for (const topic of ["about-logs", "about-writes"]) {
-  for (const term of ["t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8", "of-client"]) {
-    const sample = addSample(topic, `<g class="message ${term}"><circle class="body"/></g>`);
-    const opacity = Number(getComputedStyle(sample.firstChild).opacity);
-    checkContrast(
-      `faded message ${term}`,
-      blend(colorOf(sample.querySelector(".body"), "fill"), opacity),
-      stage,
-      isDark ? 3 : 2,
-    );
-    sample.remove();
-  }
+for (const term of ["t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8", "of-client"]) {
+  const dot = addSample(`message dot ${term}`, '<circle class="plate"/>');
+  const opacity = Number(getComputedStyle(dot).opacity);
+  checkContrast(
+    `routine message ${term}`,
+    blend(colorOf(dot.firstChild, "fill"), opacity),
+    stage,
+    isDark ? 3 : 2,
+  );
+  dot.remove();
 }
-const partition = addSample("partition", '<path class="boundary-band"/><path class="boundary"/>');
-checkContrast(
-  "the boundary of a partition",
-  colorOf(partition.lastChild, "stroke"),
-  colorOf(partition.firstChild, "stroke"),
-  3,
-);
+const partition = addSample("partition", '<path class="wall"/>');
+checkContrast("the wall of a partition", colorOf(partition.firstChild, "stroke"), stage, 3);
 partition.remove();
 const snapshot = addSample(
   "log",
