@@ -161,7 +161,7 @@ const ROUTES: &[Route] = &[
     // Server actions.
     route("crash a server", &[SERVER, "[data-command=Crash]"], &["2", "c"], "!raftworks.state().servers[1].up"),
     route("restart a server", &[CRASHED, "[data-command=Restart]"], &["3", "c"], "raftworks.state().servers[2].up"),
-    route("wipe a disk", &[CRASHED, "[data-command='Wipe disk']"], &["/", ">wipe disk"], "raftworks.link().includes('wipe+3')"),
+    route("wipe a disk", &[CRASHED, "[data-command='Wipe disk']"], &["/", ">wipe disk s3"], "raftworks.link().includes('wipe+3')"),
     route("pause a server", &[SERVER, "[data-command=Pause]"], &["2", "p"], "raftworks.state().servers[1].paused"),
     route("isolate a server", &[SERVER, "[data-command='Isolate']"], &["2", "i"], "raftworks.state().cut.length === 8").reseating(),
     route("start an election", &[SERVER, "[data-command='Start election']"], &["2", "t"], "raftworks.state().servers[1].term === 3"),
