@@ -117,7 +117,7 @@ impl<'a> Browser<'a> {
 
     /// Waits until the playground has rendered a cluster or an error.
     pub(crate) fn wait_ready(&self) -> TestResult {
-        // A module that is still on its way would change the controls under the test's pointer.
+        // A module that is still loading would change the controls under the test's pointer.
         let is_ready = "const has = selector => !!document.querySelector(selector);
             return has('.refused') || typeof raftworks === 'object' && !has('[data-part=loading]')
                 && has('.cluster [data-key^=server], .balance, [data-part=gallery], [data-brief]')";

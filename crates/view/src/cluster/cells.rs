@@ -20,7 +20,7 @@ const MIN_OVERLAP: f64 = 2.0;
 /// Blank space above the letters of a lane's label.
 const LABEL_PADDING: f64 = 3.0;
 
-/// What a server knows about one of its entries.
+/// The state of an entry, as its server knows it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum CellState {
     /// The entry is only in memory.

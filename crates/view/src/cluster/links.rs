@@ -84,7 +84,7 @@ pub(super) fn one_way_bar(route: Route, ends: [RoundedBox; 2]) -> f64 {
     start + 0.85 * (end - start)
 }
 
-/// How much a link stands out.
+/// The prominence of a link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Emphasis {
     /// A wall shows that the link is cut.

@@ -174,7 +174,7 @@ impl LogView {
         }
     }
 
-    /// Draws the edges of further cells on each side where the log goes on.
+    /// Draws the edges of further cells on each side where the log continues.
     fn draw_hidden_entries(&self, drawing: &mut Drawing, layout: &Layout, y: f64) {
         let right = layout.logs_right() - self.columns.pitch + self.columns.cell.width;
         for (term, (edge, step)) in self

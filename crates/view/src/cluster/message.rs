@@ -15,7 +15,7 @@ use crate::markup::term_colours::term_class;
 /// Distance between two cells of a message, and between the sheets of a stack.
 const CELL_GAP: f64 = 3.0;
 
-/// What a message shows.
+/// The visible content of a message.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum Contents {
     Words(String),

@@ -85,7 +85,7 @@ pub struct SvgPart {
     pub class: String,
     /// Accessible name for screen readers. Empty for decorative parts.
     pub accessible_name: String,
-    /// What the user can do with the part.
+    /// The interaction that the part offers.
     pub control: Option<Control>,
     /// SVG markup inside the group.
     pub markup: String,

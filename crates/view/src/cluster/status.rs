@@ -35,7 +35,7 @@ pub(super) struct Status {
     /// The server's part in a joint configuration, as a tag and in words.
     pub(super) joint: Option<(&'static str, &'static str)>,
     pub(super) faults: Vec<(Badge, &'static str)>,
-    /// What a stuck disk or a one-way cut keeps the server from doing.
+    /// The effect of a stuck disk or a one-way cut on the server.
     hindrance: Option<String>,
     /// The role in words. Empty if it is hidden or unknown.
     role_text: &'static str,

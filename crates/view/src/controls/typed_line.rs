@@ -1,6 +1,6 @@
 //! Reads a scenario line that the user has typed, for the faults and settings without a control.
 //!
-//! An action is performed as it stands. A setting becomes the action that changes it in a running
+//! An action is performed as written. A setting becomes the action that changes it in a running
 //! cluster: `loss 5%` is `set all -> all loss 5%`.
 
 use raftworks_scenario::{ParseError, ScenarioWorld, complete, parse_action};

@@ -39,7 +39,7 @@ fn first_attempt(world: &ScenarioWorld) -> Option<Time> {
     world.clients()[0].current()?.first_sent_at
 }
 
-/// Returns whether the last event bears out `result`.
+/// Returns whether the last event confirms `result`.
 fn holds(world: &ScenarioWorld, result: &RequestResult, sent_at: Option<Time>) -> bool {
     let client = Address::Client(result.client);
     let server = Address::Server(result.server);

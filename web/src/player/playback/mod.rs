@@ -80,7 +80,7 @@ pub enum Origin {
 /// The reason why playback waits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Wait {
-    /// The user has paused, or has yet to go on from a caption, a prompt or the end.
+    /// The user has paused, or has yet to continue from a caption, a prompt or the end.
     User,
     /// A dialog covers the run. Playback continues when it closes.
     Dialog,

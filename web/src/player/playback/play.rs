@@ -21,7 +21,7 @@ impl Playback {
         }
     }
 
-    /// Pauses playback. A seek in progress goes on.
+    /// Pauses playback. A seek in progress continues.
     pub fn pause(&mut self) {
         match &mut self.wait {
             Some(Wait::Seek { then_plays, .. }) => *then_plays = false,

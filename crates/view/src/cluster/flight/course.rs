@@ -2,7 +2,7 @@
 //!
 //! A message moves along a *span* of its route, in step with its progress through the network. The
 //! span is chosen once, when the message appears, so that it covers neither the servers nor the
-//! messages that are already under way. The requests of a broadcast thus set out from different
+//! messages that are already in flight. The requests of a broadcast thus set out from different
 //! distances, and nothing has to be resolved frame by frame.
 
 use raftworks_scenario::Details;

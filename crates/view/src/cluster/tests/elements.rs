@@ -1,4 +1,4 @@
-//! What the elements of the picture say.
+//! Tests the text of the picture's elements.
 
 use std::collections::BTreeSet;
 

@@ -88,7 +88,7 @@ pub(super) fn range_text(world: &ScenarioWorld, first: Index, last: Index) -> St
     }
 }
 
-/// How much a viewer cares about an entry.
+/// The importance of an entry to a viewer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Interest {
     /// A no-op that the picture leaves out.
@@ -130,6 +130,13 @@ pub(super) fn main_entry<'a>(
     let first = first.max(Index(last.0.saturating_sub(MAX_SEARCHED as u64)));
     log.range(first, last)
         .max_by_key(|entry| Interest::of(world, entry))
+}
+
+/// Returns whether an earlier entry of `log` holds the same request, as it may after a retry.
+pub(super) fn is_duplicate(log: LogView<'_>, entry: &Entry<Command>) -> bool {
+    let earlier = log.range(Index(1), entry.index).rev().skip(1);
+    let mut commands = earlier.take(MAX_SEARCHED).filter_map(Entry::command);
+    commands.any(|command| Some(command) == entry.command())
 }
 
 /// The difference between a configuration entry and the configuration before it.

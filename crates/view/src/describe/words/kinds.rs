@@ -13,7 +13,7 @@ pub enum Tone {
     Refusal,
 }
 
-/// What a message means to a viewer.
+/// The meaning of a message to a viewer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum WordsKind {
     /// A request for a pre-vote.
@@ -97,7 +97,7 @@ impl WordsKind {
     }
 }
 
-/// What a label reports. If a server does several things in one event, the later kind is shown.
+/// A label's subject. If a server does several things in one event, the later kind is shown.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum LabelKind {
     /// A server takes or sends a snapshot.

@@ -22,10 +22,10 @@ use crate::t;
 /// Maximum number of cells that stand for the entries of a message.
 const MAX_CELLS: usize = 3;
 
-/// What a message in flight says. The text of a routine message needs no allocation.
+/// The words on a message in flight. The text of a routine message needs no allocation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MessageWords {
-    /// What the message means to a viewer.
+    /// The meaning of the message to a viewer.
     pub kind: Kind,
     /// The message's attitude.
     pub tone: Tone,
@@ -371,7 +371,7 @@ impl<'a> Exchange<'a> {
             return words;
         }
 
-        // Only the first of several acknowledgments on their way brings that news.
+        // Only the first of several acknowledgments in flight brings that news.
         let earlier = self
             .world
             .in_flight_messages()

@@ -41,7 +41,7 @@ pub const MAX_LABEL_CHARS: usize = 28;
 pub struct Label {
     /// The server or client.
     pub at: Address,
-    /// What the label reports.
+    /// The label's subject.
     pub kind: LabelKind,
     /// The label's attitude.
     pub tone: Tone,
@@ -146,7 +146,7 @@ impl Narrator {
     }
 
     /// Returns the labels of the latest event. Each server and client has at most one, except that
-    /// a leader that steps down may go on to refuse the request.
+    /// a leader that steps down may also refuse the request.
     pub fn labels(&self, world: &ScenarioWorld) -> Vec<Label> {
         let mut labels = Vec::new();
         for (index, host) in world.hosts().iter().enumerate() {

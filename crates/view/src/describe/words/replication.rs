@@ -1,9 +1,9 @@
-//! The labels for what becomes of entries: committed, withheld or overwritten.
+//! The labels for entries that are committed, withheld or overwritten.
 
 use raftworks_scenario::Details;
 use raftworks_sim::{Command, Entry, Index, Note, Position, Role, ServerId};
 
-use super::entries::{Interest, cell_text, main_entry, range_text};
+use super::entries::{Interest, cell_text, is_duplicate, main_entry, range_text};
 use super::{Label, LabelKind, Step, fitting};
 use crate::t;
 
@@ -37,9 +37,16 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
         _ => index,
     };
     let holders = holders(step, outlined);
+    let text = match (entry, name) {
+        // Otherwise it would look as if the client had written twice.
+        (Some(entry), Some(what)) if is_duplicate(node.log(), entry) => {
+            t!("does-commit.duplicate", what)
+        }
+        (_, name) => commit_text(step, &holders, name),
+    };
     Some(Label {
         outlined: holders.iter().map(|&id| (id, outlined)).collect(),
-        ..step.label(LabelKind::Commit, &commit_text(step, &holders, name))
+        ..step.label(LabelKind::Commit, &text)
     })
 }
 

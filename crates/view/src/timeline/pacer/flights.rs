@@ -43,7 +43,7 @@ pub struct ShownMessage<'a> {
 pub struct Loss {
     /// The cause.
     pub reason: LossReason,
-    /// How far the message has faded, from 0 to 1.
+    /// The progress of the fade, from 0 to 1.
     pub fade: f64,
 }
 
@@ -80,7 +80,7 @@ impl Flights {
         lost.chain(self.flying.iter().map(move |flight| flight.shown(now)))
     }
 
-    /// Returns whether no message is on its way.
+    /// Returns whether no message is in flight.
     pub(super) fn is_quiet(&self, now: Instant) -> bool {
         self.moving(now).next().is_none()
     }

@@ -238,7 +238,7 @@ impl Pacer {
         self.is_skipping
     }
 
-    /// Returns whether `term` is one of so many without a winner that it gets no colour.
+    /// Returns whether `term` gets no colour, because several elections in a row have failed.
     pub fn is_grey(&self, term: Term) -> bool {
         self.elections.is_grey(term)
     }

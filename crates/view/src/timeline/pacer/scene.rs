@@ -16,7 +16,7 @@ const LOOK_BACK_EVENTS_PER_SERVER: u64 = 12;
 /// The latency that the rules assume for a network that is even faster, or has none.
 const MIN_LATENCY_US: u64 = 10;
 
-/// What the viewer sees, and has seen lately.
+/// The messages and labels on screen, and the counts of recent ones.
 #[derive(Clone, Debug)]
 pub(super) struct Scene {
     pub(super) narrator: Narrator,

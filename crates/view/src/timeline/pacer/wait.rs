@@ -6,7 +6,7 @@ use raftworks_sim::{Host, Time};
 use super::WAIT_MS;
 use super::clock::{Claim, Instant};
 
-/// Maximum extra screen time for reaching a stop, after waiting in vain for an election timer.
+/// Maximum extra screen time for reaching a stop, after waiting for a timer that did not expire.
 const OVERTIME_MS: f64 = 900.0;
 
 /// The screen time that has been spent on waiting since the last news.

@@ -243,6 +243,14 @@ impl Claim<'_> {
                         self.phrase.arguments[0],
                     )
             }
+            "commits duplicate of #" => {
+                let entry = self.new.log().get(index)?;
+                let log = self.new.log().range(Index(1), index);
+                let copies = log.filter(|other| other.command() == entry.command());
+                commits
+                    && copies.count() > 1
+                    && cell_says(self.facts, entry, self.phrase.arguments[0])
+            }
             "commits: both majorities" => {
                 commits
                     && is_majority(configuration.members()?.voters())
