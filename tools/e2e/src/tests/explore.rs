@@ -375,7 +375,7 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
     let links_top = format!("{GEOMETRY} return Math.round(box('.panel-links').top)");
     let top = browser.run(&links_top)?;
-    browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().messages.some(message => message.kind === 'AppendEntries')) raftworks.step(1)")?;
+    browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().servers.some(server => server.log.length === 5)) raftworks.step(1)")?;
     browser.wait_for_render()?;
     browser.press(&["m"])?;
     holds(
@@ -404,8 +404,9 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
-    browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('read x to 1'); raftworks.seekTime(3000001)")?;
-    let is_long = "return document.querySelector('.sentence').innerText.includes('read of x has been waiting')";
+    browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.seekTime(3000001)")?;
+    let is_long =
+        "return document.querySelector('.sentence').innerText.includes('x = 5 has been waiting')";
     browser.wait("a long caption", is_long)?;
     let is_whole = "const text = document.querySelector('.narration-text'); return text.scrollHeight <= text.clientHeight + 1";
     check_eq(
