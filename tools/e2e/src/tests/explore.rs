@@ -404,7 +404,7 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
-    browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.seekTime(3000001)")?;
+    browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.act('crash 2'); raftworks.seekTime(3000001)")?;
     let is_long =
         "return document.querySelector('.sentence').innerText.includes('x = 5 has been waiting')";
     browser.wait("a long caption", is_long)?;
