@@ -17,7 +17,7 @@ const HAS_PICTURE: &str = "return !!document.querySelector('.incident-picture sv
 const TABLE: &str = "[data-part=incident-table]";
 
 fn open_dialog(browser: &Browser<'_>) -> TestResult {
-    browser.click("[data-menu=title] summary")?;
+    browser.click("[data-menu=more] summary")?;
     browser.click("[data-command='Diagnose logs']")?;
     browser
         .wait(
