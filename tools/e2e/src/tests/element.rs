@@ -296,6 +296,7 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             player.width = width;
             await until(() => inside(player, "html").clientWidth === width);
             await until(() => allInside(player, ".cluster .server").length === 7);
+            await until(() => allInside(player, ".lane-names button").length >= 7);
             await until(() => isUnclipped(inside(player, ".narration-text")));
             await until(() => inside(player, ".views > .stage").offsetHeight >= 345);
             await until(() => allInside(player, ".lane-names button").every((button) => button.offsetHeight >= 30));
