@@ -12,7 +12,8 @@ use super::geometry::RoundedBox;
 use super::layout::{Card, Layout};
 use super::text::TextBox;
 use super::{SvgPart, classes};
-use crate::describe::{LabelKind, Tone};
+use crate::describe::{LabelKind, SHORT_KEY_CHARS, Tone};
+use crate::markup::shorten;
 use crate::markup::svg::Drawing;
 use crate::markup::term_colours::term_class;
 use crate::selection::Selection;
@@ -204,8 +205,8 @@ impl CardView {
                 Some((_, bare)) if !line(0.0).fits(request) => bare,
                 _ => request,
             };
-            line(-0.2).draw(&mut drawing, "words asks", request);
-            line(0.2).draw(&mut drawing, "words", result);
+            line(-0.2).draw(&mut drawing, "words asks", &fit_key(line(0.0), request));
+            line(0.2).draw(&mut drawing, "words", &fit_key(line(0.0), result));
         }
 
         let class = self.class.clone();
@@ -224,6 +225,17 @@ impl CardView {
             Selection::Client(id),
             name.trim_end(),
         )
+    }
+}
+
+/// Shortens the key of a text such as "got balance=10" as a cell does, if `line` would cut the value.
+fn fit_key(line: TextBox, text: &str) -> String {
+    match text.split_once('=') {
+        Some((head, value)) if !line.fits(text) => {
+            let (verb, key) = head.split_at(head.find(' ').map_or(0, |space| space + 1));
+            [verb, &shorten(key, SHORT_KEY_CHARS), "=", value].concat()
+        }
+        _ => text.to_owned(),
     }
 }
 

@@ -46,11 +46,11 @@ pub use planned_actions::{
 pub use properties::property_meaning;
 pub use rules::{RuleText, fault_text, rule_group, rule_text};
 pub use sentence::Sentence;
-pub(crate) use words::one_way_cuts;
 pub use words::{
     EntryCell, Label, LabelKind, MAX_LABEL_CHARS, MessageWords, Narrator, Tone, WordsKind,
     cell_text,
 };
+pub(crate) use words::{SHORT_KEY_CHARS, one_way_cuts};
 
 #[cfg(test)]
 mod tests {

@@ -277,6 +277,20 @@ fn writes_to_a_long_key_can_be_told_apart() {
 }
 
 #[test]
+fn a_long_key_does_not_hide_the_value_of_a_request() {
+    let mut screen = after("write accountbalance=10");
+    assert_eq!(screen.text("client-0"), "a…=10 succeeded");
+
+    screen.act("read accountbalance");
+    screen.seek(2_000);
+    assert!(screen.text("client-0").ends_with("got a…=10"));
+
+    screen.act("write accountbalance=25");
+    let mut messages = screen.pacer.messages();
+    assert!(messages.any(|shown| &*shown.words.text == "a…=25"));
+}
+
+#[test]
 fn every_server_of_a_small_ring_has_its_number() {
     let screen = Screen::new(viewport(426.0, 184.0), "servers 25", 0);
     for id in 1..=25 {

@@ -11,7 +11,7 @@ use crate::t;
 /// Maximum length of the text in a cell.
 const MAX_CELL_CHARS: usize = 6;
 /// Length of a shortened key: its initial and an ellipsis.
-const SHORT_KEY_CHARS: usize = 2;
+pub(crate) const SHORT_KEY_CHARS: usize = 2;
 /// Maximum number of entries that one search of a log looks at.
 const MAX_SEARCHED: usize = 2_000;
 
@@ -39,7 +39,7 @@ pub fn cell_text(world: &ScenarioWorld, entry: &Entry<Command>) -> String {
             if !world.is_manual_client(command.client()) || is_filler(entry, command) {
                 return String::new();
             }
-            short_command_text(command)
+            short_command_text(command, MAX_CELL_CHARS)
         }
         Payload::Configuration(_) => match Change::of(world, entry) {
             Change::AddLearner(server) | Change::AddVoter(server) => format!("+S{server}"),
@@ -52,18 +52,18 @@ pub fn cell_text(world: &ScenarioWorld, entry: &Entry<Command>) -> String {
     }
 }
 
-/// Fits a command into a cell. The key gives way first, because the value tells two writes apart.
-fn short_command_text(command: &Command) -> String {
+/// Shortens a command. The key gives way first, because the value tells two writes apart.
+pub(super) fn short_command_text(command: &Command, max_chars: usize) -> String {
     let mut text = command_text(command);
     if let CommandKind::Set { value } = command.kind()
-        && text.chars().count() > MAX_CELL_CHARS
+        && text.chars().count() > max_chars
     {
         text = [&shorten(command.key(), SHORT_KEY_CHARS), "=", value].concat();
     }
-    shorten(&text, MAX_CELL_CHARS)
+    shorten(&text, max_chars)
 }
 
-pub(super) fn command_text(command: &Command) -> String {
+fn command_text(command: &Command) -> String {
     match command.kind() {
         CommandKind::Set { value } => [command.key(), "=", value].concat(),
         CommandKind::CompareAndSet { value, .. } => [command.key(), "?=", value].concat(),

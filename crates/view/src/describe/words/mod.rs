@@ -23,6 +23,7 @@ use raftworks_scenario::{Details, ScenarioWorld};
 use raftworks_sim::host::host_index;
 use raftworks_sim::{Address, Host, InFlightMessage, Index, Note, Role, Round, ServerId, Term};
 
+pub(crate) use entries::SHORT_KEY_CHARS;
 pub use entries::{EntryCell, cell_text};
 use faults::OneWayCuts;
 pub(crate) use faults::one_way_cuts;

@@ -8,7 +8,7 @@ use raftworks_sim::{
     ProposeRefusal, ReadMode, ReadRefusal, RequestRefusal, Response, ResponseBody, Rule, Term,
 };
 
-use super::entries::command_text;
+use super::entries::short_command_text;
 use super::{Label, LabelKind, Step, Tone};
 use crate::describe::value_or_nothing;
 use crate::markup::shorten;
@@ -21,11 +21,10 @@ pub(super) const MAX_VALUE_CHARS: usize = 7;
 
 /// Returns a request in a few characters, such as `x=1` or `read x`.
 pub(super) fn request_text(invocation: &Invocation) -> String {
-    let text = match invocation {
-        Invocation::Command(command) => command_text(command),
-        Invocation::Read { key, .. } => t!("says-read", key),
-    };
-    shorten(&text, MAX_REQUEST_CHARS)
+    match invocation {
+        Invocation::Command(command) => short_command_text(command, MAX_REQUEST_CHARS),
+        Invocation::Read { key, .. } => shorten(&t!("says-read", key), MAX_REQUEST_CHARS),
+    }
 }
 
 /// Returns whether a read that the latest event brought to a leader is that of a manual client.
