@@ -83,6 +83,20 @@ fn rule_3_the_clock_holds_before_the_event_that_ends_a_label() {
 }
 
 #[test]
+fn rule_3_two_refusals_of_one_server_take_turns() {
+    let text = "servers 3\nlatency 10ms\nlog 3: 1\nlog 1: term 1\nlog 2: term 1\n\
+        at 0s timeout 1\nat 1ms timeout 2";
+    let mut film = Film::of(text, ms(0));
+    film.watch_until(ms(100));
+    let refusals = film.labels_of(LabelKind::LogBehind);
+    let texts: Vec<_> = refusals.iter().map(|seen| &*seen.thing.text).collect();
+    assert_eq!(
+        texts,
+        ["refuses: S1’s log is behind", "refuses: S2’s log is behind"]
+    );
+}
+
+#[test]
 fn rule_3_the_script_waits_for_labels_but_the_user_does_not() {
     let mut film = Film::of(
         &format!("{CLUSTER}when leader cut 2 -> 3\nthen crash 2"),

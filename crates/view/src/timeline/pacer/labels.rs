@@ -28,7 +28,7 @@ pub(super) struct Labels(Vec<Posted>);
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Posted {
     label: Label,
-    /// A second label of the same event, which takes this one's place once it has been read.
+    /// A label of the same event, or a further refusal, which follows once this one has been read.
     sequel: Option<Box<Posted>>,
     event: u64,
     since: Instant,
@@ -67,7 +67,7 @@ impl Labels {
         })
     }
 
-    /// Shows a label of the last event, unless its address has an older one. Returns whether it did.
+    /// Shows a label of the last event, unless an older one stands for it. Returns whether it did.
     pub(super) fn post(&mut self, label: Label, world: &ScenarioWorld, now: Instant) -> bool {
         let mut new = Posted {
             sequel: None,
@@ -81,8 +81,8 @@ impl Labels {
             is_superseded: false,
         };
         match self.0.iter_mut().find(|old| old.address() == new.address()) {
-            Some(old) if old.event == new.event => {
-                new.since.screen_ms += READ_MS;
+            Some(old) if old.event == new.event || old.makes_way_for(&new.label) => {
+                new.since.screen_ms = old.expiry_ms();
                 old.sequel = Some(Box::new(new));
             }
             Some(_) => return false,
@@ -160,21 +160,33 @@ impl Posted {
         new: &[Label],
         latency_us: f64,
     ) -> bool {
-        // The premises of a sequel include those of the label before it.
-        let last = self.sequel.as_deref().unwrap_or(self);
-        if last.premises != Premises::of(&last.label, world) || starts_request(world, self.label.at)
+        let is_outdated = |posted: &Posted| posted.premises != Premises::of(&posted.label, world);
+        if is_outdated(self)
+            || self.sequel.as_deref().is_some_and(is_outdated)
+            || starts_request(world, self.label.at)
         {
             return true;
         }
         let Some(successor) = new.iter().find(|label| label.at == self.label.at) else {
             return false;
         };
+        if !self.is_new && self.makes_way_for(successor) {
+            return true;
+        }
 
-        // One label stands for a burst of like decisions, such as refusing three candidates. A fault
+        // One label stands for a burst of like decisions, such as committing three entries. A fault
         // describes a state, which the next one may have changed.
         let is_burst = successor.kind == self.label.kind
             && world.now().0 as f64 - self.since.virtual_us < latency_us;
         !is_burst || matches!(successor.kind, LabelKind::Fault | LabelKind::Recovery)
+    }
+
+    /// Returns whether `next` refuses another candidate, and so needs its own turn. Only one label
+    /// can wait, or a crowded election would hold the clock for each pair of servers.
+    fn makes_way_for(&self, next: &Label) -> bool {
+        matches!(next.kind, LabelKind::VoteRefused | LabelKind::LogBehind)
+            && next.text != self.label.text
+            && self.sequel.is_none()
     }
 
     fn expiry_ms(&self) -> f64 {
