@@ -165,6 +165,7 @@ does-restart = restarts
 does-force-members = gets new members by force
 does-pause = is paused
 does-resume = resumes
+does-reconnect = is reconnected
 does-regain-link = regains its link to S{ $peer }
 does-lose-disk = loses its disk
 does-roll-back = is reset to its backup

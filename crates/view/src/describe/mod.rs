@@ -50,7 +50,7 @@ pub use words::{
     EntryCell, Label, LabelKind, MAX_LABEL_CHARS, MessageWords, Narrator, Tone, WordsKind,
     cell_text,
 };
-pub(crate) use words::{SHORT_KEY_CHARS, one_way_cuts};
+pub(crate) use words::{SHORT_KEY_CHARS, cut_peers, one_way_cuts};
 
 #[cfg(test)]
 mod tests {

@@ -12,12 +12,13 @@ const INTERVAL_MS: f64 = 4_000.0;
 const MAX_LABELS: usize = 2;
 
 /// The outcomes, most decisive first. The cluster's status reports these too.
-const OUTCOMES: [LabelKind; 6] = [
+const OUTCOMES: [LabelKind; 7] = [
     LabelKind::Win,
     LabelKind::ClientResult,
     LabelKind::Overwrite,
     LabelKind::Fault,
     LabelKind::Recovery,
+    LabelKind::Reconnection,
     LabelKind::Election,
 ];
 /// The decisions behind the outcomes, most decisive first. Only labels report these.

@@ -385,6 +385,18 @@ fn a_leader_behind_a_one_way_cut_steps_down_and_then_says_why_it_refuses() {
 }
 
 #[test]
+fn the_smaller_side_is_reconnected_until_the_next_cut() {
+    let mut screen = Screen::new(PHONE, WRITES, 900);
+    screen.act("isolate 3");
+    screen.act("heal");
+    assert_eq!(screen.text("status-3"), "is reconnected");
+    assert_eq!(screen.pacer.labels().count(), 1);
+
+    screen.act("isolate 3");
+    assert_eq!(screen.pacer.labels().count(), 0);
+}
+
+#[test]
 fn a_new_leader_commits_its_no_op_and_sends_a_missed_write_on_top_of_the_stack() {
     let scenario = "at 0s campaign 1; at 90ms crash 3; then write x=1 to 1 from client 1; \
         when reply crash 1; then campaign 2; at 250ms restart 3";

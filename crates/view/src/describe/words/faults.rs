@@ -5,7 +5,7 @@ use raftworks_sim::{
     Action, Address, Attack, ClockFault, DiskFault, EventKind, Fault, Host, LossReason, ServerId,
 };
 
-use super::LabelKind::{self, Recovery};
+use super::LabelKind::{self, Reconnection, Recovery};
 use super::{Label, Step};
 use crate::t;
 
@@ -122,37 +122,64 @@ fn is_open(world: &ScenarioWorld, from: ServerId, to: ServerId) -> bool {
     world.link(from, to).is_some_and(|link| !link.cut)
 }
 
-/// Notices the end of a one-way cut, which is easier to miss than that of a partition.
-#[derive(Clone, Debug, Default)]
-pub(super) struct OneWayCuts {
-    current: Vec<(ServerId, ServerId)>,
-    /// The cuts that the latest event has ended.
-    healed: Vec<(ServerId, ServerId)>,
+/// Counts the servers whose link to or from `id` is cut or flapping.
+pub(crate) fn cut_peers(world: &ScenarioWorld, id: ServerId) -> usize {
+    let is_cut = |from, to| {
+        let link = world.link(from, to);
+        link.is_some_and(|link| link.cut || link.flaps.is_some())
+    };
+    let peers = world.hosts().iter().map(Host::id);
+    peers
+        .filter(|&peer| is_cut(id, peer) || is_cut(peer, id))
+        .count()
 }
 
-impl OneWayCuts {
-    pub(super) fn new(world: &ScenarioWorld) -> OneWayCuts {
-        let mut cuts = OneWayCuts::default();
+/// Notices the end of a partition or a one-way cut. A wall or a mark that vanishes is easy to miss.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Cuts {
+    one_way: Vec<(ServerId, ServerId)>,
+    /// The servers that are cut off from at least half of the cluster.
+    cut_off: Vec<ServerId>,
+    /// The one-way cuts that the latest event has ended.
+    healed: Vec<(ServerId, ServerId)>,
+    /// The servers that were cut off until the latest event restored all their links.
+    reconnected: Vec<ServerId>,
+}
+
+impl Cuts {
+    pub(super) fn new(world: &ScenarioWorld) -> Cuts {
+        let mut cuts = Cuts::default();
         for from in world.hosts().iter().map(Host::id) {
-            cuts.current
+            cuts.one_way
                 .extend(one_way_cuts(world, from).map(|to| (from, to)));
+            if 2 * cut_peers(world, from) >= world.hosts().len() {
+                cuts.cut_off.push(from);
+            }
         }
         cuts
     }
 
     pub(super) fn observe(&mut self, world: &ScenarioWorld) {
         self.healed.clear();
+        self.reconnected.clear();
         if matches!(world.event().kind, EventKind::Acted { .. }) {
-            self.healed = std::mem::replace(self, OneWayCuts::new(world)).current;
+            let before = std::mem::replace(self, Cuts::new(world));
+            self.healed = before.one_way;
             self.healed.retain(|&(from, to)| is_open(world, from, to));
+            self.reconnected = before.cut_off;
+            self.reconnected.retain(|&id| cut_peers(world, id) == 0);
         }
     }
 
     pub(super) fn label(&self, step: &Step<'_>) -> Option<Label> {
-        let &(_, peer) = self
-            .healed
-            .iter()
-            .find(|(from, _)| *from == step.host.id())?;
-        Some(step.label(Recovery, &t!("does-regain-link", peer)))
+        let id = step.host.id();
+        let text = if self.reconnected.contains(&id) {
+            t!("does-reconnect")
+        } else {
+            let &(_, peer) = self.healed.iter().find(|(from, _)| *from == id)?;
+            &t!("does-regain-link", peer)
+        };
+        // A server that is down would seem to be back.
+        step.host.is_up().then(|| step.label(Reconnection, text))
     }
 }

@@ -138,6 +138,8 @@ pub enum LabelKind {
     Win,
     /// A server rejects a message of the attacker.
     AttackRejected,
+    /// A server regains links that were cut.
+    Reconnection,
     /// A fault of a server ends, as in a restart.
     Recovery,
     /// A server crashes, or suffers another fault.
@@ -163,6 +165,7 @@ impl LabelKind {
             | Self::Vote
             | Self::Commit
             | Self::Win
+            | Self::Reconnection
             | Self::Recovery
             | Self::ClientResult => Tone::Agreement,
             _ => Tone::Refusal,

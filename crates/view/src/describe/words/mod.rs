@@ -25,8 +25,8 @@ use raftworks_sim::{Address, Host, InFlightMessage, Index, Note, Role, Round, Se
 
 pub(crate) use entries::SHORT_KEY_CHARS;
 pub use entries::{EntryCell, cell_text};
-use faults::OneWayCuts;
-pub(crate) use faults::one_way_cuts;
+use faults::Cuts;
+pub(crate) use faults::{cut_peers, one_way_cuts};
 pub use kinds::{LabelKind, Tone, WordsKind};
 pub use messages::MessageWords;
 use refusals::{Refusal, Refusals};
@@ -90,7 +90,7 @@ pub struct Narrator {
     after: Vec<ServerState>,
     /// The highest commit index that any server was seen to have before the latest event.
     committed: Index,
-    cuts: OneWayCuts,
+    cuts: Cuts,
     refusals: Refusals,
     /// The leader's term and the heartbeat round that each server's latest manual read waited for.
     read_rounds: Vec<Option<(Term, Round)>>,
@@ -110,7 +110,7 @@ impl Narrator {
                 .map(Host::committed)
                 .max()
                 .unwrap_or_default(),
-            cuts: OneWayCuts::new(world),
+            cuts: Cuts::new(world),
             refusals: Refusals::default(),
             read_rounds: Vec::new(),
         }

@@ -6,7 +6,7 @@ use raftworks_sim::{Address, Effect, Role, Term};
 use super::clock::Instant;
 use super::repetition::performed_action;
 use super::{LINGER_MS, READ_MS};
-use crate::describe::{Label, LabelKind};
+use crate::describe::{Label, LabelKind, cut_peers};
 
 /// A label as it is drawn at the playhead.
 #[derive(Clone, Copy, Debug)]
@@ -56,6 +56,8 @@ struct ServerState {
     term: Term,
     is_up: bool,
     is_paused: bool,
+    /// The number of peers behind a cut, if the label is about links.
+    cut_peers: Option<usize>,
 }
 
 impl Labels {
@@ -205,6 +207,7 @@ impl Premises {
             term: host.node().term(),
             is_up: host.is_up(),
             is_paused: host.is_paused(),
+            cut_peers: (label.kind == LabelKind::Reconnection).then(|| cut_peers(world, host.id())),
         });
         let outlined = label.outlined.iter();
         let outlined = outlined

@@ -19,6 +19,12 @@ impl Claim<'_> {
                 ("regains its link to S#", EventKind::Acted { .. }) => {
                     !self.facts.world.link(self.id, self.phrase.server())?.cut
                 }
+                ("is reconnected", EventKind::Acted { .. }) => {
+                    let world = self.facts.world;
+                    let is_open = |from, to| world.link(from, to).is_none_or(|link| !link.cut);
+                    let mut peers = world.hosts().iter();
+                    peers.all(|peer| is_open(self.id, peer.id()) && is_open(peer.id(), self.id))
+                }
                 ("is paused", _) => host.is_paused(),
                 ("resumes", _) => old_host.is_paused() && host.is_running(),
                 ("loses its disk", _) => disk.last().index == Index::ZERO,
