@@ -27,6 +27,9 @@ fn row(player: &Player, property: Property, status: &PropertyStatus) -> Html {
     let (class, glyph, verdict) = match status {
         PropertyStatus::Holds => ("holds", Some(Icon::Check), t!("properties-holds")),
         PropertyStatus::NotChecked => ("unchecked", None, t!("properties-not-checked")),
+        PropertyStatus::Violated {
+            is_warning: true, ..
+        } => ("is-warning", None, t!("properties-warning")),
         PropertyStatus::Violated { .. } => ("is-bad", Some(Icon::Cross), t!("properties-violated")),
     };
     html! {
@@ -38,7 +41,7 @@ fn row(player: &Player, property: Property, status: &PropertyStatus) -> Html {
                     { " " }{ t!("properties-stale-reads") }
                 }
             </p>
-            if let PropertyStatus::Violated { event, detail } = status {
+            if let PropertyStatus::Violated { event, detail, .. } = status {
                 { violation(player, *event, detail) }
             }
         </li>

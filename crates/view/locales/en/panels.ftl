@@ -98,6 +98,7 @@ properties-stale-reads = Reads in the mode “stale” bypass Raft, and are not 
 properties-holds = holds
 properties-not-checked = not checked yet
 properties-violated = violated
+properties-warning = warning
 
 ## Inspector
 

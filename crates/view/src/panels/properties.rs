@@ -21,6 +21,8 @@ pub enum PropertyStatus {
         event: u64,
         /// A sentence that states what was observed.
         detail: String,
+        /// Whether this is only a warning, which does not fail the run.
+        is_warning: bool,
     },
 }
 
@@ -40,11 +42,12 @@ pub fn properties(world: &ScenarioWorld) -> Vec<(Property, PropertyStatus)> {
 }
 
 fn status(world: &ScenarioWorld, property: Property) -> PropertyStatus {
-    let mut violations = world.violations().iter();
+    let mut violations = world.violations().iter().chain(world.warnings());
     if let Some(first) = violations.find(|violation| violation.property == property) {
         return PropertyStatus::Violated {
             event: first.event,
             detail: first.detail.to_string(),
+            is_warning: !world.violations().contains(first),
         };
     }
 
@@ -76,6 +79,17 @@ mod tests {
             [Holds, NotChecked, Holds, Holds, Holds, NotChecked]
         );
         assert_eq!(statuses(2_000_000), vec![Holds; 6]);
+    }
+
+    #[test]
+    fn a_warning_is_shown_as_such() {
+        let text = "servers 5\nmembers 1 2 3 4\nrule change-in-own-term off\noption catch-up off\n\
+            latency 10ms\ndisk 1ms\nelection-timeout 10s..11s\n\
+            at 10ms timeout 1\nat 100ms isolate 1\nat 110ms add voter 5 by 1\n\
+            at 200ms timeout 2\nat 225ms remove 1 by 2\n";
+        let mut all = properties(run_of(text, 300_000).world());
+        all.retain(|(_, status)| matches!(status, Violated { is_warning, .. } if *is_warning));
+        assert!(matches!(all[..], [(Property::OverlapHazard, _)]), "{all:?}");
     }
 
     #[test]
