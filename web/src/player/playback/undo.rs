@@ -219,13 +219,14 @@ impl Playback {
     }
 }
 
-/// Returns the length of a step whose grouping is unknown, as after a reload. An action and the
-/// takeover that it caused belong together.
+/// Returns the length of a step whose grouping is unknown, as after a reload. An action belongs
+/// together with the takeover before it, or the end of retries after it, that it caused.
 fn ungrouped_length(pair: Option<&[RunAction; 2]>) -> usize {
-    let took_over = pair.is_some_and(|[first, second]| {
-        first.action == Action::TakeOver && first.number + 1 == second.number
+    let is_one_step = pair.is_some_and(|[first, second]| {
+        let is_implied = first.action == Action::TakeOver || second.action == Action::StopRetrying;
+        is_implied && first.number + 1 == second.number
     });
-    1 + usize::from(took_over)
+    1 + usize::from(is_one_step)
 }
 
 fn step_of(actions: &[RunAction]) -> Option<HistoryStep> {
@@ -280,6 +281,21 @@ mod tests {
         assert_eq!((count(), player.read(Playback::redo_step)), (1, step));
         player.update(Playback::redo);
         assert_eq!((count(), player.read(Playback::redo_step)), (3, None));
+    }
+
+    #[test]
+    fn a_partition_during_a_request_is_one_step_after_a_reload() {
+        let player = Player::new();
+        player.act(parse_action("write x=9").unwrap());
+        let before = digest(&player);
+        player.act(parse_action("partition 1 2 | rest").unwrap());
+
+        let reloaded = Player::new();
+        reloaded.open_link(&link(&player)).unwrap();
+        reloaded.update(Playback::undo);
+        assert_eq!(digest(&reloaded), before);
+        reloaded.update(Playback::redo);
+        assert_eq!(digest(&reloaded), digest(&player));
     }
 
     #[test]
