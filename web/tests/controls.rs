@@ -121,6 +121,16 @@ async fn a_message_shows_its_fields_and_can_be_delayed_or_dropped() {
 }
 
 #[wasm_bindgen_test]
+async fn opening_another_run_deselects_the_message() {
+    let page = Page::scenario("servers 2\nlatency 10ms\ndisk 1ms\nat 1ms campaign 1").await;
+    page.api("seekTime(7000)").await;
+    page.click_on(".message[role=button]").await;
+    assert_eq!(page.count("[data-part=inspector]"), 1);
+    page.api("open('servers 3')").await;
+    assert_eq!(page.count("[data-part=inspector]"), 0);
+}
+
+#[wasm_bindgen_test]
 async fn a_request_goes_to_the_chosen_server_and_can_be_abandoned() {
     let page = cluster("").await;
     page.click_server(3).await;

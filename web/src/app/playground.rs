@@ -5,6 +5,7 @@ use std::rc::Rc;
 use raftworks_scenario::{Details, Run};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Tab, UiChange};
+use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
 use super::shortcuts::use_shortcuts;
@@ -31,6 +32,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_shortcuts(ui);
     use_menu_dismissal();
     use_players_tab(ui);
+    use_message_deselection(ui);
     let is_recording = use_recording(ui);
     let dropped = use_dropped_files();
     use_url_sync(ui);
@@ -257,6 +259,20 @@ fn use_players_tab(ui: &UiContext) {
             if let Some(dialog) = ui.state.dialog {
                 ui.run.emit(UiCommand::Ui(UiChange::OpenDialog(dialog)));
             }
+        }
+    });
+}
+
+/// Deselects a message when another run opens, in which its ID means something else.
+#[hook]
+fn use_message_deselection(ui: &UiContext) {
+    let loads = use_player(&ui.player, |player, _, _| {
+        player.read(|playback| playback.loads)
+    });
+    let ui = ui.clone();
+    use_effect_with(*loads, move |_| {
+        if let Selection::Message(_) = ui.state.selection {
+            ui.select_callback().emit(Selection::Nothing);
         }
     });
 }

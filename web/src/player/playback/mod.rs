@@ -44,6 +44,8 @@ pub struct Playback {
     history: undo::History,
     /// Identifies the event history. No two playbacks share a generation.
     pub(super) generation: u64,
+    /// The number of times that another run has been loaded.
+    pub loads: u64,
     /// The way in which the run got here.
     pub origin: Origin,
 
@@ -124,6 +126,7 @@ impl Playback {
             tree: BranchTree::new(""),
             history: undo::History::default(),
             generation: new_generation(),
+            loads: 0,
             origin: Origin::Opened,
             speed: Speed::default(),
             wait: Some(Wait::User),
@@ -177,6 +180,7 @@ impl Playback {
     pub(super) fn load(&mut self, saved: SavedRun) {
         debug_assert!(saved.run.event_index().is_some(), "views need the index");
         self.set_run(saved);
+        self.loads += 1;
         self.tree = BranchTree::new("");
         self.origin = Origin::Opened;
         self.notice = None;
