@@ -3,7 +3,7 @@
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
 use raftworks_scenario::{Run, parse_action};
 use raftworks_sim::{Action, ClientId, Command, Host, Index, Time};
-use raftworks_view::app::commands::{UiCommand, client_buttons, confine_user, next_write};
+use raftworks_view::app::commands::{UiCommand, client_buttons, confine_user, next_write, search};
 use raftworks_view::app::sandbox::new_cluster;
 use raftworks_view::explain::narration::{Audience, narration};
 use raftworks_view::timeline::Playhead;
@@ -69,6 +69,26 @@ fn the_minority_write_waits_and_is_then_lost() {
     assert!(!headline(&run).contains("x ="), "{}", headline(&run));
     assert_eq!(run.world().overwritten_entries(), []);
     assert_eq!(client_buttons(run.world()).len(), 1);
+}
+
+#[test]
+fn a_typed_write_does_not_wait_behind_an_unanswered_one() {
+    let mut run = new_cluster(5).run;
+    act(&mut run, "isolate leader");
+    press(&mut run, 0);
+    act(&mut run, "crash leader");
+    act(&mut run, "heal");
+
+    let typed = search(run.world(), &[], "write y=7").items.remove(0);
+    let UiCommand::Act(actions) = typed.command else {
+        panic!("a typed line acts on the cluster");
+    };
+    for action in actions {
+        run.act(run.world().now(), action);
+    }
+    wait(&mut run, 3_000);
+    let mut hosts = run.world().hosts().iter();
+    assert!(hosts.any(|host| host.store().get("y") == Some("7")));
 }
 
 #[test]

@@ -146,7 +146,7 @@ pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
 }
 
 /// Returns the actions that queue `request` at the user's client.
-fn enqueue(world: &ScenarioWorld, request: Action) -> Vec<Action> {
+pub(super) fn enqueue(world: &ScenarioWorld, request: Action) -> Vec<Action> {
     // A request from the time of a partition never times out, so it could block the queue forever.
     match world.clients()[0].current() {
         Some(pending) if pending.is_single_attempt => {

@@ -3,6 +3,7 @@
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{Action, Rule, ServerId, Setting};
 
+use super::clients::enqueue;
 use super::context_menu::{possible_commands, selection_buttons};
 use super::{CommandCategory, CommandItem, UiCommand, global_commands, select_global_commands};
 use crate::app::state::{Tab, UiChange};
@@ -153,6 +154,7 @@ pub fn search(world: &ScenarioWorld, commands: &[CommandItem], query: &str) -> S
     let problem = match line {
         Ok(actions) => {
             let problem = obstacle(world, &actions);
+            let actions = unblocked(world, actions);
             if problem.is_none() {
                 items.insert(
                     0,
@@ -183,6 +185,16 @@ pub fn search(world: &ScenarioWorld, commands: &[CommandItem], query: &str) -> S
     SearchResults {
         items,
         problem: None,
+    }
+}
+
+/// Queues a typed request as the buttons do, so that it does not wait behind one that never ends.
+fn unblocked(world: &ScenarioWorld, actions: Vec<Action>) -> Vec<Action> {
+    match &actions[..] {
+        [request @ (Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. })] => {
+            enqueue(world, request.clone())
+        }
+        _ => actions,
     }
 }
 
