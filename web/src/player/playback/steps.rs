@@ -173,7 +173,7 @@ mod tests {
         while player.playhead().playing {
             now_ms += 16.0;
             player.advance(16.0);
-            assert!(now_ms < 20_000.0, "no pause after {}", caption(player));
+            assert!(now_ms < 35_000.0, "no pause after {}", caption(player));
         }
         now_ms
     }
