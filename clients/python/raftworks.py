@@ -146,6 +146,8 @@ def serve(node_class, name, version=None):
             elif line["type"] == "drop":
                 nodes.pop(line["node"], None)
                 reply = encode({"seq": seq})
+            elif line["type"] == "stacks":
+                reply = encode({"seq": seq})
             else:
                 if line["type"] == "start":
                     nodes[line["node"]] = node_class()

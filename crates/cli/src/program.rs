@@ -36,7 +36,7 @@ pub(crate) struct ProgramArguments {
     /// Real time that the program may take for one reply [default: 10s]
     #[arg(long, value_name = "TIME", requires = "command", value_parser = parse_timeout)]
     reply_timeout: Option<Duration>,
-    /// Real time that shrinking one failure may take [default: 30s]
+    /// Real time that shrinking one failure may take [default: 30s to 120s]
     #[arg(long, value_name = "TIME", requires = "command", value_parser = parse_timeout)]
     shrink_time_limit: Option<Duration>,
     /// Program to test in place of raftworks-core, and its arguments

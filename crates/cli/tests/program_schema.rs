@@ -77,12 +77,16 @@ fn validator(pointer: &str) -> impl Fn(&Value) -> Result<(), String> + use<> {
 }
 
 /// Runs `scenario` against `program`, and returns the inputs and the replies.
-fn traffic(program: &str, scenario: &str, arguments: &str) -> [Vec<Value>; 2] {
+fn traffic(program: &str, scenario: &str, arguments: &str, status: i32) -> [Vec<Value>; 2] {
     install(program);
     file("a.raft", scenario.as_bytes());
-    let tapped = ["sh", "-c", "tee inputs | python3 -S raft.py | tee replies"];
+    let tapped = [
+        "sh",
+        "-c",
+        "tee -a inputs | python3 -S raft.py | tee -a replies",
+    ];
     let output = command(&format!("run a.raft{arguments}"), &tapped).output();
-    exits_with(0, &output.expect("the command runs"));
+    exits_with(status, &output.expect("the command runs"));
     ["inputs", "replies"].map(|name| json_lines(&temp_path(name)))
 }
 
@@ -126,10 +130,12 @@ fn used_types<'a>(values: impl Iterator<Item = &'a Value>) -> BTreeSet<&'a str> 
 #[test]
 fn real_traffic_matches_the_schema_and_covers_it() {
     let schema = schema();
-    let [mut inputs, mut replies] = traffic(&example(&[]), EXAMPLE_SCENARIO, "");
+    let [mut inputs, mut replies] = traffic(&example(&[]), EXAMPLE_SCENARIO, "", 0);
+    let leaderless = OTHER_FEATURES.replace("id == 1", "id == 0");
     let known = " --ignore NotImplementedError";
     for [more_inputs, more_replies] in [
-        traffic(OTHER_FEATURES, OTHER_SCENARIO, known),
+        traffic(OTHER_FEATURES, OTHER_SCENARIO, known, 0),
+        traffic(&leaderless, "servers 3\nat 0s settle all", "", 1),
         handler_traffic(),
     ] {
         inputs.extend(more_inputs);

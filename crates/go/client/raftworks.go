@@ -42,8 +42,14 @@ type Reply struct {
 }
 
 // Send sends a message, which can be any JSON value. info describes it, and may be nil.
-func (r *Reply) Send(to uint64, message any, info Object) {
+func (r *Reply) Send(to uint64, message any, info Object) { r.SendNamed(to, "", message, info) }
+
+// SendNamed is like Send, and gives the message a name for reports, unless that is empty.
+func (r *Reply) SendNamed(to uint64, name string, message any, info Object) {
 	fields := Object{"to": to, "message": message}
+	if name != "" {
+		fields["name"] = name
+	}
 	if info != nil {
 		fields["info"] = info
 	}

@@ -20,7 +20,7 @@ const (
 	// deadlockChecks is the number of checks through which a lock must stay unavailable.
 	deadlockChecks = 20
 	// maxStacks is the number of different stacks that a deadlock lists for each role.
-	maxStacks = 4
+	maxStacks = 6
 )
 
 // failure is the reason why a node has stopped. Its text is the same in every process.
@@ -186,9 +186,7 @@ func (s *scheduler) checkDeadlock(now int64, interval time.Duration, isExcused b
 	// A deadlock on channels involves no lock, but blocks the observation.
 	if s.observers > 0 && len(waiters) == 0 && !isExcused {
 		if watch.blockedObservations++; watch.blockedObservations >= deadlockChecks && s.failure == nil {
-			all := s.node.Blocked()
-			sortByTime(all)
-			s.failure = &failure{"deadlock: the server no longer reports its state", stacks("A goroutine is blocked", all)}
+			s.failure = &failure{"deadlock: the server no longer reports its state", s.blockedStacks()}
 		}
 	}
 	if len(waiters) == 0 || isExcused {
@@ -205,6 +203,13 @@ func (s *scheduler) checkDeadlock(now int64, interval time.Duration, isExcused b
 		lines = append(lines, "No goroutine holds a lock, so one has probably returned without unlocking it.")
 	}
 	s.failure = s.newFailure("deadlock: a lock is never released", append(holders, waiters...)[0].Stack(), lines)
+}
+
+// blockedStacks lists the goroutines that have waited longest.
+func (s *scheduler) blockedStacks() []string {
+	all := s.node.Blocked()
+	sortByTime(all)
+	return stacks("A goroutine is blocked", all)
 }
 
 // sortByTime puts goroutines in an order that is the same in every process.

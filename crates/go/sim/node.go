@@ -85,7 +85,7 @@ func (n *Node) StartCall(to uint64, request Message, timeout time.Duration) func
 	n.lastCall++
 	call, replies, deadline := n.lastCall, make(chan Message, 1), time.Now().Add(timeout)
 	n.calls[call] = replies
-	n.Outputs.Send(to, envelope{Call: call, Message: request}, request.Info)
+	n.Outputs.SendNamed(to, request.Name, envelope{Call: call, Message: request}, request.Info)
 	return func() (Message, bool) {
 		defer delete(n.calls, call)
 		if len(replies) > 0 {
@@ -120,7 +120,7 @@ func (n *Node) receive(from uint64, encoded json.RawMessage) {
 	n.served[key] = true
 	<-n.started
 	if reply, ok := n.server.Serve(from, message.Message); ok {
-		n.Outputs.Send(from, envelope{message.Call, true, reply}, reply.Info)
+		n.Outputs.SendNamed(from, reply.Name, envelope{message.Call, true, reply}, reply.Info)
 	}
 }
 
@@ -164,6 +164,10 @@ func (n *Node) Atomically(f func()) {
 // Step implements raftworks.Node. It handles one input, and runs the node until all goroutines are
 // blocked.
 func (n *Node) Step(in *raftworks.Input, out *raftworks.Reply) {
+	if in.Type == "stacks" {
+		out.Stack = n.scheduler.blockedStacks()
+		return
+	}
 	collectGarbage()
 	runtime.RwOutputBudget = maxOutputBytes
 	if in.Type == "start" {

@@ -50,6 +50,8 @@ type Server interface {
 type Message struct {
 	Method string `json:"method,omitempty"`
 	Body   []byte `json:"body,omitempty"`
+	// Name is what reports call the message. It is optional, and not sent.
+	Name string `json:"-"`
 	// Info describes the message, with the capability reports_messages. It is not sent.
 	Info raftworks.Object `json:"-"`
 }

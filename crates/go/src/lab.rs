@@ -15,6 +15,9 @@ pub(crate) const MAIN_FOLDER: &str = "./raftworks_main";
 /// The start of the message with which a lab's program exits if it has misread a private field.
 pub const FIELDS_DISAGREE: &str = "the private fields disagree";
 
+/// The start of the name of a lab's program. A hash of its source follows.
+pub const LAB_NAME_PREFIX: &str = "lab ";
+
 /// The student's settings for a solution. Everything else is detected.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct LabOptions {
@@ -33,8 +36,9 @@ pub fn has_unchecked_rpcs(description: &str) -> bool {
     lines.any(|line| line.contains(" RPC ") && line.contains("not checked"))
 }
 
+/// Some students add parameters for their own logging.
 const CALL: &str = "
-func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
+func (e *ClientEnd) Call(method string, args interface{}, reply interface{}, _ ...interface{}) bool {
 	return e.RaftworksCall(method, args, reply)
 }
 ";
@@ -50,7 +54,7 @@ pub(crate) fn overlay(
     let sources = go_files(directory)?;
     let has = |wanted: &str| sources.values().any(|text| text.contains(wanted));
     let dependency = |name| dependencies.iter().find(|folder| folder.ends_with(name));
-    let Some(labrpc) = dependency("labrpc").filter(|_| has("func Make(")) else {
+    let Some((labrpc, make)) = dependency("labrpc").zip(constructor(&sources)) else {
         return Err(format!(
             "{path} is neither a main package nor a Raft lab, which has `func Make` and imports labrpc"
         ));
@@ -77,7 +81,7 @@ import (
 
 func main() {{
 	lab.Main(lab.Options{{
-		Make: raft.Make, Package: {path:?}, Version: {version:?},
+		Make: raft.{make}, Package: {path:?}, Version: {version:?},
 		AllowsRepeats: {allows_repeats}, CallsCondInstall: {asks_first},
 		Parts: {parts}, Fields: {fields:?}, PublicAPI: {public_api},
 	}})
@@ -86,6 +90,19 @@ func main() {{
     );
     files.insert(directory.join("raftworks_main").join("main.go"), main);
     Ok(files)
+}
+
+/// Returns `Make`, or else the name of an exported function that has its parameters.
+fn constructor(sources: &Overlay) -> Option<&str> {
+    let functions = sources.values().flat_map(|text| text.split("\nfunc "));
+    let names = functions.filter_map(|function| {
+        let (name, parameters) = function.split_once(')')?.0.split_once('(')?;
+        let fits = ["ClientEnd", "Persister", "chan"]
+            .iter()
+            .all(|word| parameters.contains(word));
+        (name == "Make" || fits && name.starts_with(char::is_uppercase)).then_some(name)
+    });
+    names.min_by_key(|&name| name != "Make")
 }
 
 /// Returns the file of `labrpc` that defines `ClientEnd`, with a `Call` that we control.

@@ -112,6 +112,10 @@ struct ScaledNode {
 }
 
 impl Node for ScaledNode {
+    fn stacks(&mut self) -> Vec<String> {
+        self.inner.stacks()
+    }
+
     fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
         let mut input = input.clone();
         if let Input::Stall(stall) = &mut input {

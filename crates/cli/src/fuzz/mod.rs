@@ -259,8 +259,11 @@ impl Fuzzer<'_> {
             }
         };
         let limit = directory.map_or(1, |_| usize::MAX);
-        let mut explained = program.explain(&self.source, failures, limit);
         let is_lab = self.arguments.program.is_lab;
+        if is_lab && !failures.is_empty() {
+            status("Repeating and shrinking the failure. Press Ctrl-C to get the report sooner.");
+        }
+        let mut explained = program.explain(&self.source, failures, limit);
         if is_lab {
             for report in &mut explained {
                 report.cite_rules(program::related_rules);

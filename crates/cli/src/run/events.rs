@@ -2,7 +2,7 @@
 
 use raftworks_check::coverage::decision_labels;
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Address, Author, Effect, Event, EventKind, LossReason, MessageId};
+use raftworks_sim::{Address, Author, Effect, Event, EventKind, LossReason, MessageId, Packet};
 use serde_json::{Map, Value, json};
 
 /// Returns the JSON object for `event`. `caption` is the caption that the event showed, if any.
@@ -26,6 +26,14 @@ pub(super) fn json_line(event: &Event, caption: Option<&str>) -> Value {
     line.insert("sent".to_owned(), json!(sent));
     line.insert("caption".to_owned(), json!(caption));
     Value::Object(line)
+}
+
+/// Returns a program's description of the message `id`, whose term may be older than that in the ID.
+pub(super) fn description(world: &ScenarioWorld, id: MessageId) -> Option<Value> {
+    match &world.in_flight_message(id)?.packet {
+        Packet::External(message) => Some(json!(message.info)),
+        _ => None,
+    }
 }
 
 /// Returns the number of captions shown so far.

@@ -206,9 +206,9 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let mut captions = caption_count(run.world());
     let mut skipped = Vec::new();
     let mut recovery = RecoveryMonitor::default();
-    // As in fuzzing, a program's run continues until its liveness check is decided.
+    // As in fuzzing, a program's run continues until its liveness check is decided, by default.
     let deadline = |recovery: &RecoveryMonitor| {
-        let continues = harness.is_some() && recovery.is_pending();
+        let continues = harness.is_some() && arguments.until.is_none() && recovery.is_pending();
         if continues { Time(u64::MAX) } else { until }
     };
     while run.next_event_by(deadline(&recovery)).is_some() {
@@ -284,7 +284,11 @@ impl<'a> EventLog<'a> {
             return Ok(());
         };
         let caption = world.caption().filter(|_| has_new_caption);
-        let line = json_line(event, caption.map(|caption| &*caption.text));
+        let mut line = json_line(event, caption.map(|caption| &*caption.text));
+        if event.is_external {
+            let sent = event.sent.iter();
+            line["sent_info"] = sent.map(|&id| events::description(world, id)).collect();
+        }
         let written = writeln!(self.file, "{line}");
         written.map_err(|error| io_error("write", self.path, &error))
     }

@@ -118,6 +118,9 @@ impl<'a> ProgramMonitor<'a> {
         outcome.world = world.clone();
         outcome.evaluations = PROPERTIES.map(|property| world.evaluations(property));
         let mut report = self.harness.empty_report();
+        if report.name().starts_with(raftworks_go::LAB_NAME_PREFIX) {
+            report.use_lab_terms();
+        }
         report.add(&Trial::new(&outcome).result);
         Ok(ProgramResult {
             report,

@@ -60,6 +60,8 @@ pub enum PanicOrigin {
     Location(String),
     /// The first line of the message without its digits, for a panic whose location is unknown.
     Message(String),
+    /// A state machine that got its entries out of order. The message starts with `wrong order:`.
+    ApplyOrder,
 }
 
 /// Selects the failures to report.
@@ -176,6 +178,7 @@ impl FailureKind {
     pub fn name(&self) -> &'static str {
         match self {
             FailureKind::Violation(property) => property.name(),
+            FailureKind::Panic(PanicOrigin::ApplyOrder) => "Apply Order",
             FailureKind::Panic(_) | FailureKind::Error(NodeErrorKind::Panic) => "Panic",
             FailureKind::Liveness => liveness::NAME,
             FailureKind::Hang => "Hang",
@@ -246,6 +249,9 @@ impl Filter {
 
 impl PanicOrigin {
     fn of(panic: &NodeError) -> PanicOrigin {
+        if panic.message.starts_with("wrong order:") {
+            return PanicOrigin::ApplyOrder;
+        }
         if let Some(location) = &panic.location {
             return PanicOrigin::Location(location.clone());
         }

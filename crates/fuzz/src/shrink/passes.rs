@@ -36,9 +36,10 @@ type Pass = fn(&Scenario, &FailurePoint, usize) -> PassResult;
 
 /// All passes, in order. Those that shorten the run come first, because they speed up all later
 /// ones.
-pub(super) const PASSES: [Pass; 15] = [
+pub(super) const PASSES: [Pass; 16] = [
     times::truncate_at_failure,
     steps::remove_text,
+    steps::remove_kind,
     steps::remove_chunk,
     steps::remove_step,
     steps::narrow_stall,

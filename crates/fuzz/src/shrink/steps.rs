@@ -53,6 +53,25 @@ fn is_text_only(directive: &Directive) -> bool {
     )
 }
 
+/// Proposes removing all steps of one kind, if the servers have threads. Their runs are slow, and
+/// pauses that a failure does not need would suggest a race.
+pub(super) fn remove_kind(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
+    const KINDS: [fn(&Action) -> bool; 3] = [
+        |action| matches!(action, Action::Fault(Fault::Stall(..))),
+        |action| matches!(action, Action::Snapshot(_)),
+        |action| matches!(action, Action::Crash(_) | Action::Restart(_)),
+    ];
+    match (&best.implementation, KINDS.get(cursor)) {
+        (Some(nodes), Some(is_kind)) if nodes.capabilities().stalls => {
+            PassResult::change(best, |scenario| {
+                let steps = &mut scenario.steps;
+                steps.retain(|step| !step.directive.action().is_some_and(is_kind));
+            })
+        }
+        _ => PassResult::Exhausted,
+    }
+}
+
 /// Proposes removing each aligned chunk of 1024, 512, …, 2 steps.
 pub(super) fn remove_chunk(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let count = best.steps.len();

@@ -26,6 +26,11 @@ const SHORT_SCENARIO_STEPS: usize = 10;
 /// The number of seeds in which it looks, and of the failures that it shrinks.
 const EXTRA_SEEDS: u64 = 2_000;
 const EXTRA_FAILURES: usize = 3;
+/// The default time limit of shrinking, and the one that applies while it makes progress.
+const SHRINK_TIME: Duration = Duration::from_secs(30);
+const EXTENDED_SHRINK_TIME: Duration = Duration::from_secs(120);
+/// The number of runs for which the removal of a step counts as progress.
+const PROGRESS_RUNS: u64 = 100;
 /// The real time between two lines about the progress of shrinking.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
 /// The number of seeds with which a scenario is tried over ordered connections.
@@ -240,7 +245,7 @@ impl Harness {
         // A hang only ends this extra search.
         _ = self.pool.run(seeds, run, |_, trial| {
             found = trial;
-            if found.is_some() || self.must_stop_shrinking(start) {
+            if found.is_some() || self.must_stop_shrinking(start, false) {
                 return ControlFlow::Break(());
             }
             ControlFlow::Continue(())
@@ -248,8 +253,13 @@ impl Harness {
         found
     }
 
-    fn must_stop_shrinking(&self, start: Instant) -> bool {
-        self.is_stopped() || start.elapsed() >= self.shrink_time_limit
+    fn must_stop_shrinking(&self, start: Instant, has_progress: bool) -> bool {
+        let default = if has_progress {
+            EXTENDED_SHRINK_TIME
+        } else {
+            SHRINK_TIME
+        };
+        self.is_stopped() || start.elapsed() >= self.shrink_time_limit.unwrap_or(default)
     }
 
     /// Shrinks `trial`, if its `kind` of failure can be shrunk. The time limit counts from `start`.
@@ -289,12 +299,17 @@ impl Harness {
                 return;
             };
             *lock(&published) = Some((Arc::clone(shrinker.best()), shrinker.is_done()));
-            let mut reported_at = Instant::now();
+            let mut reported_at = start;
+            let mut progress_until = 0;
             while !shrinker.is_done()
                 && shrinker.runs() < harness.shrink_runs
-                && !harness.must_stop_shrinking(start)
+                && !harness.must_stop_shrinking(start, shrinker.runs() < progress_until)
             {
+                let before = shrinker.best().steps.len();
                 let is_done = shrinker.step(1);
+                if shrinker.best().steps.len() < before {
+                    progress_until = shrinker.runs() + PROGRESS_RUNS;
+                }
                 *lock(&published) = Some((Arc::clone(shrinker.best()), is_done));
                 if reported_at.elapsed() >= PROGRESS_INTERVAL {
                     reported_at = Instant::now();

@@ -28,7 +28,6 @@ use crate::trial::{SeedResult, Trial};
 use crate::{Adapter, Pool, RaftNode};
 
 const DEFAULT_SHRINK_RUNS: u64 = 20_000;
-const DEFAULT_SHRINK_TIME_LIMIT: Duration = Duration::from_secs(30);
 
 /// Tests one Raft implementation.
 ///
@@ -50,7 +49,7 @@ pub struct Harness {
     pub(crate) seeds: Option<Range<u64>>,
     pub(crate) time_limit: Option<Duration>,
     pub(crate) shrink_runs: u64,
-    pub(crate) shrink_time_limit: Duration,
+    pub(crate) shrink_time_limit: Option<Duration>,
     pub(crate) output_dir: Option<PathBuf>,
     pub(crate) run_command: Option<String>,
     on_broken_rule: OnBrokenRule,
@@ -82,7 +81,7 @@ impl Harness {
             seeds: None,
             time_limit: None,
             shrink_runs: DEFAULT_SHRINK_RUNS,
-            shrink_time_limit: DEFAULT_SHRINK_TIME_LIMIT,
+            shrink_time_limit: None,
             output_dir: None,
             run_command: None,
             on_broken_rule: OnBrokenRule::SeekHarm,
@@ -173,9 +172,9 @@ impl Harness {
     }
 
     /// Sets the real time after which shrinking ends with the smallest scenario so far. The default is
-    /// 30 seconds.
+    /// 30 seconds, or up to two minutes while steps are still being removed.
     pub fn shrink_time_limit(mut self, limit: Duration) -> Harness {
-        self.shrink_time_limit = limit;
+        self.shrink_time_limit = Some(limit);
         self
     }
 

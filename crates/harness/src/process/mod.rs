@@ -22,3 +22,4 @@ mod wire;
 pub use self::command::{ProgramCommand, StartError};
 pub use self::handlers::HandlerProcess;
 pub use self::program::Program;
+pub(crate) use self::wire::message_name;

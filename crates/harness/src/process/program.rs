@@ -171,6 +171,12 @@ impl Node for RemoteNode {
     fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
         self.call(&Request::step(self.number, now_us, input))
     }
+
+    fn stacks(&mut self) -> Vec<String> {
+        let request = Request::stacks(self.number);
+        let stacks = lock(&self.connection).call(&request, wire::stack);
+        stacks.unwrap_or_default()
+    }
 }
 
 impl Drop for RemoteNode {

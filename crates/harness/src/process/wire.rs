@@ -23,12 +23,12 @@ const MAX_ERROR_CHARS: usize = 1_000;
 /// The number of lines of an exception's stack that are kept.
 const MAX_STACK_LINES: usize = 40;
 
-/// A message or record, exactly as the program wrote it.
-struct Json(Box<RawValue>);
+/// A message or record, exactly as the program wrote it, and its name in reports.
+struct Json(Box<RawValue>, Option<String>);
 
 impl Json {
-    fn wrap(value: &RawValue) -> Opaque {
-        Opaque::new(Json(value.to_owned()))
+    fn wrap(value: &RawValue, name: Option<String>) -> Opaque {
+        Opaque::new(Json(value.to_owned(), name))
     }
 
     fn unwrap(value: &Opaque) -> &RawValue {
@@ -41,6 +41,14 @@ impl fmt::Debug for Json {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.0.get())
     }
+}
+
+/// Returns the name that a program has given to `message`, if any.
+pub(crate) fn message_name(message: &Opaque) -> Option<String> {
+    Some(printable(
+        message.get::<Json>()?.1.as_ref()?,
+        MAX_NAME_CHARS,
+    ))
 }
 
 /// An input, without its sequence number.
@@ -93,6 +101,7 @@ enum Body<'a> {
     PauseApply,
     ResumeApply,
     Stall(Stall),
+    Stacks,
     Drop,
 }
 
@@ -135,6 +144,10 @@ impl<'a> Request<'a> {
             node: Some(node),
             now_us: Some(now_us),
         }
+    }
+
+    pub(super) fn stacks(node: u64) -> Request<'a> {
+        Request::untimed(Some(node), Body::Stacks)
     }
 
     pub(super) fn drop(node: u64) -> Request<'a> {
@@ -358,11 +371,8 @@ pub(super) fn step_result(
 ) -> Result<Result<StepResult, NodeError>, String> {
     if let Some(error) = reply.optional::<String>("error")? {
         let mut error = exception(&error);
-        let stack: Vec<String> = reply.optional("stack")?.unwrap_or_default();
-        for line in stack.iter().take(MAX_STACK_LINES) {
-            error
-                .message
-                .extend(["\n", &printable(line, MAX_ERROR_CHARS)]);
+        for line in stack(reply)? {
+            error.message.extend(["\n", &line]);
         }
         return Ok(Err(error));
     }
@@ -378,6 +388,13 @@ pub(super) fn step_result(
     };
     reply.finish()?;
     Ok(Ok(result))
+}
+
+/// Decodes the `stack` field of a reply.
+pub(super) fn stack(mut reply: Object<'_>) -> Result<Vec<String>, String> {
+    let lines: Vec<String> = reply.optional("stack")?.unwrap_or_default();
+    let kept = lines.iter().take(MAX_STACK_LINES);
+    Ok(kept.map(|line| printable(line, MAX_ERROR_CHARS)).collect())
 }
 
 /// Returns the start of `text`, without control characters.
@@ -419,7 +436,7 @@ fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, 
     let output = match object.required("type")? {
         OutputType::Send => Output::Send {
             to: object.required("to")?,
-            message: Json::wrap(object.required("message")?),
+            message: Json::wrap(object.required("message")?, object.optional("name")?),
             info: if capabilities.reports_messages {
                 object.required("info")?
             } else {
@@ -433,7 +450,7 @@ fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, 
             command: object.optional("command")?,
         },
         OutputType::Reject => Output::Reject(object.required("request")?),
-        OutputType::Write => Output::Write(Json::wrap(object.required("record")?)),
+        OutputType::Write => Output::Write(Json::wrap(object.required("record")?, None)),
         OutputType::Sync => Output::Sync,
         OutputType::Flush => Output::Flush(object.required("token")?),
         OutputType::ReadAt => Output::ReadAt {

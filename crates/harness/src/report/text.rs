@@ -282,6 +282,7 @@ impl Report {
                 external::Failure::signature(failure.cause.as_ref().unwrap_or(&failure.detail))
             }
             FailureKind::Panic(PanicOrigin::Location(location)) => location.clone(),
+            FailureKind::Panic(PanicOrigin::ApplyOrder) => "wrong order".to_owned(),
             FailureKind::Liveness => {
                 external::Failure::liveness_pattern(&failure.detail).to_owned()
             }
@@ -304,6 +305,9 @@ fn headline(failure: &Failure) -> String {
     let what = match &failure.kind {
         FailureKind::Violation(property) => {
             format!("{} ({}) is violated", property.name(), property.number())
+        }
+        FailureKind::Panic(PanicOrigin::ApplyOrder) => {
+            "A server applies entries out of order".to_owned()
         }
         FailureKind::Panic(_) => "A server stops with an error".to_owned(),
         FailureKind::Liveness => "The cluster has not recovered".to_owned(),

@@ -3,72 +3,161 @@
 use raftworks_check::ViolationDetail;
 use raftworks_fuzz::external::{Failure, FailureKind};
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::external::{Input, MessageInfo, Output, StalledThread};
+use raftworks_sim::external::{Input, MessageInfo, Output, StalledThread, TapeStep};
+use raftworks_sim::{Host, ServerId};
 
+use super::servers::recent_messages;
 use super::{Life, outputs};
+use crate::process::message_name;
 
-/// The number of inputs of one event that are listed.
-const MAX_INPUTS: usize = 3;
+/// The number of inputs or outputs of one event that are listed.
+const MAX_LISTED: usize = 3;
 
-/// The number of pauses of threads that are listed.
+/// The number of pauses of threads that are listed, and of those that are kept for other servers.
 const MAX_STALLS: usize = 5;
+const OTHER_STALLS: usize = 1;
 
 /// Returns sentences about `failure`, which has ended the run of `world`.
 pub(super) fn describe(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -> Vec<String> {
-    let mut sentences = last_step(world, lives, failure);
-    sentences.extend(pauses(world));
+    let mut sentences = Vec::new();
+    let mut suspects = Vec::new();
+    for host in world.hosts() {
+        let own = match failure.kind {
+            FailureKind::Violation(_) | FailureKind::Panic(_) => {
+                last_step(world, lives, host, failure.event)
+            }
+            FailureKind::Liveness if suspects.is_empty() => stuck_threads(world, lives, host),
+            _ => None,
+        };
+        if let Some(own) = own {
+            sentences.extend(own);
+            suspects.push(host.id());
+        }
+    }
+
+    let mut details = world.violations().iter().map(|violation| &violation.detail);
+    sentences.extend(
+        match details.find(|detail| detail.to_string() == failure.detail) {
+            Some(ViolationDetail::AppliedDifferently { server, index }) => {
+                applied_commands(lives, server.0, index.0)
+            }
+            Some(ViolationDetail::TwoVotes {
+                voter, term, first, ..
+            }) => restart_after_vote(lives, voter.0, term.0, first.0),
+            _ => None,
+        },
+    );
+    sentences.extend(pauses(world, &suspects));
     sentences
 }
 
-/// Lists the pauses near the failure. A race on one server may first show on another, so all count.
-fn pauses(world: &ScenarioWorld) -> Vec<String> {
+/// Lists the pauses near the failure, those of `suspects` first. A race on one server may first show
+/// on another, so the others count too.
+fn pauses(world: &ScenarioWorld, suspects: &[ServerId]) -> Vec<String> {
+    let (own, others): (Vec<_>, Vec<_>) = world
+        .stalls()
+        .partition(|stall| suspects.contains(&stall.server));
+    let own = StalledThread::nearest(
+        own,
+        world.now(),
+        MAX_STALLS - others.len().min(OTHER_STALLS),
+    );
+    let others = StalledThread::nearest(others, world.now(), MAX_STALLS - own.len());
+
     let count = world.stalls().count();
     let mut sentences = Vec::new();
     if count > MAX_STALLS {
-        sentences.push(format!(
-            "The {MAX_STALLS} of {count} pauses that end nearest to the failure:"
-        ));
+        sentences.push(format!("{MAX_STALLS} of the {count} pauses:"));
     }
-    for stall in StalledThread::nearest(world.stalls(), world.now(), MAX_STALLS) {
+    for stall in own.into_iter().chain(others) {
         sentences.push(format!("At {:.3} s, {stall}.", stall.time.0 as f64 / 1e6));
     }
     sentences
 }
 
-fn last_step(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -> Vec<String> {
-    if !matches!(
-        failure.kind,
-        FailureKind::Violation(_) | FailureKind::Panic(_)
-    ) {
-        return Vec::new();
-    }
-    let inputs = world.hosts().iter().filter_map(|host| {
-        let inputs = host.node().external()?.inputs_in(failure.event);
-        let mut texts: Vec<String> = inputs.iter().take(MAX_INPUTS).map(input_text).collect();
-        if inputs.len() > MAX_INPUTS {
-            texts.push(format!("{} more", inputs.len() - MAX_INPUTS));
-        }
-        (!texts.is_empty()).then(|| format!("Input of S{}: {}", host.id(), texts.join(", then ")))
-    });
-    let conflict = world
-        .violations()
+/// Describes what `host` did in `event`, if it took part.
+fn last_step(
+    world: &ScenarioWorld,
+    lives: &[Life],
+    host: &Host,
+    event: u64,
+) -> Option<Vec<String>> {
+    let id = host.id();
+    let life = lives.iter().rfind(|life| life.setup.id == id.0)?;
+    let inputs = host.node().external()?.inputs_in(event);
+    let steps = &life.steps[life.steps.len().saturating_sub(inputs.len())..];
+    let inputs = inputs
         .iter()
-        .find_map(|violation| match violation.detail {
-            ViolationDetail::AppliedDifferently { server, index }
-                if violation.detail.to_string() == failure.detail =>
-            {
-                applied_commands(lives, server.0, index.0)
+        .zip(steps)
+        .map(|(input, step)| input_text(input, step));
+    let mut sentences = vec![format!("Input of S{id}: {}", sequence(inputs)?)];
+
+    // The checker knows only the paper's names for these.
+    let sent = steps
+        .iter()
+        .flat_map(outputs)
+        .filter_map(|output| match output {
+            Output::Send { to, message, info } => {
+                Some(format!("{} to S{to}", named(message_name(message)?, info)))
             }
             _ => None,
         });
-    let writes = world.hosts().iter().filter_map(|host| {
-        let has_acted = !host.node().external()?.inputs_in(failure.event).is_empty();
-        if !has_acted || !world.capabilities()?.stalls {
-            return None;
-        }
-        overlapping_writes(lives.iter().rfind(|life| life.setup.id == host.id().0)?)
-    });
-    inputs.chain(conflict).chain(writes).collect()
+    sentences.extend(sequence(sent).map(|sent| format!("Output of S{id}: {sent}")));
+    if world.capabilities()?.stalls {
+        sentences.extend(overlapping_writes(life));
+    }
+    Some(sentences)
+}
+
+/// Joins the first few of `texts`, if there are any.
+fn sequence(mut texts: impl Iterator<Item = String>) -> Option<String> {
+    let mut listed: Vec<String> = texts.by_ref().take(MAX_LISTED).collect();
+    if let more @ 1.. = texts.count() {
+        listed.push(format!("{more} more"));
+    }
+    (!listed.is_empty()).then(|| listed.join(", then "))
+}
+
+/// Shows where the threads of `host` are waiting, if it is running but silent.
+fn stuck_threads(world: &ScenarioWorld, lives: &[Life], host: &Host) -> Option<Vec<String>> {
+    let id = host.id();
+    let is_healthy = world.healed_quorum()?.servers.contains(&id);
+    if !world.capabilities()?.stalls || !is_healthy || recent_messages(world, lives, host).is_some()
+    {
+        return None;
+    }
+    let tape = world
+        .tapes()
+        .filter(|tape| tape.setup().id == id.0)
+        .last()?;
+    let mut lines = vec![format!("S{id} has sent nothing in the last second.")];
+    lines.extend(tape.stacks());
+    Some(lines)
+}
+
+/// Mentions a restart of `voter` since its vote for `candidate` in `term`.
+fn restart_after_vote(lives: &[Life], voter: u64, term: u64, candidate: u64) -> Option<String> {
+    let is_vote = |output: &Output| match *output {
+        Output::Send { to, info, .. } => match info {
+            MessageInfo::RequestVote { term: own, .. } => own == term && candidate == voter,
+            _ => {
+                to == candidate
+                    && info
+                        == MessageInfo::RequestVoteReply {
+                            term,
+                            granted: true,
+                        }
+            }
+        },
+        _ => false,
+    };
+    let mut earlier = lives
+        .iter()
+        .rev()
+        .filter(|life| life.setup.id == voter)
+        .skip(1);
+    let has_restarted = earlier.any(|life| life.steps.iter().flat_map(outputs).any(is_vote));
+    has_restarted.then(|| format!("S{voter} restarted between the two votes."))
 }
 
 /// Reports a disk write in the last step of `life` that began before the previous one had finished.
@@ -99,11 +188,23 @@ fn overlapping_writes(life: &Life) -> Option<String> {
     Some(format!(
         "S{} began a disk write while the one for an earlier input ({}) was in progress.",
         life.setup.id,
-        input_text(&cause)
+        input_text(&cause, &earlier[previous])
     ))
 }
 
-fn input_text(input: &Input<MessageInfo>) -> String {
+/// Formats the fields of `info` under the program's own name for the message.
+fn named(name: String, info: &MessageInfo) -> String {
+    let text = format!("{info:?}");
+    name + text.trim_start_matches(char::is_alphabetic)
+}
+
+fn input_text(input: &Input<MessageInfo>, step: &TapeStep) -> String {
+    if let Input::Message { message: info, .. } = input
+        && let Some(Input::Message { from, message }) = &step.input
+        && let Some(name) = message_name(message)
+    {
+        return format!("{} from S{from}", named(name, info));
+    }
     match input {
         Input::Message {
             from,

@@ -8,6 +8,7 @@ use raftworks_sim::external::Output;
 use raftworks_sim::{Host, ServerId};
 
 use super::{Life, outputs};
+use crate::process::message_name;
 
 /// The period before the failure whose messages are listed, in microseconds.
 const RECENT_US: u64 = 1_000_000;
@@ -19,10 +20,9 @@ pub(super) fn describe(world: &ScenarioWorld, lives: &[Life]) -> Vec<String> {
         if !host.is_up() {
             return format!("{id}: down");
         }
-        let now_us = host.clock().local_time(world.now()).0;
-        let life = lives.iter().rfind(|life| life.setup.id == id.0);
-        let sent = life.map_or(String::new(), |life| recent_messages(life, now_us));
-        format!("{id}: {}{sent}", state(world, host))
+        let sent = recent_messages(world, lives, host);
+        let sent = sent.as_deref().unwrap_or("nothing");
+        format!("{id}: {}; sent {sent}", state(world, host))
     };
     world.hosts().iter().map(describe).collect()
 }
@@ -62,21 +62,30 @@ fn list(servers: &[ServerId]) -> String {
     ids.join(" ")
 }
 
-fn recent_messages(life: &Life, now_us: u64) -> String {
+/// Counts the messages that `host` has sent lately, unless it is silent.
+pub(super) fn recent_messages(
+    world: &ScenarioWorld,
+    lives: &[Life],
+    host: &Host,
+) -> Option<String> {
+    let now_us = host.clock().local_time(world.now()).0;
+    let life = lives.iter().rfind(|life| life.setup.id == host.id().0)?;
     let steps = life.steps.iter();
     let recent = steps.filter(|step| step.now_us.saturating_add(RECENT_US) >= now_us);
     let mut counts = BTreeMap::new();
     for output in recent.flat_map(outputs) {
-        if let Output::Send { info, .. } = output {
-            *counts.entry(info.kind()).or_insert(0_u64) += 1;
+        if let Output::Send { info, message, .. } = output {
+            *counts
+                .entry((info.kind(), message_name(message)))
+                .or_insert(0_u64) += 1;
         }
     }
     let counts: Vec<String> = counts
         .iter()
-        .map(|(kind, count)| format!("{count} {kind:?}"))
+        .map(|(key, count)| match key {
+            (_, Some(name)) => format!("{count} {name}"),
+            (kind, None) => format!("{count} {kind:?}"),
+        })
         .collect();
-    if counts.is_empty() {
-        return "; sent nothing".to_owned();
-    }
-    format!("; sent {}", counts.join(", "))
+    (!counts.is_empty()).then(|| counts.join(", "))
 }

@@ -91,6 +91,11 @@ pub trait Node: Send {
     ///
     /// Any error ends the run.
     fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError>;
+
+    /// Returns lines that say where the node's threads are waiting. This must not change the node.
+    fn stacks(&mut self) -> Vec<String> {
+        Vec::new()
+    }
 }
 
 /// A shared handle to an [`Implementation`]. Two handles are equal if one is a clone of the other.

@@ -48,6 +48,15 @@ impl Tape {
         self.lock().steps[..self.position].to_vec()
     }
 
+    /// Returns the node's [stacks](Node::stacks), unless it has stopped or run ahead.
+    pub fn stacks(&self) -> Vec<String> {
+        let shared = &mut *self.lock();
+        match &mut shared.node {
+            Some(node) if shared.steps.len() == self.position => node.stacks(),
+            _ => Vec::new(),
+        }
+    }
+
     /// Creates an empty tape. Its first step must have no input.
     pub(crate) fn new(implementation: External, setup: Setup, disk: Vec<Opaque>) -> Tape {
         Tape {
