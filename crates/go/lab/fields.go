@@ -74,7 +74,7 @@ func scalar(value reflect.Value) (int64, bool) {
 	case value.Kind() == reflect.Pointer && value.IsNil():
 		zero := reflect.Zero(value.Type().Elem())
 		return -1, zero.CanInt() || zero.CanUint()
-	case value.Kind() == reflect.Pointer:
+	case value.Kind() == reflect.Pointer, value.Kind() == reflect.Interface:
 		return scalar(value.Elem())
 	case value.Kind() == reflect.Struct && value.Type().PkgPath() == "sync/atomic":
 		return scalar(value.FieldByName("v"))
@@ -82,8 +82,17 @@ func scalar(value reflect.Value) (int64, bool) {
 	return -1, false
 }
 
+// isKeptByTerm returns whether a value could have a number for each term, as a map of votes does.
+func isKeptByTerm(value reflect.Value) bool {
+	return value.Kind() == reflect.Map && isInteger(value.Type().Key().Kind()) && isInteger(value.Type().Elem().Kind())
+}
+
 func (f *field) number(s *server) int64 {
-	number, _ := scalar(f.in(s))
+	value := f.in(s)
+	if isKeptByTerm(value) {
+		value = value.MapIndex(reflect.ValueOf(s.state.Term).Convert(value.Type().Key()))
+	}
+	number, _ := scalar(value)
 	return number
 }
 
@@ -94,6 +103,8 @@ type layout struct {
 	leaderRole int64
 	// candidateRole is its value on a candidate, if that is known.
 	candidateRole *int64
+	// firstPeer is the value of vote that stands for peers[0].
+	firstPeer int64
 	// commitOffset is 1 if the solution counts from 0 internally, and -1 if it keeps the next index.
 	commitOffset int64
 	log          *logLayout
@@ -202,7 +213,7 @@ func (l *layout) read(s *server) {
 		state.Role = "candidate"
 	}
 	if state.VotedFor = 0; l.vote != nil && state.Term > 0 {
-		if vote, voters := l.vote.number(s), s.node.Setup.Voters; 0 <= vote && vote < int64(len(voters)) {
+		if vote, voters := l.vote.number(s)-l.firstPeer, s.node.Setup.Voters; 0 <= vote && vote < int64(len(voters)) {
 			state.VotedFor = voters[vote]
 		}
 	}
@@ -263,7 +274,7 @@ func (l *layout) describe(lab *lab) string {
 		if f != nil {
 			found = append(found, role+"="+f.name)
 		} else {
-			problem := cmp.Or(l.problems[role], "no field has a familiar name and type")
+			problem := cmp.Or(l.problems[role], unrecognized)
 			missing += fmt.Sprintf("Cannot read the %s, so %s: %s. Name it with --field %s=NAME.\n", roleNames[role], loss, problem, role)
 		}
 	}

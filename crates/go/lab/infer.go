@@ -27,8 +27,8 @@ type evidence struct {
 	lastSnapshot uint64
 	// requesters has the terms in which each server has sent requests.
 	requesters map[[2]uint64]bool
-	// hasAccepted has the methods that have granted a vote or replied with success.
-	hasAccepted map[string]bool
+	// termName is the name of the term in the requests that were examined last.
+	termName string
 	// problems becomes that of the layout.
 	problems map[string]string
 }
@@ -43,7 +43,7 @@ type sample struct {
 	// scalars and logs have the values of the candidates.
 	scalars []int64
 	logs    []rawLog
-	sent    []*message
+	sent    []*call
 }
 
 // logView returns the snapshot index and the last index in a sample.
@@ -56,10 +56,10 @@ func (e *evidence) noteRequest(m *member) {
 	e.requesters[[2]uint64{m.id, m.server.state.Term}] = true
 }
 
-func (e *evidence) record(m *member, sent []*message) {
+func (e *evidence) record(m *member, sent []*call) {
 	s := m.server
 	if e.claims == nil {
-		e.claims, e.hasAccepted = map[uint64]position{}, map[string]bool{}
+		e.claims = map[uint64]position{}
 		e.findCandidates(reflect.ValueOf(s.raft), field{})
 	}
 	for _, claim := range s.claims {
@@ -69,11 +69,6 @@ func (e *evidence) record(m *member, sent []*message) {
 		}
 	}
 	s.claims = nil
-	for _, message := range sent {
-		if message.Values["voteGranted"] == 1 || message.Values["success"] == 1 {
-			e.hasAccepted[message.Method] = true
-		}
-	}
 	if !s.state.isCurrent {
 		return
 	}
@@ -98,7 +93,7 @@ func (e *evidence) findCandidates(value reflect.Value, parent field) {
 	for i := range value.NumField() {
 		name := strings.TrimPrefix(parent.name+"."+value.Type().Field(i).Name, ".")
 		f := field{name, append(slices.Clone(parent.index), i)}
-		if _, ok := scalar(value.Field(i)); ok {
+		if _, ok := scalar(value.Field(i)); ok || isKeptByTerm(value.Field(i)) {
 			e.scalars = append(e.scalars, &f)
 		} else if log, ok := asEntrySlice(f, value.Field(i).Type()); ok {
 			e.slices = append(e.slices, log)
@@ -123,14 +118,12 @@ func asEntrySlice(f field, t reflect.Type) (log entrySlice, ok bool) {
 	if t.Kind() != reflect.Struct {
 		return log, false
 	}
-	log.field = f
+	log.field, log.command = f, commandPath(t)
 	var otherNumber []int
 	for i := range t.NumField() {
 		member := t.Field(i)
 		name, isNumber := normalize(member.Name), reflect.Zero(member.Type).CanInt() || reflect.Zero(member.Type).CanUint()
 		switch {
-		case member.Type.Kind() == reflect.Interface && log.command == nil:
-			log.command = member.Index
 		case isNumber && strings.Contains(name, "term") && log.term == nil:
 			log.term = member.Index
 		case isNumber && strings.Contains(name, "index") && log.entryIndex == nil:
@@ -143,6 +136,24 @@ func asEntrySlice(f field, t reflect.Type) (log entrySlice, ok bool) {
 		log.term = otherNumber
 	}
 	return log, log.term != nil && log.command != nil
+}
+
+// commandPath returns the field of type any in an entry or in a struct inside it, such as an ApplyMsg.
+func commandPath(entry reflect.Type) []int {
+	if entry.Kind() == reflect.Pointer {
+		entry = entry.Elem()
+	}
+	for i := 0; entry.Kind() == reflect.Struct && i < entry.NumField(); i++ {
+		switch member := entry.Field(i).Type; member.Kind() {
+		case reflect.Interface:
+			return []int{i}
+		case reflect.Struct:
+			if inner := commandPath(member); inner != nil {
+				return append([]int{i}, inner...)
+			}
+		}
+	}
+	return nil
 }
 
 // infer returns the layout that agrees with all samples.
@@ -163,7 +174,6 @@ func (t *trial) infer() (l layout) {
 	if l.term == nil {
 		return l
 	}
-	l.vote = t.findScalar("vote", t.voteDisagreement, "votedfor", "votefor", "votedto", "vote")
 
 	var view logView
 	if l.log, view = t.findLog(); l.log != nil {
@@ -174,15 +184,14 @@ func (t *trial) infer() (l layout) {
 			l.log, view, l.lacksOnlyCommit = nil, nil, true
 		}
 	}
-	for _, r := range t.lab.rpcs {
-		t.verify(r, view)
-	}
+	t.inferRPCs(view)
+	t.findVote(&l)
 	return l
 }
 
 func (t *trial) termDisagreement(i int) string {
 	for _, s := range t.samples {
-		if s.scalars[i] != int64(s.term) {
+		if max(s.scalars[i], 0) != int64(s.term) {
 			return fmt.Sprintf("was %d when GetState returned term %d", s.scalars[i], s.term)
 		}
 	}
@@ -215,7 +224,7 @@ func (t *trial) findCommit(l *layout, view logView) {
 			return ""
 		}
 		return disagreement
-	}, "commit")
+	}, "commitindex", "commit")
 }
 
 func (t *trial) commitDisagreement(i int, offset int64, view logView) string {
@@ -305,6 +314,45 @@ func (t *trial) valueBeforeWinning(i int) (value *int64) {
 		latest[s.id] = s
 	}
 	return value
+}
+
+// findVote prefers a field that has named the candidate of every vote. A solution that fails to record a
+// vote has none, so a plausible field with a familiar name will do.
+func (t *trial) findVote(l *layout) {
+	words := []string{"votedfor", "votefor", "votedto", "vote"}
+	for _, i := range t.candidates("vote", append(words, "")...) {
+		for _, firstPeer := range []int64{0, 1} {
+			if t.recordsVotes(i, firstPeer) {
+				l.vote, l.firstPeer = t.scalars[i], firstPeer
+				return
+			}
+		}
+	}
+	l.vote = t.findScalar("vote", t.voteDisagreement, words...)
+}
+
+// recordsVotes returns whether a scalar has named the candidate whenever a server asked for votes or
+// granted one, and has done so for two candidates.
+func (t *trial) recordsVotes(i int, firstPeer int64) bool {
+	granted := map[uint64]bool{}
+	for _, s := range t.samples {
+		for _, c := range s.sent {
+			r, candidate := t.lab.rpcs[c.method], s.id
+			if r.kind != requestVote || r.isPreVote(c.args) || r.argument(c, "term") != s.term {
+				continue
+			}
+			if c.isReply {
+				if !r.fields["voteGranted"].accepts(c.reply) {
+					continue
+				}
+				candidate, granted[c.to] = c.to, true
+			}
+			if s.scalars[i]-firstPeer != int64(candidate)-1 {
+				return false
+			}
+		}
+	}
+	return len(granted) > 1
 }
 
 // voteDisagreement requires that a scalar only ever names a server that has campaigned in the current

@@ -42,6 +42,8 @@ type lab struct {
 	// rpcs has the methods that were called, by name.
 	rpcs      map[string]*rpc
 	isInTrial bool
+	// calls has the messages of the trials.
+	calls []*call
 	// isSilent is set if a lone server never sent a request. The timeouts are then a guess.
 	isSilent bool
 }
@@ -76,15 +78,17 @@ func Main(options Options) {
 }
 
 func (l *lab) detect() {
+	os.RwLogsToStderr = true
+
 	// The trial attempts every part that the student has not ruled out.
 	l.parts = parts{l.Parts != 1, l.Parts == 0 || l.Parts >= 3, l.Parts == 0 || l.Parts >= 4}
 	l.isInTrial = true
 	t := runTrial(l)
-	l.isInTrial = false
 	if l.Parts == 0 {
 		l.parts = t.parts
 	}
 	l.layout = t.infer()
+	l.isInTrial, l.calls = false, nil
 	l.checkRPCNames(reflect.TypeOf(t.members[0].server.raft))
 }
 
@@ -163,7 +167,7 @@ func (l *lab) describe() string {
 	return text + l.layout.describe(l) + l.describeRPCs()
 }
 
-// describeRPCs gives the paper's name for each method, which reports use, and what cannot be read.
+// describeRPCs gives the paper's name for each method, and what cannot be read.
 func (l *lab) describeRPCs() (text string) {
 	if !l.layout.describesMessages() {
 		return ""
@@ -171,7 +175,7 @@ func (l *lab) describeRPCs() (text string) {
 	var found []string
 	for _, method := range slices.Sorted(maps.Keys(l.rpcs)) {
 		r := l.rpcs[method]
-		if r.kind != nil && !r.isPreVote() && r.problems["term"] == "" {
+		if r.kind != nil && !r.isOnlyPreVote && r.problems["term"] == "" {
 			found = append(found, r.kind.name+"="+method)
 		}
 		text += r.describe()

@@ -1,21 +1,19 @@
 package lab
 
-// This file translates requests and replies into the terms of Figure 2, and verifies that in the trial.
+// This file translates requests and replies into the terms of Figure 2.
 
 import (
 	"fmt"
 	"raftworks"
 	"reflect"
-	"slices"
 	"strings"
 )
 
 // message is a request, or a reply together with its request.
 type message struct {
-	Method             string
 	IsReply, IsPreVote bool
 	// Values has the parameters that can be read. An outcome is 0 or 1, and entries are counted.
-	Values map[string]int64
+	Values map[string]uint64
 }
 
 // describeMessage returns the protocol's description of a request, or of its reply.
@@ -25,52 +23,59 @@ func (l *lab) describeMessage(method string, args, reply any, isReply bool) raft
 	}
 	r := l.rpcs[method]
 	if r == nil {
-		r = l.recognize(method, reflect.TypeOf(args), reflect.TypeOf(reply))
+		r = l.recognize(method, args, reply)
 		// The trial has not verified this method. No check relies on the indexes of a snapshot.
 		if !l.isInTrial && r.kind != installSnapshot {
 			r.kind = nil
 		}
 		l.rpcs[method] = r
 	}
+	if l.isInTrial {
+		l.calls = append(l.calls, &call{
+			method: method, args: shallowCopy(args), reply: reply, isReply: isReply,
+			body: encode(args), firstCommand: commandIn(r.fields["entries"].in(args)),
+		})
+		return raftworks.Object{"call": len(l.calls) - 1}
+	}
 	if r.kind == nil {
 		return undescribed
 	}
-	m := r.read(args, reply, isReply)
-	if l.isInTrial {
-		return raftworks.Object{"message": m}
-	}
-	return m.describe(r.kind)
+	return r.read(args, reply, isReply).describe(r.kind)
 }
 
 var undescribed = raftworks.Object{"type": "Other"}
 
 func (r *rpc) read(args, reply any, isReply bool) *message {
-	m := &message{r.method, isReply, r.isPreVote(), map[string]int64{}}
-	if r.kind == requestVote && r.preVote != nil {
-		flag, _ := scalar(r.preVote.in(args))
-		m.IsPreVote = m.IsPreVote || flag == 1
-	}
+	m := &message{isReply, r.isPreVote(args), map[string]uint64{}}
 	for _, p := range r.kind.parameters {
-		f, isKnown := r.fields[p.name]
-		if !isKnown || p.isResult && !isReply {
-			continue
-		}
 		source := args
 		if p.isResult {
 			source = reply
 		}
-		switch value := f.in(source); {
-		case !value.IsValid():
-		case p.isOutcome():
-			m.Values[p.name], _ = scalar(reflect.ValueOf(literal(value) == f.accepted))
-		case value.Kind() == reflect.Slice:
-			m.Values[p.name] = int64(value.Len())
+		switch f, isKnown := r.fields[p.name]; {
+		case !isKnown || p.isResult && !isReply || !f.in(source).IsValid():
+		case !p.isOutcome():
+			m.Values[p.name] = f.number(source)
+		case f.accepts(source):
+			m.Values[p.name] = 1
 		default:
-			m.Values[p.name], _ = scalar(value)
+			m.Values[p.name] = 0
 		}
 	}
 	return m
 }
+
+// number returns the value of an integer field, but at least 0, or the length of a slice.
+func (f messageField) number(source any) uint64 {
+	value := f.in(source)
+	if value.Kind() == reflect.Slice {
+		return uint64(value.Len())
+	}
+	number, _ := scalar(value)
+	return uint64(max(number+f.offset, 0))
+}
+
+func (f messageField) accepts(source any) bool { return literal(f.in(source)) == f.accepted }
 
 // in returns the field of a request or a reply, which is invalid if a pointer on the way is nil.
 func (f messageField) in(source any) reflect.Value {
@@ -105,11 +110,11 @@ func (m *message) has(names ...string) bool {
 	return true
 }
 
-func (m *message) number(name string) int64 { return max(m.Values[name], 0) }
+func (m *message) number(name string) uint64 { return m.Values[name] }
 
 // outcome returns whether the reply accepts the request, and the term in which it does so. Many handlers
 // fill in the reply's term before they adopt the request's, which is harmless.
-func (m *message) outcome(name string) (bool, int64) {
+func (m *message) outcome(name string) (bool, uint64) {
 	if m.Values[name] == 1 {
 		return true, m.number("term")
 	}
@@ -175,96 +180,4 @@ func (m *message) describeAppend() raftworks.Object {
 		info["match_index"] = previous + count
 	}
 	return info
-}
-
-// sentMessage is a message of the trial, with the state of its sender.
-type sentMessage struct {
-	*message
-	sender *sample
-}
-
-// verify rejects each field of an RPC that has contradicted its sender. view is nil without a log.
-func (t *trial) verify(r *rpc, view logView) {
-	var requests []sentMessage
-	for i := range t.samples {
-		for _, m := range t.samples[i].sent {
-			if m.Method == r.method && !m.IsReply && !m.IsPreVote {
-				requests = append(requests, sentMessage{m, &t.samples[i]})
-			}
-		}
-	}
-	r.reject("term", termDisagreement(requests))
-
-	// Without progress, the field may be right and the solution wrong.
-	if !t.hasAccepted[r.method] && !t.always(func(s *sample) bool { return s.applied == 0 }) {
-		r.reject("voteGranted", "never granted a vote, although a leader was elected")
-		r.reject("success", "never accepted a request, although commands were committed")
-	}
-	if view == nil || r.problems["term"] != "" {
-		return
-	}
-
-	// A request from an earlier term describes an earlier log.
-	requests = slices.DeleteFunc(requests, func(m sentMessage) bool { return m.number("term") != int64(m.sender.term) })
-	r.reject("lastLogIndex", lastIndexDisagreement(requests, view))
-	if r.problems["entries"] == "" {
-		r.reject("prevLogIndex", previousIndexDisagreement(requests, view))
-	}
-}
-
-// reject stops reading a parameter, if the RPC has it and disagreement is not empty.
-func (r *rpc) reject(name, disagreement string) {
-	if f, ok := r.fields[name]; ok && disagreement != "" {
-		r.problems[name] = f.name + " " + disagreement
-		delete(r.fields, name)
-	}
-}
-
-func termDisagreement(requests []sentMessage) string {
-	hasAgreed := len(requests) == 0
-	for _, m := range requests {
-		// A pre-vote under another name carries a term that its sender does not have yet.
-		term := uint64(m.number("term"))
-		if term > m.sender.term {
-			return fmt.Sprintf("was %d when its sender was in term %d", term, m.sender.term)
-		}
-		hasAgreed = hasAgreed || term == m.sender.term
-	}
-	if !hasAgreed {
-		return "was never the term of its sender"
-	}
-	return ""
-}
-
-func lastIndexDisagreement(requests []sentMessage, view logView) string {
-	hasCampaigned := map[[2]uint64]bool{}
-	for _, m := range requests {
-		// Only the first request counts, because the log may grow before a lost one is repeated.
-		campaign := [2]uint64{m.sender.id, m.sender.term}
-		if _, last := view(m.sender); !hasCampaigned[campaign] && m.number("lastLogIndex") != int64(last) {
-			return fmt.Sprintf("was %d when the candidate's log ended at index %d", m.Values["lastLogIndex"], last)
-		}
-		hasCampaigned[campaign] = true
-	}
-	return ""
-}
-
-// previousIndexDisagreement notices requests that count their indexes differently from applyCh.
-func previousIndexDisagreement(requests []sentMessage, view logView) string {
-	var hasSentEntries, hasReachedEnd bool
-	for _, m := range requests {
-		_, last := view(m.sender)
-		previous, count := m.Values["prevLogIndex"], m.Values["entries"]
-		if previous+count > int64(last) {
-			return fmt.Sprintf("plus the number of entries was %d when the leader's log ended at index %d", previous+count, last)
-		}
-		if count > 0 {
-			hasSentEntries = true
-			hasReachedEnd = hasReachedEnd || previous+count == int64(last)
-		}
-	}
-	if hasSentEntries && !hasReachedEnd {
-		return "plus the number of entries was never the leader's last index"
-	}
-	return ""
 }

@@ -1,9 +1,10 @@
 package lab
 
-// This file recognizes the RPCs of the paper, and their fields, by their names. Each is recognized on its
-// own, so an unfamiliar name costs only the checks that need that field.
+// This file recognizes the RPCs of the paper, and their fields, by their names and types. calls.go
+// recognizes the rest by their behavior. An unrecognized field costs only the checks that need it.
 
 import (
+	"bytes"
 	"fmt"
 	"reflect"
 	"slices"
@@ -30,8 +31,9 @@ type parameter struct {
 }
 
 const (
+	unrecognized     = "no field was recognized as that"
 	withoutLastEntry = "the election restriction is not checked"
-	withoutEntries   = "the entries of these requests are not checked, and reports call them Heartbeat"
+	withoutEntries   = "the entries of these requests are not checked"
 	shownAsZero      = "reports show 0 for it"
 )
 
@@ -50,7 +52,7 @@ var (
 		{name: "prevLogIndex", endings: "prevlogindex prelogindex previndex previouslogindex", loss: withoutEntries},
 		{name: "prevLogTerm", endings: "prevlogterm prelogterm prevterm previouslogterm", loss: withoutEntries},
 		{name: "leaderCommit", endings: "leadercommit commitindex committedindex commit", loss: shownAsZero},
-		{name: "success", isResult: true, names: "ok", endings: "success succeeded accepted", loss: "acknowledgements are not checked, and reports call them HeartbeatReply"},
+		{name: "success", isResult: true, names: "ok", endings: "success succeeded accepted", loss: "acknowledgements are not checked"},
 		requestTerm, replyTerm,
 	}}
 	installSnapshot = &rpcKind{"InstallSnapshot", []string{"installsnapshot"}, []parameter{
@@ -72,6 +74,10 @@ type rpc struct {
 	// fields has the field for each parameter that can be read, and problems the reason for each other.
 	fields   map[string]messageField
 	problems map[string]string
+	// arguments and results have all fields of a request and of a reply.
+	arguments, results []messageField
+	// isOnlyPreVote is set if the method is only for pre-votes, which bind nobody.
+	isOnlyPreVote bool
 	// preVote is the argument that marks a pre-vote, if there is one.
 	preVote *messageField
 }
@@ -83,23 +89,39 @@ type messageField struct {
 	kind reflect.Kind
 	// accepted is the value with which an outcome accepts the request.
 	accepted string
+	// offset is added to an index.
+	offset int64
+	// isCode is set for a boolean, a string, or an integer with a type of its own.
+	isCode bool
+	// hasCommands is set for a slice of entries.
+	hasCommands bool
 }
 
-// recognize matches a method, and the types of its arguments and reply, with the paper.
-func (l *lab) recognize(method string, args, reply reflect.Type) *rpc {
-	arguments, results := messageFields(args, ""), messageFields(reply, "")
-	r := &rpc{method: method, kind: l.kindOf(method, arguments), fields: map[string]messageField{}, problems: map[string]string{}}
-	if r.kind == nil {
-		return r
+// recognize matches a method, given its first request, with the paper.
+func (l *lab) recognize(method string, args, reply any) *rpc {
+	r := &rpc{method: method, arguments: messageFields(reflect.TypeOf(args), ""), results: messageFields(reflect.TypeOf(reply), "")}
+	kind := l.kindOf(method, r.arguments)
+	if kind == nil && l.chosen(installSnapshot.name) == "" && bytes.Contains(encode(args), []byte(snapshotMagic)) {
+		kind = installSnapshot
 	}
+	if kind != nil {
+		l.matchFields(r, kind)
+	}
+	return r
+}
+
+// matchFields sets the kind of an RPC, and looks for its parameters.
+func (l *lab) matchFields(r *rpc, kind *rpcKind) {
+	r.kind, r.fields, r.problems = kind, map[string]messageField{}, map[string]string{}
+	r.isOnlyPreVote = kind == requestVote && strings.Contains(normalize(r.method), "pre")
 	for _, p := range r.kind.parameters {
-		fields := arguments
+		fields := r.arguments
 		if p.isResult {
-			fields = results
+			fields = r.results
 		}
 		switch matches := l.matches(r.kind, p, fields); len(matches) {
 		case 0:
-			r.problems[p.name] = "no field has a familiar name and type"
+			r.problems[p.name] = unrecognized
 			if chosen := l.chosen(r.kind.name + "." + p.name); chosen != "" {
 				r.problems[p.name] = fmt.Sprintf("there is no exported field %s of a suitable type", chosen)
 			}
@@ -109,12 +131,11 @@ func (l *lab) recognize(method string, args, reply reflect.Type) *rpc {
 			r.problems[p.name] = fmt.Sprintf("it could be %s or %s", matches[0].name, matches[1].name)
 		}
 	}
-	for _, f := range arguments {
-		if name := normalize(f.name); name == "pre" || strings.HasSuffix(name, "prevote") {
+	for _, f := range r.arguments {
+		if name := normalize(f.name); f.kind == reflect.Bool && (name == "pre" || strings.HasSuffix(name, "prevote")) {
 			r.preVote = &f
 		}
 	}
-	return r
 }
 
 // kindOf goes by the student's choice, then by the method's name, and then by its arguments.
@@ -162,7 +183,7 @@ func (l *lab) matches(kind *rpcKind, p parameter, fields []messageField) []messa
 			return []messageField{f}
 		case slices.Contains(endings, name) || slices.Contains(strings.Fields(p.names), name):
 			exact = append(exact, f)
-		case hasEnding(name, endings) && !(p.endings == "term" && isTermOfEntry(name)):
+		case f.hasCommands, hasEnding(name, endings) && !(p.endings == "term" && isTermOfEntry(name)):
 			similar = append(similar, f)
 		}
 	}
@@ -179,12 +200,17 @@ func (p parameter) allows(kind reflect.Kind) bool {
 	case p.name == "entries":
 		return kind == reflect.Slice
 	}
-	return reflect.Int <= kind && kind <= reflect.Uint64
+	return isInteger(kind)
 }
+
+func isInteger(kind reflect.Kind) bool { return reflect.Int <= kind && kind <= reflect.Uint64 }
 
 // isTermOfEntry returns whether a name that ends in "term" is about the log, and not about the sender.
 func isTermOfEntry(name string) bool {
-	words := []string{"log", "entry", "last", "prev", "snapshot", "commit", "conflict", "xterm"}
+	return hasWord(name, "log", "entry", "last", "prev", "snapshot", "commit", "conflict", "xterm")
+}
+
+func hasWord(name string, words ...string) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
 }
 
@@ -208,7 +234,11 @@ func messageFields(t reflect.Type, path string) (all []messageField) {
 		return nil
 	}
 	if t.Kind() != reflect.Struct {
-		return []messageField{{path, t.Kind(), "true"}}
+		return []messageField{{
+			name: path, kind: t.Kind(), accepted: "true",
+			isCode:      t.Kind() == reflect.Bool || t.Kind() == reflect.String || isInteger(t.Kind()) && t.PkgPath() != "",
+			hasCommands: t.Kind() == reflect.Slice && (t.Elem().Kind() == reflect.Interface || commandPath(t.Elem()) != nil),
+		}}
 	}
 	for i := range t.NumField() {
 		if f := t.Field(i); f.IsExported() {
@@ -218,20 +248,20 @@ func messageFields(t reflect.Type, path string) (all []messageField) {
 	return all
 }
 
-// isPreVote returns whether the method is only for pre-votes, which bind nobody.
-func (r *rpc) isPreVote() bool {
-	return r.kind == requestVote && strings.Contains(normalize(r.method), "pre")
+// isPreVote returns whether a request asks for a pre-vote.
+func (r *rpc) isPreVote(args any) bool {
+	return r.isOnlyPreVote || r.kind == requestVote && r.preVote != nil && r.preVote.accepts(args)
 }
 
 // describe says what cannot be read, and how to name it.
 func (r *rpc) describe() (text string) {
 	if r.kind == nil {
-		return fmt.Sprintf("The RPC %[1]s is not recognized, so it is not checked, and reports call it Other. "+
+		return fmt.Sprintf("The RPC %[1]s is not recognized, so it is not checked. "+
 			"If it is RequestVote, AppendEntries or InstallSnapshot, say so, as in --field AppendEntries=%[1]s.\n", r.method)
 	}
 	for _, p := range r.kind.parameters {
 		problem := r.problems[p.name]
-		if problem == "" || r.isPreVote() {
+		if problem == "" || r.isOnlyPreVote {
 			continue
 		}
 		text += fmt.Sprintf("Cannot read %s in the RPC %s, so %s: %s. Name it with --field %s.%s=NAME", p.name, r.method, p.loss, problem, r.kind.name, p.name)

@@ -111,6 +111,7 @@ func (s *server) Start() {
 // call replaces ClientEnd.Call. Like that, it always returns, and may take long to report a loss.
 func (s *server) call(to uint64, method string, args, reply any) bool {
 	request := sim.Message{Method: method[strings.LastIndex(method, ".")+1:], Body: encode(args)}
+	request.Name = request.Method
 	request.Info = s.lab.describeMessage(request.Method, args, reply, false)
 	s.sync()
 	longest := int64(s.node.Setup.ElectionTimeoutMaxUs) * (1 + s.node.Setup.ClusterSeed/3%3)
@@ -138,23 +139,16 @@ func (s *server) Serve(_ uint64, request sim.Message) (sim.Message, bool) {
 		}
 	}
 	// The handler may change its arguments.
-	original := reflect.New(method.Type().In(0))
-	shallowCopy(original.Elem(), args.Elem())
+	original := shallowCopy(args.Elem().Interface())
 	method.Call([]reflect.Value{args.Elem(), reply})
-	response := sim.Message{Body: encode(reply.Interface())}
-	response.Info = s.lab.describeMessage(request.Method, original.Elem().Interface(), reply.Interface(), true)
+	response := sim.Message{Name: request.Method + " reply", Body: encode(reply.Interface())}
+	response.Info = s.lab.describeMessage(request.Method, original, reply.Interface(), true)
 	s.sync()
 	return response, true
 }
 
-// shallowCopy makes a shallow copy of a struct, or of a pointer to one.
-func shallowCopy(to, from reflect.Value) {
-	if from.Kind() == reflect.Pointer {
-		to.Set(reflect.New(from.Type().Elem()))
-		to, from = to.Elem(), from.Elem()
-	}
-	to.Set(from)
-}
+// shallowCopy copies a struct, or the one that a pointer refers to.
+func shallowCopy(value any) any { return reflect.Indirect(reflect.ValueOf(value)).Interface() }
 
 // persisted returns what the solution has passed to its Persister.
 func (s *server) persisted() (current record) {

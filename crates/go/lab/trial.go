@@ -68,7 +68,7 @@ type output struct {
 	TimeUs  uint64 `json:"time_us"`
 	Message json.RawMessage
 	Record  json.RawMessage
-	Info    struct{ Message *message }
+	Info    struct{ Call int }
 }
 
 // runTrial sets the timeouts of l, and returns the finished trial.
@@ -100,17 +100,21 @@ func newTrial(l *lab, servers uint64) *trial {
 	return t
 }
 
+// startAlone starts an isolated server, in the smallest of the lab's clusters that has its ID.
+func startAlone(l *lab, m *member, seed int64) *trial {
+	t := newTrial(l, max(m.id|1, trialServers))
+	t.members, t.isolated = []*member{m}, m.id
+	t.start(m, seed)
+	return t
+}
+
 // measureTimeouts returns the range of the times that an isolated server waits before it campaigns. It
 // tries every ID, because some solutions seed their generator with it.
 func measureTimeouts(l *lab) (minUs, maxUs uint64) {
 	var times []uint64
 	for seed := range int64(timeoutSamples) {
 		m := &member{id: uint64(seed%maxServers) + 1}
-		// This is the smallest of the lab's clusters that has the ID.
-		t := newTrial(l, max(m.id|1, trialServers))
-		t.members, t.isolated = []*member{m}, m.id
-		t.start(m, 7919*seed)
-		times = append(times, t.awaitTimeouts(m)...)
+		times = append(times, startAlone(l, m, 7919*seed).awaitTimeouts(m)...)
 		m.node.Drop()
 	}
 	if l.isSilent = len(times) == 0; l.isSilent {
@@ -280,12 +284,14 @@ func (t *trial) step(m *member, in raftworks.Input) {
 		t.hasFailed = true
 		return
 	}
-	var sent []*message
+	var sent []*call
 	for _, encoded := range reply.Outputs {
 		var out output
 		check(json.Unmarshal(encoded, &out))
-		if t.perform(m, &out); out.Info.Message != nil {
-			sent = append(sent, out.Info.Message)
+		if t.perform(m, &out); out.Type == "send" {
+			c := t.lab.calls[out.Info.Call]
+			c.sender, c.to, c.state = m, out.To, m.server.state
+			sent = append(sent, c)
 		}
 	}
 	if len(t.members) > 1 {
@@ -302,11 +308,7 @@ func (t *trial) perform(m *member, out *output) {
 	case "flush":
 		t.pending = append(t.pending, delivery{t.nowUs + latencyUs, m, raftworks.Input{Type: "flushed", Token: out.Token}})
 	case "send":
-		var envelope struct {
-			IsReply bool `json:"is_reply"`
-		}
-		check(json.Unmarshal(out.Message, &envelope))
-		if !envelope.IsReply && out.To == m.id%3+1 {
+		if !t.lab.calls[out.Info.Call].isReply && out.To == m.id%3+1 {
 			m.requestTimes = append(m.requestTimes, t.nowUs)
 			t.noteRequest(m)
 		}

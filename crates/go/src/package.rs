@@ -17,7 +17,7 @@ macro_rules! sources {
 }
 
 /// The files that are added to the standard library, so that no `go.mod` has to name them.
-const SOURCES: [(&str, &str); 17] = sources! {
+const SOURCES: [(&str, &str); 19] = sources! {
     "internal/runtime/maps/raftworks.go": "runtime/maps.go",
     "runtime/raftworks.go": "runtime/raftworks.go",
     "raftworks/protocol.go": "client/protocol.go",
@@ -27,11 +27,13 @@ const SOURCES: [(&str, &str); 17] = sources! {
     "raftworks/sim/scheduler.go": "sim/scheduler.go",
     "raftworks/sim/sim.go": "sim/sim.go",
     "raftworks/sim/tests.go": "sim/tests.go",
+    "raftworks/lab/calls.go": "lab/calls.go",
     "raftworks/lab/fields.go": "lab/fields.go",
     "raftworks/lab/infer.go": "lab/infer.go",
     "raftworks/lab/lab.go": "lab/lab.go",
     "raftworks/lab/messages.go": "lab/messages.go",
     "raftworks/lab/order.go": "lab/order.go",
+    "raftworks/lab/outcomes.go": "lab/outcomes.go",
     "raftworks/lab/rpcs.go": "lab/rpcs.go",
     "raftworks/lab/server.go": "lab/server.go",
     "raftworks/lab/trial.go": "lab/trial.go",

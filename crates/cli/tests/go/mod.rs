@@ -359,7 +359,6 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         let lab = Lab::with_flaw("none");
         lab.expect(0, "sed -i.old s/votedFor/choice/g replica.go");
         let fuzz = "raftworks go fuzz . --seeds 0..2";
-        assert_says(&lab.expect(0, fuzz), &["--field vote=NAME"]);
         let named = lab.expect(0, &format!("{fuzz} --field vote=Replica.choice"));
         assert_says(&named, &["vote=Replica.choice, "]);
         let wrong = lab.expect(0, &format!("{fuzz} --field vote=Replica.self"));

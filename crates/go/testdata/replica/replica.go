@@ -180,7 +180,7 @@ func (r *Replica) misbehave(index int) {
 	case "panic":
 		fmt.Println(r.log[len(r.log)])
 	case "file":
-		os.Create("debug.log")
+		os.Open("settings")
 	case "socket":
 		net.Listen("tcp", "127.0.0.1:0")
 	}

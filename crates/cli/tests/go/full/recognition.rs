@@ -30,15 +30,17 @@ impl Lab {
 
 #[test]
 #[ignore = "needs Go"]
-fn unfamiliar_field_costs_only_its_own_checks() {
-    let lab = Lab::with_flaw(LOST_VOTE).with("Success", "Fine");
+fn unread_field_costs_only_its_own_checks() {
+    let lab = Lab::with_flaw(LOST_VOTE);
+    let search = format!("{SEARCH} --field AppendEntries.success=Missing");
     let phrases = [
         "Cannot read success in the RPC OnBatch, so acknowledgements are not checked",
         "--field AppendEntries.success=NAME",
         "Vote Durable",
         "calls `persist`",
+        "OnBallot reply { term:",
     ];
-    assert_says(&lab.expect(1, SEARCH), &phrases);
+    assert_says(&lab.expect(1, &search), &phrases);
 }
 
 #[test]
@@ -52,7 +54,7 @@ fn votes_are_checked_without_the_log() {
 
 #[test]
 #[ignore = "needs Go"]
-fn names_match_by_their_endings_and_make_may_be_variadic() {
+fn names_match_by_their_endings_and_signatures_may_differ() {
     let lab = Lab::with_flaw("none")
         .with("PrevLog", "LeaderPrevLog")
         .with("LastLogIndex", "Candidate_LastLogIdx")
@@ -66,6 +68,12 @@ fn names_match_by_their_endings_and_make_may_be_variadic() {
             "struct{ Index, Term int }{r.base, r.log[0].Term}, r.snapshot}",
         )
         .with("image.LastIncluded", "image.SnapshotInfo.")
+        .with(
+            "r.load()",
+            r#"r.load(); f, _ := os.Create("log"); f.Close()"#,
+        )
+        .with("func Make(", "func NewRaft(")
+        .with("request, response)", "request, response, peer)")
         .with("ApplyMsg) *Raft", "ApplyMsg, options ...int) *Raft");
     let report = lab.expect(0, SEARCH);
     let calls = "RequestVote=OnBallot, AppendEntries=OnBatch, InstallSnapshot=OnImage";
@@ -76,25 +84,43 @@ fn names_match_by_their_endings_and_make_may_be_variadic() {
 
 #[test]
 #[ignore = "needs Go"]
+fn rpcs_and_their_fields_are_found_by_their_behavior() {
+    let names = r"s/LastLogIndex/A/g; s/LastLogTerm/B/g; s/PrevLogIndex/C/g; s/PrevLogTerm/D/g
+        s/Entries/E/g; s/Granted/F/g; s/Success/G/g; s/LastIncluded/H/g; s/votedFor/choice/g
+        s/\([^a-zA-Z]\)Term\([^a-zA-Z]\)/\1Epoch\2/g";
+    let search = format!("sed -i.old '{names}' replica.go && {SEARCH}");
+    let report = Lab::with_flaw("none").expect(0, &search);
+    assert_says(&report, &["vote=Replica.choice", "InstallSnapshot=OnImage"]);
+    assert!(!report.contains("not checked"), "{report}");
+    assert_says(
+        &Lab::with_flaw(LOST_VOTE).expect(1, &search),
+        &["Vote Durable"],
+    );
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn unfamiliar_pre_vote_is_not_taken_for_a_vote() {
+    let ask = r#"r.forEachPeer(func(p int) { host.Invoke(p, "OnBallot", &Ballot{Term: 1, Dry: true}, &BallotResult{}) })"#;
+    let grant = "if ballot.Dry { result.Granted = true; return }; isNewTerm, lastTerm";
+    let lab = Lab::with_flaw("none")
+        .with("LastLogTerm int }", "LastLogTerm int; Dry bool }")
+        .with("lastIndex())}", "lastIndex()), false}")
+        .with("isNewTerm, lastTerm", grant)
+        .with(
+            "go r.runTimers()",
+            &format!("go r.runTimers(); time.AfterFunc(minTimeout, func() {{ {ask} }})"),
+        );
+    assert!(!lab.expect(0, SEARCH).contains("not checked"));
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn rpcs_and_their_fields_can_be_named() {
     let lab = Lab::with_flaw("none")
-        .with("Entries", "Items")
-        .with("Granted", "Yes")
         .with("Term, Next int", "Term, Next, Code int")
-        .with(
-            "result.Success = true",
-            "result.Success, result.Code = true, 7",
-        );
-    let phrases = [
-        "OnBatch is not recognized",
-        "votes are not checked",
-        "some checks of RPCs were off",
-    ];
-    assert_says(&lab.expect(0, SEARCH), &phrases);
-    let partly = lab.expect(0, &format!("{SEARCH} --field AppendEntries=OnBatch"));
-    assert_says(&partly, &["the entries of these requests are not checked"]);
-
-    let names = "--field AppendEntries.entries=Items --field RequestVote.voteGranted=Yes";
+        .with("Success = true", "Success, result.Code = true, 7");
+    let names = "--field AppendEntries=OnBatch --field RequestVote.voteGranted=Granted";
     let report = lab.expect(
         0,
         &format!("{SEARCH} {names} --field AppendEntries.success=Code:7"),
@@ -137,7 +163,9 @@ fn requests_that_count_from_zero_cause_no_false_alarm() {
     let lab = Lab::with_flaw("none")
         .with("&Batch{term, previous,", "&Batch{term, previous - 1,")
         .with(":= batch.PrevLogIndex", ":= batch.PrevLogIndex + 1");
-    assert_says(&lab.expect(0, SEARCH), &["never the leader's last index"]);
+    assert!(!lab.expect(0, SEARCH).contains("Cannot read"));
+    let named = lab.detected("--field AppendEntries.prevLogIndex=PrevLogIndex");
+    assert_says(&named, &["never the leader's last index"]);
 }
 
 #[test]
@@ -204,7 +232,13 @@ fn wrong_order_on_the_apply_channel_is_explained() {
         let report = lab.expect(1, &format!("{SEARCH} --part d"));
         assert_says(
             &report,
-            &[phrase, "sent at raft.go:", "Why it matters", "Continue:"],
+            &[
+                phrase,
+                "sent at raft.go:",
+                "Why it matters",
+                "Apply Order",
+                "Continue:",
+            ],
         );
     }
 }
@@ -216,7 +250,10 @@ fn report_names_the_wrong_request() {
     let send =
         r#"request, method = &Image{r.currentTerm, r.base, r.log[0].Term, r.snapshot}, "OnImage""#;
     let lab = Lab::with_flaw("none").with(check, &format!("{check} {send}"));
-    assert_says(&lab.expect(1, SEARCH), &["sent InstallSnapshot in term"]);
+    assert_says(
+        &lab.expect(1, SEARCH),
+        &["sent InstallSnapshot in term", "OnImage"],
+    );
 
     let previous = "r.termAt(previous) * smaller(previous-r.base, 1), r.commit";
     let lab = Lab::with_flaw("none").with("r.termAt(previous), r.commit", previous);
@@ -239,6 +276,51 @@ fn loop_that_prints_gets_a_message_with_the_stack() {
         "misbehave at replica.go:",
     ];
     assert_says(&lab.expect(2, "raftworks go fuzz . --threads 1"), &phrases);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn silent_server_shows_its_goroutines() {
+    let stuck = "if r.self == 0 { select {} }\n";
+    let lab = Lab::with_flaw("none")
+        .with("go r.runTimers()", "if self > 0 { go r.runTimers() }")
+        .with("Result) {\n", &format!("Result) {{ {stuck}"));
+    lab.expect(
+        0,
+        r"printf 'servers 3\nat 1s write x=1\nat 2s settle all' > a.raft",
+    );
+    let run = "raftworks run a.raft $options -- $(raftworks go build .)";
+    let report = lab.expect(1, run);
+    assert_says(&report, &["S1 has sent nothing", "OnBatch at replica.go:"]);
+    assert!(!report.contains("adapter"), "{report}");
+
+    let early = format!("options='--until 3s --events log'; {run}; cat log");
+    assert_says(
+        &lab.expect(0, &early),
+        &["INCONCLUSIVE", r#""sent_info":[{"#],
+    );
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn restart_between_two_votes_is_mentioned() {
+    let code = r"printf 'servers 3\nuntil 140ms\nat 0s isolate 3\nat 1ms timeout 1\nat 50ms crash all
+        at 55ms restart 2\nat 55ms restart 3\nat 56ms heal\nat 60ms timeout 3' |
+        raftworks run - --fail-fast -- $(raftworks go build . --field vote=Replica.size)";
+    let report = Lab::with_flaw("vote-not-stored").expect(1, code);
+    assert_says(&report, &["S2 restarted between the two votes"]);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn adapter_in_the_guide_works() {
+    let guide = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/go.md");
+    let code = format!(
+        "mkdir main && cd main && go mod edit -go 1.21 &&
+        sed -n 's/example.com/6.5840/; /^package main/,/DeliverSnapshot/p' '{guide}' > main.go &&
+        raftworks go fuzz . --conformance && {SEARCH}"
+    );
+    Lab::with_flaw("none").expect(0, &code);
 }
 
 #[test]
