@@ -18,8 +18,9 @@ use crate::program::shell_quote;
 use crate::progress::bar;
 
 const PACKAGE_HELP: &str = "Directory of the lab's Raft package, or of an adapter";
-const KEY_VALUE_WARNING: &str = "the key/value lab is not supported: its clients send requests \
-    without a pause, which keeps virtual time from passing. Use plain `go test`.";
+const KEY_VALUE_WARNING: &str = "a test of the key/value lab can take several seconds of CPU time \
+    for each seed, so choose few with --run and --seeds. Busy code runs on a slow virtual CPU, so \
+    confirm a failed speed test with plain `go test`.";
 /// The number of lines of a failed test's output that a search prints.
 const MAX_OUTPUT_LINES: usize = 60;
 
@@ -266,9 +267,7 @@ fn report_failure(
         print(&format!("{}\n", lines[earlier..].join("\n")))?;
     }
     if result.is_unsupported {
-        return Err(format!(
-            "{test} with seed {seed} cannot run in virtual time"
-        ));
+        return Err(format!("{test} with seed {seed} has no result"));
     }
     let package = shell_quote(arguments.package.display().to_string());
     print(&format!(

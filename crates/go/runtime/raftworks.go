@@ -13,6 +13,8 @@ const (
 	RwChannel
 	RwYield
 	RwCall
+	// RwPolling is a reading of the clock by a goroutine that does nothing else.
+	RwPolling
 )
 
 // RwHooks are called in a goroutine of the node, and have no scheduling points themselves.
@@ -30,6 +32,10 @@ type RwNode struct {
 	// IsNoisy makes runnable goroutines run in a random order, and not first in, first out. Starting or
 	// resuming one then takes up to a microsecond, so that two of them never read the same time.
 	IsNoisy bool
+	// SliceEnd, if set, is the time at which Run returns although goroutines are runnable.
+	SliceEnd int64
+	// EncodedBytes counts the output of encoding/gob.
+	EncodedBytes int64
 
 	bubble     synctestBubble
 	hooks      RwHooks
@@ -46,6 +52,7 @@ type rwGoroutine struct {
 	parkedAt int64
 	locks    int32 // The locks that it holds or waits for.
 	spins    int32 // The calls of RwSpin since it last waited.
+	readings int32 // Its readings of the clock since it last waited or passed another kind of point.
 	isInHook bool
 	// sender, if set, gets the stack of the goroutine from which this one receives a value.
 	sender []uintptr
@@ -61,6 +68,9 @@ const (
 	rwMaxHeap = 2 << 30
 	// The size of a goroutine's stack, in bytes, above which a recursion counts as endless.
 	rwMaxStack = 32 << 20
+	// The readings of the clock in a row that are not scheduling points. A logger reads the clock, and
+	// adding a print statement must not change a run.
+	rwFreeReadings = 1000
 )
 
 var (
@@ -123,8 +133,9 @@ func (n *RwNode) Go(f func()) {
 	gp.bubble = outer
 }
 
-// Run sets the node's clock, and runs its goroutines until all are blocked. It returns the time of the
-// next timer, or 0. If they do not stop, it returns the stack of the one that ran last.
+// Run sets the node's clock, and runs its goroutines until all are blocked or the slice is over. It
+// returns the time at which it has more to do, or 0. If the watchdog interrupts it, it returns the stack
+// of the goroutine that ran last.
 func (n *RwNode) Run(now int64) (next int64, stuck []uintptr) {
 	b := &n.bubble
 	b.now = max(b.now, now)
@@ -133,10 +144,10 @@ func (n *RwNode) Run(now int64) (next int64, stuck []uintptr) {
 	for !n.hasFailed && !rwIsStuck {
 		systemstack(func() { b.timers.check(now, b) })
 		// A goroutine that a package has started, such as a logger, belongs to no node. One may wait for it.
-		for n.count == 0 && !runqempty(getg().m.p.ptr()) && !rwIsStuck {
+		for n.isDone() && !runqempty(getg().m.p.ptr()) && !rwIsStuck {
 			mcall(gosched_m)
 		}
-		if n.count == 0 {
+		if n.isDone() {
 			break
 		}
 		rwDriver.set(getg())
@@ -147,6 +158,9 @@ func (n *RwNode) Run(now int64) (next int64, stuck []uintptr) {
 	if rwIsStuck {
 		return 0, rwStack(rwLatest.ptr())
 	}
+	if n.count > 0 && n.IsSliceOver() {
+		return b.now, nil
+	}
 	// Discard the timers that were stopped, so that nobody wakes the node for them.
 	systemstack(func() {
 		b.timers.lock()
@@ -156,7 +170,18 @@ func (n *RwNode) Run(now int64) (next int64, stuck []uintptr) {
 	return b.timers.wakeTime(), nil
 }
 
-func (n *RwNode) passTime() { n.bubble.now += int64(1 + rwNext(&n.schedulerRandom)%1000) }
+func (n *RwNode) isDone() bool { return n.count == 0 || n.IsSliceOver() }
+
+// IsSliceOver returns whether Run returns as soon as the current goroutine yields.
+func (n *RwNode) IsSliceOver() bool { return n.SliceEnd != 0 && n.bubble.now >= n.SliceEnd }
+
+// Now returns the time on the node's clock.
+func (n *RwNode) Now() int64 { return n.bubble.now }
+
+// Advance moves the node's clock. The timers that become due fire in the next call of Run.
+func (n *RwNode) Advance(nanoseconds int64) { n.bubble.now += nanoseconds }
+
+func (n *RwNode) passTime() { n.Advance(int64(1 + rwNext(&n.schedulerRandom)%1000)) }
 
 // rwSpawn prepares a new goroutine, which may reuse the memory of an old one.
 func rwSpawn(gp *g) {
@@ -174,7 +199,7 @@ func (n *RwNode) put(gp *g) {
 
 // pick returns the next runnable goroutine, or else the driver.
 func (n *RwNode) pick() *g {
-	if n.count == 0 || n.hasFailed || rwIsStuck {
+	if n.isDone() || n.hasFailed || rwIsStuck {
 		rwScheduling = false
 		casgstatus(rwDriver.ptr(), _Gwaiting, _Grunnable)
 		return rwDriver.ptr()
@@ -266,6 +291,14 @@ func (n *RwNode) Blocked() (all []RwBlocked) {
 	return all
 }
 
+// Runnable returns the goroutines that the end of a slice has interrupted.
+func (n *RwNode) Runnable() (all []RwBlocked) {
+	for gp := n.runnable.ptr(); gp != nil; gp = gp.schedlink.ptr() {
+		all = append(all, RwBlocked{n.bubble.now, false, gp.rw.locks > 0, gp})
+	}
+	return all
+}
+
 func rwStack(gp *g) []uintptr {
 	pcs := make([]uintptr, 64)
 	if readgstatus(gp) == _Gdead {
@@ -276,13 +309,16 @@ func rwStack(gp *g) []uintptr {
 
 func rwPark() {
 	if gp := getg(); gp.bubble != nil {
-		gp.rw.parkedAt, gp.rw.spins = gp.bubble.now, 0
+		gp.rw.parkedAt, gp.rw.spins, gp.rw.readings = gp.bubble.now, 0, 0
 	}
 }
 
-// RwSpin returns how often the goroutine has called it since it last waited.
-func RwSpin() int {
+// RwSpin counts a scheduling point, and returns their number since the goroutine last waited.
+func RwSpin(kind RwPointKind) int {
 	gp := getg()
+	if kind != RwPolling {
+		gp.rw.readings = 0
+	}
 	gp.rw.spins++
 	return int(gp.rw.spins)
 }
@@ -303,6 +339,21 @@ func rwPoint(pc uintptr, kind RwPointKind) {
 	if n := rwEnterHook(gp); n != nil {
 		n.hooks.Point(pc, kind, gp.rw.locks > 0)
 		gp.rw.isInHook = false
+	}
+}
+
+func rwReadClock() {
+	if gp := getg(); gp.rw.readings < rwFreeReadings {
+		gp.rw.readings++
+	} else {
+		rwPoint(0, RwPolling)
+	}
+}
+
+// RwCountEncoded adds to the current node's EncodedBytes.
+func RwCountEncoded(bytes int) {
+	if n := rwNodeOf(getg()); n != nil {
+		n.EncodedBytes += int64(bytes)
 	}
 }
 

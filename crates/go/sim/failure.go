@@ -113,16 +113,13 @@ func (n *Node) Fail(text string, sender Sender, lines []string) {
 
 // exitInterrupted ends the process after a step that did not end. The limit on a step is in real time,
 // and working code can reach it, so that is not a failure.
-func (s *scheduler) exitInterrupted(stack []string) {
+func exitInterrupted(stack []string) {
 	if runtime.RwStackOverflowed {
 		exit(1, "endless recursion: a goroutine's stack is too deep", stack)
 	}
-	text := "virtual time stands still: timers fire only when all goroutines wait, and some keep running.\n" +
-		"That may be an endless loop, but does not prove one: working code that never sleeps does the same.\n"
-	if s.isTest {
-		text += "The key/value lab is not supported for this reason: its clients send requests without a pause.\n" +
-			"Use plain `go test` for such tests.\n"
-	}
+	text := "no result: virtual time stands still, and the code has reached a limit on real time or memory.\n" +
+		"That may be an endless loop, but does not prove one: a long computation, a loop that polls\n" +
+		"an atomic variable, or an overloaded machine can have the same effect.\n"
 	if len(stack) > 0 {
 		text += "The goroutine that ran last, which may not be the cause:"
 	}
@@ -133,7 +130,7 @@ func (s *scheduler) exitInterrupted(stack []string) {
 func (s *scheduler) Use(what string) {
 	pcs := callers()
 	own := frames(pcs)
-	isTester := s.isTest && (len(own) == 0 || !s.isInImplementation(own[0]) || strings.HasSuffix(own[0].File, "_test.go"))
+	isTester := s.cpu != nil && (len(own) == 0 || !s.isInImplementation(own[0]) || strings.HasSuffix(own[0].File, "_test.go"))
 	advice := "To log, print to standard output or standard error."
 	switch isFile := strings.HasSuffix(what, "file"); {
 	case isTester && isFile:
@@ -174,7 +171,7 @@ func (s *scheduler) checkDeadlock(now int64, interval time.Duration, isExcused b
 	}
 	watch.nextCheck = now + int64(interval)
 	var waiters, holders []runtime.RwBlocked
-	for _, g := range s.node.Blocked() {
+	for _, g := range append(s.node.Blocked(), s.node.Runnable()...) {
 		if g.WaitsForLock && g.Since <= watch.since {
 			waiters = append(waiters, g)
 		}

@@ -66,9 +66,10 @@ type scheduler struct {
 	isAtomic bool
 	// observers is the number of calls of Node.Observe that have not finished.
 	observers int
-	isTest    bool
-	failure   *failure
-	deadlock  deadlockWatch
+	// cpu is set in a test. In a search, work takes no time.
+	cpu      *cpu
+	failure  *failure
+	deadlock deadlockWatch
 }
 
 func newScheduler(implementation string, seed uint64, delay func(*operation, bool)) *scheduler {
@@ -83,7 +84,7 @@ func (s *scheduler) run(now int64) int64 {
 	s.points = 0
 	next, stuck := s.node.Run(now)
 	if stuck != nil {
-		s.exitInterrupted(stack(stuck))
+		exitInterrupted(stack(stuck))
 	}
 	return next
 }
@@ -97,13 +98,18 @@ func (s *scheduler) Point(pc uintptr, kind runtime.RwPointKind, holdsLock bool) 
 		}
 		operations[pc] = op
 	}
-	if op == nil || s.isAtomic {
+	isWork := s.cpu != nil && (op != nil || kind == runtime.RwPolling || s.cpu.charges(pc))
+	if isWork {
+		s.cpu.work()
+	} else if op == nil || s.isAtomic {
 		return
 	}
-	if s.points++; (runtime.RwSpin() > maxSpins || s.points > maxPoints) && !holdsLock {
+	if s.points++; (runtime.RwSpin(kind) > maxSpins || s.points > maxPoints) && !holdsLock {
 		time.Sleep(spinPause)
 	}
-	s.delay(op, holdsLock)
+	if op != nil {
+		s.delay(op, holdsLock)
+	}
 }
 
 // point returns the point at which the goroutine is about to perform op.

@@ -70,7 +70,7 @@ const minHeap uint64 = 32 << 20
 func init() {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1)
-	// A module for an old release of Go gets a kind of timer that cannot use a virtual clock.
+	// The old kind of timer, which go.mod may select, would wake a node for ticks that it never receives.
 	os.Setenv("GODEBUG", "asynctimerchan=0")
 	maps.RwKeyOrder = &assignmentOrder{latest: map[uintptr]uint64{}}
 }

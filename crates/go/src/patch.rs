@@ -39,7 +39,7 @@ const EDITS: &[(&str, Edit)] = &[
     ("runtime/proc.go", Enter("func runqput(", OWN_QUEUE)),
     ("runtime/proc.go", Enter("func globrunqput(", OWN_QUEUE)),
     ("runtime/proc.go", Enter("func findRunnable(", "if rwScheduling { return rwCurrent.pick(), false, false }")),
-    // Real time must not preempt a goroutine, except to report an endless loop.
+    // Real time must not preempt a goroutine, except to give up on a step that does not end.
     ("runtime/proc.go", Enter("func retake(", "if rwWatch() { return 0 }")),
     // Endless recursion is reported in the same way.
     ("runtime/stack.go", Replace("casgstatus(gp, _Gcopystack, _Grunning)", "casgstatus(gp, _Gcopystack, _Grunning); rwStackGrew(gp)")),
@@ -70,6 +70,11 @@ const EDITS: &[(&str, Edit)] = &[
     ("sync/rwmutex.go", Enter("func (rw *RWMutex) RUnlock(", "runtime.RwUnlock()")),
     // A mutex becomes fair after a goroutine has waited for 1 ms.
     ("runtime/sema.go", Enter("func internal_sync_nanotime(", "if RwInNode() { return getg().bubble.now }")),
+
+    // In a test, polling the clock and encoding take time, as scheduling points do.
+    ("runtime/time.go", Replace("sec = bubble.now / (", "rwReadClock(); sec = bubble.now / (")),
+    ("encoding/gob/encoder.go", Import("runtime")),
+    ("encoding/gob/encoder.go", Enter("func (enc *Encoder) writeMessage(", "runtime.RwCountEncoded(b.Len())")),
 
     // On a real clock, the deadline has always passed when a timer fires, and code relies on that.
     ("runtime/time.go", Enter("func (t *timer) modify(", "if t.isFake && when < maxWhen { when++ }")),

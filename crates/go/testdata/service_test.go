@@ -6,13 +6,7 @@ import (
 	"os"
 	"syscall"
 	"testing"
-	"time"
 )
-
-func TestRetryWithoutSleep(t *testing.T) {
-	for start := time.Now(); time.Since(start) < time.Second; {
-	}
-}
 
 func TestTemporaryFiles(t *testing.T) {
 	for i := 0; i < 2; i++ {

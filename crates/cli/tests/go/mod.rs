@@ -128,6 +128,7 @@ mod quick {
 }
 
 mod full {
+    mod busy;
     mod recognition;
 
     use super::*;

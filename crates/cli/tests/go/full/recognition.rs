@@ -340,12 +340,6 @@ fn limits_of_the_environment_are_not_failures_of_a_test() {
         &format!("mkdir kv && cp '{testdata}/service_test.go' kv"),
     );
     let test = "raftworks go test kv --seed 0 --run";
-    let report = lab.expect(0, &format!("{test} Temporary"));
-    assert_says(&report, &["the key/value lab is not supported"]);
+    lab.expect(0, &format!("{test} Temporary"));
     assert_says(&lab.expect(2, &format!("{test} Killed")), &["was killed"]);
-    let report = lab.expect(2, &format!("{test} Retry"));
-    assert_says(
-        &report,
-        &["virtual time stands still", "does not prove one"],
-    );
 }
