@@ -1,5 +1,6 @@
 //! Runs one trial up to its first failure, shrinks that failure, and replays it.
 
+use std::borrow::Cow;
 use std::fmt;
 use std::ops::Range;
 use std::rc::Rc;
@@ -35,7 +36,7 @@ const SHRINK_BUDGET_CALLS: usize = 20_000;
 pub struct Replay {
     /// The trial.
     pub trial: Trial,
-    /// The trial's plan.
+    /// The plan that the run has followed.
     pub plan: Plan,
     /// The run's [`Outcome::verdict`].
     pub verdict: Verdict,
@@ -55,12 +56,13 @@ impl Replay {
     /// Runs `trial` with the replies in `transcript`. The recording is shown as `name`.
     pub fn new(trial: Trial, transcript: Transcript, name: &str) -> Result<Replay, ReplayError> {
         let plan = trial.plan().ok_or(ReplayError)?;
-        let cluster = Cluster::new(Rc::new(Playback::new(transcript)), name, plan.stage, true);
-        let outcome = Runner::run(&plan, cluster).map_err(|_| ReplayError)?;
+        let program: Rc<dyn Program> = Rc::new(Playback::new(transcript));
+        let (plan, outcome) =
+            run_to_premise(&plan, &program, name, true).map_err(|_| ReplayError)?;
         Ok(Replay {
             recording: Recording::from_world(&outcome.world).ok_or(ReplayError)?,
             trial,
-            plan,
+            plan: plan.into_owned(),
             verdict: outcome.verdict,
             failure: outcome.failure,
             calls: outcome.calls,
@@ -90,7 +92,7 @@ pub struct Outcome {
 }
 
 impl Plan {
-    /// Runs the plan once, without console output or shrinking.
+    /// Runs the plan, without console output or shrinking.
     pub fn run(&self, program: &Rc<dyn Program>) -> Result<Outcome, ProgramError> {
         run(self, program, false)
     }
@@ -101,8 +103,30 @@ pub(crate) fn run(
     program: &Rc<dyn Program>,
     is_traced: bool,
 ) -> Result<Outcome, ProgramError> {
-    let cluster = Cluster::new(Rc::clone(program), "", plan.stage, is_traced);
-    Runner::run(plan, cluster)
+    let (_, outcome) = run_to_premise(plan, program, "", is_traced)?;
+    Ok(outcome)
+}
+
+/// Runs `plan`, and then its patient version if it has missed its premise. Returns the last run with
+/// its plan. A transcript covers both runs, so a replay takes the same course.
+fn run_to_premise<'a>(
+    plan: &'a Plan,
+    program: &Rc<dyn Program>,
+    name: &str,
+    is_traced: bool,
+) -> Result<(Cow<'a, Plan>, Outcome), ProgramError> {
+    let cluster = || Cluster::new(Rc::clone(program), name, plan.stage, is_traced);
+    let outcome = Runner::run(plan, cluster())?;
+    if outcome.verdict == Verdict::Inconclusive
+        && !plan.has_premise(&outcome.calls)
+        && let Some(patient) = plan.patient()
+    {
+        // The first run's servers would count toward the program's memory limit.
+        drop(outcome);
+        let outcome = Runner::run(&patient, cluster())?;
+        return Ok((Cow::Owned(patient), outcome));
+    }
+    Ok((Cow::Borrowed(plan), outcome))
 }
 
 /// Returns the smallest scenario found that fails like `plan`, if that fails and can be shrunk.
@@ -205,7 +229,7 @@ impl Runner<'_> {
         runner.world.omit_packets();
         loop {
             if let Some(mut verdict) = runner.observe()? {
-                if verdict == Verdict::Passed && !runner.has_premise() {
+                if verdict == Verdict::Passed && !plan.has_premise(&runner.calls) {
                     verdict = Verdict::Inconclusive;
                     runner.failure = None;
                 }
@@ -222,15 +246,6 @@ impl Runner<'_> {
                 runner.steps_left -= 1;
             }
         }
-    }
-
-    /// Returns whether the run has brought about the situation that its scenario tests.
-    fn has_premise(&self) -> bool {
-        let end = self.plan.recovery_at().unwrap_or_default();
-        let calls = self.calls.iter().take_while(|call| call.time <= end);
-        self.plan
-            .scenario
-            .is_none_or(|scenario| scenario.has_premise(calls))
     }
 
     /// Inspects the cluster after an event. Returns the verdict if the run is over.
@@ -461,6 +476,9 @@ impl Runner<'_> {
 
     /// Returns whether the election timer of `host` waits for the end of the script.
     fn is_postponed(&self, host: &Host) -> bool {
+        if self.world.now() < self.plan.starts_at {
+            return true;
+        }
         // No other server could lead if this one missed its scripted election.
         if self.plan.stage.has_one_leader() && host.id() == ServerId(1) {
             return false;

@@ -21,12 +21,8 @@ fn notes(name: &str, stage: Stage, seeds: u32, source: &str) -> Vec<Note> {
     }
 }
 
-/// Further designs that take another course in a scenario. A no-op entry, for example, prevents the
-/// situation of Figure 8.
-const KNOWN_MISSES: [(&str, &str); 7] = [
-    ("no-op-on-election", "figure-8"),
-    ("no-ops-not-applied", "figure-8"),
-    ("reads-refused-until-commit", "figure-8"),
+/// Further designs that take another course in a scenario.
+const KNOWN_MISSES: [(&str, &str); 4] = [
     ("old-terms-dropped", "figure-8"),
     ("old-terms-dropped", "newer-conflict"),
     ("old-terms-dropped", "longer-log"),
@@ -37,11 +33,9 @@ const KNOWN_MISSES: [(&str, &str); 7] = [
 fn no_design_fails_a_scenario_and_only_known_ones_miss_a_premise() {
     let mut problems = Vec::new();
     for design in designs() {
-        // These ignore a candidate, or keep time in a way that the script cannot hold back.
+        // These wait for a timer that the script holds back, or keep time in a way that it cannot.
         let may_miss = [
-            "sticky",
-            "pre-vote",
-            "lease",
+            "sticky-until-timeout",
             "ticks",
             "check-quorum",
             "only-heartbeats",

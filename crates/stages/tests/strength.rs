@@ -9,7 +9,7 @@ use raftworks_stages::javascript::{QuickJs, Script};
 use raftworks_stages::trial::Origin;
 use raftworks_stages::{Outcome, Report, Stage, Trial};
 
-use crate::common::{SEED_COUNT, outcomes, test, trials};
+use crate::common::{SEED_COUNT, failure, outcomes, test, trials};
 use crate::variants::{bugs, named, resigning_leader};
 
 fn has_failed((_, outcome): (Trial, Outcome)) -> bool {
@@ -109,6 +109,14 @@ fn a_former_leader_without_a_timer_fails_even_if_others_can_win() {
     let bug = named("former-leader-has-no-timer");
     let source = bug.in_designs(&["pre-vote"]).unwrap();
     assert!(outcomes(&source, trials(bug.stage, SEED_COUNT / 5)).any(has_failed));
+}
+
+#[test]
+fn figure_8_fails_and_replays_in_a_design_that_refuses_early_votes() {
+    let source = named("figure-8").in_designs(&["waits-after-every-start"]);
+    let replay = failure(Stage::Restriction, &source.unwrap());
+    assert_eq!(replay.trial.origin, Origin::Scenario("figure-8".to_owned()));
+    assert_eq!(replay.verdict, Verdict::Failed);
 }
 
 /// A grader may run only the last stage.

@@ -88,7 +88,7 @@ pass-inconclusive-scenarios =
     { $count ->
         [one] The scenario { $titles } was inconclusive, because your servers did not reach the situation that it tests.
        *[other] These scenarios were inconclusive, because your servers did not reach the situations that they test: { $titles }.
-    } That can happen with a safe extension, such as PreVote or a no-op entry after an election.
+    } That can happen with a safe extension, such as CheckQuorum or ignoring candidates until the election timer fires.
 pass-note-timeout = In the run “{ $title }”, a server used the same timeout for all of its elections. That is safe, but two servers that draw similar timeouts would keep splitting the vote. Pick a new one each time.
 pass-note-old-term = In the run “{ $title }”, a server did not reply to a request from an older term. That is safe, but the sender learns of the new term later. Figure 2 refuses such a request with the current term.
 pass-note-commit-index = In the run “{ $title }”, a server lowered its `commitIndex`. That did no harm, but a committed entry stays committed, so Figure 2 only ever increases it.

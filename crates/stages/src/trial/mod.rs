@@ -66,6 +66,8 @@ pub struct Plan {
     pub faults: Scenario,
     /// The hand-written scenario, unless the trial is a seed.
     pub scenario: Option<&'static StageScenario>,
+    /// The time until which no election timer fires.
+    pub(crate) starts_at: Time,
 }
 
 impl Trial {
@@ -148,6 +150,7 @@ impl Plan {
             goal: stage,
             faults,
             scenario: None,
+            starts_at: Time(0),
         };
         if !plan.has_fair_settings() || !plan.has_fair_steps() {
             return None;

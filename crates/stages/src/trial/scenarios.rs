@@ -1,13 +1,14 @@
 //! The hand-written scenarios in `scenarios/`. They reach states that random faults rarely do, and
 //! their failures are easy to read.
 //!
-//! Some designs ignore a candidate until a real timeout has passed. Where it matters, a script
-//! therefore waits for the longest election timeout before it starts an election. Each scenario also
-//! declares its *premise*: the elections without which it tests nothing. A run that misses them is
-//! inconclusive.
+//! Each scenario declares its *premise*: the elections without which it tests nothing. No single
+//! schedule brings them about in every design. Some refuse to vote for a timeout after they start or
+//! hear from a leader, while others would use such a wait to campaign or step down. A run that misses
+//! its premise is therefore repeated with a [patient](Plan::patient) plan, and is inconclusive only
+//! if that misses it too.
 
-use raftworks_scenario::Scenario;
-use raftworks_sim::Role;
+use raftworks_scenario::{Scenario, Schedule};
+use raftworks_sim::{Role, Time};
 
 use self::Election::{Campaigns, Wins};
 use super::Plan;
@@ -52,12 +53,12 @@ pub enum Election {
 }
 
 macro_rules! scenario {
-    ($stage:ident $key:literal $premise:tt $(, $flag:ident)*) => {
+    ($stage:ident $key:literal $(in $folder:literal)? [$($election:expr),*] $(, $flag:ident)*) => {
         StageScenario {
             key: $key,
             first_stage: Stage::$stage,
-            premise: &$premise,
-            text: include_str!(concat!("../../scenarios/", $key, ".raft")),
+            premise: &[$($election),*],
+            text: include_str!(concat!("../../scenarios/", $($folder,)? $key, ".raft")),
             $($flag: true,)*
             ..PLAIN
         }
@@ -109,13 +110,51 @@ pub const SCENARIOS: &[StageScenario] = &[
     scenario!(Reads "stale-leader" [Wins(1), Wins(2)], is_scripted, is_example),
     scenario!(Reads "new-leader-read" [Wins(1), Wins(2)], is_scripted),
     scenario!(Reads "minority-leader" [Wins(1), Wins(3)], is_scripted),
-    scenario!(Reads "quick-failover" [Wins(1), Wins(3)], is_scripted),
+    scenario!(Reads "quick-failover" [Wins(1), Campaigns(3)], is_scripted),
     scenario!(Reads "restarted-follower" [Wins(1), Campaigns(3)], is_scripted),
     scenario!(Reads "pending-read" [Wins(1), Wins(2), Wins(1)], is_scripted),
     scenario!(Reads "inherited-entry" [Wins(1), Wins(2), Wins(1)], is_scripted),
     scenario!(Reads "slow-successor" [Wins(1), Wins(2)], is_scripted),
     scenario!(Reads "late-replies" [Wins(1), Wins(2)], is_scripted),
 ];
+
+/// Versions of scenarios that wait for the longest election timeout before they replace a leader.
+const PATIENT_SCENARIOS: &[StageScenario] = &[
+    scenario!(Repair "missing-entries" in "patient/" [Wins(1), Wins(2)], is_scripted),
+    scenario!(Repair "diverged-log" in "patient/" [Wins(1), Wins(2), Wins(3)], is_scripted),
+    scenario!(Repair "extra-entry" in "patient/" [Wins(1), Wins(2)], is_scripted),
+    scenario!(Repair "newer-conflict" in "patient/" [Wins(1), Wins(2), Wins(1)], is_scripted),
+    scenario!(Restriction "figure-8" in "patient/" [Wins(1), Wins(2), Wins(1), Campaigns(2)], is_scripted),
+    scenario!(Reads "new-leader-read" in "patient/" [Wins(1), Wins(2)], is_scripted),
+];
+
+impl Plan {
+    /// Returns whether `calls` have brought about the situation that the scenario tests.
+    pub(crate) fn has_premise(&self, calls: &[Call]) -> bool {
+        let end = self.recovery_at().unwrap_or_default();
+        let mut calls = calls.iter().take_while(|call| call.time <= end);
+        let mut elections = self.scenario.iter().flat_map(|scenario| scenario.premise);
+        elections.all(|election| calls.any(|call| election.happens_in(call)))
+    }
+
+    /// Returns the plan for a second run of a hand-written scenario. It starts after the longest
+    /// election timeout, and uses the scenario's patient version if there is one.
+    pub(crate) fn patient(&self) -> Option<Plan> {
+        let scenario = self.scenario?;
+        let mut versions = PATIENT_SCENARIOS.iter();
+        let version = versions.find(|version| version.key == scenario.key);
+        let mut plan = version.unwrap_or(scenario).plan(self.stage);
+
+        let wait_us = plan.faults.cluster.election_timeout.max_us;
+        plan.starts_at = Time(wait_us);
+        for step in &mut plan.faults.steps {
+            if let Schedule::At(time) = &mut step.when {
+                *time = time.after_us(wait_us);
+            }
+        }
+        Some(plan)
+    }
+}
 
 impl Election {
     fn happens_in(self, call: &Call) -> bool {
@@ -140,12 +179,6 @@ impl Election {
 }
 
 impl StageScenario {
-    /// Returns whether the premise has come about in `calls`.
-    pub(crate) fn has_premise<'a>(&self, mut calls: impl Iterator<Item = &'a Call>) -> bool {
-        let mut elections = self.premise.iter();
-        elections.all(|election| calls.any(|call| election.happens_in(call)))
-    }
-
     pub(super) fn plan(&'static self, stage: Stage) -> Plan {
         let has_elections = self.first_stage < Stage::Replication;
         let stage = if stage.has_one_leader() && has_elections {
@@ -164,6 +197,7 @@ impl StageScenario {
             },
             faults: Scenario::parse(self.text).expect("the built-in scenarios are valid"),
             scenario: Some(self),
+            starts_at: Time(0),
         }
     }
 }
