@@ -116,6 +116,14 @@ fn conformance_finds_a_missing_sync() {
 }
 
 #[test]
+fn conformance_advises_a_program_in_the_names_of_the_protocol() {
+    install(&example(&[("self.apply(", "slice(")]));
+    let result = python_json(1, "fuzz --conformance");
+    let advice = result["advice"].as_str().expect("advice");
+    assert_contains(advice, &["messages and `propose`", "output `apply`"]);
+}
+
+#[test]
 fn a_bug_is_found_shrunk_and_recorded() {
     install(&example(&[DOUBLE_VOTE]));
     let result = python_json(1, &format!("fuzz --fail-fast {SHRINK_FULLY}"));

@@ -86,6 +86,16 @@ fn an_undeclared_design_breaks_a_rule_but_no_guarantee() {
 }
 
 #[test]
+fn long_timeouts_leave_a_candidate_time_for_its_replies() {
+    let search = "fuzz --seeds 0..5 --fail-fast";
+    run(0, "fuzz --conformance", "RetriesSoon", "");
+    run(0, search, "RetriesSoon", "");
+
+    let report = run(1, search, "RetriesSoonAndCommitsAlone", "");
+    assert_contains(&report, &["Commit Justified"]);
+}
+
+#[test]
 fn a_report_refers_to_the_declared_quorum() {
     let search = "fuzz a.raft --seeds 0..1 --fail-fast";
     let report = run(

@@ -84,11 +84,7 @@ fn an_adapter_that_reports_nothing_passes() {
 fn catches_timer_mistakes() {
     let never_set =
         textbook(|_, result| remove(result, |output| matches!(output, Output::WakeAt(_))));
-    assert_caught(
-        never_set,
-        "timers",
-        "Call `Io::wake_at` or `Io::wake_after` in `start`",
-    );
+    assert_caught(never_set, "timers", "Call `Io::wake_at` in `start`");
     let set_once = textbook(|input, result| {
         if input.is_some() {
             remove(result, |output| matches!(output, Output::WakeAt(_)));

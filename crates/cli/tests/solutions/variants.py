@@ -63,6 +63,24 @@ class HidesCandidacy(Raft):
         return {**super().status(), "role": role, "voted_for": None, "leader": None}
 
 
+class RetriesSoon(Raft):
+    """Followers wait for at least 10 s, and candidates for only 1 s, with little jitter."""
+
+    declares = {
+        "timeouts": {
+            "election_min_us": 10_000_000,
+            "election_max_us": 12_000_000,
+            "heartbeat_us": 2_000_000,
+        }
+    }
+
+    def reset_election_timer(self):
+        if self.role == "candidate":
+            self.wake_at(self.now_us + self.random.randint(1_000_000, 1_100_000))
+        else:
+            super().reset_election_timer()
+
+
 # Replication
 
 
@@ -282,6 +300,10 @@ class CommitsAlone(EvenQuorum):
 
 
 class CompactsAlone(CommitsAlone, KeepsNoLog):
+    pass
+
+
+class RetriesSoonAndCommitsAlone(RetriesSoon, CommitsAlone):
     pass
 
 

@@ -167,6 +167,7 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
     }
     if let Some(timeouts) = capabilities.timeouts {
         adopt_proportions(&mut cluster, timeouts);
+        capabilities.fit_latencies(&mut cluster);
     }
     cluster
 }

@@ -43,7 +43,7 @@ pub(super) fn timers(trials: &[Trial], declared: &Capabilities) -> Option<Mistak
         (
             any_life(&|life| timers(life) == 0),
             "a server's timer never fired",
-            "Call `Io::wake_at` or `Io::wake_after` in `start`. Times are in microseconds.",
+            "Call `Io::wake_at` in `start`. Times are in microseconds.",
         ),
         (
             any_life(&|life| timers(life) == 1),
@@ -86,12 +86,12 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
             .flat_map(statuses)
             .any(|status| status.role == role)
     };
-    if !has_applied && has_role(NodeRole::Candidate) && !has_role(NodeRole::Leader) {
+    let has_campaigned = has_role(NodeRole::Candidate) || has_role(NodeRole::PreCandidate);
+    if !has_applied && has_campaigned && !has_role(NodeRole::Leader) {
         return Some((
             "no leader was elected",
-            "Pass every message to the library, and send all of its messages. A candidate must wait \
-             longer than a round trip. Declaring `timeouts` scales the library's clock, but not the \
-             network or the disk, so make the timeout of candidates about as long as that of followers.",
+            "Pass every message to the library, and send all of its messages. Check that a \
+             candidate waits for longer than a round trip and two disk writes.",
         ));
     }
     if !has_applied {

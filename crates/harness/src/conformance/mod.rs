@@ -103,7 +103,7 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
             kind: FailureKind::Error(kind),
             event: first.result.events,
             time: first.scenario.until,
-            detail: detail.to_owned(),
+            detail: in_own_names(harness, detail),
             cause: None,
         });
     }
@@ -120,6 +120,7 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
             Some((_, (_, advice))) => advice.to_owned(),
             None => diagnose(harness, check, &failure.kind)?,
         };
+        let advice = in_own_names(harness, &advice);
         failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
     }
     let is_set_aside = |trial: &Trial| trial.result.ended_at_known_failure;
@@ -127,6 +128,40 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
         return Ok(Verdict::Inconclusive);
     }
     Ok(verdicts.verdict())
+}
+
+/// Returns `text`, which names parts of the Rust API, with the protocol's names if the command line
+/// tests a program. For example, `Input::LeaseRead` becomes `lease_read`.
+fn in_own_names(harness: &Harness, text: &str) -> String {
+    if harness.run_command.is_none() {
+        return text.to_owned();
+    }
+    let text = text
+        .replace("Call `Io::", "Output `Io::")
+        .replace("call `Io::", "output `Io::")
+        .replace("must return", "must contain")
+        .replace("`Io::applied`", "the last applied index");
+    let parts: Vec<String> = text.split('`').map(protocol_name).collect();
+    parts.join("`")
+}
+
+/// Returns the protocol's name for a part of the Rust API, and any other text unchanged.
+fn protocol_name(name: &str) -> String {
+    let member = match (name, name.split_once("::")) {
+        ("Setup", _) => "start",
+        ("describe", _) => "info",
+        ("entry", _) => "log",
+        (_, Some((_, member))) => member,
+        _ => return name.to_owned(),
+    };
+    let mut snake_case = String::new();
+    for character in member.chars() {
+        if character.is_ascii_uppercase() && !snake_case.is_empty() {
+            snake_case.push('_');
+        }
+        snake_case.push(character.to_ascii_lowercase());
+    }
+    snake_case
 }
 
 /// Returns the advice for a check that failed with `kind`, although its runs showed no mistake.
@@ -143,7 +178,10 @@ fn diagnose(harness: &Harness, check: &Check, kind: &FailureKind) -> Result<Stri
 }
 
 fn scenario(check: &Check, capabilities: &Capabilities) -> Scenario {
-    Scenario::parse(&(check.scenario)(capabilities)).expect("the built-in scenarios are valid")
+    let text = (check.scenario)(capabilities);
+    let mut scenario = Scenario::parse(&text).expect("the built-in scenarios are valid");
+    capabilities.fit_latencies(&mut scenario.cluster);
+    scenario
 }
 
 fn run_trials(harness: &Harness, check: &Check) -> Result<Vec<Trial>, String> {

@@ -220,6 +220,24 @@ impl Capabilities {
             && (servers % 2 == 1 || !self.odd_sizes)
     }
 
+    /// Returns the number by which latencies are divided: the library's shortest election timeout in
+    /// whole seconds, and at least 1.
+    ///
+    /// Long timeouts make the library's clock run fast. At the usual latencies, its shorter timers,
+    /// such as a candidate's, would then expire before any reply arrives.
+    pub(crate) fn latency_divisor(&self) -> u64 {
+        self.timeouts
+            .map_or(1, |timeouts| (timeouts.election_min_us / 1_000_000).max(1))
+    }
+
+    /// Shortens the network and disk latencies of `cluster` if the library has long [`Timeouts`].
+    pub fn fit_latencies(&self, cluster: &mut ClusterSettings) {
+        for delay in [&mut cluster.link.latency, &mut cluster.disk] {
+            delay.min_us = delay.min_us.div_ceil(self.latency_divisor());
+            delay.max_us = delay.max_us.div_ceil(self.latency_divisor());
+        }
+    }
+
     /// Returns the reason why the declared numbers cannot be used, if there is one.
     pub fn invalid_number(&self) -> Option<&'static str> {
         if !(1..=MAX_DECLARED_SERVERS).any(|servers| self.supports_size(servers)) {

@@ -164,7 +164,10 @@ impl World {
     ) {
         let hosts = self.hosts.iter();
         let timeouts_us = hosts.map(|host| host.node.config().election_timeout_min_us);
-        let max_latency_us = (timeouts_us.min().unwrap_or(0) / 100).max(1);
+        let divisor = self
+            .capabilities()
+            .map_or(1, |features| features.latency_divisor());
+        let max_latency_us = (timeouts_us.min().unwrap_or(0) / 100 / divisor).max(1);
         let can_restart = self
             .capabilities()
             .is_none_or(|features| features.persistence);

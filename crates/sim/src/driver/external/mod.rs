@@ -100,7 +100,7 @@ impl Driver<'_> {
         node.update(Some(&status), recovered.log.as_ref(), cluster, servers)?;
         if is_bootstrap && !is_initial_voter && node.configuration.is_voter(id) {
             return Err(adapter_error(
-                "counts itself as a voter at its first start, although it is not in `Setup::voters`",
+                "counts itself as a voter at its first start, although it is not an initial voter",
             ));
         }
         node.io.is_unchecked = true;
