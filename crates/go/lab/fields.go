@@ -126,6 +126,9 @@ type logLayout struct {
 	origin      origin
 	originField *field
 	offset      int64
+	// end plus endOffset is the last index, if a field has it. The slice may keep removed entries after it.
+	end       *field
+	endOffset int64
 }
 
 // origin is a way to know the indexes of a log's entries.
@@ -232,6 +235,11 @@ func (l *layout) readLog(s *server) {
 		originValue = l.log.originField.number(s)
 	}
 	base, entries := l.log.interpret(l.log.entries.read(s), originValue, s.learnSnapshot(s.saved.Snapshot).index)
+	if l.log.end != nil {
+		if count := l.log.end.number(s) + l.log.endOffset - int64(base); 0 <= count && count < int64(len(entries)) {
+			entries = entries[:count]
+		}
+	}
 	// Halfway through an update, the entries may have made way for a snapshot that we cannot see yet.
 	isHalfway := !state.isCurrent && len(entries) == 0 && base <= state.SnapshotIndex
 	if !isHalfway {
@@ -261,7 +269,7 @@ var roleNames = map[string]string{"term": "term", "role": "role", "vote": "vote"
 // describe says which fields are read, and what is not checked without the others.
 func (l *layout) describe(lab *lab) string {
 	const withoutLog = "Log Matching and the other rules about entries are not checked"
-	const withoutCandidates = "Candidates are shown as followers, because GetState does not tell them apart.\n"
+	const withoutCandidates = "Candidates are shown as followers, because neither GetState nor a field was seen to tell them apart.\n"
 	if lab.PublicAPI {
 		return "Reading no private fields, so votes, the RPCs, " + withoutLog + ".\n" + withoutCandidates
 	}

@@ -177,6 +177,7 @@ func (t *trial) infer() (l layout) {
 
 	var view logView
 	if l.log, view = t.findLog(); l.log != nil {
+		t.findEnd(l.log, view)
 		t.findCommit(&l, view)
 		// A server applies entries later than it commits them, possibly in another term. Taking one for
 		// the other would make a correct commit look unjustified.
@@ -406,7 +407,7 @@ func (t *trial) findLog() (*logLayout, logView) {
 			// Some logs have a placeholder only until their first snapshot.
 			initial := int64(len(t.samples[0].logs[i].entries))
 			for _, numbers := range [][2]int64{{initial, 0}, {initial, 1}, {initial, 2}, {0, 0}, {0, 1}} {
-				l := &logLayout{entries, numbers[0], guess.origin, t.scalars[guess.scalar], numbers[1]}
+				l := &logLayout{entries: entries, placeholders: numbers[0], origin: guess.origin, originField: t.scalars[guess.scalar], offset: numbers[1]}
 				isPossible := (chosen == "" || chosen == entries.name) && (guess.origin != fromEntry || entries.entryIndex != nil)
 				if !isPossible || !t.always(func(s *sample) bool { return t.logAgrees(l, s, i, guess.scalar) }) || !t.hasEntries(i, l) {
 					continue
@@ -424,11 +425,29 @@ func (t *trial) findLog() (*logLayout, logView) {
 			return fallback, fallbackView
 		}
 		if chosen == "" || chosen == entries.name {
-			t.noteProblem("log", entries.name+" does not have the commands at the indexes and terms that Start and applyCh gave")
+			t.noteProblem("log", entries.name+" does not have the commands at the indexes and terms that Start and applyCh gave (a log with entries that they do not count cannot be read)")
 		}
 	}
 	t.noteProblem("log", "no field is a slice of entries, each with a term and a command")
 	return nil, nil
+}
+
+// findEnd looks for a field that has moved together with the last index of the log.
+func (t *trial) findEnd(l *logLayout, view logView) {
+	if t.always(func(s *sample) bool { return s.applied == 0 }) {
+		return
+	}
+	for i, f := range t.scalars {
+		offset := -t.samples[0].scalars[i]
+		isEnd := t.always(func(s *sample) bool {
+			_, last := view(s)
+			return s.scalars[i]+offset == int64(last)
+		})
+		if isEnd {
+			l.end, l.endOffset = f, offset
+			return
+		}
+	}
 }
 
 func (l *logLayout) view(slice, scalar int) logView {

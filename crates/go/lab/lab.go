@@ -44,7 +44,7 @@ type lab struct {
 	isInTrial bool
 	// calls has the messages of the trials.
 	calls []*call
-	// isSilent is set if a lone server never sent a request. The timeouts are then a guess.
+	// isSilent is set if a lone server never campaigned. The timeouts are then a guess.
 	isSilent bool
 }
 
@@ -158,7 +158,7 @@ func (l *lab) describe() string {
 	}
 	text := fmt.Sprintf("Testing parts: %s\n", strings.Join(tested, ", "))
 	if l.isSilent {
-		return text + fmt.Sprintf("A new server sent no request within %d s, so nothing else could be detected.\n", maxTimeoutUs/1_000_000)
+		return text + fmt.Sprintf("A new server did not campaign within %d s, so nothing else could be detected.\n", maxTimeoutUs/1_000_000)
 	}
 	text += fmt.Sprintf("Measured election timeouts: %d to %d ms\n", l.timeouts.ElectionMinUs/1000, l.timeouts.ElectionMaxUs/1000)
 	if 2*l.timeouts.ElectionMaxUs < 3*l.timeouts.ElectionMinUs {
@@ -178,7 +178,7 @@ func (l *lab) describeRPCs() (text string) {
 		if r.kind != nil && !r.isOnlyPreVote && r.problems["term"] == "" {
 			found = append(found, r.kind.name+"="+method)
 		}
-		text += r.describe()
+		text += r.describe(l.layout.log != nil && l.parts.replication)
 	}
 	if len(found) == 0 {
 		return text

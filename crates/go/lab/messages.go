@@ -40,7 +40,12 @@ func (l *lab) describeMessage(method string, args, reply any, isReply bool) raft
 	if r.kind == nil {
 		return undescribed
 	}
-	return r.read(args, reply, isReply).describe(r.kind)
+	m := r.read(args, reply, isReply)
+	// Without the log, no check reads these, but the candidate's own vote still counts.
+	if r.kind == requestVote && l.layout.log == nil && r.problems["voteGranted"] == "" {
+		m.Values["lastLogIndex"], m.Values["lastLogTerm"] = m.number("lastLogIndex"), m.number("lastLogTerm")
+	}
+	return m.describe(r.kind)
 }
 
 var undescribed = raftworks.Object{"type": "Other"}

@@ -14,6 +14,7 @@ var orderAdvice = []string{
 	"Why it matters: The service applies messages as they arrive, so it would miss or repeat commands.",
 	"Related rule: Each command on applyCh has the index after that of the previous command or",
 	"snapshot. Goroutines that unlock before they send can overtake each other, so let one send all.",
+	"A send that gives up, in a select with a timeout or a default, loses its command.",
 }
 
 // applyMessage is a command or a snapshot that the service has accepted from applyCh.

@@ -253,15 +253,16 @@ func (r *rpc) isPreVote(args any) bool {
 	return r.isOnlyPreVote || r.kind == requestVote && r.preVote != nil && r.preVote.accepts(args)
 }
 
-// describe says what cannot be read, and how to name it.
-func (r *rpc) describe() (text string) {
+// describe says what cannot be read, and how to name it. Without the log, no check needs the fields about it.
+func (r *rpc) describe(hasLog bool) (text string) {
 	if r.kind == nil {
 		return fmt.Sprintf("The RPC %[1]s is not recognized, so it is not checked. "+
 			"If it is RequestVote, AppendEntries or InstallSnapshot, say so, as in --field AppendEntries=%[1]s.\n", r.method)
 	}
 	for _, p := range r.kind.parameters {
 		problem := r.problems[p.name]
-		if problem == "" || r.isOnlyPreVote {
+		isUseful := hasLog || p == requestTerm || p.name == "voteGranted"
+		if problem == "" || r.isOnlyPreVote || !isUseful {
 			continue
 		}
 		text += fmt.Sprintf("Cannot read %s in the RPC %s, so %s: %s. Name it with --field %s.%s=NAME", p.name, r.method, p.loss, problem, r.kind.name, p.name)

@@ -17,12 +17,6 @@ import (
 	"time"
 )
 
-// raft has the methods that every year's API has.
-type raft interface {
-	GetState() (term int, isLeader bool)
-	Start(command any) (index, term int, isLeader bool)
-}
-
 type persister interface {
 	ReadRaftState() []byte
 	ReadSnapshot() []byte
@@ -38,7 +32,9 @@ type server struct {
 	lab  *lab
 	node *sim.Node
 	// raft is nil until Make has returned, which closes made.
-	raft      raft
+	raft      any
+	getState  func() (term int, isLeader bool)
+	start     func(command any) (index, term int, isLeader bool)
 	made      chan struct{}
 	persister persister
 	saved     record
@@ -104,8 +100,26 @@ func (s *server) Start() {
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
 	go s.runService(applyCh)
 	me := reflect.ValueOf(slices.Index(setup.Voters, setup.ID))
-	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), applyCh})[0].Interface().(raft)
+	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), applyCh})[0].Interface()
+	bind(&s.getState, s.raft, "GetState")
+	bind(&s.start, s.raft, "Start")
 	close(s.made)
+}
+
+// bind sets target to the method of raft that has its type: the one with the lab's name, or the only one.
+func bind[Method any](target *Method, raft any, name string) {
+	value, count := reflect.ValueOf(raft), 0
+	for i := range value.NumMethod() {
+		if method, ok := value.Method(i).Interface().(Method); ok {
+			if *target = method; value.Type().Method(i).Name == name {
+				return
+			}
+			count++
+		}
+	}
+	if count != 1 {
+		sim.Fatal("Raft has no method %s of the type %T", name, *target)
+	}
 }
 
 // call replaces ClientEnd.Call. Like that, it always returns, and may take long to report a loss.
@@ -179,7 +193,7 @@ func (s *server) sync() {
 func (s *server) Handle(in *raftworks.Input) {
 	switch in.Type {
 	case "propose":
-		index, term, isLeader := s.raft.Start(firstCommand + int(in.Command))
+		index, term, isLeader := s.start(firstCommand + int(in.Command))
 		if !isLeader {
 			s.node.Outputs.Reject(in.Command)
 		} else if index > 0 && term > 0 {
@@ -307,7 +321,7 @@ func (s *server) observeRole() {
 	if !s.isObserving {
 		s.isObserving = true
 		s.state.isCurrent = s.node.Observe(func() {
-			term, isLeader = s.raft.GetState()
+			term, isLeader = s.getState()
 			s.isObserving = false
 		})
 	}

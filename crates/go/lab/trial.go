@@ -125,10 +125,17 @@ func measureTimeouts(l *lab) (minUs, maxUs uint64) {
 
 // awaitTimeouts returns the first few timeouts of an isolated server. The first may differ from the rest.
 func (t *trial) awaitTimeouts(m *member) []uint64 {
-	if !t.runUntil(maxTimeoutUs, func() bool { return len(m.requestTimes) > 0 }) {
+	// A follower with a bug may send heartbeats before that.
+	initialTerm, earlier := m.server.state.Term, len(t.lab.calls)
+	hasCampaigned := func() bool {
+		recent := t.lab.calls[earlier:]
+		isHeartbeat := len(recent) > 0 && t.lab.rpcs[recent[len(recent)-1].method].kind == appendEntries
+		return len(m.requestTimes) > 0 && (!isHeartbeat || m.server.state.Term > initialTerm)
+	}
+	if !t.runUntil(maxTimeoutUs, hasCampaigned) {
 		return nil
 	}
-	times := []uint64{m.requestTimes[0]}
+	times := []uint64{t.nowUs}
 
 	// With pre-votes, the term never grows. Wait long only if the server has campaigned at once.
 	limitUs := uint64(maxTimeoutUs)

@@ -82,6 +82,9 @@ const EDITS: &[(&str, Edit)] = &[
     // The node's seed chooses among the ready cases of a select, and among timers that expire together.
     ("runtime/select.go", Replace("cheaprandn(uint32(norder + 1))", "RwChoose(uint32(norder + 1))")),
     ("runtime/time.go", Replace("t.rand = cheaprand()", "t.rand = RwChoose(1 << 31)")),
+    // A select would make that choice for its timers in the order of their addresses.
+    ("runtime/select.go", Replace("blockTimerChan(c)", "")),
+    ("runtime/select.go", Replace("nextp = &gp.waiting", "nextp = &gp.waiting; for _, i := range pollorder { if c := scases[i].c; c.timer != nil { blockTimerChan(c) } }")),
     // The order of a map depends on the hash keys of the process, and on `rand`. That is constant within a
     // step, because a cache that an earlier node has filled would shift a stream of numbers.
     ("runtime/rand.go", Replace("globalRand.state.Init(*seed)", "globalRand.state.Init([32]byte{1})")),

@@ -18,6 +18,8 @@ const SNAPSHOT_RULE: &str = "A follower that installs a snapshot keeps the entri
     only if it has the snapshot's last entry, with the same term (Figure 13).";
 const START_RULE: &str = "`Start` appends a command only if the server is still the leader \
     when it does so (§5.3).";
+const OWN_VOTE_RULE: &str = "Becoming leader counts as a vote for itself, so a server must still be \
+    a candidate in the term of its votes at that time (§5.2).";
 const PERSIST_RULE: &str = "A server calls `persist` after changing `currentTerm`, `votedFor` or \
     `log`, before it sends a request or a reply. `Make` restores them with `readPersist` (Figure 2).";
 
@@ -184,6 +186,9 @@ pub(super) fn related_rules(property: Property) -> Vec<&'static str> {
     }
     if let Property::LogMatching | Property::NoCommittedTruncation = property {
         rules.push(SNAPSHOT_RULE);
+    }
+    if property == Property::OneVotePerTerm {
+        rules.push(OWN_VOTE_RULE);
     }
     if property == Property::LogMatching {
         rules.push(START_RULE);

@@ -311,7 +311,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         let lab = Lab::with_flaw("none");
         lab.expect(0, "sed -i.old '/go r.runTimers()/d' replica.go");
         let report = lab.expect(1, "raftworks go fuzz . --shrink-time-limit 1s");
-        assert_says(&report, &["sent no request within 10 s", "no leader"]);
+        assert_says(&report, &["did not campaign within 10 s", "no leader"]);
         assert!(!report.contains("Measured"), "{report}");
     }
 

@@ -318,7 +318,7 @@ impl Harness {
                     // Unlike `eprintln!`, this shows during a test, and survives a closed pipe.
                     _ = writeln!(
                         io::stderr(),
-                        "shrinking seed {seed}: {steps} steps left after {runs} runs"
+                        "shrinking seed {seed}: {runs} runs so far, steps left: {steps}"
                     );
                 }
             }

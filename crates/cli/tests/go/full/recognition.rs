@@ -72,6 +72,7 @@ fn names_match_by_their_endings_and_signatures_may_differ() {
             "r.load()",
             r#"r.load(); f, _ := os.Create("log"); f.Close()"#,
         )
+        .with(") Start(", ") Agree(")
         .with("func Make(", "func NewRaft(")
         .with("request, response)", "request, response, peer)")
         .with("ApplyMsg) *Raft", "ApplyMsg, options ...int) *Raft");
@@ -166,6 +167,17 @@ fn requests_that_count_from_zero_cause_no_false_alarm() {
     assert!(!lab.expect(0, SEARCH).contains("Cannot read"));
     let named = lab.detected("--field AppendEntries.prevLogIndex=PrevLogIndex");
     assert_says(&named, &["never the leader's last index"]);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn entries_after_the_recorded_end_are_not_in_the_log() {
+    let dead = "r.end = r.lastIndex(); if r.currentTerm > 4 { r.tail = append(r.tail, indexedEntry{1, r.end + 1, nil}) }";
+    let lab = Lab::with_flaw("indexed-log")
+        .with("self, size int\n", "self, size, end int\n")
+        .with("r.updateTail()", &format!("r.updateTail(); {dead}"));
+    let report = lab.expect(0, &format!("{SEARCH} --field log=Replica.tail"));
+    assert!(!report.contains("Cannot read"), "{report}");
 }
 
 #[test]
