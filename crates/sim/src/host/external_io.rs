@@ -42,7 +42,6 @@ pub(crate) struct ExternalCluster {
 
 /// The inputs and outputs of one node that are in progress. A crash discards them.
 #[derive(Clone, Debug, Default)]
-#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct NodeIo {
     /// The node's tape, unless the node is down.
     pub(crate) tape: Option<Tape>,
@@ -56,10 +55,7 @@ pub(crate) struct NodeIo {
     pub(crate) inputs: Vec<Input<MessageInfo>>,
     pub(crate) inputs_event: u64,
     pub(crate) unsynced: Unsynced,
-    /// Whether there is a report that the observer has not seen.
-    pub(crate) is_unchecked: bool,
-    /// The first log index whose change the observer has not seen.
-    pub(crate) unchecked_from: Option<Index>,
+    pub(crate) unchecked: Option<UncheckedReport>,
     pub(crate) proposals: BTreeMap<u64, PendingRequest>,
     pub(crate) reads: BTreeMap<u64, PendingRequest>,
     /// The last index that the node itself has applied or restored. The state machine is ahead of
@@ -129,6 +125,13 @@ pub(crate) struct QueuedInput {
     pub(crate) info: MessageInfo,
     /// Whether it is a duplicated or overtaken message, or ends a chain of messages that one began.
     pub(crate) follows_disorder: bool,
+}
+
+/// A node's report that the observer has not seen.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct UncheckedReport {
+    /// The first log index that has changed.
+    pub(crate) first: Option<Index>,
 }
 
 /// The changes since a node's last sync or flush.

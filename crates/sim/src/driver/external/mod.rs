@@ -103,7 +103,7 @@ impl Driver<'_> {
                 "counts itself as a voter at its first start, although it is not an initial voter",
             ));
         }
-        node.io.is_unchecked = true;
+        node.io.unchecked.get_or_insert_default();
         self.observer.on_external_start(node, is_bootstrap);
         self.adopt_recovered_state();
         if before_election.is_some() {
@@ -308,9 +308,9 @@ impl Driver<'_> {
             _ => delta.first,
         };
         let earliest = |known: Option<Index>| known.into_iter().chain(first).min();
-        node.io.unchecked_from = earliest(node.io.unchecked_from);
+        let unchecked = node.io.unchecked.get_or_insert_default();
+        unchecked.first = earliest(unchecked.first);
         node.io.unsynced.first = earliest(node.io.unsynced.first);
-        node.io.is_unchecked = true;
         Ok(delta)
     }
 
@@ -442,9 +442,8 @@ impl Driver<'_> {
     /// that term.
     pub(super) fn show_observer(&mut self) {
         let node = self.hosts[self.index].node.external_mut();
-        if std::mem::take(&mut node.io.is_unchecked) {
-            let first = node.io.unchecked_from.take();
-            self.observer.on_external_report(node, first);
+        if let Some(report) = node.io.unchecked.take() {
+            self.observer.on_external_report(node, report.first);
         }
     }
 
@@ -458,7 +457,7 @@ impl Driver<'_> {
         if !self.is_tentative_leader() {
             self.show_observer();
         }
-        if !self.external_node().io.is_unchecked {
+        if self.external_node().io.unchecked.is_none() {
             self.apply_skipped_entries();
             let node = self.hosts[self.index].node.external_mut();
             self.observer.on_external_step_finished(node);
