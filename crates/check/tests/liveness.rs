@@ -65,6 +65,15 @@ fn losing_a_server_is_tolerated_if_the_rest_can_elect_a_leader() {
     }
 }
 
+#[test]
+fn narrow_timeouts_excuse_only_a_slow_election() {
+    let fixed = "election-timeout 200ms\n";
+    assert_eq!(verdict(fixed, "crash 3").results.len(), 6);
+
+    let tied = verdict(fixed, "crash all\nat 2s restart all");
+    assert!(tied.holds() && !tied.guaranteed, "{tied}");
+}
+
 /// Starts the check on an idle cluster, and then injects a fault that the check is not told about.
 fn failure_after_hidden(fault: &str) -> Option<LivenessFailure> {
     let mut world = ScenarioWorld::new(scenario(PROTECTED, fault), 1);

@@ -24,11 +24,16 @@ const MILLION: u64 = raftworks_sim::rng::MILLION as u64;
 /// Maximum factor by which exponential backoff multiplies a timeout.
 const MAX_BACKOFF_FACTOR: u64 = 64;
 
+/// Number of election rounds to wait for a leader that the timeouts do not guarantee.
+const UNGUARANTEED_ROUNDS: u64 = 30;
+
 /// Time limits for the liveness requirements, in microseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LivenessBounds {
     /// Maximum time from healing until the whole healed quorum acknowledges a leader.
     pub leader_us: u64,
+    /// Whether the range of timeouts is wide enough to guarantee a leader by then.
+    pub guarantees_leader: bool,
     /// Time after which an acknowledged leader is established: every election that began earlier
     /// has ended, so it must not be disrupted any more.
     pub established_us: u64,
@@ -59,7 +64,11 @@ impl LivenessBounds {
         let settings = &worst_case(settings, &healed.servers)?;
         let timeout = settings.election_timeout;
         let hop_us = 2 * healed.max_latency_us;
-        let rounds = rounds_for(failing_round_ppm(settings, healed, lag)?);
+        if lag.asymmetric_candidates && follower_first_ppm(settings) == 0 {
+            return None;
+        }
+        let failing_ppm = failing_round_ppm(settings, healed, lag);
+        let rounds = failing_ppm.map_or(UNGUARANTEED_ROUNDS, rounds_for);
         let (_, longest_us) = timeout_spread_and_max(settings);
         let round_us = longest_us.max(timeout.max_us) + 4 * hop_us;
         // An old leader may first have to notice that it has lost its quorum, and a restarted
@@ -76,6 +85,7 @@ impl LivenessBounds {
         let max_latency_us = settings.link.latency.max_us;
         Some(LivenessBounds {
             leader_us: start_us + rounds * round_us,
+            guarantees_leader: failing_ppm.is_some(),
             // One heartbeat may come too late to stop a follower's timer, and the next one reveals
             // the follower's higher term.
             established_us: 2 * settings.heartbeat_us + 8 * hop_us,
@@ -114,9 +124,6 @@ fn failing_round_ppm(
     }
     if lag.asymmetric_candidates {
         failing_ppm = failing_ppm.max(MILLION - follower_first_ppm(settings));
-    }
-    if failing_ppm >= MILLION {
-        return None;
     }
     Some(failing_ppm)
 }

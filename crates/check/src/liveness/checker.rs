@@ -320,8 +320,11 @@ impl LivenessChecker {
     /// is disrupting the cluster and no option protects against that.
     fn fail(&mut self, world: &World, requirement: LivenessRequirement, failure: LivenessFailure) {
         // A membership change that completes during the check can make an election impossible.
+        let bounds = [self.bounds, bounds_for(world, &self.guarantee)];
         let is_guaranteed = requirement != LivenessRequirement::Leader
-            || bounds_for(world, &self.guarantee).is_some();
+            || bounds
+                .iter()
+                .all(|bounds| bounds.is_some_and(|bounds| bounds.guarantees_leader));
         if !is_guaranteed || has_disruptive_server(world, &self.guarantee) {
             self.bounds = None;
             return self.decide(None);

@@ -9,7 +9,8 @@
 //! are injected after it may last, as long as the options promise to tolerate them.
 //!
 //! The guarantee covers only the healthy servers, and it relies on randomized election timeouts. If
-//! the settings do not guarantee recovery, nothing is required.
+//! the settings do not guarantee recovery, nothing is required. A narrow range of timeouts excuses
+//! only a slow election.
 //!
 //! - `guarantee`: the servers that must make progress under the current faults.
 //! - `checker`: evaluates the requirements during a run.
