@@ -125,3 +125,11 @@ fn bugs_that_resemble_the_variants_fail() {
         );
     }
 }
+
+#[test]
+fn overlap_is_checked_with_the_declared_quorums() {
+    // Two of four voters can commit while the other three of five elect a leader.
+    let search = |variant| run(0, "fuzz a.raft --seeds 0..1", variant, CHANGES);
+    assert_contains(&search("ChangesSmallQuorums"), &["Overlap Hazard in 1 run"]);
+    assert!(!search("ChangesSmallQuorums undeclared").contains("Overlap Hazard in"));
+}

@@ -554,7 +554,8 @@ impl Checker {
         // The configuration that precedes the entry in the log suffices too, since a server that
         // lacks the entry has no later one. hashicorp/raft may commit a change of membership so.
         let preceding = record.configurations.at(Index(index.0.saturating_sub(1)));
-        let preceding = self.appends_configurations().then_some(*preceding);
+        let preceding = preceding.declared_by(self.external.as_ref());
+        let preceding = self.appends_configurations().then_some(preceding);
         record.external.quorums().chain(preceding).any(|quorums| {
             let is_on_all_voters = quorums.voters() & !holders == 0;
             quorums.is_commit_quorum(holders) && (is_own_term || is_on_all_voters)
@@ -677,7 +678,9 @@ impl Checker {
         next: QuorumConfig,
     ) {
         let configurations = &self.record(leader).configurations;
-        let before = *configurations.voter_change_at(next.index.previous());
+        let before = configurations
+            .voter_change_at(next.index.previous())
+            .declared_by(self.external.as_ref());
         // A change to the learners is always safe, and the first voters have no predecessors.
         if !self.appends_configurations() || next.has_same_voters(&before) || before.voters() == 0 {
             return;

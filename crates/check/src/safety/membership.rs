@@ -18,7 +18,7 @@ impl Checker {
         index: Index,
         configuration: &Configuration,
     ) {
-        let next = QuorumConfig::new(index, configuration);
+        let next = QuorumConfig::new(index, configuration).declared_by(self.external.as_ref());
         if self.external.is_some() {
             return self.on_external_configuration(leader, term, next);
         }
@@ -90,7 +90,9 @@ impl Checker {
             if superseded || theirs.is_identical(next) {
                 continue;
             }
-            let hazard = theirs.has_overlap_hazard(next);
+            let hazard = theirs
+                .declared_by(self.external.as_ref())
+                .has_overlap_hazard(next);
             self.results.check(Property::OverlapHazard, !hazard, || {
                 ViolationDetail::DisjointQuorums {
                     server: leader,

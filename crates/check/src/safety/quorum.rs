@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use raftworks_core::{Configuration, Index, Members, ServerId};
+use raftworks_sim::external::Capabilities;
 use raftworks_sim::hash::configuration_hash;
 
 /// Set of servers, with one bit per server.
@@ -90,6 +91,19 @@ impl QuorumConfig {
             members: configuration.members().map(VoterSet::new),
             outgoing: configuration.outgoing().map(VoterSet::new),
         }
+    }
+
+    /// Returns this configuration with the quorum sizes that an `external` implementation declares.
+    pub(super) fn declared_by(mut self, external: Option<&Capabilities>) -> QuorumConfig {
+        let Some(capabilities) = external else {
+            return self;
+        };
+        for set in self.members.iter_mut().chain(&mut self.outgoing) {
+            let sizes = capabilities.commit_quorum.sizes(set.count as usize);
+            set.election_quorum = sizes.election as u32;
+            set.commit_quorum = sizes.commit as u32;
+        }
+        self
     }
 
     pub(super) fn is_joint(&self) -> bool {

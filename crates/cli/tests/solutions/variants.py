@@ -321,6 +321,10 @@ class SharesWrongSnapshots(SharesSnapshots):
         super().on_offer(sender, {**offer, "index": offer["index"] + 100})
 
 
+class ChangesSmallQuorums(AddsLearnersAnyTime):
+    declares = EvenQuorum.declares
+
+
 class ChangesVotersAnyTime(AddsLearnersAnyTime):
     def on_change_membership(self, change):
         self.change_index = 0

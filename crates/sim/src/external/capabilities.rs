@@ -144,7 +144,14 @@ impl CommitQuorum {
 
     /// Returns `members` with these quorum sizes, or unchanged if the size is invalid.
     pub(crate) fn resize_members(self, members: &Members) -> Members {
-        let voters = members.voters().len();
+        let resized = members
+            .clone()
+            .with_quorums(self.sizes(members.voters().len()));
+        resized.unwrap_or_else(|_| members.clone())
+    }
+
+    /// Returns the quorum sizes for this number of `voters`.
+    pub fn sizes(self, voters: usize) -> Quorums {
         let majority = voters / 2 + 1;
         let commit = match self {
             CommitQuorum::Majority => majority,
@@ -152,8 +159,7 @@ impl CommitQuorum {
             CommitQuorum::Size(size) => size.min(voters as u64) as usize,
         };
         let election = majority.max(voters + 1 - commit);
-        let resized = members.clone().with_quorums(Quorums { election, commit });
-        resized.unwrap_or_else(|_| members.clone())
+        Quorums { election, commit }
     }
 }
 
