@@ -84,7 +84,7 @@ fn a_segmentation_fault_is_shrunk_like_an_exception() {
 fn a_search_that_never_checks_liveness_is_inconclusive_even_when_merged() {
     let hidden = (
         "    def on_compact(",
-        "    capabilities = {}\n\n    def on_compact(",
+        "    capabilities = {'elections_only': True}\n\n    def on_compact(",
     );
     install(&example(&[hidden]));
     let fuzz = with_python("fuzz --seeds 0..4 --chunk 2 --json-lines hidden.jsonl");

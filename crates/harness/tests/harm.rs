@@ -1,7 +1,7 @@
 //! Tests of the search for a violated guarantee behind a broken rule.
 
 use raftworks_harness::{Harness, NodeRole, RaftNode, Verdict};
-use raftworks_sim::external::{Output, StepResult};
+use raftworks_sim::external::{EntryKind, Input, Opaque, Output, StepResult};
 
 use crate::core_adapter::CoreNode;
 use crate::fixtures::{
@@ -121,4 +121,28 @@ fn a_skipped_command_is_harm_only_if_another_server_applies_it() {
         }
     });
     assert_contains(&on_followers, "FAILED: State Machine Safety");
+}
+
+#[test]
+fn a_wrong_description_violates_no_guarantee() {
+    type Mistake = fn(Option<&Input<Opaque>>, &mut StepResult);
+    let mistakes: [Mistake; 5] = [
+        |_, step| _ = step.status.as_mut().map(|it| it.role = NodeRole::Follower),
+        |_, step| _ = step.status.as_mut().map(|it| it.role = NodeRole::Leader),
+        |_, step| _ = step.status.as_mut().map(|it| it.term = it.last_index),
+        |_, step| _ = step.status.as_mut().map(|it| it.commit_index = 0),
+        |_, step| {
+            for entry in step.log.iter_mut().flat_map(|log| &mut log.entries) {
+                entry.kind = EntryKind::Noop;
+            }
+        },
+    ];
+    for result in mistakes {
+        let library = Tampered {
+            result,
+            ..Tampered::new::<Textbook<false>>()
+        };
+        let harness = harness(library).fail_fast(false).seeds(0..30);
+        assert_contains(&harness.count_failures(), NO_HARM);
+    }
 }

@@ -127,18 +127,14 @@ fn a_read_may_wait_forever_for_a_leader_without_a_no_op() {
 }
 
 #[test]
-fn liveness_is_not_checked_without_a_status() {
+fn liveness_is_checked_without_a_status() {
     let mut adapter = never_campaigns_again();
     adapter.capabilities = Capabilities {
         persistence: true,
         ..Capabilities::NONE
     };
     let report = run(&harness(adapter), RESTART_ALL);
-    report.assert_passed();
-    assert_contains(
-        &report,
-        "Liveness The adapter does not report term, role and commit index.",
-    );
+    assert_contains(&report, "a client received no response");
 }
 
 #[test]

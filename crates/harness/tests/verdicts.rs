@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use raftworks_check::Property;
 use raftworks_fuzz::shrink::ShrinkTarget;
-use raftworks_fuzz::swarm;
-use raftworks_harness::{Capabilities, Harness, Input, Io, RaftNode, Setup, Verdict};
-use raftworks_sim::{Action, ClientId};
+use raftworks_harness::{Capabilities, FailureKind, Harness, Input, Io, RaftNode, Setup, Verdict};
+use raftworks_sim::external::{MessageInfo, Output};
 
 use crate::fixtures::{Tampered, Textbook, assert_contains, harness, harness_for, scenario};
 
@@ -93,7 +93,10 @@ fn a_search_that_its_time_limit_cuts_short_is_inconclusive() {
 #[test]
 fn a_guarantee_must_be_checked_or_turned_off() {
     let harness = harness_for::<Textbook<false>>()
-        .capabilities(Capabilities::NONE)
+        .capabilities(Capabilities {
+            elections_only: true,
+            ..Capabilities::NONE
+        })
         .seeds(0..10);
     let report = harness.fuzz();
     assert_contains(
@@ -110,11 +113,9 @@ fn a_guarantee_must_be_checked_or_turned_off() {
     );
     assert!(ignoring.to_string().ends_with(" checks off"), "{ignoring}");
 
-    let selecting = harness
-        .only(ShrinkTarget::from_name("Linearizability").unwrap())
-        .fuzz();
+    let selecting = harness.only(ShrinkTarget::from_name("I24").unwrap()).fuzz();
     selecting.assert_passed();
-    assert_contains(&selecting, "Waived: Everything but Linearizability");
+    assert_contains(&selecting, "Waived: Everything but No Panic");
 }
 
 #[test]
@@ -154,28 +155,33 @@ fn a_student_reads_the_remedies_in_the_terms_of_the_lab() {
 }
 
 #[test]
-fn a_run_ends_with_reads_and_waits_for_them() {
-    for capabilities in [Textbook::<false>::CAPABILITIES, Capabilities::NONE] {
-        let harness = harness(Tampered {
-            capabilities,
-            ..Tampered::new::<Textbook<false>>()
-        });
-        for seed in 0..20 {
-            let world =
-                swarm::external::generate(harness.implementation(), seed, harness.filter()).world;
-            let history = world.history();
-            let Some(Action::Read { .. }) =
-                world.scenario().steps.last().unwrap().directive.action()
-            else {
-                // Without a status, the run does not wait for its last write.
-                assert!(!capabilities.reports_status, "seed {seed}");
-                continue;
-            };
-            let mut records = (0..history.len()).filter_map(|number| history.get(number));
-            let last = records.rfind(|record| record.client == ClientId::USER);
-            assert!(last.unwrap().returned().is_some(), "seed {seed}");
-        }
-    }
+fn reading_back_finds_a_lost_write_that_no_other_check_sees() {
+    // A sole server that does not apply its log again after a restart contradicts no other.
+    let harness = harness(Tampered {
+        capabilities: Capabilities {
+            persistence: true,
+            cluster_sizes: Some([1, 1]),
+            ..Capabilities::NONE
+        },
+        result: |input, result| {
+            result.outputs.retain(|output| match output {
+                Output::Apply { command, .. } => input == command.map(Input::Propose).as_ref(),
+                _ => true,
+            });
+        },
+        ..Tampered::new::<Textbook<false>>()
+    });
+    let lost = FailureKind::Violation(Property::Linearizability);
+    assert!((0..200).map(|seed| harness.run_seed(seed)).any(|trial| {
+        // A run gets its last reads only if nothing has failed before.
+        let text = trial.scenario().to_string();
+        let reads_back = text.contains("read w log") && !text.contains("\nclient");
+        reads_back
+            && trial
+                .result
+                .failure
+                .is_some_and(|failure| failure.kind == lost)
+    }));
 }
 
 #[test]

@@ -4,6 +4,9 @@
 //! a reply. The check therefore asks only for what any Raft can do. By one generous deadline, there
 //! must be a leader, the pending writes must have completed, and the members must have caught up.
 //!
+//! Terms and roles are only the adapter's description. A completed write proves that there is a
+//! leader, even if none is reported.
+//!
 //! Nothing is required in three cases in which Raft itself promises nothing:
 //!
 //! - The healthy servers are not fully connected, or a faulty one can still send to them.
@@ -15,7 +18,7 @@
 
 use raftworks_core::{Index, Role, ServerId, Term, Time};
 use raftworks_sim::host::ExternalNode;
-use raftworks_sim::{Client, Host, Invocation, PendingOperation, SimNode, World};
+use raftworks_sim::{Client, ClientId, Host, Invocation, PendingOperation, SimNode, World};
 
 use super::guarantee::has_healthy_disk;
 use super::{
@@ -37,6 +40,8 @@ pub(super) struct ExternalLiveness {
     healthy: Vec<ServerId>,
     /// The sequence number of each client's latest operation at the start.
     sequences: Vec<u64>,
+    /// The number of operations that the user must have completed, if the last one is a command.
+    user_target: Option<u64>,
     /// The last time at which a quorum followed a leader.
     led_at: Option<Time>,
     /// The total time for which a quorum has followed a leader.
@@ -82,6 +87,7 @@ impl ExternalLiveness {
                 .iter()
                 .map(|client| client.sequence)
                 .collect(),
+            user_target: user_target(world),
             led_at: None,
             led_us: 0,
             observed_at: world.now(),
@@ -94,7 +100,7 @@ impl ExternalLiveness {
             duty: None,
             verdict: None,
         };
-        if !world.capabilities()?.reports_status {
+        if !reports_status(world) && check.user_target.is_none() {
             check.decide(Vec::new());
         } else if !check.has_quorum(world) {
             check.excuse(Excuse::NoQuorum);
@@ -128,9 +134,12 @@ impl ExternalLiveness {
         let now = world.now();
         self.watch_for_disruption(world);
         self.watch_elections(world);
-        if let Some(leader) = self.leader(world) {
+        let reported = self.leader(world);
+        if let Some(leader) = reported {
             self.led_at = Some(now);
             self.update_duty(leader, now);
+        }
+        if let Some(leader) = reported.or_else(|| self.presumed_leader(world)) {
             if self.written.is_none() && !self.has_pending_write(world) {
                 self.written = Some((now, leader.node().last_applied()));
                 if let Some(duty) = &mut self.duty {
@@ -163,13 +172,19 @@ impl ExternalLiveness {
         if !self.has_quorum(world) {
             return self.excuse(Excuse::NoQuorum);
         }
+        // The user's write may be queued behind a read, which need not complete.
+        let shows_no_leader = !reports_status(world) && self.written.is_none();
+        if shows_no_leader && !self.has_pending_write(world) {
+            return self.decide(Vec::new());
+        }
 
         if self.has_narrow_timeouts(world) {
             // The time that the elections took does not count against their winner.
             if self.leader(world).is_some() && self.led_us < self.limit_us {
                 return;
             }
-            if self.is_recent(self.new_term_at) && self.led_us < self.limit_us / 2 {
+            let may_campaign = shows_no_leader || self.is_recent(self.new_term_at);
+            if may_campaign && self.led_us < self.limit_us / 2 {
                 return self.excuse(Excuse::SlowElection);
             }
         }
@@ -205,7 +220,7 @@ impl ExternalLiveness {
 
     /// Returns the kind of a request that `leader` must still answer, if there is one.
     fn unanswered(&self, leader: &Host) -> Option<Operation> {
-        let duty = self.duty?;
+        let duty = self.duty.filter(|duty| duty.leader == leader.id())?;
         let node = leader.node().external()?;
         let numbers = duty.after + 1..=duty.until?;
         if node
@@ -251,19 +266,29 @@ impl ExternalLiveness {
         is_quorum && joined.all(|other| other == first)
     }
 
-    /// Returns the healthy leader whose term a quorum of healthy servers shares.
+    /// Returns the only healthy leader of a term that a quorum of healthy servers shares.
     fn leader<'a>(&self, world: &'a World) -> Option<&'a Host> {
         let hosts = self.healthy.iter().filter_map(|&id| world.host(id));
         let leaders = hosts.filter(|host| host.is_leader());
-        let leader = leaders.max_by_key(|host| host.node().term())?;
+        let leader = leaders.clone().max_by_key(|host| host.node().term())?;
+        let claimants = leaders.filter(|host| host.node().term() == leader.node().term());
         let follows = |id| {
             self.hosts(world)
                 .any(|host| host.id() == id && host.node().term() == leader.node().term())
         };
-        if !leader.node().configuration().missing(follows).is_empty() {
+        if claimants.count() > 1 || !leader.node().configuration().missing(follows).is_empty() {
             return None;
         }
         Some(leader)
+    }
+
+    /// Returns the server that has applied the most, once the user's write has completed.
+    fn presumed_leader<'a>(&self, world: &'a World) -> Option<&'a Host> {
+        if user(world).completed() < self.user_target? {
+            return None;
+        }
+        let hosts = self.healthy.iter().filter_map(|&id| world.host(id));
+        hosts.max_by_key(|host| host.node().last_applied())
     }
 
     /// Returns whether a write from before the start is pending. Reads do not count, because a
@@ -353,7 +378,7 @@ impl ExternalLiveness {
 
     fn missed_requirement(&self, world: &World) -> (LivenessRequirement, LivenessFailure) {
         // Blame the earliest stage of recovery, because the later ones depend on it.
-        if !self.is_recent(self.led_at) {
+        if reports_status(world) && !self.is_recent(self.led_at) {
             let role = |host: &Host| (host.id(), host.node().role(), host.node().term());
             let failure = LivenessFailure::Leader {
                 within_us: world.now().0 - self.led_at.unwrap_or(self.since).0,
@@ -403,6 +428,24 @@ impl ExternalLiveness {
             results,
         });
     }
+}
+
+fn reports_status(world: &World) -> bool {
+    world
+        .capabilities()
+        .is_some_and(|declared| declared.reports_status)
+}
+
+fn user(world: &World) -> &Client {
+    &world.clients()[ClientId::USER.0 as usize]
+}
+
+/// Counts the user's completed and pending operations, if the last pending one is a command.
+fn user_target(world: &World) -> Option<u64> {
+    let user = user(world);
+    let pending = user.current().into_iter().chain(user.queued());
+    let (target, last) = (user.completed() + 1..).zip(pending).last()?;
+    matches!(last.invocation, Invocation::Command(_)).then_some(target)
 }
 
 /// Returns the highest number of a request that `host` has not answered, or 0.
@@ -462,7 +505,7 @@ fn limit_us(world: &World) -> u64 {
     // The number of entries is the node's own claim, so it must not make the check endless.
     let reported = nodes().filter_map(SimNode::external);
     let entries = reported
-        .map(|node| node.status.last_index.max(node.commit.0))
+        .map(|node| node.status.last_index.max(node.commit.max(node.applied).0))
         .max();
     let heartbeat_us = configs().map(|config| config.heartbeat_interval_us).max();
     let catch_up_us = 2 * entries.unwrap_or(0).min(10_000) * heartbeat_us.unwrap_or(0);

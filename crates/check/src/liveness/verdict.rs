@@ -215,7 +215,7 @@ pub struct LivenessVerdict {
     pub results: Vec<RequirementResult>,
     /// Whether the settings guarantee recovery. If not, nothing was required.
     pub guaranteed: bool,
-    /// The reason why nothing was required of an external implementation that reports its status.
+    /// The reason why nothing was required of an external implementation.
     pub excuse: Option<Excuse>,
 }
 

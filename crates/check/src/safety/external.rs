@@ -638,12 +638,12 @@ impl Checker {
     ) {
         let server = node.config.id;
         let index = entry.index;
+        // The log is only a description, so a mismatch breaks a rule, not a guarantee.
         if let Some(logged) = node.log.get(index) {
             let is_same = logged.command() == entry.command();
-            self.results
-                .check(Property::StateMachineSafety, is_same, || {
-                    ViolationDetail::AppliedUnlikeLog { server, index }
-                });
+            self.results.check(Property::IndexOrder, is_same, || {
+                ViolationDetail::AppliedUnlikeLog { server, index }
+            });
         }
         self.on_applied(server, entry, effect, digest);
     }

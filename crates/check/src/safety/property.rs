@@ -222,8 +222,8 @@ properties! {
         source: "§5.3, Figure 2",
         checked_at: "End of event",
         cost: "O(1)",
-        statement: "lastApplied ≤ commitIndex ≤ last log index. Entries are applied in order, \
-                    and neither lastApplied nor commitIndex decreases while the server is \
+        statement: "lastApplied ≤ commitIndex ≤ last log index. The log's entries are applied in \
+                    order, and neither lastApplied nor commitIndex decreases while the server is \
                     running.",
     }
     AckTruthful {

@@ -40,6 +40,12 @@ impl Requirement {
         requirements.find(|requirement| !requirement.is_provided_by(capabilities))
     }
 
+    /// Like [`missing_for`](Requirement::missing_for), for liveness. Without writes, only a reported
+    /// leader shows that a cluster has recovered.
+    pub fn missing_for_liveness(capabilities: &Capabilities) -> Option<Requirement> {
+        (capabilities.elections_only && !capabilities.reports_status).then_some(Requirement::Status)
+    }
+
     fn is_provided_by(self, capabilities: &Capabilities) -> bool {
         match self {
             Requirement::Status => capabilities.reports_status,

@@ -165,7 +165,7 @@ impl FuzzSource {
             let capabilities = harness.implementation().capabilities();
             let missing = match self.property() {
                 Some(property) => Requirement::missing_for(property, &capabilities),
-                None => (!capabilities.reports_status).then_some(Requirement::Status),
+                None => Requirement::missing_for_liveness(&capabilities),
             };
             if let Some(reason) = missing {
                 return Err(format!("cannot check {}. {reason}", target.name()));

@@ -26,6 +26,7 @@ fn has_lost_track(world: &ScenarioWorld) -> bool {
         matches!(
             violation.detail,
             ViolationDetail::AppliedOutOfOrder { .. }
+                | ViolationDetail::AppliedUnlikeLog { .. }
                 | ViolationDetail::AppliedDifferently { .. }
                 | ViolationDetail::SnapshotWrong {
                     fault: SnapshotFault::State,

@@ -191,7 +191,7 @@ impl<'a> Monitor<'a> {
     /// accepts the design.
     fn has_passed_rule(&self) -> bool {
         let mut passed = self.broken_rules.iter().chain(&self.ignored);
-        self.filter.only.is_none() && passed.any(|failure| failure.kind.is_broken_rule())
+        passed.any(|failure| failure.kind.is_broken_rule())
     }
 
     fn report(&mut self, world: &ScenarioWorld, failure: Failure) {
@@ -199,13 +199,18 @@ impl<'a> Monitor<'a> {
             return;
         }
         let kind = &failure.kind;
-        if kind.is_harm() && self.has_passed_rule() && !evidence::shows_harm(world, kind) {
+        let treatment = self.filter.treatment(&failure);
+        let is_sought = self.filter.only.is_none() || treatment == Treatment::Report;
+        if is_sought
+            && kind.is_harm()
+            && self.has_passed_rule()
+            && !evidence::shows_harm(world, kind)
+        {
             // A run that has not failed must not count as fully checked, so it ends at the known failure.
             self.is_over = self.broken_rules.is_empty();
             return;
         }
 
-        let treatment = self.filter.treatment(&failure);
         if treatment == Treatment::Report && self.filter.passes_rules && kind.is_broken_rule() {
             return keep_first_of_kind(&mut self.broken_rules, failure);
         }

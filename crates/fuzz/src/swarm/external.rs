@@ -30,8 +30,8 @@ const MAX_CHAOS_US: u64 = 4_000_000;
 /// The time without faults before the last requests, in microseconds.
 const QUIET_US: u64 = 1_500_000;
 
-/// The time for which a run waits for its last reads if liveness cannot be checked, in microseconds.
-const READ_BACK_US: u64 = 5_000_000;
+/// The key that the recovery phase writes. No workload uses it, so those writes hide no lost one.
+const RECOVERY_KEY: &str = "w";
 
 /// Event limit for one run. It bounds the cost of an implementation that amplifies duplicates.
 const MAX_EVENTS: u64 = 300_000;
@@ -100,10 +100,6 @@ fn read_back(world: &mut ScenarioWorld, monitor: &mut Monitor<'_>) {
         );
     }
     while monitor.step(world, start) {}
-
-    let user = ClientId::USER.0 as usize;
-    let deadline = start.after_us(READ_BACK_US);
-    while world.clients()[user].current().is_some() && monitor.step(world, deadline) {}
 }
 
 fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool {
@@ -238,7 +234,7 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
         return time;
     }
     let write = |value: &str| Action::Write {
-        key: "x".to_owned(),
+        key: RECOVERY_KEY.to_owned(),
         value: value.to_owned(),
         to: None,
     };
@@ -246,7 +242,7 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
     world.append_step(time, write("last"));
     if rng.percent(15) {
         let read = Action::Read {
-            key: "x".to_owned(),
+            key: RECOVERY_KEY.to_owned(),
             mode: ReadMode::Index,
             to: None,
         };

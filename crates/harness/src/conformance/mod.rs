@@ -270,7 +270,7 @@ fn violation_advice(property: Property, capabilities: &Capabilities) -> Option<&
         }
         Property::IndexOrder => {
             "Apply each committed entry once and in order, and report the current `commit_index` \
-             and `last_index`."
+             and `last_index`. A reported log must have the applied commands at the same indexes."
         }
         Property::RunsOn => {
             "Set the timer to a time in the future, and do not send messages in an endless loop."

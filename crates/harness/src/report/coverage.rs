@@ -157,8 +157,7 @@ impl Report {
     fn missing_requirement(&self, check: Check) -> Option<Requirement> {
         match check {
             Some(property) => Requirement::missing_for(property, &self.capabilities),
-            None if self.capabilities.reports_status => None,
-            None => Some(Requirement::Status),
+            None => Requirement::missing_for_liveness(&self.capabilities),
         }
     }
 

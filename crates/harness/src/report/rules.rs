@@ -27,7 +27,8 @@ pub(super) fn assumption(rule: Property) -> Option<&'static str> {
             "a reported commit index is final, and every copy of a committed entry is needed"
         }
         Property::IndexOrder => {
-            "a server reports a commit before it applies the entry, and skips or repeats no command"
+            "a server reports a commit before it applies the entry, and applies exactly the commands \
+             in its reported log"
         }
         Property::AckTruthful | Property::MatchTruthful => {
             "the leader counts every acknowledgement and matchIndex as a durable copy"

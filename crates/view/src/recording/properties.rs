@@ -61,8 +61,8 @@ pub(super) fn verdicts(
         .is_none_or(|capabilities| capabilities.reports_status);
     let liveness = match (missed, recovery.verdict()) {
         (Some(failure), _) => Verdict::Violated(failure.clone()),
-        _ if !has_status => Verdict::NotChecked(Reason::Missing(Requirement::Status)),
         (None, Some(verdict)) if verdict.guaranteed && verdict.holds() => Verdict::Held,
+        _ if !has_status => Verdict::NotChecked(Reason::Missing(Requirement::Status)),
         (None, Some(_)) => Verdict::NotChecked(Reason::NotGuaranteed),
         (None, None) => Verdict::NotChecked(Reason::NoRecovery),
     };
