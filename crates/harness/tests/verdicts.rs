@@ -200,3 +200,23 @@ fn a_leader_that_wins_its_term_again_must_have_the_acknowledged_writes() {
         .run(&scenario(text));
     assert_contains(&report, "S1, leader of term 1, lacks entry");
 }
+
+#[test]
+fn undescribed_votes_do_not_count_as_checked() {
+    let library = Tampered {
+        result: |_, result| {
+            for output in &mut result.outputs {
+                if let Output::Send { info, .. } = output
+                    && matches!(info, MessageInfo::RequestVoteReply { .. })
+                {
+                    *info = MessageInfo::Other;
+                }
+            }
+        },
+        ..Tampered::new::<Textbook<false>>()
+    };
+    assert_contains(
+        &harness(library).seeds(0..10).fuzz(),
+        "One Vote per Term; Vote Durable; Up-to-Date Vote; Quorum for Leadership No granted vote",
+    );
+}

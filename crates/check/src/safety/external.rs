@@ -826,6 +826,12 @@ impl Checker {
         }
     }
 
+    /// Returns whether any message has been described as a granted vote.
+    pub(super) fn has_seen_granted_vote(&self) -> bool {
+        let mut records = self.servers.iter();
+        records.any(|record| record.external.promises.vote.is_some())
+    }
+
     fn record_sent_entries(&mut self, server: ServerId, info: MessageInfo) {
         let record = self.record_mut(server);
         let last = match info {

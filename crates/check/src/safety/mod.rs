@@ -174,6 +174,14 @@ impl Checker {
 
     /// Returns the number of times `property` was evaluated.
     pub(crate) fn evaluations(&self, property: Property) -> u64 {
+        // These two also pass on a leader's own vote and on undescribed messages, which proves nothing.
+        let needs_votes = matches!(
+            property,
+            Property::OneVotePerTerm | Property::LeadershipQuorum
+        );
+        if needs_votes && self.external.is_some() && !self.has_seen_granted_vote() {
+            return 0;
+        }
         self.results.evaluations(property)
     }
 

@@ -19,6 +19,8 @@ const REPLICATION_GUARANTEES: [Check; 2] = [
     Some(Property::Linearizability),
 ];
 
+const NOT_SEEN_IN_LAB: &str = "Not seen in these runs. If the first lines of the output list a field \
+    that was not read, name it with `--field`.";
 const NO_PART_B: &str = "Part B was not tested. Once it is finished, add `--part b`.";
 
 impl Report {
@@ -179,9 +181,21 @@ impl Report {
     }
 
     fn reason_not_exercised(&self, check: Check) -> &'static str {
+        let lacks_votes = self.seeds() > 0 && self.evaluations(Property::OneVotePerTerm) == 0;
         let lacks_commands = self.capabilities.elections_only && check.is_some();
         match check {
             None if !self.excused.is_empty() => "Recovery was waived, for the reasons below.",
+            Some(
+                Property::OneVotePerTerm
+                | Property::VoteDurable
+                | Property::UpToDateVote
+                | Property::LeadershipQuorum,
+            ) if lacks_votes => {
+                if self.is_lab {
+                    return NOT_SEEN_IN_LAB;
+                }
+                "No granted vote was seen. Describe each one as a `RequestVoteReply`."
+            }
             Some(Property::VoteDurable) if self.is_lab => {
                 "No vote was seen to be saved. If votedFor was not read, add `--field vote=NAME`."
             }
@@ -192,10 +206,7 @@ impl Report {
             _ if lacks_commands => {
                 "Not exercised by these runs. Remove `elections_only` once commands are replicated."
             }
-            Some(_) if self.is_lab => {
-                "Not seen in these runs. If the first lines of the output list a field that was \
-                 not read, name it with `--field`."
-            }
+            Some(_) if self.is_lab => NOT_SEEN_IN_LAB,
             _ => "Not exercised by these runs.",
         }
     }
