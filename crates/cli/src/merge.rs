@@ -52,6 +52,6 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
         print_json(&totals.to_json(range, verdict, arguments.coverage))?;
         return Ok(success_if(verdict == Verdict::Passed));
     }
-    print(&totals.to_text(range, arguments.coverage, |_| true))?;
+    print(&totals.to_text(range, arguments.coverage))?;
     output::verdict(verdict, &totals.summary(range))
 }

@@ -168,6 +168,13 @@ fn a_broken_rule_without_harm_fails_until_the_design_is_accepted() {
         let (options, _) = rest.split_once('`').expect(&text);
         exits_with(0, &with_python(&format!("{command} {options}")));
     }
+
+    let search = "fuzz split.raft --seeds 0..2 --json-lines rule.jsonl";
+    with_python(search);
+    let resumed = with_python(&format!("{search} --resume"));
+    for output in [resumed, raftworks(&["merge", &temp_path("rule.jsonl")])] {
+        assert_contains(&exits_with(1, &output), &["but no harm was shown\n"]);
+    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Tests that a run which leaves its test unfinished is never reported as a pass.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use raftworks_check::Property;
@@ -81,13 +82,16 @@ fn a_default_search_needs_both_its_minute_and_200_seeds() {
 }
 
 #[test]
-fn a_search_that_its_time_limit_cuts_short_is_inconclusive() {
-    let harness = harness_for::<Textbook<false>>().time_limit(Duration::ZERO);
-    assert_contains(
-        &harness.fuzz(),
-        "INCONCLUSIVE: 1 seed, no failures; the time limit ended the search before 200 seeds",
-    );
-    assert_contains(&harness.seeds(0..1).fuzz(), "PASSED: 1 seed, no failures");
+fn a_search_that_is_cut_short_is_inconclusive() {
+    let harness = harness_for::<Textbook<false>>();
+    let interrupted = harness.clone().stop_flag(Arc::new(true.into()));
+    for harness in [interrupted, harness.time_limit(Duration::ZERO)] {
+        assert_contains(
+            &harness.fuzz(),
+            "INCONCLUSIVE: 1 seed, no failures; the search was stopped before 200 seeds",
+        );
+        assert_contains(&harness.seeds(0..1).fuzz(), "PASSED: 1 seed, no failures");
+    }
 }
 
 #[test]

@@ -151,6 +151,7 @@ impl Fuzzer<'_> {
             .seeds(self.program.is_some())
             .unwrap_or(SeedRange { from, to });
         totals.warn_of_seeds_outside(seeds);
+        totals.min_seeds = Harness::MIN_DEFAULT_SEEDS.min(seeds.count());
         let results = arguments.json_lines.as_ref();
         let writer = results.map(|path| LineWriter::open(path, arguments.resume));
         let mut writer = writer.transpose()?;
@@ -197,11 +198,7 @@ impl Fuzzer<'_> {
         let program = self.program.as_ref().filter(|_| !is_excused);
         let error = program.and_then(|program| program.error(&arguments.program));
         if !arguments.json && (error.is_none() || self.totals.seeds() > 0) {
-            // Harm leads the report, so the seeds that only broke a rule must not bury it.
-            let has_harm = program.is_some_and(|program| program.harm_among_rules().is_some());
-            let is_listed =
-                |failure: &FuzzFailure| !(has_harm && program::is_rule(&failure.property));
-            let totals = self.totals.to_text(seeds, arguments.coverage, is_listed);
+            let totals = self.totals.to_text(seeds, arguments.coverage);
             print(&(totals + &throughput.to_text()))?;
         }
         if let Some(error) = error {
@@ -210,13 +207,8 @@ impl Fuzzer<'_> {
         let explained = self.shrink(throughput)?;
         let verdict = self.totals.verdict();
         if !arguments.json {
-            let program = self.program.as_ref();
-            let suffix = program.map_or("", |program| program.no_harm_suffix(&self.totals));
-            let mut summary = self.totals.summary(seeds) + suffix;
-            if let Some(harm) = program.and_then(ProgramSearch::harm_among_rules) {
-                summary = format!("{summary}; harm was shown: {}", harm.name());
-            }
-            if let Some(program) = program
+            let mut summary = self.totals.summary(seeds);
+            if let Some(program) = &self.program
                 && verdict == Verdict::Passed
             {
                 summary += &program.checks_off();

@@ -3,14 +3,13 @@
 use std::time::Instant;
 
 use indicatif::ProgressBar;
-use raftworks_check::{Property, PropertyClass};
+use raftworks_check::Property;
 use raftworks_harness::{FailureKind, Harness, Report, Trial, Verdict};
 use raftworks_sim::external::NodeErrorKind;
 use serde_json::{Value, json};
 
 use super::chunks::Next;
-use super::result_file::FuzzTotals;
-use super::run_seed::{FuzzFailure, FuzzSource, SeedResult};
+use super::run_seed::{FuzzFailure, FuzzSource, SeedResult, is_rule};
 use crate::output::{print, print_json, status, success_if, warning};
 use crate::program::{self, ProgramArguments};
 
@@ -138,32 +137,6 @@ impl ProgramSearch {
             .collect()
     }
 
-    /// Returns the first violated guarantee, if the search also continued past seeds that only broke
-    /// a rule.
-    pub(super) fn harm_among_rules(&self) -> Option<&FailureKind> {
-        let mut kinds = self.failed.iter().filter_map(failure_kind);
-        let has_rules = kinds.clone().any(|kind| !self.harness.stops_at(kind));
-        kinds.find(|kind| has_rules && kind.is_harm())
-    }
-
-    /// Returns the end of the last line. See [`Report::no_harm_suffix`].
-    pub(super) fn no_harm_suffix(&self, totals: &FuzzTotals) -> &'static str {
-        // A resumed seed may have shown harm, and a result file does not list every failure.
-        let rules = totals
-            .failures
-            .iter()
-            .filter(|failure| is_rule(&failure.property));
-        let known = self
-            .report
-            .verdict_counts()
-            .failed
-            .max(rules.count() as u64);
-        if known < totals.verdicts.failed {
-            return "";
-        }
-        self.report.no_harm_suffix()
-    }
-
     pub(super) fn to_json(&self, explained: &[Report]) -> Value {
         let failures = explained.iter().filter_map(Report::failure);
         program::report_json(&self.report, failures.map(program::failure_json).collect())
@@ -194,10 +167,6 @@ pub(super) fn related_rules(property: Property) -> Vec<&'static str> {
         rules.push(START_RULE);
     }
     rules
-}
-
-pub(super) fn is_rule(name: &str) -> bool {
-    Property::from_name(name).is_some_and(|property| property.class() == PropertyClass::Rule)
 }
 
 fn failure_kind(trial: &Trial) -> Option<&FailureKind> {

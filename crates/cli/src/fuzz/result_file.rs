@@ -7,12 +7,13 @@ use std::path::Path;
 
 use raftworks_check::Property;
 use raftworks_fuzz::{Verdict, VerdictCounts};
+use raftworks_harness::Report;
 use raftworks_scenario::replay::fingerprint::engine_digest;
 use raftworks_view::i18n::time;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::run_seed::{EXPECTATION, FuzzFailure, FuzzSource, SeedResult};
+use super::run_seed::{EXPECTATION, FuzzFailure, FuzzSource, SeedResult, is_rule};
 use super::seeds::SeedRange;
 use crate::diagnostic::with_help;
 use crate::json_lines::LineReader;
@@ -74,6 +75,9 @@ pub(crate) struct FuzzRecord {
     first_inconclusive: Option<InconclusiveRun>,
     /// The number of runs that did not have to recover.
     excused: u64,
+    /// The number of failing runs that only broke a rule, although they searched for harm.
+    harmless: u64,
+    has_known_harm: bool,
     /// The guarantees that the search must check, and that none of these runs did.
     never_checked: Vec<String>,
     pub(crate) failures: Vec<FuzzFailure>,
@@ -91,6 +95,8 @@ impl FuzzRecord {
             verdicts: VerdictCounts::default(),
             first_inconclusive: None,
             excused: 0,
+            harmless: 0,
+            has_known_harm: false,
             never_checked: Vec::new(),
             failures: Vec::new(),
         }
@@ -113,6 +119,8 @@ impl FuzzRecord {
             });
         }
         self.excused += u64::from(result.is_excused);
+        self.harmless += u64::from(result.is_harmless);
+        self.has_known_harm |= result.has_known_harm;
         if seed == self.seeds.from {
             self.never_checked = result
                 .unchecked
@@ -122,7 +130,13 @@ impl FuzzRecord {
         }
         self.never_checked
             .retain(|name| result.unchecked.contains(&name.as_str()));
-        let capacity = MAX_FAILURES.saturating_sub(self.failures.len());
+        // Broken rules must leave room for the harm that a later seed may show.
+        let limit = if result.is_harmless {
+            MAX_FAILURES / 2
+        } else {
+            MAX_FAILURES
+        };
+        let capacity = limit.saturating_sub(self.failures.len());
         self.failures
             .extend(result.failures.into_iter().take(capacity));
     }
@@ -142,6 +156,8 @@ impl FuzzRecord {
             "inconclusive": self.verdicts.inconclusive,
             "first_inconclusive": self.first_inconclusive,
             "excused": self.excused,
+            "harmless": self.harmless,
+            "known_harm": self.has_known_harm,
             "never_checked": self.never_checked,
             "failures": self.failures.iter().map(FuzzFailure::to_json).collect::<Vec<_>>(),
         })
@@ -186,6 +202,8 @@ impl FuzzRecord {
             },
             first_inconclusive: Option::deserialize(&value["first_inconclusive"]).ok()?,
             excused: number("excused").filter(|&excused| excused <= to - from)?,
+            harmless: number("harmless").filter(|&harmless| harmless <= failed)?,
+            has_known_harm: value["known_harm"].as_bool()?,
             never_checked: Vec::deserialize(&value["never_checked"]).ok()?,
             failures: failures
                 .map(FuzzFailure::from_json)
@@ -228,13 +246,18 @@ pub(crate) struct FuzzTotals {
     pub(crate) events: u64,
     digest: u64,
     coverage: BTreeMap<String, u64>,
-    pub(super) verdicts: VerdictCounts,
+    verdicts: VerdictCounts,
     first_inconclusive: Option<InconclusiveRun>,
     /// The number of runs that did not have to recover.
     excused: u64,
+    /// The number of failing runs that only broke a rule, although they searched for harm.
+    harmless: u64,
+    has_known_harm: bool,
     /// The guarantees that the search must check, and that none of these runs did.
     never_checked: Vec<String>,
     pub(crate) failures: Vec<FuzzFailure>,
+    /// The number of seeds that a pass needs. Only an interrupted search has fewer.
+    pub(super) min_seeds: u64,
     /// The number of duplicate records that were ignored.
     pub(crate) duplicates: u64,
 }
@@ -275,6 +298,8 @@ impl FuzzTotals {
         self.never_checked
             .retain(|name| record.never_checked.contains(name));
         self.excused += record.excused;
+        self.harmless += record.harmless;
+        self.has_known_harm |= record.has_known_harm;
         self.records.insert(index, (record.seeds, record.digest));
         self.events += record.events;
         self.digest = self.digest.wrapping_add(record.digest);
@@ -309,15 +334,22 @@ impl FuzzTotals {
 
     /// Returns the verdict on the seeds that have results.
     pub(crate) fn verdict(&self) -> Verdict {
-        if self.nothing_checked().is_some() || self.lacks_a_guarantee() {
+        if self.nothing_checked().is_some() || self.shortfall().is_some() {
             return Verdict::Inconclusive;
         }
         self.verdicts.verdict()
     }
 
-    /// Returns whether the search found nothing, but never checked one of the guarantees.
-    fn lacks_a_guarantee(&self) -> bool {
-        self.verdicts.failed == 0 && !self.never_checked.is_empty()
+    /// Returns why a search without failures has covered too little to pass, if it has.
+    fn shortfall(&self) -> Option<String> {
+        if self.verdicts.failed > 0 {
+            return None;
+        }
+        if self.seeds() < self.min_seeds {
+            return Some(format!("interrupted before {} seeds", self.min_seeds));
+        }
+        let names = self.never_checked.join(", ");
+        (!names.is_empty()).then(|| format!("never checked {names}"))
     }
 
     /// Returns the sorted ranges that have results.
@@ -382,6 +414,8 @@ impl FuzzTotals {
             "inconclusive": self.verdicts.inconclusive,
             "first_inconclusive": self.first_inconclusive,
             "excused": self.excused,
+            "harmless": self.harmless,
+            "known_harm": self.has_known_harm,
             "never_checked": self.never_checked,
             "failures": self.failures.iter().map(FuzzFailure::to_json).collect::<Vec<_>>(),
             "ok": verdict == Verdict::Passed,
@@ -394,13 +428,7 @@ impl FuzzTotals {
     }
 
     /// Formats everything that precedes the verdict line.
-    /// Of the failures, it lists only those that `is_listed` selects, and counts the others.
-    pub(crate) fn to_text(
-        &self,
-        range: SeedRange,
-        coverage: bool,
-        is_listed: impl Fn(&FuzzFailure) -> bool,
-    ) -> String {
+    pub(crate) fn to_text(&self, range: SeedRange, coverage: bool) -> String {
         let source = self
             .setup
             .as_ref()
@@ -421,10 +449,12 @@ impl FuzzTotals {
                 let _ = writeln!(out, "{count:>12}  {name}");
             }
         }
+        // Harm leads the report, so the seeds that only broke a rule must not bury it.
+        let lists_rules = self.harm_among_rules().is_none();
         let listed = self
             .failures
             .iter()
-            .filter(|failure| is_listed(failure))
+            .filter(|failure| lists_rules || !is_rule(&failure.property))
             .take(MAX_SHOWN);
         for failure in listed.clone() {
             let FuzzFailure {
@@ -481,13 +511,24 @@ impl FuzzTotals {
         if self.verdicts.inconclusive > 0 {
             let _ = write!(summary, "; {} inconclusive", self.verdicts.inconclusive);
         }
-        if self.lacks_a_guarantee() {
-            let _ = write!(summary, "; never checked {}", self.never_checked.join(", "));
+        if let Some(shortfall) = self.shortfall() {
+            let _ = write!(summary, "; {shortfall}");
         }
         let missing: u64 = self.missing(range).into_iter().map(SeedRange::count).sum();
         if missing > 0 {
             let _ = write!(summary, "; {} missing", counted(missing as usize, "seed"));
         }
+        if let Some(harm) = self.harm_among_rules() {
+            let _ = write!(summary, "; harm was shown: {harm}");
+        } else if self.harmless > 0 && self.harmless == self.verdicts.failed {
+            summary += Report::no_harm_text(self.has_known_harm);
+        }
         summary
+    }
+
+    /// Returns the name of the first violated guarantee, if other seeds only broke a rule.
+    fn harm_among_rules(&self) -> Option<&str> {
+        let mut names = self.failures.iter().map(|failure| &*failure.property);
+        names.find(|&name| self.harmless > 0 && !is_rule(name) && name != EXPECTATION)
     }
 }

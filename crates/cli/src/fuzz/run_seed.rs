@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use raftworks_check::liveness::RecoveryMonitor;
-use raftworks_check::{Coverage, PROPERTIES, Property, Requirement, liveness};
+use raftworks_check::{Coverage, PROPERTIES, Property, PropertyClass, Requirement, liveness};
 use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::swarm::SwarmResult;
 use raftworks_fuzz::{InconclusiveReason, SwarmProfile, Verdict, swarm};
@@ -144,6 +144,10 @@ pub(crate) struct SeedResult {
     pub(crate) inconclusive: Option<InconclusiveReason>,
     /// Whether the run had a recovery phase, but did not have to recover.
     pub(crate) is_excused: bool,
+    /// Whether the run broke a rule, and showed no harm when it continued.
+    pub(crate) is_harmless: bool,
+    /// Whether the run showed harm that the user has excluded.
+    pub(crate) has_known_harm: bool,
     /// The guarantees that a random search of a program must check, and this run did not.
     pub(crate) unchecked: Vec<&'static str>,
     /// The summary of a program's run, and the whole run if it failed.
@@ -283,6 +287,11 @@ impl FuzzSource {
     }
 }
 
+/// Returns whether a failure with this `name` is a broken rule.
+pub(super) fn is_rule(name: &str) -> bool {
+    Property::from_name(name).is_some_and(|property| property.class() == PropertyClass::Rule)
+}
+
 fn program_result(trial: Trial, unchecked: Vec<&'static str>) -> SeedResult {
     let result = trial.result.clone();
     let failures = result.failure.iter().map(|failure| FuzzFailure {
@@ -300,6 +309,9 @@ fn program_result(trial: Trial, unchecked: Vec<&'static str>) -> SeedResult {
         coverage: result.coverage.clone(),
         inconclusive: result.inconclusive,
         is_excused: result.excuse.is_some(),
+        is_harmless: !result.broken_rules.is_empty()
+            && failures.iter().all(|failure| is_rule(&failure.property)),
+        has_known_harm: result.ignored.iter().any(|known| known.kind.is_harm()),
         unchecked,
         failures,
         program: Some(Box::new((result, trial))),
@@ -342,6 +354,8 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
         digest: outcome.digest.value(),
         inconclusive: outcome.inconclusive_reason(),
         is_excused: outcome.liveness.is_some_and(|verdict| !verdict.guaranteed),
+        is_harmless: false,
+        has_known_harm: false,
         unchecked: Vec::new(),
         coverage: outcome.coverage,
         failures,
@@ -410,6 +424,8 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
         is_excused: recovery
             .verdict()
             .is_some_and(|verdict| !verdict.guaranteed),
+        is_harmless: false,
+        has_known_harm: false,
         unchecked: Vec::new(),
         inconclusive: if is_cut_short {
             Some(InconclusiveReason::EventLimit)

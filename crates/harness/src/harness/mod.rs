@@ -192,7 +192,8 @@ impl Harness {
         self
     }
 
-    /// Ends searching and shrinking early once `flag` is set, for example by Ctrl-C.
+    /// Ends searching and shrinking early once `flag` is set, for example by Ctrl-C. A search that
+    /// ends so before 200 seeds is inconclusive.
     pub fn stop_flag(mut self, flag: Arc<AtomicBool>) -> Harness {
         self.stop = flag;
         self
@@ -303,10 +304,8 @@ impl Harness {
                 failed = trial;
             }
             let is_late = self.is_out_of_time(report.seeds(), start.elapsed());
-            if is_late && report.seeds() < min_seeds {
-                report.missed_minimum = Some(min_seeds);
-            }
             if is_final || is_late || self.is_stopped() {
+                report.missed_minimum = (report.seeds() < min_seeds).then_some(min_seeds);
                 return ControlFlow::Break(());
             }
             ControlFlow::Continue(())

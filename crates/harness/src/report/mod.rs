@@ -59,7 +59,7 @@ pub struct Report {
     excused: BTreeMap<Excuse, u64>,
     /// The failures that the user has excluded.
     pub(crate) filter: Filter,
-    /// The number of seeds that the search needed, if its time limit ended it before that.
+    /// The number of seeds that the search needed, if it was stopped before that.
     pub(crate) missed_minimum: Option<u64>,
     is_lab: bool,
     /// The seed of the first inconclusive run, and its reason.
@@ -187,7 +187,7 @@ impl Report {
     ///
     /// The test fails if it could not run or if any run failed. Warnings do not count. Otherwise, it
     /// is inconclusive if more than a tenth of its runs are, if a conformance check is, or if it is a
-    /// search in which a known failure ended every run. So is a search that its time limit ended
+    /// search in which a known failure ended every run. So is a search that was stopped
     /// before 200 seeds, or that [never checked a guarantee](Report::unchecked_guarantees).
     pub fn verdict(&self) -> Verdict {
         if self.error.is_some() {
@@ -209,9 +209,7 @@ impl Report {
             return None;
         }
         if let Some(seeds) = self.missed_minimum {
-            return Some(format!(
-                "the time limit ended the search before {seeds} seeds"
-            ));
+            return Some(format!("the search was stopped before {seeds} seeds"));
         }
         let unchecked = self.unchecked_guarantees();
         if unchecked.is_empty() {
@@ -235,7 +233,12 @@ impl Report {
         if self.on_broken_rule != OnBrokenRule::SeekHarm || !self.broke_only_rules() {
             return "";
         }
-        if self.ignored.iter().any(|known| known.kind.is_harm()) {
+        Report::no_harm_text(self.ignored.iter().any(|known| known.kind.is_harm()))
+    }
+
+    /// Returns that suffix for a search in which the user may have excluded some harm.
+    pub fn no_harm_text(has_known_harm: bool) -> &'static str {
+        if has_known_harm {
             return "; a rule was broken, but no harm was shown beyond the known failures";
         }
         "; a rule was broken, but no harm was shown"
