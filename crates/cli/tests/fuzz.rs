@@ -295,7 +295,7 @@ fn sigint_stops_cleanly() {
     let mut text = String::new();
     let mut out = child.stdout.take().expect("its output");
     std::io::Read::read_to_string(&mut out, &mut text).expect("text");
-    assert_eq!(child.wait().expect("it ends").code(), Some(0));
+    let status = child.wait().expect("it ends");
     let outcome: Value = serde_json::from_str(&text).expect("JSON");
     let lines = json_lines(&path);
     let seeds: u64 = lines
@@ -307,6 +307,8 @@ fn sigint_stops_cleanly() {
         "what is summed up is what is written"
     );
     assert!(seeds >= 12, "{seeds}");
+    assert_eq!(outcome["verdict"] == "inconclusive", seeds < 200);
+    assert_eq!(status.code(), Some(i32::from(seeds < 200)));
     assert!(!outcome["missing"].as_array().expect("gaps").is_empty());
     assert_eq!(raftworks(&["merge", &path]).status.code(), Some(0));
 }

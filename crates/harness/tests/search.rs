@@ -315,7 +315,7 @@ fn shrinking_keeps_an_expected_violation_that_comes_first() {
     let harness = harness(adapter);
     let report = harness.shrink(&scenario(text));
     let failure = report.failure().unwrap();
-    assert_eq!(failure.kind.name(), "State Machine Safety");
+    assert_eq!(failure.kind.name(), "Order of Indices");
     assert_eq!(failure.steps(), 1, "{report}");
     let again = harness.run_file(failure.scenario_path.as_ref().unwrap());
     assert_eq!(kind(&again), Some(&failure.kind), "{again}");
@@ -422,7 +422,7 @@ const TIMEOUT_AFTER_RESTART: &str =
 
 #[test]
 fn shrinking_keeps_the_location_of_a_panic() {
-    let harness = harness_for::<Fragile<PANICS>>();
+    let harness = harness_for::<Fragile<PANICS>>().ignore("liveness");
     let report = harness.shrink(&scenario(TIMEOUT_AFTER_RESTART));
     assert_contains(
         &report,
@@ -449,12 +449,32 @@ fn a_search_needs_neither_seeds_nor_a_time_limit() {
 fn a_step_that_never_returns_is_reported_with_its_input() {
     let harness = harness_for::<Fragile<BLOCKS>>().step_timeout(Duration::from_millis(500));
     for report in [
-        harness.clone().threads(2).fuzz(),
+        harness.clone().ignore("liveness").threads(2).fuzz(),
         harness.run(&scenario(TIMEOUT_AFTER_RESTART)),
     ] {
         assert_eq!(kind(&report), Some(&FailureKind::Hang), "{report}");
         assert_contains(&report, "`step` for ElectionTimeout did not return");
         recording(&report).play().unwrap();
+    }
+}
+
+#[test]
+fn a_hang_or_panic_after_a_broken_rule_is_harm() {
+    for (mut library, verdict) in [
+        (Tampered::new::<Fragile<BLOCKS>>(), "FAILED: Hang"),
+        (Tampered::new::<Fragile<PANICS>>(), "FAILED: Panic"),
+    ] {
+        library.capabilities.reports_status = true;
+        library.result = |_, result| {
+            let command = None;
+            result.outputs.push(Output::Apply { index: 1, command });
+        };
+        let harness = harness(library).step_timeout(Duration::from_millis(500));
+        let report = harness
+            .fail_fast(false)
+            .run(&scenario(TIMEOUT_AFTER_RESTART));
+        assert_contains(&report, "Rules broken earlier in this run: Order of");
+        assert!(report.to_string().ends_with(verdict), "{report}");
     }
 }
 
