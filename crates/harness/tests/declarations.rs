@@ -13,6 +13,7 @@ struct Counter<const ORDERED: bool, const LATER: bool = false> {
     is_in_order: bool,
     peers: Vec<u64>,
     sent: u64,
+    now_us: u64,
     received: BTreeMap<u64, u64>,
 }
 
@@ -38,11 +39,14 @@ impl<const ORDERED: bool, const LATER: bool> RaftNode for Counter<ORDERED, LATER
             peers,
             is_in_order: true,
             sent: 0,
+            now_us: 0,
             received: BTreeMap::new(),
         }
     }
 
     fn step(&mut self, input: Input<u64>, io: &mut Io<Self>) {
+        assert!(io.now_us() >= self.now_us, "time ran backward");
+        self.now_us = io.now_us();
         match input {
             Input::Timer => {
                 assert!(self.is_in_order, "out of order");
@@ -72,7 +76,7 @@ fn latency_reorders_messages_whatever_the_scenario_says() {
 
 #[test]
 fn no_fault_duplicates_or_reorders_messages_on_an_ordered_connection() {
-    // The counter is no Raft, so only its own assertion can fail.
+    // The counter is no Raft, so only its own assertions can fail.
     harness_for::<Counter<true>>()
         .ignore("liveness")
         .ignore("linearizability")

@@ -74,6 +74,9 @@ impl Tape {
         input: Option<Input<Opaque>>,
     ) -> Result<Arc<StepResult>, NodeError> {
         let mut shared = self.lock();
+        // After a backward jump, the node's time stands still until its clock has caught up.
+        let previous = shared.steps[..self.position].last();
+        let now_us = previous.map_or(now_us, |step| step.now_us.max(now_us));
         let result = match shared.steps.get(self.position) {
             Some(step) if step.now_us == now_us && step.input == input => step.result.clone(),
             None if shared.node.is_some() || self.position == 0 => {
