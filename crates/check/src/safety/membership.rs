@@ -44,10 +44,18 @@ impl Checker {
             return Some(ConfigurationRule::OneAtATime);
         }
         // Until the leader commits an entry of its term, an earlier leader's change may still win.
-        if let Some(election) = self.elections.find(term)
-            && !self.is_committed_up_to(leader, election.log.last().index.next())
-        {
-            return Some(ConfigurationRule::OwnTermFirst);
+        if let Some(election) = self.elections.find(term) {
+            // A library's first leader may lead the term of the entries that the cluster starts with.
+            let last = election.log.last();
+            let inherits_own = self.external.is_some() && last.term == term;
+            let own = if inherits_own {
+                last.index
+            } else {
+                last.index.next()
+            };
+            if !self.is_committed_up_to(leader, own) {
+                return Some(ConfigurationRule::OwnTermFirst);
+            }
         }
         if !next.may_follow(before) {
             return Some(ConfigurationRule::OneVoter);
