@@ -219,8 +219,10 @@ fn undescribed_votes_do_not_count_as_checked() {
         },
         ..Tampered::new::<Textbook<false>>()
     };
+    let report = harness(library).seeds(0..10).fuzz();
+    assert_contains(&report, "no failures; 4 checks off");
     assert_contains(
-        &harness(library).seeds(0..10).fuzz(),
+        &report,
         "One Vote per Term; Vote Durable; Up-to-Date Vote; Quorum for Leadership No granted vote",
     );
 }

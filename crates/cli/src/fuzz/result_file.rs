@@ -1,7 +1,7 @@
 //! The result file of `raftworks fuzz`. Each line is a JSON record that summarizes one range of
 //! seeds, and records can be added up into totals.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write as _};
 use std::path::Path;
 
@@ -450,7 +450,7 @@ impl FuzzTotals {
             }
         }
         // Harm leads the report, so the seeds that only broke a rule must not bury it.
-        let lists_rules = self.harm_among_rules().is_none();
+        let lists_rules = self.harm_among_rules().is_empty();
         let listed = self
             .failures
             .iter()
@@ -518,7 +518,8 @@ impl FuzzTotals {
         if missing > 0 {
             let _ = write!(summary, "; {} missing", counted(missing as usize, "seed"));
         }
-        if let Some(harm) = self.harm_among_rules() {
+        let harm = Vec::from_iter(self.harm_among_rules()).join(" and ");
+        if !harm.is_empty() {
             let _ = write!(summary, "; harm was shown: {harm}");
         } else if self.harmless > 0 && self.harmless == self.verdicts.failed {
             summary += Report::no_harm_text(self.has_known_harm);
@@ -526,9 +527,11 @@ impl FuzzTotals {
         summary
     }
 
-    /// Returns the name of the first violated guarantee, if other seeds only broke a rule.
-    fn harm_among_rules(&self) -> Option<&str> {
-        let mut names = self.failures.iter().map(|failure| &*failure.property);
-        names.find(|&name| self.harmless > 0 && !is_rule(name) && name != EXPECTATION)
+    /// Returns the names of the violated guarantees, if other seeds only broke a rule.
+    fn harm_among_rules(&self) -> BTreeSet<&str> {
+        let names = self.failures.iter().map(|failure| &*failure.property);
+        names
+            .filter(|&name| self.harmless > 0 && !is_rule(name) && name != EXPECTATION)
+            .collect()
     }
 }

@@ -19,6 +19,18 @@ const REPLICATION_GUARANTEES: [Check; 2] = [
     Some(Property::Linearizability),
 ];
 
+/// The rules that need certain fields of the messages.
+const MESSAGE_RULES: [Property; 6] = [
+    Property::OneVotePerTerm,
+    Property::VoteDurable,
+    Property::UpToDateVote,
+    Property::LeadershipQuorum,
+    Property::AckTruthful,
+    Property::AppendsFromLeaders,
+];
+/// The number of seeds that are sure to exercise those rules.
+const ENOUGH_SEEDS: u64 = 10;
+
 const NOT_SEEN_IN_LAB: &str = "Not seen in these runs. If the first lines of the output list a field \
     that was not read, name it with `--field`.";
 const NO_PART_B: &str = "Part B was not tested. Once it is finished, add `--part b`.";
@@ -60,6 +72,10 @@ impl Report {
                 | Requirement::Messages
                 | Requirement::Progress,
             ) => true,
+            // A field that is not described turns a check off too. A short search may just miss it.
+            None if self.seeds() >= ENOUGH_SEEDS => {
+                check.is_some_and(|rule| MESSAGE_RULES.contains(&rule)) && !self.is_checked(check)
+            }
             _ => false,
         };
         match all_checks().filter(is_off).count() {

@@ -273,11 +273,6 @@ impl Report {
         }
         writeln!(f)?;
         let pattern = match &failure.kind {
-            // Setting aside only the harm would report the rule behind it next.
-            _ if !failure.broken_rules.is_empty() => {
-                let rule = &failure.broken_rules[0];
-                external::Failure::signature(rule.cause.as_ref().unwrap_or(&rule.detail))
-            }
             FailureKind::Violation(_) => {
                 external::Failure::signature(failure.cause.as_ref().unwrap_or(&failure.detail))
             }
