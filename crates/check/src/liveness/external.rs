@@ -365,15 +365,20 @@ impl ExternalLiveness {
     /// it as a voter. If the first does not campaign, neither may be able to win (dissertation
     /// §4.2.2).
     fn removed_voter(&self, world: &World) -> Option<(ServerId, ServerId)> {
-        self.hosts(world)
+        // Servers that were removed long ago also qualify, so prefer the best informed.
+        let commit = |host: &Host| host.node().commit_index();
+        let pairs = self
+            .hosts(world)
             .filter(|host| !host.node().configuration().is_voter(host.id()))
-            .find_map(|removed| {
-                let behind = self.hosts(world).find(|other| {
+            .filter_map(|removed| {
+                let behind = self.hosts(world).filter(|other| {
                     other.node().configuration().is_voter(removed.id())
                         && other.node().log().last() < removed.node().log().last()
-                })?;
-                Some((removed.id(), behind.id()))
-            })
+                });
+                Some((removed, behind.max_by_key(|host| commit(host))?))
+            });
+        let (removed, behind) = pairs.max_by_key(|(removed, _)| commit(removed))?;
+        Some((removed.id(), behind.id()))
     }
 
     fn missed_requirement(&self, world: &World) -> (LivenessRequirement, LivenessFailure) {
