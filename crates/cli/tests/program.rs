@@ -166,7 +166,8 @@ fn a_broken_rule_without_harm_fails_until_the_design_is_accepted() {
 
         let (_, rest) = text.split_once("To accept the design, add `").expect(&text);
         let (options, _) = rest.split_once('`').expect(&text);
-        exits_with(0, &with_python(&format!("{command} {options}")));
+        let accepted = exits_with(0, &with_python(&format!("{command} {options}")));
+        assert_contains(&accepted, &["known failures"]);
     }
 
     let search = "fuzz split.raft --seeds 0..2 --json-lines rule.jsonl";
@@ -203,6 +204,8 @@ fn harm_after_a_broken_rule_leads_the_report() {
     assert!(!search.contains("no harm"), "{search}");
     assert!(!search.contains("seed 0, event"), "{search}");
 
+    let fast = exits_with(1, &with_python("run both.raft --fail-fast"));
+    assert_contains(&fast, &["FAILED: One Vote per Term\n"]);
     let known = exits_with(1, &with_python("run both.raft --ignore ValueError"));
     assert_contains(&known, &["no harm was shown beyond the known failures"]);
 }

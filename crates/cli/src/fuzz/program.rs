@@ -100,9 +100,13 @@ impl ProgramSearch {
         }
     }
 
-    /// Returns what the last line of a pass says about the checks that were off.
+    /// Returns what the last line of a pass says about the checks that were off or waived.
     pub(super) fn checks_off(&self) -> String {
-        self.report.checks_off_text()
+        let text = self.report.checks_off_text();
+        if self.report.ignored_counts().is_empty() {
+            return text;
+        }
+        text + "; known failures were excluded"
     }
 
     /// Confirms, shrinks and saves the first failure of up to `limit` kinds. `failures` includes

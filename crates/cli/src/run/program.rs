@@ -153,9 +153,12 @@ impl ProgramResult {
         Ok(())
     }
 
-    /// Returns the text of the verdict line, if the run continued past a broken rule.
-    pub(super) fn summary_past_rules(&self) -> Option<String> {
-        let (kind, rule) = (&self.failure.as_ref()?.kind, self.broken_rule?);
+    /// Returns the text of the verdict line, if the run violated a property.
+    pub(super) fn summary(&self) -> Option<String> {
+        let kind = &self.failure.as_ref()?.kind;
+        let Some(rule) = self.broken_rule else {
+            return (kind.is_harm() || kind.is_broken_rule()).then(|| kind.name().to_owned());
+        };
         if kind.is_harm() {
             return Some(format!("{}, after the rule {rule} was broken", kind.name()));
         }

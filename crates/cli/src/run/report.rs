@@ -178,11 +178,7 @@ pub(crate) fn summary(result: &RunResult) -> String {
         });
         return parts.join(", ");
     }
-    if let Some(summary) = result
-        .program
-        .as_ref()
-        .and_then(ProgramResult::summary_past_rules)
-    {
+    if let Some(summary) = result.program.as_ref().and_then(ProgramResult::summary) {
         return summary;
     }
     let failed = result.unmet_expectations();
