@@ -7,7 +7,7 @@ use raftworks_harness::{Capabilities, Harness, MembershipModel, RaftNode};
 
 /// Searches `seeds` for anything but the known bugs, which `findings.rs` reproduces.
 ///
-/// Some of their symptoms, such as a stale read, could have any cause. So each is excluded only
+/// Some of their symptoms, such as an unconfirmed read, could have any cause. So each is excluded only
 /// from a search with the feature that its bug needs.
 fn search(seeds: Range<u64>) {
     let with = |capabilities| {
@@ -22,8 +22,8 @@ fn search(seeds: Range<u64>) {
     .ignore("has not committed an entry from its own term")
     // The last voter is removed.
     .set_aside("by more than one step")
-    // A leader that is removing itself serves a stale read.
-    .set_aside("linearizability")
+    // A leader that is removing itself confirms a read alone.
+    .set_aside("read-and-lease-rules")
     // A restart during that removal prevents all elections.
     .ignore("no longer counts itself as a voter")
     .fuzz()

@@ -340,7 +340,14 @@ impl Observer for Checks {
         self.safety.on_external_start(node, is_bootstrap);
     }
 
-    fn on_external_delivery(&mut self, from: ServerId, to: ServerId, info: MessageInfo) {
+    fn on_external_delivery(
+        &mut self,
+        from: ServerId,
+        to: ServerId,
+        info: MessageInfo,
+        sequence: u64,
+    ) {
+        self.safety.merge_message_clock(to, sequence);
         self.safety.on_external_delivery(from, to, info);
     }
 
@@ -370,6 +377,13 @@ impl Observer for Checks {
         let summary = result.map(ApplySummary::from).unwrap_or_default();
         self.safety
             .on_external_apply(node, entry, summary, store.digest());
+    }
+
+    fn on_external_read(&mut self, server: ServerId, sent_before: u64, has_leases: bool) {
+        // Only the library knows how long its lease lasts, so such reads are left to Linearizability.
+        if !has_leases {
+            self.safety.on_external_read(server, sent_before);
+        }
     }
 
     fn on_external_restore(&mut self, node: &ExternalNode, previous: Index, index: Index) {

@@ -13,7 +13,7 @@
 //! # Features
 //!
 //! - `monitor` (default): compares each input and output of `raftworks-core` with its documentation
-//!   (properties I25 to I30). Without it, those properties are never evaluated.
+//!   (properties I25 to I30). Without it, those properties are never evaluated for the core.
 
 mod checks;
 pub mod coverage;

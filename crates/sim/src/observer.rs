@@ -165,8 +165,16 @@ pub trait Observer {
     /// A node has started. If `is_bootstrap`, its disk was empty.
     fn on_external_start(&mut self, node: &ExternalNode, is_bootstrap: bool) {}
 
-    /// A message from another node is about to be passed to `to`.
-    fn on_external_delivery(&mut self, from: ServerId, to: ServerId, info: MessageInfo) {}
+    /// A message from another node is about to be passed to `to`. `sequence` counts the messages of
+    /// all nodes in the order of sending, from 1.
+    fn on_external_delivery(
+        &mut self,
+        from: ServerId,
+        to: ServerId,
+        info: MessageInfo,
+        sequence: u64,
+    ) {
+    }
 
     /// A node has reported a new state. `first` is the first log index that has changed.
     fn on_external_report(&mut self, node: &ExternalNode, first: Option<Index>) {}
@@ -189,6 +197,10 @@ pub trait Observer {
         store: &Store,
     ) {
     }
+
+    /// A node answers a read, which arrived when all nodes had sent `sent_before` messages.
+    /// `has_leases` says whether the run has leases enabled.
+    fn on_external_read(&mut self, server: ServerId, sent_before: u64, has_leases: bool) {}
 
     /// A node that had applied entries up to `previous` has restored the snapshot at `index`.
     fn on_external_restore(&mut self, node: &ExternalNode, previous: Index, index: Index) {}

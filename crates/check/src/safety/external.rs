@@ -36,6 +36,7 @@ use raftworks_sim::{Command, PendingWrite};
 
 use super::hashed_log::{HashedEntry, HashedLog};
 use super::quorum::{QuorumConfig, ServerSet, server_bit};
+use super::reads::{ReadRecords, VectorClock};
 use super::server_record::{ObservedState, ReceivedVotes, VoteRequest};
 use super::server_state::report_progress;
 use super::violation::{ConfigurationRule, SnapshotFault, ViolationDetail};
@@ -68,6 +69,8 @@ pub(super) struct ExternalRecord {
     /// The senders of undescribed messages in the node's current term. Each may have sent a vote.
     possible_votes: ReceivedVotes,
     promises: Promises,
+    /// All that the node has heard. Its disk can carry that across a restart.
+    pub(super) clock: VectorClock,
     /// The node's log at the end of each recent term, oldest first.
     past_logs: Vec<(Term, HashedLog)>,
     /// The highest index whose entry the node may have sent since it started.
@@ -142,6 +145,9 @@ impl Checker {
         let unchecked = unchecked
             .filter(|&property| Requirement::missing_for(property, &capabilities).is_some());
         self.results.disable(unchecked);
+        if Requirement::missing_for(Property::ReadRules, &capabilities).is_none() {
+            self.reads = Some(ReadRecords::default());
+        }
     }
 
     /// Records that a node has lost its memory.
@@ -191,6 +197,7 @@ impl Checker {
         record.external.snapshot = node.log.base();
         record.external.reports_votes = old.reports_votes;
         record.external.promises = old.promises;
+        record.external.clock = old.clock;
         // The disk may hold the results of a step that the crash interrupted. That step committed
         // its entries under the membership from before.
         if !is_bootstrap {
@@ -301,10 +308,13 @@ impl Checker {
     /// Checks a node's latest report. Its log has changed from index `first` on.
     pub(crate) fn on_external_report(&mut self, node: &ExternalNode, first: Option<Index>) {
         let server = node.config.id;
+        let quorums = QuorumConfig::new(Index::ZERO, &node.configuration);
+        if let Some(reads) = &mut self.reads {
+            reads.use_quorums(server, quorums);
+        }
         let record = self.record_mut(server);
         let before = record.observed;
-        record.external.reported_quorums =
-            Some(QuorumConfig::new(Index::ZERO, &node.configuration));
+        record.external.reported_quorums = Some(quorums);
         record.external.has_reported = true;
         record.external.reports_votes |= node.voted_for.is_some();
         if node.term > before.term {
@@ -779,6 +789,7 @@ impl Checker {
         {
             return;
         }
+        self.stamp_message(from);
         self.record_sent_entries(from, info);
         match info {
             // A candidate's own vote binds it once that vote is durable or has elected it.

@@ -40,6 +40,7 @@ mod monitor;
 mod promise;
 mod property;
 mod quorum;
+mod reads;
 mod requirement;
 mod results;
 mod server_record;
@@ -66,6 +67,8 @@ use raftworks_core::{Configuration, Index, ServerId, Term, Time};
 use raftworks_sim::AbortReason;
 use raftworks_sim::chunked_vec::ChunkedVec;
 use raftworks_sim::external::Capabilities;
+use reads::ReadRecords;
+pub use reads::{Stamp, VectorClock};
 pub use requirement::Requirement;
 use results::CheckResults;
 use server_record::ServerRecord;
@@ -93,6 +96,8 @@ pub(crate) struct Checker {
     results: CheckResults,
     /// The nodes' capabilities, if they are external.
     external: Option<Capabilities>,
+    /// Present if the nodes are external, and a quorum must confirm their reads.
+    reads: Option<ReadRecords>,
     /// Explanations of violations by external nodes, each with the violation's position.
     causes: Vec<(usize, String)>,
 }
@@ -139,6 +144,7 @@ impl Checker {
             monitors: Vec::new(),
             results: CheckResults::new(),
             external: None,
+            reads: None,
             causes: Vec::new(),
         }
     }

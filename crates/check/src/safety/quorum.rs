@@ -136,6 +136,12 @@ impl QuorumConfig {
         self.members.is_some() && self.sets().all(has_quorum)
     }
 
+    /// Returns whether `servers` overlaps every election quorum of each voter set.
+    pub(super) fn is_read_quorum(&self, servers: ServerSet) -> bool {
+        let overlaps = |set: VoterSet| (set.bits & !servers).count_ones() < set.election_quorum;
+        self.members.is_some() && self.sets().all(overlaps)
+    }
+
     /// Returns whether `servers` contains a commit quorum.
     pub(super) fn is_commit_quorum(&self, servers: ServerSet) -> bool {
         let has_quorum = |set: VoterSet| (set.bits & servers).count_ones() >= set.commit_quorum;

@@ -24,6 +24,10 @@ pub enum Requirement {
     Persistence,
     /// [`Capabilities::snapshots`].
     Snapshots,
+    /// [`Capabilities::reads`].
+    Reads,
+    /// The absence of [`Capabilities::always_leases`].
+    ReadsWithoutLease,
     /// Any membership changes.
     MembershipChanges,
     /// [`MembershipModel::OnAppend`].
@@ -54,6 +58,8 @@ impl Requirement {
             Requirement::Progress => capabilities.reports_progress,
             Requirement::Persistence => capabilities.persistence,
             Requirement::Snapshots => capabilities.snapshots,
+            Requirement::Reads => capabilities.reads,
+            Requirement::ReadsWithoutLease => !capabilities.always_leases,
             Requirement::MembershipChanges => capabilities.membership != MembershipModel::Fixed,
             Requirement::MembershipOnAppend => capabilities.membership == MembershipModel::OnAppend,
             Requirement::Core => false,
@@ -63,8 +69,8 @@ impl Requirement {
 
 fn requirements(property: Property) -> &'static [Requirement] {
     use Requirement::{
-        Core, Log, MembershipChanges, MembershipOnAppend, Messages, Persistence, Progress,
-        Snapshots, Status,
+        Core, Log, MembershipChanges, MembershipOnAppend, Messages, Persistence, Progress, Reads,
+        ReadsWithoutLease, Snapshots, Status,
     };
     match property {
         Property::StateMachineSafety
@@ -86,12 +92,12 @@ fn requirements(property: Property) -> &'static [Requirement] {
         }
         Property::MatchTruthful => &[Status, Log, Progress],
         Property::SnapshotConsistency => &[Snapshots],
+        Property::ReadRules => &[Reads, ReadsWithoutLease, Status],
         Property::ConfigurationRules | Property::OverlapHazard => {
             &[MembershipChanges, MembershipOnAppend, Status, Log]
         }
         Property::ElectionRules
         | Property::ReplicationRules
-        | Property::ReadRules
         | Property::StorageRules
         | Property::TimersAndLimits
         | Property::ApiContract => &[Core],
@@ -108,6 +114,8 @@ impl fmt::Display for Requirement {
             Requirement::Progress => "The adapter does not report matchIndex.",
             Requirement::Persistence => "The adapter does not write to the disk.",
             Requirement::Snapshots => "The adapter does not declare snapshots.",
+            Requirement::Reads => "The adapter does not serve reads outside the log.",
+            Requirement::ReadsWithoutLease => "The adapter declares `always_leases`.",
             Requirement::MembershipChanges => "The adapter does not declare membership changes.",
             Requirement::MembershipOnAppend => {
                 "Membership changes take effect when they are applied, not when they are appended."

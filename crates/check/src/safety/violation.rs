@@ -360,6 +360,11 @@ pub enum ViolationDetail {
         /// Index of the write that it should have followed.
         after: Index,
     },
+    /// A server answered a read that no quorum had confirmed.
+    UnconfirmedRead {
+        /// Server that answered.
+        server: ServerId,
+    },
     /// A server did not behave as the Raft library documents.
     PromiseBroken {
         /// Server that broke the promise.
@@ -819,6 +824,10 @@ impl fmt::Display for ViolationDetail {
                      changed the key, was acknowledged before the read began"
                 )
             }
+            ViolationDetail::UnconfirmedRead { server } => write!(
+                f,
+                "S{server} answered a read that no quorum had confirmed since it arrived"
+            ),
 
             // The step monitor, and aborted runs.
             ViolationDetail::ContractBroken { server, item } => {

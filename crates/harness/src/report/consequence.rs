@@ -46,6 +46,9 @@ pub(super) fn consequence(property: Property) -> Option<&'static str> {
             "The snapshot stands in for the log in votes and in AppendEntries, so both can then \
              decide on false grounds."
         }
+        Property::ReadRules => {
+            "A leader that has been replaced can then return a value that its successor overwrote."
+        }
         _ => return None,
     })
 }

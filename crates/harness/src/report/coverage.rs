@@ -218,6 +218,7 @@ impl Report {
             Some(Property::VoteDurable) => {
                 "No vote was seen to be saved. The status must include `voted_for`."
             }
+            Some(Property::ReadRules) => "No read was answered outside the log with leases off.",
             _ if lacks_commands && self.is_lab => NO_PART_B,
             _ if lacks_commands => {
                 "Not exercised by these runs. Remove `elections_only` once commands are replicated."
@@ -245,6 +246,7 @@ fn capability(requirement: Requirement) -> Option<&'static str> {
         Requirement::Progress => "reports_progress",
         Requirement::Persistence => "persistence",
         Requirement::Snapshots => "snapshots",
+        Requirement::Reads => "reads",
         Requirement::MembershipChanges => "membership",
         _ => return None,
     })

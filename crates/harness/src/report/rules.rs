@@ -41,6 +41,9 @@ pub(super) fn assumption(rule: Property) -> Option<&'static str> {
         Property::SnapshotConsistency => {
             "a snapshot ends with a committed entry, and never takes a state machine back"
         }
+        Property::ReadRules => {
+            "only messages that were sent after a read arrived can rule out a newer leader"
+        }
         Property::RealTimeOrder => "writes take effect in the order of their log indexes",
         _ => return None,
     })
@@ -50,6 +53,7 @@ pub(super) fn assumption(rule: Property) -> Option<&'static str> {
 pub(super) fn declaration(rule: Property) -> Option<&'static str> {
     Some(match rule {
         Property::CommitJustified => "If less than a majority may commit, declare `commit_quorum`.",
+        Property::ReadRules => "If any read may rely on a lease, declare `always_leases`.",
         Property::AppendsFromLeaders => {
             "If followers send snapshots, declare `snapshots_from_followers`."
         }

@@ -32,6 +32,9 @@ pub struct Capabilities {
     pub reads: bool,
     /// The node serves reads under a lease, if [`Setup::lease_drift_ppm`](super::Setup) is set.
     pub lease_reads: bool,
+    /// The node may serve any read under a lease, whatever the [`Setup`](super::Setup) says.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub always_leases: bool,
     /// The node compacts its log and sends snapshots.
     pub snapshots: bool,
     /// The node transfers leadership.
@@ -174,6 +177,7 @@ impl Capabilities {
         forced_elections: false,
         reads: false,
         lease_reads: false,
+        always_leases: false,
         snapshots: false,
         transfers: false,
         pre_vote: false,
@@ -303,7 +307,7 @@ impl Capabilities {
                 "option check-quorum",
             ),
             (
-                options.lease_drift_ppm.is_some() && !self.lease_reads,
+                options.lease_drift_ppm.is_some() && !self.lease_reads && !self.always_leases,
                 "option lease",
             ),
             (

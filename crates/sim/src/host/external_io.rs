@@ -123,6 +123,8 @@ impl ExternalCluster {
 pub(crate) struct QueuedInput {
     pub(crate) input: Input<Opaque>,
     pub(crate) info: MessageInfo,
+    /// A message's sequence number, or 0 for any other input.
+    pub(crate) sequence: u64,
     /// Whether it is a duplicated or overtaken message, or ends a chain of messages that one began.
     pub(crate) follows_disorder: bool,
 }
@@ -149,6 +151,8 @@ pub(crate) struct Unsynced {
 /// A client's request that a node has neither answered nor refused.
 #[derive(Clone, Debug)]
 pub(crate) struct PendingRequest {
+    /// The number of messages that all nodes had sent when the request arrived.
+    pub(crate) sent_before: u64,
     pub(crate) client: ClientId,
     pub(crate) sequence: u64,
     pub(crate) key: Arc<str>,

@@ -122,6 +122,8 @@ impl Implementation for Adapter {
             forced_elections: true,
             persistence: self.0.stage >= Stage::Persistence,
             reads: self.0.stage >= Stage::Reads,
+            // `ReadChecker` works out how long a lease may last.
+            always_leases: self.0.stage >= Stage::Reads,
             ..Capabilities::NONE
         }
     }

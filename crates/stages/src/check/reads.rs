@@ -1,40 +1,31 @@
 //! Checks that a server has a reason to believe that its answer to a read is current (§8).
 //!
-//! An answer without one is rarely stale, because that also takes a new leader and a new write. So
-//! this check does not wait for the stale answer. It requires that the server has heard from a
-//! majority that was still in its term when the read arrived. A round of heartbeats does that, and so
-//! does committing the read through the log.
+//! As in the harness, a [`VectorClock`] tells which servers confirm a read. Build understands every
+//! message, so it also knows their terms and how long a lease may last.
 //!
 //! With a lease, the majority may date from up to one election timeout earlier (dissertation
 //! §6.4.1). That holds only if followers refuse to vote for so long, so each vote that comes sooner
 //! shortens the lease for the rest of the run.
-//!
-//! A follower can serve reads by asking the leader. Every message therefore carries all that its
-//! sender has heard, as a vector clock does.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use raftworks_check::safety::{Stamp, VectorClock};
 use raftworks_sim::{Role, ServerId, Time};
 
 use crate::api::{Call, EffectKind, Entry, Rpc, State, Timer, Trigger};
 
-/// The latest call of each server that has influenced a server or a message.
-type Contacts = BTreeMap<ServerId, Contact>;
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Contact {
-    moment: u64,
-    time: Time,
-    /// The server's term after that call.
+/// The state of a message's sender after the call that sent it.
+struct Origin {
+    clock: VectorClock,
     term: u64,
 }
 
 /// The flow of information in a run.
 pub(super) struct ReadChecker {
     servers: BTreeMap<ServerId, ServerRecord>,
-    /// The contacts of each message, by the address that it shares with its duplicates.
-    messages: BTreeMap<usize, Arc<Contacts>>,
+    /// The origin of each message, by the address that it shares with its duplicates.
+    messages: BTreeMap<usize, Arc<Origin>>,
     size: usize,
     election_timeout_min_us: u64,
     /// The shortest delay that any server has given its election timer.
@@ -45,14 +36,16 @@ pub(super) struct ReadChecker {
 
 #[derive(Default)]
 struct ServerRecord {
-    contacts: Contacts,
+    clock: VectorClock,
     /// The sender and time of the last AppendEntries that the server accepted.
     promise: Option<(ServerId, Time)>,
     reads: BTreeMap<u64, PendingRead>,
 }
 
 struct PendingRead {
-    arrival: Contact,
+    arrival: Stamp,
+    /// The server's term at the arrival.
+    term: u64,
     confirmed_by: BTreeSet<ServerId>,
     /// Whether the server heard from a majority after the arrival, and before its term changed.
     is_confirmed_in_term: bool,
@@ -77,45 +70,44 @@ impl ReadChecker {
         let term = after.term;
         self.observe_promise(call);
         let lease_us = self.lease_us();
-        let now = Contact {
-            moment: call.moment,
+        let now = Stamp {
+            order: call.moment,
             time: call.time,
-            term,
         };
         let record = self.servers.entry(call.server).or_default();
         if let Trigger::ClientRead(read) = call.trigger {
-            let mut pending = PendingRead {
+            let leased = record.clock.confirmers(now, lease_us);
+            let pending = PendingRead {
                 arrival: now,
-                confirmed_by: BTreeSet::from([call.server]),
+                term,
+                confirmed_by: leased.chain([call.server]).collect(),
                 is_confirmed_in_term: false,
                 created: BTreeMap::new(),
             };
-            for (&id, &contact) in &record.contacts {
-                pending.confirm(id, contact, lease_us);
-            }
             record.reads.insert(read, pending);
         }
         if let Some((sender, address)) = received(call)
-            && let Some(contacts) = self.messages.get(&address)
+            && let Some(origin) = self.messages.get(&address)
         {
-            record.receive(sender, contacts, call.before.term, lease_us);
+            record.receive(sender, origin, call.before.term, lease_us);
         }
-        record.contacts.insert(call.server, now);
+        record.clock.advance(call.server, now);
         let next_index = call.before.log.last_index() + 1;
         for read in record.reads.values_mut() {
             if after.role == Role::Leader && after.log.last_index() >= next_index {
                 read.created.entry(term).or_insert(next_index);
             }
-            if read.arrival.term == term {
-                let is_later = |contact: &&Contact| contact.moment >= read.arrival.moment;
-                let heard = record.contacts.values().filter(is_later).count();
+            if read.term == term {
+                let confirmers = record.clock.confirmers(read.arrival, 0);
+                let heard = 1 + confirmers.filter(|&id| id != call.server).count();
                 read.is_confirmed_in_term = 2 * heard > self.size;
             }
         }
 
-        let contacts = Arc::new(record.contacts.clone());
+        let clock = record.clock.clone();
+        let origin = Arc::new(Origin { clock, term });
         for address in sent(call) {
-            self.messages.insert(address, Arc::clone(&contacts));
+            self.messages.insert(address, Arc::clone(&origin));
         }
     }
 
@@ -136,7 +128,7 @@ impl ReadChecker {
         let pending = self.pending(leader, read)?;
         // Entries of later terms are newer than a read that was confirmed in its own term. Whether
         // the answer covers the older ones is left to the check for stale reads.
-        if pending.is_confirmed_in_term && pending.arrival.term < state.term {
+        if pending.is_confirmed_in_term && pending.term < state.term {
             return None;
         }
         // An entry that is newer than the read is followed only by newer ones.
@@ -184,28 +176,14 @@ impl ReadChecker {
 }
 
 impl ServerRecord {
-    /// Learns the `contacts` of a message from `sender`, which arrives while the server is in `term`.
-    fn receive(&mut self, sender: ServerId, contacts: &Contacts, term: u64, lease_us: u64) {
-        for (&id, &contact) in contacts {
-            let known = self.contacts.entry(id).or_insert(contact);
-            *known = contact.max(*known);
-            // A server in a later term may have elected another leader.
-            if id == sender && contact.term > term {
-                continue;
-            }
-            for read in self.reads.values_mut() {
-                read.confirm(id, contact, lease_us);
-            }
-        }
-    }
-}
-
-impl PendingRead {
-    /// Counts server `id` if `contact` is recent enough.
-    fn confirm(&mut self, id: ServerId, contact: Contact, lease_us: u64) {
-        let is_later = contact.moment > self.arrival.moment;
-        if is_later || self.arrival.time < contact.time.after_us(lease_us) {
-            self.confirmed_by.insert(id);
+    /// Records a message from `sender`, which arrives while the server is in `term`.
+    fn receive(&mut self, sender: ServerId, origin: &Origin, term: u64, lease_us: u64) {
+        self.clock.merge(&origin.clock);
+        // A server in a later term may have elected another leader.
+        let counts = |&id: &ServerId| id != sender || origin.term <= term;
+        for read in self.reads.values_mut() {
+            let confirmers = origin.clock.confirmers(read.arrival, lease_us);
+            read.confirmed_by.extend(confirmers.filter(counts));
         }
     }
 }

@@ -238,6 +238,8 @@ impl Reason {
             Reason::Missing(Requirement::Progress) => t!("recording-needs-progress"),
             Reason::Missing(Requirement::Persistence) => t!("recording-needs-persistence"),
             Reason::Missing(Requirement::Snapshots) => t!("recording-needs-snapshots"),
+            Reason::Missing(Requirement::Reads) => t!("recording-needs-reads"),
+            Reason::Missing(Requirement::ReadsWithoutLease) => t!("recording-needs-no-lease"),
             Reason::Missing(Requirement::MembershipChanges) => t!("recording-needs-membership"),
             Reason::Missing(Requirement::MembershipOnAppend) => t!("recording-needs-on-append"),
             Reason::Missing(Requirement::Core) => t!("recording-needs-core"),

@@ -153,6 +153,7 @@ impl Driver<'_> {
         inbox.push_back(QueuedInput {
             input,
             info: MessageInfo::Other,
+            sequence: 0,
             follows_disorder: false,
         });
     }
@@ -179,6 +180,7 @@ impl Driver<'_> {
         self.external_node().io.inbox.push_back(QueuedInput {
             input,
             info: sent.info,
+            sequence: sent.sequence,
             follows_disorder,
         });
         self.drain_external();
@@ -241,12 +243,13 @@ impl Driver<'_> {
             && let Some(queued) = self.external_node().io.inbox.pop_front()
         {
             self.external_node().io.follows_disorder = queued.follows_disorder;
-            self.step_external(queued.input, queued.info)?;
+            self.step_external(queued)?;
         }
         Ok(())
     }
 
-    fn step_external(&mut self, input: Input<Opaque>, info: MessageInfo) -> Result<(), NodeError> {
+    fn step_external(&mut self, queued: QueuedInput) -> Result<(), NodeError> {
+        let QueuedInput { input, info, .. } = queued;
         let trigger = Trigger::of(&input, info);
         let host = &mut self.hosts[self.index];
         let id = host.id;
@@ -254,7 +257,8 @@ impl Driver<'_> {
         let node = host.node.external_mut();
         debug_assert!(node.io.held.is_none(), "a blocked node gets no inputs");
         if let Some(from) = trigger.sender() {
-            self.observer.on_external_delivery(from, id, info);
+            self.observer
+                .on_external_delivery(from, id, info, queued.sequence);
         }
         let before = Before::of(node);
         if std::mem::replace(&mut node.io.inputs_event, self.cx.events) != self.cx.events {

@@ -50,8 +50,8 @@ impl Driver<'_> {
             ReadMode::Index | ReadMode::Log => Input::Read,
         };
         let number = self.number_request(None);
-        let reads = &mut self.external_node().io.reads;
-        remember(reads, number, client, sequence, key);
+        let read = self.pending_request(client, sequence, key);
+        remember(&mut self.external_node().io.reads, number, read);
         self.drive_external(input(number));
     }
 
@@ -59,9 +59,19 @@ impl Driver<'_> {
         let (client, sequence) = (command.client(), command.sequence());
         let key = Arc::clone(command.shared_key());
         let number = self.number_request(Some(command));
-        let proposals = &mut self.external_node().io.proposals;
-        remember(proposals, number, client, sequence, key);
+        let proposal = self.pending_request(client, sequence, key);
+        remember(&mut self.external_node().io.proposals, number, proposal);
         self.drive_external(Input::Propose(number));
+    }
+
+    fn pending_request(&self, client: ClientId, sequence: u64, key: Arc<str>) -> PendingRequest {
+        PendingRequest {
+            sent_before: self.cluster().sent,
+            client,
+            sequence,
+            key,
+            read_index: None,
+        }
     }
 
     fn number_request(&mut self, command: Option<Command>) -> u64 {
@@ -119,8 +129,12 @@ impl Driver<'_> {
             }
             !is_ready
         });
+        let server = node.config.id;
+        let has_leases = self.cx.settings.options.lease_drift_ppm.is_some();
         for read in ready {
             self.show_observer();
+            self.observer
+                .on_external_read(server, read.sent_before, has_leases);
             self.respond_with_value(read.client, read.sequence, &read.key);
         }
     }
@@ -440,22 +454,10 @@ fn includes(change: &Change, server: ServerId) -> bool {
     }
 }
 
-fn remember(
-    requests: &mut BTreeMap<u64, PendingRequest>,
-    number: u64,
-    client: ClientId,
-    sequence: u64,
-    key: Arc<str>,
-) {
+fn remember(requests: &mut BTreeMap<u64, PendingRequest>, number: u64, request: PendingRequest) {
     if requests.len() >= MAX_PENDING_REQUESTS {
         requests.pop_first();
     }
-    let request = PendingRequest {
-        client,
-        sequence,
-        key,
-        read_index: None,
-    };
     requests.insert(number, request);
 }
 
