@@ -29,8 +29,19 @@ const ONLY_NO_OP: &str = "servers 3\nuntil 500ms\nat 0s crash 3\nat 10ms timeout
 const CRASH_AT_NO_OP: &str = "servers 1\ndisk 10ms\nuntil 1s\nat 0s write x=1\nat 20ms timeout 1\n\
     at 45ms crash 1 keeping 1\nat 100ms restart 1";
 
+/// Overlapping reads, and one on a follower. Server 2 is the first to confirm each of them.
+const READS: &str = "servers 5\nuntil 1s\nlink 1 <-> 2 latency 5ms\nat 110ms timeout 1\n\
+    client every 5ms..30ms start 200ms reads 80%\nat 300ms write y=1\nat 600ms read y to 3\n\
+    expect response y=1 by 1s";
+
+/// Only a learner can confirm a read.
+const ONLY_LEARNER: &str = "servers 4\nmembers 1 2 3 learners 4\nuntil 300ms\nat 10ms timeout 1\n\
+    at 200ms crash 2 3\nat 210ms read x to 1";
+
+const UNCONFIRMED: &str = "S1 answered a read that no quorum had confirmed since it arrived";
+
 /// Each correct variant, with a scenario that exercises its design.
-const CORRECT: [(&str, &str); 23] = [
+const CORRECT: [(&str, &str); 27] = [
     ("LeadsAtStart", SOLE_VOTER),
     ("CampaignsAtStart", FAULTS),
     ("OwnTerms", FAULTS),
@@ -43,6 +54,10 @@ const CORRECT: [(&str, &str); 23] = [
     ("SkipsNoOps", FAULTS),
     ("CommitsWhatAllHave", FAULTS),
     ("ReadsThroughLog", FAULTS),
+    ("BatchesReads", READS),
+    ("ReadsOnFollowers", READS),
+    ("Leases", READS),
+    ("ConfirmsWithTwo", READS),
     ("EvenQuorum", FAULTS),
     ("CommitsWithTwo", FAULTS),
     ("CommitsWithTwo", THREE_OF_FIVE),
@@ -96,6 +111,34 @@ fn long_timeouts_leave_a_candidate_time_for_its_replies() {
 }
 
 #[test]
+fn a_report_says_when_reads_need_no_quorum() {
+    for (code, variant, phrase) in [
+        (1, "Leases undeclared", "rule out a newer leader"),
+        (1, "Leases undeclared", "`always_leases`"),
+        (0, "Leases", "The adapter declares `always_leases`."),
+        (0, "ReadsThroughLog", "does not serve reads outside the log"),
+    ] {
+        assert_contains(&run(code, "run a.raft", variant, READS), &[phrase]);
+    }
+}
+
+#[test]
+fn each_opening_finds_its_bug() {
+    for (seeds, variant, property) in [
+        ("0..1", "JoinsRound", "Linearizability"),
+        ("1..2", "ReadsBeforeNoOp", "Linearizability"),
+        ("2..3", "KeepsConflictingSuffix", "Log Matching"),
+        ("3..4", "RestoresLate", "State Machine Safety"),
+    ] {
+        let search = format!("fuzz --seeds {seeds} --shrink-time-limit 1ms");
+        assert_contains(
+            &run(1, &search, variant, ""),
+            &[&format!("{property} in 1")],
+        );
+    }
+}
+
+#[test]
 fn a_report_refers_to_the_declared_quorum() {
     let search = "fuzz a.raft --seeds 0..1 --fail-fast";
     let report = run(
@@ -111,6 +154,8 @@ fn a_report_refers_to_the_declared_quorum() {
 fn bugs_that_resemble_the_variants_fail() {
     for (variant, scenario, detail) in [
         ("NeverSyncsAtStart", SOLE_VOTER, "Commit Justified: S1"),
+        ("JoinsRound", READS, UNCONFIRMED),
+        ("ConfirmsWithLearners", ONLY_LEARNER, UNCONFIRMED),
         ("CommitsAlone", FAULTS, "Commit Justified: S1"),
         ("CompactsAlone", FAULTS, "Commit Justified: S1"),
         ("CompactsTooFar", SOLE_VOTER, "no such entry is committed"),

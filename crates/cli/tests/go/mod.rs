@@ -463,6 +463,23 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
 mod campaign {
     use super::*;
 
+    #[test]
+    #[ignore = "needs Go"]
+    fn openings_find_the_common_bugs_of_snapshots() {
+        let fuzz = "raftworks go fuzz . --shrink-time-limit 1s --seeds";
+        let lab = Lab::with_flaw("keeps-conflicting-suffix");
+        let report = lab.expect(1, &format!("{fuzz} 2..3"));
+        assert_says(
+            &lab.expect(1, after(&report, "Reproduce:")),
+            &["Log Matching"],
+        );
+
+        let lab = Lab::with_flaw("none");
+        lab.expect(0, &format!("{fuzz} 2..4"));
+        lab.expect(0, "sed -i.old 's/r.host.DeliverSnapshot/go &/' replica.go");
+        assert_says(&lab.expect(1, &format!("{fuzz} 3..4")), &["applyCh got"]);
+    }
+
     /// Each bug, and a part of the report on it.
     const BUGS: [(&str, &str); 13] = [
         ("keeps-conflicting-suffix", "Log Matching"),

@@ -134,6 +134,77 @@ class ReadsThroughLog(Raft):
     capabilities = {**Raft.capabilities, "reads": False}
 
 
+# Reads
+
+
+class BatchesReads(Raft):
+    """Reads wait for the next heartbeat. No message is described."""
+
+    def on_read(self, read):
+        if self.role != "leader":
+            return self.reject(read)
+        self.reads.append((read, self.round + 1, max(self.commit_index, self.noop_index)))
+
+    def heartbeat(self):
+        self.round += 1
+        super().heartbeat()
+        self.answer_reads()
+
+    def describe(self, message):
+        return {"type": "Other"}
+
+
+class ReadsOnFollowers(BatchesReads):
+    """A follower asks the leader for a read index."""
+
+    def on_read(self, read):
+        if self.leader in (None, self.id):
+            return super().on_read(read)
+        self.post(self.leader, "ask", read=read)
+
+    def on_ask(self, follower, request):
+        super().on_read((follower, request["read"]))
+
+    def on_grant(self, leader, reply):
+        self.read_at(reply["read"], reply["index"])
+
+    def read_at(self, read, index):
+        if isinstance(read, tuple):
+            return self.post(read[0], "grant", read=read[1], index=index)
+        super().read_at(read, index)
+
+    def reject(self, request):
+        if not isinstance(request, tuple):
+            super().reject(request)
+
+
+class Leases(Raft):
+    """A confirmed round serves all reads for a while, during which no follower votes."""
+
+    declares = {"always_leases": True}
+    lease_end_us = 0
+
+    def on_start(self, disk):
+        super().on_start(disk)
+        self.heard_us, self.arrivals = self.now_us, {}
+
+    def on_message(self, sender, message):
+        if message["type"] in ("append", "snapshot"):
+            self.heard_us = self.now_us
+        if message["type"] != "vote" or self.now_us > self.heard_us + 100_000:
+            super().on_message(sender, message)
+
+    def on_read(self, read):
+        if self.role == "leader" and self.now_us < self.lease_end_us:
+            return super().read_at(read, max(self.commit_index, self.noop_index))
+        self.arrivals[read] = self.now_us
+        super().on_read(read)
+
+    def read_at(self, read, index):
+        self.lease_end_us = self.arrivals.pop(read) + 75_000
+        super().read_at(read, index)
+
+
 # Quorums
 
 
@@ -163,6 +234,13 @@ class CommitsWithTwo(EvenQuorum):
     def become_leader(self):
         if len(self.votes) >= len(self.peers):
             super().become_leader()
+
+
+class ConfirmsWithTwo(CommitsWithTwo):
+    """Two servers overlap every election quorum, so they also confirm a read."""
+
+    def is_majority(self, count):
+        return count >= self.commit_quorum()
 
 
 # Snapshots
@@ -329,6 +407,43 @@ class ChangesVotersAnyTime(AddsLearnersAnyTime):
     def on_change_membership(self, change):
         self.change_index = 0
         super().on_change_membership(change)
+
+
+class JoinsRound(Raft):
+    def on_read(self, read):
+        if not self.reads:
+            return super().on_read(read)
+        self.reads.append((read, self.round, max(self.commit_index, self.noop_index)))
+
+
+class ReadsBeforeNoOp(Raft):
+    def read_at(self, read, index):
+        super().read_at(read, self.commit_index)
+
+
+class ConfirmsWithLearners(AddsLearnersAnyTime):
+    capabilities = {**AddsLearnersAnyTime.capabilities, "reads": True}
+
+
+class KeepsConflictingSuffix(Raft):
+    def redo(self, record):
+        log, base = self.log, self.snapshot_index
+        super().redo(record)
+        if "snapshot" in record:
+            self.log = log[self.snapshot_index - base :]
+
+
+class RestoresLate(Raft):
+    restoring = None
+
+    def restore(self, index):
+        self.restoring = index
+
+    def apply(self, index, command):
+        super().apply(index, command)
+        if self.restoring:
+            super().restore(self.restoring)
+            self.restoring = None
 
 
 variant = globals()[sys.argv[1]]

@@ -17,6 +17,7 @@ use raftworks_sim::{
 
 use super::faults::{FaultKind, select};
 use super::injector::FaultInjector;
+use super::openings::opening;
 use super::rng::SwarmRng;
 use super::{cluster_settings, inject_faults};
 use crate::external::{Filter, Monitor, Outcome};
@@ -38,8 +39,53 @@ const MAX_EVENTS: u64 = 300_000;
 
 /// Generates and runs the scenario for `seed`, up to the first failure that `filter` reports.
 ///
+/// The first few seeds have handwritten faults, and all others have random ones.
 /// The [scenario](ScenarioWorld::scenario) of the resulting world replays the run.
 pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcome {
+    let mut monitor = Monitor::new(filter, MAX_EVENTS);
+    let (mut world, settle_at, mut recovery_rng) = match opening(implementation, seed) {
+        Some(scenario) => run_opening(scenario, implementation.capabilities(), &mut monitor),
+        None => run_random_faults(implementation, seed, &mut monitor),
+    };
+    if !monitor.is_over() {
+        let until = append_recovery(&mut recovery_rng, &mut world, settle_at);
+        while monitor.step(&mut world, until) {}
+        if monitor.may_serve_requests() {
+            read_back(&mut world, &mut monitor);
+        }
+    }
+    world.adopt_appended_steps(world.now());
+    monitor.finish(world, Vec::new())
+}
+
+/// A cluster at the end of its faults, the time of that end, and the generator for its recovery.
+type AfterFaults = (ScenarioWorld, Time, SwarmRng);
+
+fn run_opening(
+    mut scenario: Scenario,
+    capabilities: Capabilities,
+    monitor: &mut Monitor<'_>,
+) -> AfterFaults {
+    if let Some(timeouts) = capabilities.timeouts {
+        adopt_proportions(&mut scenario.cluster, timeouts);
+    }
+    capabilities.fit_latencies(&mut scenario.cluster);
+    let Scenario { seed, until, .. } = scenario;
+    let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
+    world.omit_packets();
+
+    monitor.observe(&world);
+    while !monitor.is_over() && world.step_before(Some(until)) {
+        monitor.observe(&world);
+    }
+    (world, until, SwarmRng::new(seed))
+}
+
+fn run_random_faults(
+    implementation: &External,
+    seed: u64,
+    monitor: &mut Monitor<'_>,
+) -> AfterFaults {
     let capabilities = implementation.capabilities();
     let mut rng = SwarmRng::new(seed);
     let scenario = Scenario {
@@ -59,20 +105,11 @@ pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcom
         injector.focus_on_late_messages(is_allowed);
     }
     let settle_at = Time(injector.choose_duration_us().min(MAX_CHAOS_US));
-    let mut monitor = Monitor::new(filter, MAX_EVENTS);
     let settle_at = inject_faults(&mut world, &mut injector, settle_at, |world, _| {
         monitor.observe(world);
         monitor.is_over()
     });
-    if !monitor.is_over() {
-        let until = append_recovery(&mut recovery_rng, &mut world, settle_at);
-        while monitor.step(&mut world, until) {}
-        if monitor.may_serve_requests() {
-            read_back(&mut world, &mut monitor);
-        }
-    }
-    world.adopt_appended_steps(world.now());
-    monitor.finish(world, Vec::new())
+    (world, settle_at, recovery_rng)
 }
 
 /// Reads each key on which an operation was acknowledged, so that a client sees a lost write.
@@ -179,7 +216,7 @@ fn adopt_proportions(cluster: &mut ClusterSettings, timeouts: Timeouts) {
 }
 
 fn options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
-    let leases = capabilities.lease_reads && rng.percent(30);
+    let leases = capabilities.always_leases || (capabilities.lease_reads && rng.percent(30));
     let snapshots = capabilities.snapshots && rng.percent(60);
     Options {
         lease_drift_ppm: leases.then(|| rng.choose([0, 10_000, 100_000])),

@@ -15,6 +15,7 @@
 //! - `faults`: the actions for each type of fault.
 //! - `recovery`: the recovery phase and its lasting faults.
 //! - `external`: the variant for another Raft implementation.
+//! - `openings`: the handwritten scenarios of its first seeds.
 //!
 //! ```
 //! use raftworks_fuzz::{swarm, SwarmProfile};
@@ -33,6 +34,7 @@ pub mod external;
 mod faults;
 mod injector;
 mod membership;
+mod openings;
 mod recovery;
 mod rng;
 

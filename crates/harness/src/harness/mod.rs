@@ -203,7 +203,8 @@ impl Harness {
 /// Tests.
 impl Harness {
     /// Runs a random scenario for each seed, up to the lowest seed that fails. That failure is
-    /// confirmed, shrunk and recorded.
+    /// confirmed, shrunk and recorded. Seeds 0 to 3 are handwritten scenarios for reads and
+    /// snapshots, if the implementation has those.
     ///
     /// A seed that only breaks a rule does not end the search. It is reported if no seed fails in
     /// another way.
@@ -351,7 +352,7 @@ impl Harness {
         &self.filter
     }
 
-    /// Runs the random scenario of `seed`.
+    /// Runs the scenario that a search uses for `seed`.
     pub fn run_seed(&self, seed: u64) -> Trial {
         Trial::new(&self.generate(seed))
     }

@@ -1,0 +1,40 @@
+//! The handwritten scenarios that open a search of an external implementation.
+//!
+//! They set up situations that many implementations get wrong, and that random faults rarely
+//! produce. Each replaces the random faults of one seed, so it is repeated, sharded and shrunk like
+//! any other seed.
+//!
+//! An opening has no expectations, and injects only faults that Raft tolerates. If its situation
+//! does not come about, it is merely an ordinary run. It selects servers by their roles, so that it
+//! suits any cluster size and needs no forced elections.
+
+use raftworks_scenario::{Directive, Scenario};
+use raftworks_sim::external::External;
+
+/// Returns the opening for `seed`, if there is one and `implementation` has the features for it.
+pub(super) fn opening(implementation: &External, seed: u64) -> Option<Scenario> {
+    let declared = implementation.capabilities();
+    if !declared.reports_status || declared.elections_only {
+        return None;
+    }
+    let text = match seed {
+        0 if declared.reads => include_str!("../../openings/deposed-leader-read.raft"),
+        1 if declared.reads => include_str!("../../openings/new-leader-read.raft"),
+        2 if declared.snapshots => include_str!("../../openings/conflicting-suffix.raft"),
+        3 if declared.snapshots => include_str!("../../openings/apply-order.raft"),
+        _ => return None,
+    };
+
+    let mut scenario = Scenario::parse(text).expect("the openings are valid");
+    scenario.seed = seed;
+    scenario.implementation = Some(implementation.clone());
+    scenario.steps.retain(|step| match &step.directive {
+        Directive::Act(action) => implementation.supports(action),
+        _ => true,
+    });
+
+    // Fewer than three servers cannot continue without one of them.
+    let fewest = declared.cluster_sizes.map_or(3, |[min, _]| min.max(3));
+    scenario.cluster.servers = (fewest..=fewest + 1).find(|&size| declared.supports_size(size))?;
+    Some(scenario)
+}
