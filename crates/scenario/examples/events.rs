@@ -17,9 +17,7 @@ use raftworks_sim::Time;
 static ALLOCATOR: MiMalloc = MiMalloc;
 
 const EVENTS: u64 = 400_000;
-const TARGET_EVENTS_PER_SECOND: f64 = 5_000_000.0;
 const SEEK_EVENTS: u64 = 100_000;
-const TARGET_SEEK_MS: f64 = 16.0;
 
 fn busy_cluster() -> Arc<Scenario> {
     let scenario = Scenario::parse(include_str!("busy.raft"));
@@ -72,11 +70,7 @@ fn main() {
         return;
     }
     let rate = step_throughput(&scenario);
-    println!(
-        "events per second, native, all checks: {rate:.0} (target {TARGET_EVENTS_PER_SECOND:.0}, \
-         ratio {:.2})",
-        rate / TARGET_EVENTS_PER_SECOND
-    );
+    println!("events per second, native, all checks: {rate:.0}");
     println!("the same, recorded: {:.0}", recorded_throughput(&scenario));
 
     let mut run = Run::new(scenario, 7);
@@ -93,9 +87,7 @@ fn main() {
     seeks.sort_by(f64::total_cmp);
     let (p50, p99) = (seeks[100], seeks[198]);
     println!(
-        "seek in a run of {SEEK_EVENTS} events ({} s): p50 {p50:.2} ms, p99 {p99:.2} ms \
-         (target {TARGET_SEEK_MS} ms, ratio {:.2})",
+        "seek in a run of {SEEK_EVENTS} events ({} s): p50 {p50:.2} ms, p99 {p99:.2} ms",
         Time(simulated.0).0 / 1_000_000,
-        p99 / TARGET_SEEK_MS
     );
 }

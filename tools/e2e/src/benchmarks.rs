@@ -1,5 +1,5 @@
 //! Measures the playground's performance in a browser, including startup time, simulation speed and
-//! seek time. Results are printed relative to their targets, and a slow result is not a failure.
+//! seek time. A slow result is not a failure. `docs/benchmarks.md` lists the targets.
 
 use std::path::Path;
 use std::time::Duration;
@@ -33,8 +33,6 @@ pub(crate) fn print(dist: &Path) -> TestResult {
         "first animation, local, cold cache",
         first_paint_ms(&driver, &server)?,
         "ms",
-        300.0,
-        false,
     );
 
     let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
@@ -47,13 +45,7 @@ pub(crate) fn print(dist: &Path) -> TestResult {
     // the median of the other five.
     let simulate = "const rates = []; for (let i = 0; i < 8; i++) { raftworks.restart(i); const t = performance.now(); raftworks.seek(100000); rates.push(1e8 / (performance.now() - t)); } return rates.slice(3).sort((a, b) => a - b)[2]";
     let rate = browser.run(simulate)?.as_f64().unwrap_or_default();
-    print_result(
-        "events per second, playground",
-        rate,
-        "/s",
-        1_000_000.0,
-        true,
-    );
+    print_result("events per second, playground", rate, "/s");
 
     for (servers, timing) in [
         (5, LAN_TIMING),
@@ -65,20 +57,19 @@ pub(crate) fn print(dist: &Path) -> TestResult {
             &browser,
             &busy_scenario(servers, timing),
             &format!("{servers} busy servers"),
-            if servers < 25 { 4.0 } else { 8.0 },
         )?;
     }
     browser.run("raftworks.pause()")?;
     browser.press(&["v"])?;
     browser.wait_for_render()?;
-    bench_frames(&browser, &five, "5 servers, sequence view", 4.0)?;
+    bench_frames(&browser, &five, "5 servers, sequence view")?;
     bench_diagram(&browser, &five)?;
     // These run last, because WebAssembly memory never shrinks after a long run.
-    for (events, target_ms) in [(100_000, 16.0), (1_000_000, 50.0)] {
+    for events in [100_000, 1_000_000] {
         browser.navigate("about:blank")?;
         browser.navigate(&server.url(EXPLORE))?;
         browser.wait_ready()?;
-        bench_seeks(&browser, &five, events, target_ms)?;
+        bench_seeks(&browser, &five, events)?;
     }
     Ok(())
 }
@@ -102,7 +93,7 @@ fn first_paint_ms(driver: &WebDriver, server: &TestServer) -> TestResult<f64> {
 
 /// Measures seeks to random positions within the simulated range: the seek alone, and a playhead
 /// drag including the next frame's script time. Also prints the peak WebAssembly memory.
-fn bench_seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> TestResult {
+fn bench_seeks(browser: &Browser<'_>, scenario: &str, events: u64) -> TestResult {
     browser.run(&format!("raftworks.pause(); raftworks.open('{scenario}')"))?;
     let simulate = "raftworks.seek(Math.min(EVENTS, raftworks.state().event + 100000)); return raftworks.state().event === EVENTS";
     browser.wait(
@@ -124,8 +115,6 @@ fn bench_seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f6
                 &format!("{label} in {events} events, {name}"),
                 times[index].as_f64().unwrap_or_default(),
                 "ms",
-                target_ms,
-                false,
             );
         }
     }
@@ -150,15 +139,13 @@ fn bench_diagram(browser: &Browser<'_>, scenario: &str) -> TestResult {
             &format!("script per frame, 100,000 events drawn, {name}"),
             drawn[index].as_f64().unwrap_or_default(),
             "ms",
-            16.0,
-            false,
         );
     }
     Ok(())
 }
 
 /// Measures script time per frame while a scenario plays.
-fn bench_frames(browser: &Browser<'_>, scenario: &str, label: &str, target_ms: f64) -> TestResult {
+fn bench_frames(browser: &Browser<'_>, scenario: &str, label: &str) -> TestResult {
     browser.run(&format!("raftworks.open('{scenario}'); raftworks.speed(0.05); raftworks.seekTime(9000000); raftworks.play()"))?;
     // Count frames here, because `raftworks.frames()` still includes those of the previous
     // scenario.
@@ -172,26 +159,12 @@ fn bench_frames(browser: &Browser<'_>, scenario: &str, label: &str, target_ms: f
             &format!("script per frame, {label}, {name}"),
             number(index),
             "ms",
-            target_ms,
-            false,
         );
     }
     Ok(())
 }
 
-/// Prints a measurement next to its target.
-pub(crate) fn print_result(
-    label: &str,
-    value: f64,
-    unit: &str,
-    target: f64,
-    higher_is_better: bool,
-) {
-    let ratio = value / target;
-    let word = if higher_is_better {
-        "at least"
-    } else {
-        "at most"
-    };
-    println!("{label:<44} {value:>12.2} {unit:<3} target {word} {target} {unit}, ratio {ratio:.2}");
+/// Prints one row of results.
+pub(crate) fn print_result(label: &str, value: f64, unit: &str) {
+    println!("{label:<44} {value:>12.2} {unit}");
 }

@@ -52,14 +52,14 @@ pub(crate) fn print_benchmarks(dist: &Path) -> TestResult {
             .as_str()
             .is_some_and(|label| label.contains("shrunk"))
     };
-    print_times("first failure, cold", failures.iter().take(1), 1.0);
-    print_times("failure", failures.iter(), 1.0);
-    print_times("shrunk failure", failures.iter().filter(is_shrunk), 1.0);
-    print_times("passed stage", passes.iter(), 5.0);
+    print_times("first failure, cold", failures.iter().take(1));
+    print_times("failure", failures.iter());
+    print_times("shrunk failure", failures.iter().filter(is_shrunk));
+    print_times("passed stage", passes.iter());
     Ok(())
 }
 
-fn print_times<'a>(name: &str, results: impl Iterator<Item = &'a Value>, target_s: f64) {
+fn print_times<'a>(name: &str, results: impl Iterator<Item = &'a Value>) {
     let times = results.filter_map(|result| Some(result["ms"].as_f64()? / 1000.0));
     let mut times: Vec<f64> = times.collect();
     times.sort_by(f64::total_cmp);
@@ -67,6 +67,6 @@ fn print_times<'a>(name: &str, results: impl Iterator<Item = &'a Value>, target_
         return;
     };
     let label = format!("Build: {name}, p50 of {}", times.len());
-    print_result(&label, median, "s", target_s, false);
+    print_result(&label, median, "s");
     println!("    slowest {slowest:.2} s");
 }

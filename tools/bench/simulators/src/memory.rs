@@ -46,7 +46,7 @@ pub fn print() {
         "{:>10} {:>16} {:>18} {:>12} {:>12}",
         "events", "memory", "bytes per event", "seek p50", "seek p99"
     );
-    for (events, target_ms) in [(100_000, 16.0), (1_000_000, 50.0)] {
+    for events in [100_000, 1_000_000] {
         let before = IN_USE.load(Relaxed);
         let mut run = Run::new(busy(), 1);
         run.seek(events);
@@ -65,10 +65,9 @@ pub fn print() {
         times.sort_by(f64::total_cmp);
         let (p50, p99) = (times[SEEKS as usize / 2], times[SEEKS as usize * 99 / 100]);
         println!(
-            "{events:>10} {:>13.1} MB {:>18.1} {p50:>9.2} ms {p99:>9.2} ms (target {target_ms:.0} ms, ratio {:.2})",
+            "{events:>10} {:>13.1} MB {:>18.1} {p50:>9.2} ms {p99:>9.2} ms",
             bytes as f64 / 1e6,
             bytes as f64 / events as f64,
-            p99 / target_ms
         );
     }
 }

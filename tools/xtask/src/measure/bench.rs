@@ -43,7 +43,7 @@ pub(crate) fn run(arguments: &BenchArguments) -> TaskResult {
     }
 }
 
-/// Runs the benchmarks whose results the README quotes.
+/// Runs the benchmarks whose results `docs/benchmarks.md` quotes.
 fn run_benchmarks() -> TaskResult {
     let mut events = cargo(&[
         "run",
