@@ -96,8 +96,8 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         name: "old-snapshot-replaces-unapplied",
         description: "A delayed snapshot is installed if it is ahead of the applied index, even if it is behind the commit index.",
         file: "snapshot",
-        original: "snapshot.last.index <= self.commit",
-        replacement: "snapshot.last.index <= self.applied",
+        original: "snapshot.last.index <= self.commit && self.config.rule_enabled(Rule::NewerSnapshots)",
+        replacement: "snapshot.last.index <= self.applied && self.config.rule_enabled(Rule::NewerSnapshots)",
     },
     HandwrittenMutant {
         name: "new-commit-quorum-unchecked",
