@@ -230,19 +230,30 @@ impl Bounds {
         if cache.lock().is_ok_and(|cache| cache.contains(&keys)) {
             return true;
         }
-        let recovers = (0..cluster.nodes.len()).any(|slot| {
+        // A leader that commits its own removal steps down, so a second server may have to campaign.
+        let slots = 0..cluster.nodes.len();
+        let recovers = slots.clone().any(|first| {
             let mut trial = cluster.clone();
             trial.network.clear();
-            (0..MAX_ELECTION_ATTEMPTS).any(|_| {
-                self.run_to_quiescence(&mut trial, Transition::TimeOut(slot));
-                let server = &trial.nodes[slot].server;
-                server.is_leader() && server.commit_index() == server.log().last().index
-            })
+            self.takes_over(&mut trial, first)
+                || slots
+                    .clone()
+                    .any(|second| self.takes_over(&mut trial.clone(), second))
         });
         if recovers && let Ok(mut cache) = cache.lock() {
             cache.insert(keys);
         }
         recovers
+    }
+
+    /// Fires only the timer of the server at `slot`, and returns whether it then leads and has
+    /// committed its entire log.
+    fn takes_over(&self, cluster: &mut Cluster, slot: usize) -> bool {
+        (0..MAX_ELECTION_ATTEMPTS).any(|_| {
+            self.run_to_quiescence(cluster, Transition::TimeOut(slot));
+            let server = &cluster.nodes[slot].server;
+            server.is_leader() && server.commit_index() == server.log().last().index
+        })
     }
 
     /// Takes the transition `first`, then completes writes and delivers messages until none are
