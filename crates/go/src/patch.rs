@@ -116,7 +116,7 @@ const EDITS: &[(&str, Edit)] = &[
     ("net/sock_posix.go", Import("runtime")),
     ("net/sock_posix.go", Enter("func socket(", "runtime.RwUse(\"a real socket\")")),
     // A lab writes files only to log.
-    ("os/file.go", Enter("func OpenFile(", "if RwLogsToStderr && flag&(O_WRONLY|O_RDWR) != 0 { return Stderr, nil }")),
+    ("os/file.go", Replace("runtime.RwUse(", "if RwLogsToStderr && flag&(O_WRONLY|O_RDWR) != 0 { return Stderr, nil }; runtime.RwUse(")),
     ("os/file.go", Replace("func OpenFile(", "var RwLogsToStderr bool; func OpenFile(")),
     ("os/file_posix.go", Enter("func (f *File) Close(", "if RwLogsToStderr && f == Stderr { return nil }")),
     // Standard output carries the protocol, and a logger may capture os.Stdout before our code runs.
