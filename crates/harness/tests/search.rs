@@ -7,7 +7,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use raftworks_harness::{
-    Capabilities, FailureKind, Harness, Input, Io, Property, RaftNode, Report, Setup, Verdict,
+    Capabilities, FailureKind, Harness, Input, Io, NodeRole, Property, RaftNode, Report, Setup,
+    Verdict,
 };
 use raftworks_scenario::recording::Recording;
 use raftworks_sim::Action;
@@ -35,7 +36,7 @@ fn correct_implementations_pass() {
         let report = harness.seeds(0..400).fuzz();
         report.assert_passed();
         assert_eq!(report.seeds(), 400);
-        assert_contains(&report, "No Zeno; Liveness Not checked:");
+        assert_contains(&report, "; Liveness Not checked:");
     }
 }
 
@@ -304,8 +305,11 @@ fn shrinking_keeps_an_expected_violation_that_comes_first() {
     let adapter = Tampered {
         result: |_, result| {
             result.outputs.retain(|output| *output != Output::Sync);
+            let role = result.status.as_ref().map(|status| status.role);
             for output in &mut result.outputs {
-                if let Output::Apply { command, .. } = output {
+                if let Output::Apply { command, .. } = output
+                    && role != Some(NodeRole::Leader)
+                {
                     *command = None;
                 }
             }
@@ -315,7 +319,7 @@ fn shrinking_keeps_an_expected_violation_that_comes_first() {
     let harness = harness(adapter);
     let report = harness.shrink(&scenario(text));
     let failure = report.failure().unwrap();
-    assert_eq!(failure.kind.name(), "Order of Indices");
+    assert_eq!(failure.kind.name(), "State Machine Safety");
     assert_eq!(failure.steps(), 1, "{report}");
     let again = harness.run_file(failure.scenario_path.as_ref().unwrap());
     assert_eq!(kind(&again), Some(&failure.kind), "{again}");

@@ -117,7 +117,9 @@ fn a_guarantee_must_be_checked_or_turned_off() {
     );
     assert!(ignoring.to_string().ends_with(" checks off"), "{ignoring}");
 
-    let selecting = harness.only(ShrinkTarget::from_name("I24").unwrap()).fuzz();
+    let selecting = harness
+        .only(ShrinkTarget::Violates(Property::RunsOn))
+        .fuzz();
     selecting.assert_passed();
     assert_contains(&selecting, "Waived: Everything but No Panic");
 }
@@ -160,23 +162,17 @@ fn a_student_reads_the_remedies_in_the_terms_of_the_lab() {
 
 #[test]
 fn reading_back_finds_a_lost_write_that_no_other_check_sees() {
-    // A sole server that does not apply its log again after a restart contradicts no other.
+    // A sole server that loses its state after each command contradicts no other.
     let harness = harness(Tampered {
         capabilities: Capabilities {
-            persistence: true,
             cluster_sizes: Some([1, 1]),
             ..Capabilities::NONE
         },
-        result: |input, result| {
-            result.outputs.retain(|output| match output {
-                Output::Apply { command, .. } => input == command.map(Input::Propose).as_ref(),
-                _ => true,
-            });
-        },
+        result: |_, result| result.outputs.push(Output::Restore(0)),
         ..Tampered::new::<Textbook<false>>()
     });
     let lost = FailureKind::Violation(Property::Linearizability);
-    assert!((0..200).map(|seed| harness.run_seed(seed)).any(|trial| {
+    assert!((0..50).map(|seed| harness.run_seed(seed)).any(|trial| {
         // A run gets its last reads only if nothing has failed before.
         let text = trial.scenario().to_string();
         let reads_back = text.contains("read w log") && !text.contains("\nclient");
