@@ -114,8 +114,12 @@ fn a_former_leader_without_a_timer_fails_even_if_others_can_win() {
 #[test]
 fn figure_8_fails_and_replays_in_a_design_that_refuses_early_votes() {
     let source = named("figure-8").in_designs(&["waits-after-every-start"]);
-    let replay = failure(Stage::Restriction, &source.unwrap());
-    assert_eq!(replay.trial.origin, Origin::Scenario("figure-8".to_owned()));
+    let source = source.unwrap();
+    let origin = Origin::Scenario("figure-8".to_owned());
+    let figure_8 = trials(Stage::Restriction, 0).find(|trial| trial.origin == origin);
+    assert!(outcomes(&source, figure_8).any(has_failed));
+
+    let replay = failure(Stage::Restriction, &source);
     assert_eq!(replay.verdict, Verdict::Failed);
 }
 

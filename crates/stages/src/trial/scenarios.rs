@@ -118,13 +118,14 @@ pub const SCENARIOS: &[StageScenario] = &[
     scenario!(Reads "late-replies" [Wins(1), Wins(2)], is_scripted),
 ];
 
-/// Versions of scenarios that wait for the longest election timeout before they replace a leader.
+/// Versions of scenarios in which no voter has heard from a leader for the longest election timeout.
 const PATIENT_SCENARIOS: &[StageScenario] = &[
     scenario!(Repair "missing-entries" in "patient/" [Wins(1), Wins(2)], is_scripted),
     scenario!(Repair "diverged-log" in "patient/" [Wins(1), Wins(2), Wins(3)], is_scripted),
     scenario!(Repair "extra-entry" in "patient/" [Wins(1), Wins(2)], is_scripted),
     scenario!(Repair "newer-conflict" in "patient/" [Wins(1), Wins(2), Wins(1)], is_scripted),
     scenario!(Restriction "figure-8" in "patient/" [Wins(1), Wins(2), Wins(1), Campaigns(2)], is_scripted),
+    scenario!(Restriction "former-leader" in "patient/" [Wins(1), Wins(2)]),
     scenario!(Reads "new-leader-read" in "patient/" [Wins(1), Wins(2)], is_scripted),
 ];
 
