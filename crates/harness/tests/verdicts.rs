@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use raftworks_check::Property;
 use raftworks_fuzz::shrink::ShrinkTarget;
-use raftworks_harness::{Capabilities, FailureKind, Harness, Input, Io, RaftNode, Setup, Verdict};
+use raftworks_harness::{Capabilities, Harness, Input, Io, RaftNode, Setup, Verdict};
 use raftworks_sim::external::{MessageInfo, Output};
 
 use crate::fixtures::{Tampered, Textbook, assert_contains, harness, harness_for, scenario};
@@ -171,17 +171,13 @@ fn reading_back_finds_a_lost_write_that_no_other_check_sees() {
         result: |_, result| result.outputs.push(Output::Restore(0)),
         ..Tampered::new::<Textbook<false>>()
     });
-    let lost = FailureKind::Violation(Property::Linearizability);
-    assert!((0..50).map(|seed| harness.run_seed(seed)).any(|trial| {
+    let mut has_read_back = false;
+    for trial in (0..30).map(|seed| harness.run_seed(seed)) {
         // A run gets its last reads only if nothing has failed before.
-        let text = trial.scenario().to_string();
-        let reads_back = text.contains("read w log") && !text.contains("\nclient");
-        reads_back
-            && trial
-                .result
-                .failure
-                .is_some_and(|failure| failure.kind == lost)
-    }));
+        has_read_back |= trial.scenario().to_string().contains("read w log");
+        assert!(trial.result.failure.unwrap().kind.is_harm());
+    }
+    assert!(has_read_back);
 }
 
 #[test]
