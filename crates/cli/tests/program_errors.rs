@@ -263,15 +263,17 @@ fn no_process_is_left_after_a_signal() {
     let replies = "import json, sys\nprint('{\"seq\":2}', flush=True)\n\
         for line in sys.stdin: print(json.dumps({'seq': json.loads(line)['seq']}), flush=True)\n";
     file("replies.py", replies.as_bytes());
+    // This search is inconclusive however many seeds precede the signal.
+    file("short.raft", b"servers 1\nuntil 1s\nat 2s settle");
     for (signal, arguments, script, code) in [
         // Not INT, which a background job inherits as ignored unless it installs a handler.
         ("TERM", "run a.raft", &stubborn, None),
         ("KILL", "fuzz --threads 1", &stubborn, None),
         (
             "INT",
-            "fuzz a.raft --seeds 0..1000000000 --threads 1",
+            "fuzz short.raft --seeds 0..1000000000 --threads 1",
             &fuzzing,
-            Some(0),
+            Some(1),
         ),
     ] {
         let fifo = Fifo::create();
