@@ -378,6 +378,42 @@ func TestLeaderThatIsRemovingItselfVerifiesItsLeadershipAlone(t *testing.T) {
 	}
 }
 
+func TestResponseFromBeforeTheCallVerifiesDeposedLeader(t *testing.T) {
+	var isDelayed atomic.Bool
+	release := make(chan struct{})
+	old := &server{beforeResponse: func(*raft.AppendEntriesRequest) {
+		if isDelayed.Load() {
+			<-release
+		}
+	}}
+	// The long timeout stands for a slow clock.
+	old.start(t, "1", time.Hour, "1", "2", "3")
+	second := (&server{}).start(t, "2", timeout, "1", "2", "3")
+	third := (&server{}).start(t, "3", timeout, "1", "2", "3")
+	for _, pair := range [][2]*server{{old, second}, {old, third}, {second, third}} {
+		pair[0].Connect(pair[1].LocalAddr(), pair[1].InmemTransport)
+		pair[1].Connect(pair[0].LocalAddr(), pair[0].InmemTransport)
+	}
+	await(t, "a write on server 1", func() bool {
+		second.LeadershipTransferToServer("1", "1").Error()
+		third.LeadershipTransferToServer("1", "1").Error()
+		return old.Apply(nil, 0).Error() == nil
+	})
+
+	second.Disconnect("1")
+	third.Disconnect("1")
+	isDelayed.Store(true)
+	await(t, "a write on a new leader", func() bool {
+		return second.Apply(nil, 0).Error() == nil || third.Apply(nil, 0).Error() == nil
+	})
+
+	old.DisconnectAll()
+	time.AfterFunc(timeout, func() { close(release) })
+	if err := old.VerifyLeader().Error(); err != nil {
+		t.Errorf("the verification ended with %v", err)
+	}
+}
+
 func TestRefusalInPipelineStopsReplication(t *testing.T) {
 	var requests atomic.Int64
 	s := &server{pipelines: raft.NewNetworkTransport(make(pipes), 1, timeout, io.Discard)}

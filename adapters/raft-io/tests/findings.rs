@@ -50,6 +50,31 @@ fn leader_that_is_removing_itself_serves_a_stale_read() {
 }
 
 #[test]
+fn probe_from_before_a_restart_confirms_later_reads() {
+    let mut cluster = Cluster::new(&[1, 2, 3]);
+    cluster.elect(1, &[1, 2, 3]);
+    cluster.step(1, Event::Read { id: 6 });
+    let probe = cluster.take(1, 2);
+
+    // Server 2 echoes the old probe's number in the new term.
+    cluster.restart(1);
+    cluster.elect(1, &[1, 2, 3]);
+    cluster.propose(1, "a");
+    cluster.receive(2, probe);
+    cluster.run(&[1, 2, 3]);
+
+    cluster.elect(2, &[2, 3]);
+    cluster.propose(2, "b");
+    cluster.run(&[2, 3]);
+    assert_eq!(cluster.applied(2).len(), 2);
+
+    cluster.step(1, Event::Read { id: 7 });
+    let last = cluster.actions[&1].last();
+    assert!(matches!(last, Some(Action::ReadReady { id: 7, .. })));
+    assert_eq!(cluster.applied(1).len(), 1);
+}
+
+#[test]
 fn commit_index_decreases_and_a_snapshot_then_rolls_back_the_state_machine() {
     let mut cluster = Cluster::new(&[1, 2, 3]);
     cluster.elect(1, &[1, 2, 3]);

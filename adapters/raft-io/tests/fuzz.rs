@@ -29,15 +29,21 @@ fn search(seeds: Range<u64>) {
     .fuzz()
     .assert_passed();
 
-    with(Capabilities {
-        membership: MembershipModel::Fixed,
-        learners: false,
-        ..RaftIo::CAPABILITIES
-    })
-    // A leadership transfer never times out.
-    .ignore("a client received no response")
-    .fuzz()
-    .assert_passed();
+    for persistence in [false, true] {
+        let mut harness = with(Capabilities {
+            membership: MembershipModel::Fixed,
+            learners: false,
+            persistence,
+            ..RaftIo::CAPABILITIES
+        })
+        // A leadership transfer never times out.
+        .ignore("a client received no response");
+        if persistence {
+            // A probe from before a restart confirms later reads.
+            harness = harness.set_aside("read-and-lease-rules");
+        }
+        harness.fuzz().assert_passed();
+    }
 }
 
 #[test]

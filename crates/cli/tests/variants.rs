@@ -113,7 +113,11 @@ fn long_timeouts_leave_a_candidate_time_for_its_replies() {
 #[test]
 fn a_report_says_when_reads_need_no_quorum() {
     for (code, variant, phrase) in [
-        (1, "Leases undeclared", "rule out a newer leader"),
+        (
+            1,
+            "Leases undeclared",
+            "only messages that were sent after a read",
+        ),
         (1, "Leases undeclared", "`always_leases`"),
         (0, "Leases", "The adapter declares `always_leases`."),
         (0, "ReadsThroughLog", "does not serve reads outside the log"),
@@ -133,7 +137,7 @@ fn each_opening_finds_its_bug() {
         let search = format!("fuzz --seeds {seeds} --shrink-time-limit 1ms");
         assert_contains(
             &run(1, &search, variant, ""),
-            &[&format!("{property} in 1")],
+            &[&format!("s: {property}: ")],
         );
     }
 }

@@ -12,6 +12,8 @@ use std::process::{Command, Output};
 use crate::common::{stderr, stdout, temp_path};
 
 const TESTDATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../go/testdata");
+/// Passes over a bug of hashicorp/raft that shows even without faults.
+const KNOWN_READS: &str = "--ignore read-and-lease-rules";
 const STYLES: [&str; 3] = ["mutex", "channels", "polling"];
 
 /// A generated solution of the lab, in a folder of its own.
@@ -530,8 +532,9 @@ mod campaign {
     #[ignore = "needs Go"]
     fn search_finds_the_known_bugs_of_hashicorp_raft() {
         let directory = temp_path("failures");
-        let code =
-            format!("raftworks go fuzz . --fail-fast --seeds 0..400 --output-dir '{directory}'");
+        let code = format!(
+            "raftworks go fuzz . --fail-fast {KNOWN_READS} --seeds 0..400 --output-dir '{directory}'"
+        );
         let symptoms = [
             "Term Monotonicity in",
             "Log Matching in",
@@ -593,7 +596,8 @@ mod hashicorp {
     #[ignore = "needs Go"]
     fn adapter_conforms() {
         let directory = temp_path("failures");
-        let code = format!("raftworks go fuzz . --conformance --output-dir '{directory}'");
+        let code =
+            format!("raftworks go fuzz . --conformance {KNOWN_READS} --output-dir '{directory}'");
         adapter().expect(0, &code);
     }
 
@@ -626,6 +630,6 @@ mod hashicorp {
     #[ignore = "needs Go"]
     fn findings_reproduce_without_the_adapter() {
         let report = adapter().expect(0, "raftworks go test findings --seeds 0..4");
-        assert_says(&report, &["11 tests"]);
+        assert_says(&report, &["12 tests"]);
     }
 }
