@@ -2,9 +2,11 @@
 //! control over how many entries are applied.
 
 use raftworks_core::{
-    Config, Configuration, Index, Members, Output, Quorums, ReadKind, ServerId, TransferRefusal,
+    Config, Configuration, Index, Members, Output, Quorums, ReadKind, Round, ServerId,
+    TransferRefusal,
 };
 
+use crate::common::cluster::Cluster;
 use crate::common::{Host, at, saved};
 
 #[test]
@@ -23,6 +25,38 @@ fn transfer_target_is_set_only_during_a_transfer() {
     }
     let late = leader.server.transfer_target();
     assert_eq!(late, None, "it takes no longer than an election timeout");
+}
+
+#[test]
+fn the_deadline_includes_a_transfer_that_ends_between_heartbeats() {
+    let mut leader = Host::leader(3, 2, &[1]);
+    let start = leader.now.after_us(1);
+    let result = leader.server.transfer_leadership(start, ServerId(2));
+    result.expect("a transfer");
+    while leader.server.transfer_target().is_some() {
+        leader.time_out();
+    }
+    let timeout_us = leader.server.config().election_timeout_max_us;
+    assert_eq!(leader.now, start.after_us(timeout_us));
+}
+
+#[test]
+fn only_a_member_may_campaign() {
+    assert!(Host::start(3, 3, saved(0, &[])).server.may_campaign());
+    assert!(!Host::start(4, 3, saved(0, &[])).server.may_campaign());
+}
+
+#[test]
+fn the_confirmed_round_advances_only_with_a_quorum() {
+    let mut cluster = Cluster::new(0, &[&[], &[], &[]], |_| {});
+    cluster.elect(1, 1, &[1, 2]);
+    cluster.heartbeat_among(1, &[1, 2]);
+    let confirmed = cluster.host(1).server.confirmed_round();
+    assert!(confirmed > Round(0));
+    assert_eq!(cluster.host(2).server.confirmed_round(), Round(0));
+
+    cluster.heartbeat_among(1, &[1]);
+    assert_eq!(cluster.host(1).server.confirmed_round(), confirmed);
 }
 
 #[test]
