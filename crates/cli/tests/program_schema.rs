@@ -32,6 +32,7 @@ class Other(Node):
     def on_message(self, sender, message):
         assert repr(message) == repr(ODD)
 
+    def on_propose(self, command): pass
     def on_lease_read(self, read): self.reject(read)
     def on_change_membership(self, change): pass
     def on_pause_apply(self): pass
@@ -135,7 +136,12 @@ fn real_traffic_matches_the_schema_and_covers_it() {
     let known = " --ignore NotImplementedError";
     for [more_inputs, more_replies] in [
         traffic(OTHER_FEATURES, OTHER_SCENARIO, known, 0),
-        traffic(&leaderless, "servers 3\nat 0s settle all", "", 1),
+        traffic(
+            &leaderless,
+            "servers 3\nat 0s write x=1\nat 1s settle all",
+            "",
+            1,
+        ),
         handler_traffic(),
     ] {
         inputs.extend(more_inputs);

@@ -164,7 +164,7 @@ func (t *trial) infer() (l layout) {
 		return l
 	}
 	if len(t.samples) == 0 {
-		t.noteProblem("term", "no server got as far as returning from GetState")
+		t.noteProblem("term", "GetState never returned at once")
 		return l
 	}
 	l.term = t.findScalar("term", t.termDisagreement, "currentterm", "term", "")

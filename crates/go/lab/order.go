@@ -5,9 +5,11 @@ package lab
 import (
 	"fmt"
 	"raftworks/sim"
+	"reflect"
+	"runtime"
 )
 
-// maxHistory is the number of messages that a report lists.
+// maxHistory is the number of messages that a report lists up to the wrong one.
 const maxHistory = 4
 
 var orderAdvice = []string{
@@ -41,11 +43,32 @@ func (s *server) remember(m applyMessage) {
 func (s *server) failOrder(command applyMessage) {
 	lines := []string{s.explainOrder(command.index), "The last messages on applyCh, oldest first:"}
 	s.remember(command)
-	for _, m := range s.history {
+	for _, m := range append(s.history, s.nextMessages()...) {
 		lines = append(lines, "  "+m.String())
 	}
 	text := fmt.Sprintf("wrong order: the reader of applyCh got index %d after index %d", command.index, s.applied)
 	s.node.Fail(text, command.sender, append(lines, orderAdvice...))
+}
+
+// nextMessages receives the messages that are about to arrive, which may include the overtaken one.
+func (s *server) nextMessages() (all []applyMessage) {
+	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: s.applyCh}, {Dir: reflect.SelectDefault}}
+	for range 2 {
+		runtime.Gosched()
+		switch _, value, ok, sender := sim.Select(cases); {
+		case !ok:
+		case isSnapshot(value):
+			all = append(all, applyMessage{true, value.FieldByName("SnapshotIndex").Int(), sender})
+		case value.FieldByName("CommandValid").Bool():
+			all = append(all, applyMessage{false, value.FieldByName("CommandIndex").Int(), sender})
+		}
+	}
+	return all
+}
+
+func isSnapshot(message reflect.Value) bool {
+	flag := message.FieldByName("SnapshotValid")
+	return flag.IsValid() && flag.Bool()
 }
 
 func (s *server) explainOrder(index int64) string {

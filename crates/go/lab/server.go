@@ -48,6 +48,7 @@ type server struct {
 	// snapshotTerms has the term at the index of each snapshot that the server has seen.
 	snapshotTerms map[uint64]uint64
 
+	applyCh reflect.Value
 	// history has the latest messages on applyCh.
 	history []applyMessage
 
@@ -98,6 +99,7 @@ func (s *server) Start() {
 		peers = reflect.Append(peers, end)
 	}
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
+	s.applyCh = applyCh
 	go s.runService(applyCh)
 	me := reflect.ValueOf(slices.Index(setup.Voters, setup.ID))
 	s.raft = makeRaft.Call([]reflect.Value{peers, me, reflect.ValueOf(s.persister), applyCh})[0].Interface()
@@ -221,7 +223,7 @@ func (s *server) runService(applyCh reflect.Value) {
 			return
 		case chosen == 1:
 			s.takeSnapshot(value.Interface().(position))
-		case value.FieldByName("SnapshotValid").IsValid() && value.FieldByName("SnapshotValid").Bool():
+		case isSnapshot(value):
 			s.installSnapshot(value, sender)
 		case value.FieldByName("CommandValid").Bool():
 			s.apply(value.FieldByName("CommandIndex").Int(), value.FieldByName("Command").Interface(), sender)
@@ -323,6 +325,10 @@ func (s *server) observeRole() {
 		s.state.isCurrent = s.node.Observe(func() {
 			term, isLeader = s.getState()
 			s.isObserving = false
+			// Without the fields, a late result is all there is. An event loop that polls has no other.
+			if s.lab.layout.term == nil {
+				s.state.setRole(uint64(max(term, 0)), isLeader)
+			}
 		})
 	}
 	if s.state.isCurrent {

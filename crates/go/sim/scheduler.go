@@ -20,6 +20,8 @@ const (
 	maxSpins  = 1000
 	maxPoints = 100_000
 	spinPause = 5 * time.Millisecond
+	// laterSpins replaces maxSpins where that has happened before, or a search would be too slow.
+	laterSpins = 20
 	// epoch is the virtual time at which runs begin, in nanoseconds since 1970.
 	epoch int64 = runtime.RwEpochSeconds * 1e9
 )
@@ -62,6 +64,8 @@ type scheduler struct {
 	delay func(op *operation, holdsLock bool)
 	// points counts the points in the current step.
 	points int
+	// polled has the operations at which a busy loop was paused.
+	polled map[*operation]bool
 	// isAtomic is set while nothing may be delayed.
 	isAtomic bool
 	// observers is the number of calls of Node.Observe that have not finished.
@@ -73,7 +77,7 @@ type scheduler struct {
 }
 
 func newScheduler(implementation string, seed uint64, delay func(*operation, bool)) *scheduler {
-	s := &scheduler{implementation: implementation, delay: delay}
+	s := &scheduler{implementation: implementation, delay: delay, polled: map[*operation]bool{}}
 	s.node = runtime.RwNew(seed, s)
 	return s
 }
@@ -104,7 +108,12 @@ func (s *scheduler) Point(pc uintptr, kind runtime.RwPointKind, holdsLock bool) 
 	} else if op == nil || s.isAtomic {
 		return
 	}
-	if s.points++; (runtime.RwSpin(kind) > maxSpins || s.points > maxPoints) && !holdsLock {
+	limit := maxSpins
+	if s.cpu == nil && s.polled[op] {
+		limit = laterSpins
+	}
+	if s.points++; (runtime.RwSpin(kind) > limit || s.points > maxPoints) && !holdsLock {
+		s.polled[op] = true
 		time.Sleep(spinPause)
 	}
 	if op != nil {

@@ -337,6 +337,15 @@ fn adapter_in_the_guide_works() {
 
 #[test]
 #[ignore = "needs Go"]
+fn event_loop_may_poll() {
+    let poll = "for { var task func(); select { case task = <-r.tasks: default: continue }";
+    let code = format!("sed -i.old 's/for task := .*/{poll}/' style.go && {SEARCH}");
+    let report = Lab::new(2024, "channels", "none").expect(0, &code);
+    assert_says(&report, &["GetState never returned at once"]);
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn lab_without_a_module_gets_advice() {
     let report = Lab::with_flaw("none").expect(2, "rm ../go.mod && raftworks go fuzz .");
     assert_says(&report, &["go mod init"]);
