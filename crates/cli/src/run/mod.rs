@@ -233,7 +233,8 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     crate::run_length::check(&run)?;
     let until = until.max(run.world().now());
     let expectations = checker.finish(run.world());
-    let program = program.map(|monitor| monitor.finish(run.world(), &expectations));
+    let program =
+        program.map(|monitor| monitor.finish(run.world(), &expectations, recovery.is_pending()));
     let program = program.transpose()?;
     let explanation = history.map(|history| Explanation::new(&history, &run, until));
     let solution = if scenario.challenge != Challenge::default() && program.is_none() {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use raftworks_check::PROPERTIES;
 use raftworks_fuzz::InconclusiveReason;
-use raftworks_fuzz::external::{Failure, Filter, Monitor, Outcome};
+use raftworks_fuzz::external::{Failure, FailureKind, Filter, Monitor, Outcome};
 use raftworks_harness::{Harness, Report, Trial};
 use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{ExpectationResult, ScenarioWorld};
@@ -92,6 +92,7 @@ impl<'a> ProgramMonitor<'a> {
         self,
         world: &ScenarioWorld,
         expectations: &[ExpectationResult],
+        is_recovering: bool,
     ) -> Result<ProgramResult, String> {
         let mut outcome = self.first.finish(world, expectations);
         if let Some(failure) = &outcome.failure
@@ -112,8 +113,12 @@ impl<'a> ProgramMonitor<'a> {
             return Err(format!("at {}: {error}", time(world.now().0)));
         }
         let trial = Trial::new(&outcome);
-        let confirm = |_| self.harness.nondeterminism(&trial);
-        let nondeterminism = failure.as_ref().and_then(confirm);
+        let nondeterminism = match &failure {
+            // A second run would continue past `--until`, to the end of the liveness check.
+            Some(failure) if is_recovering && failure.kind == FailureKind::Expectation => None,
+            Some(_) => self.harness.nondeterminism(&trial),
+            None => None,
+        };
         let recording = Recording::from_world(&outcome.world);
         outcome.world = world.clone();
         outcome.evaluations = PROPERTIES.map(|property| world.evaluations(property));
