@@ -41,7 +41,7 @@ const ONLY_LEARNER: &str = "servers 4\nmembers 1 2 3 learners 4\nuntil 300ms\nat
 const UNCONFIRMED: &str = "S1 answered a read that no quorum had confirmed since it arrived";
 
 /// Each correct variant, with a scenario that exercises its design.
-const CORRECT: [(&str, &str); 27] = [
+const CORRECT: [(&str, &str); 30] = [
     ("LeadsAtStart", SOLE_VOTER),
     ("CampaignsAtStart", FAULTS),
     ("OwnTerms", FAULTS),
@@ -66,6 +66,9 @@ const CORRECT: [(&str, &str); 27] = [
     ("KeepsNoLog", FAULTS),
     ("KeepsNoLog", ONLY_NO_OP),
     ("KeepsNoLog", CRASH_AT_NO_OP),
+    ("HidesLog", FAULTS),
+    ("HidesLog", ONLY_NO_OP),
+    ("HidesLog", CRASH_AT_NO_OP),
     ("SharesSnapshots", FAULTS),
     ("AddsLearnersAnyTime", CHANGES),
     ("NeverReusesIds", CHANGES),
@@ -165,6 +168,7 @@ fn bugs_that_resemble_the_variants_fail() {
         ("CompactsTooFar", SOLE_VOTER, "no such entry is committed"),
         ("ElectsWithMajority", THREE_OF_FIVE, "with valid votes from"),
         ("SharesWrongSnapshots", FAULTS, "no such entry is committed"),
+        ("HidesWrongSnapshots", FAULTS, "State Machine Safety: S"),
         ("ChangesVotersAnyTime", CHANGES, "is not committed"),
         ("NeverReusesIds undeclared", CHANGES, "reused ID"),
     ] {

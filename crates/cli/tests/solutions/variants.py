@@ -263,6 +263,12 @@ class KeepsNoLog(CompactsByItself, SkipsNoOps):
     interval = 1
 
 
+class HidesLog(KeepsNoLog):
+    """Nothing shows that a snapshot ends with a no-op entry."""
+
+    declares = {"reports_log": False}
+
+
 class SharesSnapshots(Raft):
     """A follower offers each of its snapshots to the other followers."""
 
@@ -397,6 +403,10 @@ class ElectsWithMajority(CommitsWithTwo):
 class SharesWrongSnapshots(SharesSnapshots):
     def on_offer(self, sender, offer):
         super().on_offer(sender, {**offer, "index": offer["index"] + 100})
+
+
+class HidesWrongSnapshots(SharesWrongSnapshots):
+    declares = {**SharesSnapshots.declares, **HidesLog.declares}
 
 
 class ChangesSmallQuorums(AddsLearnersAnyTime):

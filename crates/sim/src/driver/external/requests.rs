@@ -249,12 +249,16 @@ impl Driver<'_> {
         }
     }
 
-    /// Applies the no-op entries at the end of a snapshot up to `last`, if its taker crashed before
-    /// they were applied on its behalf.
+    /// Applies the no-op entries at the end of a snapshot up to `last`, unless they were
+    /// applied on behalf of its taker.
     fn apply_compacted_no_ops(&mut self, last: u64) -> Result<(), NodeError> {
         let cluster = self.cluster();
         let known = cluster.applied.len() as u64;
-        let is_no_op = |index| cluster.compacted_no_ops.contains(&Index(index));
+        // Without a log, an entry that no server has applied counts as skipped. If it has a
+        // command, the snapshot lacks that, and the next server to apply it shows the difference.
+        let is_no_op = |index| {
+            !cluster.capabilities.reports_log || cluster.compacted_no_ops.contains(&Index(index))
+        };
         if known < last && (known + 1..=last).all(is_no_op) {
             self.restore_external(known)?;
             for index in known + 1..=last {
