@@ -38,10 +38,18 @@ const READS: &str = "servers 5\nuntil 1s\nlink 1 <-> 2 latency 5ms\nat 110ms tim
 const ONLY_LEARNER: &str = "servers 4\nmembers 1 2 3 learners 4\nuntil 300ms\nat 10ms timeout 1\n\
     at 200ms crash 2 3\nat 210ms read x to 1";
 
+/// The leader of term 2 is asked for a change before any write.
+const CHANGE_IN_TERM_2: &str = "servers 3\nuntil 400ms\nat 10ms timeout 1\nat 100ms timeout 2\n\
+    at 200ms remove 3";
+
+/// Server 4 learns of a change from a snapshot.
+const CHANGE_IN_SNAPSHOT: &str = "servers 5\nuntil 600ms\nelection-timeout 1s..2s\n\
+    at 0s isolate 4\nat 10ms timeout 1\nat 100ms remove 5\nat 300ms snapshot 1\nat 350ms heal";
+
 const UNCONFIRMED: &str = "S1 answered a read that no quorum had confirmed since it arrived";
 
 /// Each correct variant, with a scenario that exercises its design.
-const CORRECT: [(&str, &str); 30] = [
+const CORRECT: [(&str, &str); 32] = [
     ("LeadsAtStart", SOLE_VOTER),
     ("CampaignsAtStart", FAULTS),
     ("OwnTerms", FAULTS),
@@ -72,6 +80,8 @@ const CORRECT: [(&str, &str); 30] = [
     ("SharesSnapshots", FAULTS),
     ("AddsLearnersAnyTime", CHANGES),
     ("NeverReusesIds", CHANGES),
+    ("LeadsBootstrapTerm", CHANGES),
+    ("InstallsInBackground", CHANGE_IN_SNAPSHOT),
 ];
 
 /// Runs a variant with `scenario` in `a.raft`, checks the exit code, and returns the report.
@@ -169,6 +179,8 @@ fn bugs_that_resemble_the_variants_fail() {
         ("ElectsWithMajority", THREE_OF_FIVE, "with valid votes from"),
         ("SharesWrongSnapshots", FAULTS, "no such entry is committed"),
         ("HidesWrongSnapshots", FAULTS, "State Machine Safety: S"),
+        ("NeverAppendsNoOp", CHANGE_IN_TERM_2, "from its own term"),
+        ("IgnoresSnapshotMembers", CHANGE_IN_SNAPSHOT, "latest in"),
         ("ChangesVotersAnyTime", CHANGES, "is not committed"),
         ("NeverReusesIds undeclared", CHANGES, "reused ID"),
     ] {

@@ -369,7 +369,61 @@ class NeverReusesIds(AddsLearnersAnyTime):
         super().on_change_membership(change)
 
 
+class LeadsBootstrapTerm(AddsLearnersAnyTime):
+    """Every log starts with a committed entry of term 1, so that term needs no other no-op."""
+
+    def on_start(self, disk):
+        super().on_start([{"first": 1, "entries": [{"term": 1, "command": None}]}, *disk])
+        self.commit(1)
+
+    def append(self, command):
+        if command is not None or self.needs_no_op():
+            super().append(command)
+
+    def needs_no_op(self):
+        return self.term > 1
+
+
+class InstallsInBackground(AddsLearnersAnyTime):
+    """A snapshot's state and members take effect with the next message. No server restarts."""
+
+    capabilities = {**AddsLearnersAnyTime.capabilities, "snapshots": True}
+    base_members = installing = None
+
+    def members(self, index=None):
+        if self.base_members and not any("membership" in it for it in self.log[:index]):
+            return self.base_members
+        return super().members(index)
+
+    def on_compact(self):
+        self.base_members = self.members(self.commit_index - self.snapshot_index)
+        super().on_compact()
+
+    def post(self, to, kind, **fields):
+        super().post(to, kind, members=self.base_members, **fields)
+
+    def on_message(self, sender, message):
+        if self.installing:
+            self.base_members, self.installing = self.offered, None
+            super().restore(self.snapshot_index)
+        self.offered = message["members"]
+        super().on_message(sender, message)
+
+    def restore(self, index):
+        self.installing = index
+
+
 # Wrong variants
+
+
+class NeverAppendsNoOp(LeadsBootstrapTerm):
+    def needs_no_op(self):
+        return False
+
+
+class IgnoresSnapshotMembers(InstallsInBackground):
+    def on_message(self, sender, message):
+        super().on_message(sender, {**message, "members": None})
 
 
 class NeverSyncsAtStart(LeadsAtStart):
