@@ -198,3 +198,15 @@ fn overlap_is_checked_with_the_declared_quorums() {
     assert_contains(&search("ChangesSmallQuorums"), &["Overlap Hazard in 1 run"]);
     assert!(!search("ChangesSmallQuorums undeclared").contains("Overlap Hazard in"));
 }
+
+#[test]
+fn an_apply_that_a_crash_discarded_is_no_evidence() {
+    let scenario = "servers 3\nuntil 800ms\nelection-timeout 1s..2s\nat 10ms timeout 1\n\
+        at 150ms disk 1 latency 100ms\nat 200ms write x=1 to 1\nat 260ms crash 1\n\
+        at 270ms isolate 2\nat 280ms restart 1\nat 290ms timeout 1";
+    let report = run(1, "run a.raft", "CommitsBeforeSync", scenario);
+    assert_contains(
+        &report,
+        &["Expected command 1, as on S2, but got no command."],
+    );
+}

@@ -437,6 +437,16 @@ class CommitsAlone(EvenQuorum):
         return 1
 
 
+class CommitsBeforeSync(CommitsAlone):
+    def on_propose(self, command):
+        entry = {"term": self.term, "command": command}
+        self.redo({"first": self.last_index() + 1, "entries": [entry]})
+        self.commit_index += 1
+        self.replicate(2)
+        self.sync()
+        self.apply(self.commit_index, command)
+
+
 class CompactsAlone(CommitsAlone, KeepsNoLog):
     pass
 

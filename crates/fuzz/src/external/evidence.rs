@@ -38,10 +38,9 @@ fn has_lost_track(world: &ScenarioWorld) -> bool {
 
 fn applied_different_commands(world: &ScenarioWorld) -> bool {
     let mut commands = AppliedCommands::default();
-    world.tapes().any(|tape| {
-        let results = tape.steps().into_iter().filter_map(|step| step.result.ok());
-        !commands.add_life(results.flat_map(|result| result.outputs.clone()))
-    })
+    world
+        .performed_outputs()
+        .any(|(_, outputs)| !commands.add_life(outputs))
 }
 
 /// The command at each index, according to the first node that applied or skipped it.

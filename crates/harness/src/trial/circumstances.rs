@@ -39,7 +39,7 @@ pub(super) fn describe(world: &ScenarioWorld, lives: &[Life], failure: &Failure)
     sentences.extend(
         match details.find(|detail| detail.to_string() == failure.detail) {
             Some(ViolationDetail::AppliedDifferently { server, index }) => {
-                applied_commands(lives, server.0, index.0)
+                applied_commands(world, server.0, index.0)
             }
             Some(ViolationDetail::TwoVotes {
                 voter, term, first, ..
@@ -217,19 +217,21 @@ fn input_text(input: &Input<MessageInfo>, step: &TapeStep) -> String {
 }
 
 /// Compares the last command that `server` has applied at `index` with a different one.
-fn applied_commands(lives: &[Life], server: u64, index: u64) -> Option<String> {
+fn applied_commands(world: &ScenarioWorld, server: u64, index: u64) -> Option<String> {
     let mut applied = Vec::new();
-    for life in lives {
-        for output in life.steps.iter().flat_map(outputs) {
-            match *output {
-                Output::Apply { index: at, command } if at == index => {
-                    applied.push((life.setup.id, command));
-                }
-                _ => {}
-            }
+    let mut actual = None;
+    for (id, outputs) in world.performed_outputs() {
+        let mut commands = outputs.iter().filter_map(|output| match *output {
+            Output::Apply { index: at, command } if at == index => Some(command),
+            _ => None,
+        });
+        applied.extend(commands.clone().map(|command| (id, command)));
+        if id == server {
+            actual = commands.next_back();
         }
     }
-    let &(_, actual) = applied.iter().rfind(|(id, _)| *id == server)?;
+
+    let actual = actual?;
     let name = |command: Option<u64>| {
         command.map_or("no command".to_owned(), |number| {
             format!("command {number}")

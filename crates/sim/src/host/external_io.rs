@@ -28,8 +28,8 @@ pub(crate) struct ExternalCluster {
     pub(crate) applied: ChunkedVec<Option<Command>>,
     /// The indexes of the no-op entries that a snapshot covered before any server had applied them.
     pub(crate) compacted_no_ops: BTreeSet<Index>,
-    /// The tapes of the nodes that have crashed.
-    pub(crate) finished_tapes: ChunkedVec<Tape>,
+    /// The tapes of the nodes that have crashed, each with its [`NodeIo::held_outputs`] then.
+    pub(crate) finished_tapes: ChunkedVec<(Tape, usize)>,
     pub(crate) error: Option<NodeError>,
     /// The number of messages that the nodes have sent.
     pub(crate) sent: u64,
@@ -68,6 +68,14 @@ pub(crate) struct NodeIo {
     pub(crate) is_apply_paused: bool,
     /// Whether the latest [`Input::Stall`] has asked for pauses.
     pub(crate) may_stall: bool,
+}
+
+impl NodeIo {
+    /// Returns the number of outputs that wait for a sync.
+    pub(crate) fn held_outputs(&self) -> usize {
+        let held = self.held.as_ref();
+        held.map_or(0, |(step, next)| step.outputs.len() - next)
+    }
 }
 
 impl ExternalCluster {

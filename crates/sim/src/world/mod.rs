@@ -396,12 +396,30 @@ impl World {
 
     /// Returns the tape of each external node that has run so far, one per server and incarnation.
     pub fn tapes(&self) -> impl Iterator<Item = &Tape> {
+        self.tapes_with_held_outputs().map(|(tape, _)| tape)
+    }
+
+    /// Returns the server of each of the [tapes](World::tapes), and the outputs that took effect.
+    /// That excludes those that wait for a sync, or did so at a crash.
+    pub fn performed_outputs(&self) -> impl Iterator<Item = (u64, Vec<crate::external::Output>)> {
+        self.tapes_with_held_outputs().map(|(tape, held)| {
+            let results = tape.steps().into_iter().filter_map(|step| step.result.ok());
+            let mut outputs: Vec<_> = results.flat_map(|result| result.outputs.clone()).collect();
+            outputs.truncate(outputs.len().saturating_sub(held));
+            (tape.setup().id, outputs)
+        })
+    }
+
+    fn tapes_with_held_outputs(&self) -> impl Iterator<Item = (&Tape, usize)> {
         let finished = self
             .external
             .iter()
             .flat_map(|cluster| cluster.finished_tapes.iter());
-        let nodes = self.hosts.iter().filter_map(|host| host.node.external());
-        finished.chain(nodes.filter_map(|node| node.io.tape.as_ref()))
+        let running = self.hosts.iter().filter_map(|host| {
+            let io = &host.node.external()?.io;
+            Some((io.tape.as_ref()?, io.held_outputs()))
+        });
+        finished.map(|(tape, held)| (tape, *held)).chain(running)
     }
 }
 

@@ -55,7 +55,7 @@ impl Driver<'_> {
         let capabilities = self.cluster().capabilities;
         let host = &mut self.hosts[self.index];
         let old = host.node.external();
-        let tape = old.and_then(|node| node.io.tape.clone());
+        let tape = old.and_then(|node| Some((node.io.tape.clone()?, node.io.held_outputs())));
         let initial = self.cx.settings.initial_configuration(host.id);
         // The disk does not reveal the membership, so a crashed node keeps showing its last one.
         let configuration = match old {
@@ -69,9 +69,9 @@ impl Driver<'_> {
         host.node = SimNode::from(node);
         host.store = Store::default();
         self.observer.on_external_stop(host.id);
-        if let Some(tape) = tape {
+        if let Some((tape, held)) = tape {
             tape.stop();
-            self.cluster_mut().finished_tapes.push(tape);
+            self.cluster_mut().finished_tapes.push((tape, held));
         }
         if self.hosts[self.index].up {
             self.run_node(Self::start_external);
