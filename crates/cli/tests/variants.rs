@@ -210,3 +210,9 @@ fn an_apply_that_a_crash_discarded_is_no_evidence() {
         &["Expected command 1, as on S2, but got no command."],
     );
 }
+
+#[test]
+fn the_table_shows_only_what_a_server_has_reported() {
+    let report = run(0, "run a.raft", "HidesLog", ONLY_NO_OP);
+    assert_contains(&report, &["leader            1    -          1        0"]);
+}

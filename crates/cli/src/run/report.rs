@@ -243,19 +243,16 @@ pub(crate) fn text(result: &RunResult) -> String {
         "server  role           term  log  committed  applied  state"
     );
     for host in world.hosts() {
-        let node = host.node();
         let role = role_in_table(world, host);
+        let [term, log, committed, applied] = numbers_in_table(world, host)
+            .map(|number| number.map_or("-".to_owned(), |number| number.to_string()));
         let values = host.store().values();
         let state: Vec<String> = values
             .map(|(key, value)| format!("{key}={value}"))
             .collect();
         let row = format!(
-            "{:<6}  {role:<13}  {:>4}  {:>3}  {:>9}  {:>7}  {}",
+            "{:<6}  {role:<13}  {term:>4}  {log:>3}  {committed:>9}  {applied:>7}  {}",
             host.id().0,
-            node.term().0,
-            node.log().last().index.0,
-            node.commit_index().0,
-            node.last_applied().0,
             state.join(" ")
         );
         let _ = writeln!(out, "{}", row.trim_end());
@@ -306,12 +303,33 @@ fn role_in_table(world: &ScenarioWorld, host: &Host) -> &'static str {
     if host.is_paused() {
         return "paused";
     }
+    if world
+        .capabilities()
+        .is_some_and(|declared| !declared.reports_status)
+    {
+        return "up";
+    }
     let membership = effective_configuration(world).map(|members| member_role(members, host.id()));
     match (host.node().role(), membership) {
         (Role::Follower, Some(MemberRole::Learner)) => "learner",
         (Role::Follower, Some(MemberRole::NonMember)) => "non-member",
         (role, _) => role_name(role),
     }
+}
+
+/// Returns a server's term and its last, committed and applied index, as far as it reports them.
+fn numbers_in_table(world: &ScenarioWorld, host: &Host) -> [Option<u64>; 4] {
+    let node = host.node();
+    let (term, last) = (node.term().0, node.log().last().index.0);
+    let Some((external, declared)) = node.external().zip(world.capabilities()) else {
+        return [term, last, node.commit_index().0, node.last_applied().0].map(Some);
+    };
+    [
+        declared.reports_status.then_some(term),
+        declared.reports_log.then_some(last),
+        (declared.reports_status && host.is_up()).then_some(external.status.commit_index),
+        Some(external.reported_applied().0),
+    ]
 }
 
 fn add_violations(out: &mut String, world: &ScenarioWorld) {

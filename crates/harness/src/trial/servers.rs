@@ -29,6 +29,7 @@ pub(super) fn describe(world: &ScenarioWorld, lives: &[Life]) -> Vec<String> {
 
 fn state(world: &ScenarioWorld, host: &Host) -> String {
     let node = host.node();
+    let reported = node.external().expect("the nodes are external");
     let capabilities = world.capabilities().unwrap_or_default();
     let mut parts = Vec::new();
     if host.is_paused() {
@@ -40,9 +41,9 @@ fn state(world: &ScenarioWorld, host: &Host) -> String {
             let last = node.log().last();
             parts.push(format!("last entry {} (term {})", last.index, last.term));
         }
-        parts.push(format!("committed {}", node.commit_index()));
+        parts.push(format!("committed {}", reported.status.commit_index));
     }
-    parts.push(format!("applied {}", node.last_applied()));
+    parts.push(format!("applied {}", reported.reported_applied()));
     let configuration = node.configuration();
     if configuration.voters().len() != world.hosts().len() || configuration.is_joint() {
         let mut voters = format!("voters {}", list(configuration.voters()));

@@ -131,6 +131,12 @@ impl ExternalNode {
         }
     }
 
+    /// Returns the last index that the node itself has applied or restored. `applied` also counts
+    /// the entries without a command that it may have skipped since.
+    pub fn reported_applied(&self) -> Index {
+        self.io.applied_by_node
+    }
+
     /// Returns the term and the vote.
     pub fn hard_state(&self) -> HardState {
         HardState {
