@@ -53,5 +53,6 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
         return Ok(success_if(verdict == Verdict::Passed));
     }
     print(&totals.to_text(range, arguments.coverage))?;
+    print(&totals.checks_off_text())?;
     output::verdict(verdict, &totals.summary(range))
 }

@@ -92,8 +92,16 @@ fn a_search_that_never_checks_liveness_is_inconclusive_even_when_merged() {
         let verdict = "INCONCLUSIVE: 4 seeds, no failures; never checked Liveness";
         assert_contains(&exits_with(1, &output), &[verdict]);
     }
-    let text = exits_with(0, &with_python("fuzz --seeds 0..4 --ignore liveness"));
+    let search = "fuzz --seeds 0..4 --ignore liveness --json-lines off.jsonl --resume";
+    let text = exits_with(0, &with_python(search));
     assert!(text.ends_with(" checks off\n"), "{text}");
+    for output in [
+        with_python(search),
+        raftworks(&["merge", &temp_path("off.jsonl")]),
+    ] {
+        let parts = ["checks off: Election Safety;", text.lines().last().unwrap()];
+        assert_contains(&exits_with(0, &output), &parts);
+    }
 }
 
 #[test]

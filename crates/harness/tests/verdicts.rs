@@ -6,7 +6,7 @@ use std::time::Duration;
 use raftworks_check::Property;
 use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_harness::{Capabilities, Harness, Input, Io, RaftNode, Setup, Verdict};
-use raftworks_sim::external::{MessageInfo, Output};
+use raftworks_sim::external::{MembershipModel, MessageInfo, Output};
 
 use crate::fixtures::{Tampered, Textbook, assert_contains, harness, harness_for, scenario};
 
@@ -217,4 +217,31 @@ fn undescribed_votes_do_not_count_as_checked() {
         &report,
         "One Vote per Term; Vote Durable; Up-to-Date Vote; Quorum for Leadership No granted vote",
     );
+}
+
+#[test]
+fn a_declared_feature_that_is_never_used_leaves_its_guarantee_unchecked() {
+    let library = Tampered {
+        capabilities: Capabilities {
+            reads: true,
+            snapshots: true,
+            membership: MembershipModel::OnAppend,
+            ..Textbook::<false>::CAPABILITIES
+        },
+        result: |input, result| {
+            if let Some(&Input::Read(read)) = input {
+                result.outputs.push(Output::Reject(read));
+            }
+        },
+        ..Tampered::new::<Textbook<false>>()
+    };
+    let report = harness(library).seeds(0..50).fuzz();
+    assert_eq!(report.verdict(), Verdict::Inconclusive, "{report}");
+    for part in [
+        "never checked Linearizability with `reads`",
+        "`snapshots` No snapshot was restored.",
+        "`membership` No run ended with changed voters.",
+    ] {
+        assert_contains(&report, part);
+    }
 }

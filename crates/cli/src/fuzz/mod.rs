@@ -5,6 +5,7 @@
 //! the results. `program` has the parts for another implementation, and `shrink` minimizes a failure.
 
 mod chunks;
+mod gaps;
 mod program;
 pub(crate) mod result_file;
 pub(crate) mod run_seed;
@@ -207,11 +208,16 @@ impl Fuzzer<'_> {
         let explained = self.shrink(throughput)?;
         let verdict = self.totals.verdict();
         if !arguments.json {
+            if throughput.seeds < self.totals.seeds() {
+                print(&self.totals.checks_off_text())?;
+            }
             let mut summary = self.totals.summary(seeds);
             if let Some(program) = &self.program
                 && verdict == Verdict::Passed
             {
-                summary += &program.checks_off();
+                if program.has_excluded_failures() {
+                    summary += "; known failures were excluded";
+                }
                 if arguments.program.has_unchecked_rpcs {
                     summary += "; some checks of RPCs were off (the first lines say which)";
                 }

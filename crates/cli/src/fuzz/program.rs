@@ -9,6 +9,7 @@ use raftworks_sim::external::NodeErrorKind;
 use serde_json::{Value, json};
 
 use super::chunks::Next;
+use super::gaps::Gaps;
 use super::run_seed::{FuzzFailure, FuzzSource, SeedResult, is_rule};
 use crate::output::{print, print_json, status, success_if, warning};
 use crate::program::{self, ProgramArguments};
@@ -26,6 +27,8 @@ const PERSIST_RULE: &str = "A server calls `persist` after changing `currentTerm
 pub(super) struct ProgramSearch {
     harness: Harness,
     report: Report,
+    /// The report before any run, in the terms of the user.
+    empty_report: Report,
     /// The first run with each kind of failure.
     failed: Vec<Trial>,
     /// The run in which the program broke the protocol, which ends the search.
@@ -41,6 +44,7 @@ impl ProgramSearch {
             report.use_lab_terms();
         }
         ProgramSearch {
+            empty_report: report.clone(),
             report,
             harness,
             failed: Vec::new(),
@@ -65,6 +69,11 @@ impl ProgramSearch {
             self.broken = trial;
             return Next::DiscardAndStop;
         }
+
+        let mut own = self.empty_report.clone();
+        own.add(&summary);
+        result.checks_off = Gaps::new(&own.description_gaps());
+
         self.report.add(&summary);
         if self
             .failed
@@ -100,13 +109,8 @@ impl ProgramSearch {
         }
     }
 
-    /// Returns what the last line of a pass says about the checks that were off or waived.
-    pub(super) fn checks_off(&self) -> String {
-        let text = self.report.checks_off_text();
-        if self.report.ignored_counts().is_empty() {
-            return text;
-        }
-        text + "; known failures were excluded"
+    pub(super) fn has_excluded_failures(&self) -> bool {
+        !self.report.ignored_counts().is_empty()
     }
 
     /// Confirms, shrinks and saves the first failure of up to `limit` kinds. `failures` includes

@@ -13,6 +13,7 @@ use raftworks_view::i18n::time;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::gaps::Gaps;
 use super::run_seed::{EXPECTATION, FuzzFailure, FuzzSource, SeedResult, is_rule};
 use super::seeds::SeedRange;
 use crate::diagnostic::with_help;
@@ -79,7 +80,8 @@ pub(crate) struct FuzzRecord {
     harmless: u64,
     has_known_harm: bool,
     /// The guarantees that the search must check, and that none of these runs did.
-    never_checked: Vec<String>,
+    never_checked: Gaps,
+    checks_off: Gaps,
     pub(crate) failures: Vec<FuzzFailure>,
 }
 
@@ -97,7 +99,8 @@ impl FuzzRecord {
             excused: 0,
             harmless: 0,
             has_known_harm: false,
-            never_checked: Vec::new(),
+            never_checked: Gaps::default(),
+            checks_off: Gaps::default(),
             failures: Vec::new(),
         }
     }
@@ -121,15 +124,9 @@ impl FuzzRecord {
         self.excused += u64::from(result.is_excused);
         self.harmless += u64::from(result.is_harmless);
         self.has_known_harm |= result.has_known_harm;
-        if seed == self.seeds.from {
-            self.never_checked = result
-                .unchecked
-                .iter()
-                .map(|&name| name.to_owned())
-                .collect();
-        }
-        self.never_checked
-            .retain(|name| result.unchecked.contains(&name.as_str()));
+        let is_first = seed == self.seeds.from;
+        self.never_checked.add(&result.unchecked, is_first);
+        self.checks_off.add(&result.checks_off, is_first);
         // Broken rules must leave room for the harm that a later seed may show.
         let limit = if result.is_harmless {
             MAX_FAILURES / 2
@@ -159,6 +156,7 @@ impl FuzzRecord {
             "harmless": self.harmless,
             "known_harm": self.has_known_harm,
             "never_checked": self.never_checked,
+            "checks_off": self.checks_off,
             "failures": self.failures.iter().map(FuzzFailure::to_json).collect::<Vec<_>>(),
         })
     }
@@ -204,7 +202,10 @@ impl FuzzRecord {
             excused: number("excused").filter(|&excused| excused <= to - from)?,
             harmless: number("harmless").filter(|&harmless| harmless <= failed)?,
             has_known_harm: value["known_harm"].as_bool()?,
-            never_checked: Vec::deserialize(&value["never_checked"]).ok()?,
+            never_checked: Gaps::deserialize(&value["never_checked"]).ok()?,
+            checks_off: Option::deserialize(&value["checks_off"])
+                .ok()?
+                .unwrap_or_default(),
             failures: failures
                 .map(FuzzFailure::from_json)
                 .collect::<Option<_>>()?,
@@ -254,7 +255,8 @@ pub(crate) struct FuzzTotals {
     harmless: u64,
     has_known_harm: bool,
     /// The guarantees that the search must check, and that none of these runs did.
-    never_checked: Vec<String>,
+    never_checked: Gaps,
+    checks_off: Gaps,
     pub(crate) failures: Vec<FuzzFailure>,
     /// The number of seeds that a pass needs. Only an interrupted search has fewer.
     pub(super) min_seeds: u64,
@@ -292,11 +294,9 @@ impl FuzzTotals {
                 ));
             }
         }
-        if self.records.is_empty() {
-            self.never_checked.clone_from(&record.never_checked);
-        }
-        self.never_checked
-            .retain(|name| record.never_checked.contains(name));
+        let is_first = self.records.is_empty();
+        self.never_checked.add(&record.never_checked, is_first);
+        self.checks_off.add(&record.checks_off, is_first);
         self.excused += record.excused;
         self.harmless += record.harmless;
         self.has_known_harm |= record.has_known_harm;
@@ -348,7 +348,7 @@ impl FuzzTotals {
         if self.seeds() < self.min_seeds {
             return Some(format!("interrupted before {} seeds", self.min_seeds));
         }
-        let names = self.never_checked.join(", ");
+        let names = self.never_checked.names(self.seeds()).join(", ");
         (!names.is_empty()).then(|| format!("never checked {names}"))
     }
 
@@ -416,7 +416,8 @@ impl FuzzTotals {
             "excused": self.excused,
             "harmless": self.harmless,
             "known_harm": self.has_known_harm,
-            "never_checked": self.never_checked,
+            "never_checked": self.never_checked.names(self.seeds()),
+            "checks_off": self.checks_off.names(self.seeds()),
             "failures": self.failures.iter().map(FuzzFailure::to_json).collect::<Vec<_>>(),
             "ok": verdict == Verdict::Passed,
             "verdict": verdict.key(),
@@ -524,7 +525,20 @@ impl FuzzTotals {
         } else if self.harmless > 0 && self.harmless == self.verdicts.failed {
             summary += Report::no_harm_text(self.has_known_harm);
         }
+        let checks_off = self.checks_off.names(self.seeds()).len();
+        if checks_off > 0 && self.verdict() == Verdict::Passed {
+            let _ = write!(summary, "; {} off", counted(checks_off, "check"));
+        }
         summary
+    }
+
+    /// Lists the checks that were off, for results that come from a file.
+    pub(crate) fn checks_off_text(&self) -> String {
+        let names = self.checks_off.names(self.seeds()).join("; ");
+        if names.is_empty() {
+            return names;
+        }
+        format!("checks off: {names}\na new search says why, and how to turn them on\n")
     }
 
     /// Returns the names of the violated guarantees, if other seeds only broke a rule.

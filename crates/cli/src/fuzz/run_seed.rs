@@ -15,6 +15,7 @@ use raftworks_scenario::{Directive, ExpectationChecker, Run, Scenario, ScenarioW
 use raftworks_sim::{Action, Protection, Rule, Setting};
 use serde_json::{Value, json};
 
+use super::gaps::Gaps;
 use crate::{input, program};
 
 /// The `property` of a failure that is an unmet expectation.
@@ -149,7 +150,9 @@ pub(crate) struct SeedResult {
     /// Whether the run showed harm that the user has excluded.
     pub(crate) has_known_harm: bool,
     /// The guarantees that a random search of a program must check, and this run did not.
-    pub(crate) unchecked: Vec<&'static str>,
+    pub(crate) unchecked: Gaps,
+    /// The checks that were off for lack of a description.
+    pub(crate) checks_off: Gaps,
     /// The summary of a program's run, and the whole run if it failed.
     pub(super) program: Option<Box<(raftworks_harness::SeedResult, Option<Trial>)>>,
 }
@@ -263,11 +266,11 @@ impl FuzzSource {
             let trial = self.run_program(harness, seed);
             // The user's own scenario need not test every guarantee.
             if !self.is_random() {
-                return program_result(trial, Vec::new());
+                return program_result(trial, Gaps::default());
             }
             let mut report = harness.empty_report();
             report.add(&trial.result);
-            return program_result(trial, report.unchecked_guarantees());
+            return program_result(trial, Gaps::new(&report.guarantee_gaps()));
         }
         let mut result = match &self.kind {
             SourceKind::Swarm(profile) => {
@@ -292,7 +295,7 @@ pub(super) fn is_rule(name: &str) -> bool {
     Property::from_name(name).is_some_and(|property| property.class() == PropertyClass::Rule)
 }
 
-fn program_result(trial: Trial, unchecked: Vec<&'static str>) -> SeedResult {
+fn program_result(trial: Trial, unchecked: Gaps) -> SeedResult {
     let result = trial.result.clone();
     let failures = result.failure.iter().map(|failure| FuzzFailure {
         seed: result.seed,
@@ -313,6 +316,7 @@ fn program_result(trial: Trial, unchecked: Vec<&'static str>) -> SeedResult {
             && failures.iter().all(|failure| is_rule(&failure.property)),
         has_known_harm: result.ignored.iter().any(|known| known.kind.is_harm()),
         unchecked,
+        checks_off: Gaps::default(),
         failures,
         program: Some(Box::new((result, trial))),
     }
@@ -356,7 +360,8 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
         is_excused: outcome.liveness.is_some_and(|verdict| !verdict.guaranteed),
         is_harmless: false,
         has_known_harm: false,
-        unchecked: Vec::new(),
+        unchecked: Gaps::default(),
+        checks_off: Gaps::default(),
         coverage: outcome.coverage,
         failures,
         program: None,
@@ -426,7 +431,8 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
             .is_some_and(|verdict| !verdict.guaranteed),
         is_harmless: false,
         has_known_harm: false,
-        unchecked: Vec::new(),
+        unchecked: Gaps::default(),
+        checks_off: Gaps::default(),
         inconclusive: if is_cut_short {
             Some(InconclusiveReason::EventLimit)
         } else {

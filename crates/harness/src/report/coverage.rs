@@ -6,6 +6,7 @@ use std::fmt::{self, Formatter};
 use raftworks_check::liveness::{self, Excuse};
 use raftworks_check::{PROPERTIES, Property, Requirement};
 use raftworks_fuzz::external::FailureKind;
+use raftworks_sim::external::MembershipModel;
 
 use super::Report;
 use super::text::{counted, write_wrapped};
@@ -30,6 +31,11 @@ const MESSAGE_RULES: [Property; 6] = [
 ];
 /// The number of seeds that are sure to exercise those rules.
 const ENOUGH_SEEDS: u64 = 10;
+/// The number of seeds that are sure to use each declared feature.
+const FEATURE_SEEDS: u64 = 50;
+
+/// The name of a check that no run made, and the number of seeds from which that is no accident.
+type Gap = (&'static str, u64);
 
 const NOT_SEEN_IN_LAB: &str = "Not seen in these runs. If the first lines of the output list a field \
     that was not read, name it with `--field`.";
@@ -43,42 +49,103 @@ impl Report {
 
     /// Returns the name of each property that was not checked, and the reason with its remedy.
     pub fn unchecked(&self) -> Vec<(&'static str, String)> {
+        let features = self
+            .unused_features()
+            .filter(|_| self.seeds() >= FEATURE_SEEDS);
+        let remedy = if self.is_lab {
+            "Finish part D, or add `--part c`."
+        } else {
+            "Implement that, or remove the capability."
+        };
         all_checks()
             .filter(|&check| !self.is_checked(check))
             .map(|check| (name(check), self.reason_not_checked(check)))
+            .chain(features.map(|(name, reason)| (name, format!("{reason} {remedy}"))))
             .collect()
     }
 
     /// Returns the names of the guarantees that no run checked, although they apply and were not
     /// turned off. A search with any of them is inconclusive.
     pub fn unchecked_guarantees(&self) -> Vec<&'static str> {
+        self.significant(self.guarantee_gaps())
+    }
+
+    /// Returns those guarantees for a part of a search, each with the number of seeds from which it
+    /// counts. A shorter search may miss it by chance.
+    pub fn guarantee_gaps(&self) -> Vec<Gap> {
         let mut guarantees = vec![None];
         if !self.capabilities.elections_only {
             guarantees.extend(REPLICATION_GUARANTEES);
         }
         guarantees.retain(|&check| !self.is_checked(check) && !self.is_turned_off(check));
-        guarantees.into_iter().map(name).collect()
+        let features = self
+            .unused_features()
+            .map(|(name, _)| (name, FEATURE_SEEDS));
+        let gaps = guarantees.into_iter().map(|check| (name(check), 0));
+        gaps.chain(features).collect()
     }
 
-    /// Returns the end of a pass's last line, such as `; 6 checks off`. It counts the checks that
-    /// need a fuller description of the servers, and is empty if there are none.
-    pub fn checks_off_text(&self) -> String {
-        let is_off = |&check: &Check| match self.missing_requirement(check) {
+    /// Returns the unchecked guarantee and the reason for each declared feature that no run used.
+    fn unused_features(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
+        let declared = &self.capabilities;
+        let shows_changes =
+            declared.membership != MembershipModel::Fixed && declared.reports_status;
+        let lacks = |effect| self.coverage.get("effect", effect, "") == Some(0);
+        let needs = |guarantee| !declared.elections_only && !self.is_turned_off(Some(guarantee));
+
+        let mut unused = Vec::new();
+        if needs(Property::Linearizability) && declared.reads && lacks("read-answered") {
+            unused.push((
+                "Linearizability with `reads`",
+                "No read was answered outside the log.",
+            ));
+        }
+        if needs(Property::StateMachineSafety) && declared.snapshots && lacks("restored") {
+            unused.push((
+                "State Machine Safety with `snapshots`",
+                "No snapshot was restored.",
+            ));
+        }
+        if needs(Property::StateMachineSafety) && shows_changes && !self.changed_voters {
+            unused.push((
+                "State Machine Safety with `membership`",
+                "No run ended with changed voters.",
+            ));
+        }
+        unused.into_iter()
+    }
+
+    /// Like [`guarantee_gaps`](Report::guarantee_gaps), for the checks that are off because they
+    /// need a fuller description of the servers.
+    pub fn description_gaps(&self) -> Vec<Gap> {
+        let min_seeds = |check: Check| match self.missing_requirement(check) {
             // A student cannot turn this check on.
-            _ if self.is_lab && check == Some(Property::MatchTruthful) => false,
+            _ if self.is_lab && check == Some(Property::MatchTruthful) => None,
             Some(
                 Requirement::Status
                 | Requirement::Log
                 | Requirement::Messages
                 | Requirement::Progress,
-            ) => true,
-            // A field that is not described turns a check off too. A short search may just miss it.
-            None if self.seeds() >= ENOUGH_SEEDS => {
-                check.is_some_and(|rule| MESSAGE_RULES.contains(&rule)) && !self.is_checked(check)
+            ) => Some(0),
+            // A field that is not described turns a check off too.
+            None if MESSAGE_RULES.contains(&check?) && !self.is_checked(check) => {
+                Some(ENOUGH_SEEDS)
             }
-            _ => false,
+            _ => None,
         };
-        match all_checks().filter(is_off).count() {
+        all_checks()
+            .filter_map(|check| Some((name(check), min_seeds(check)?)))
+            .collect()
+    }
+
+    fn significant(&self, mut gaps: Vec<Gap>) -> Vec<&'static str> {
+        gaps.retain(|&(_, min_seeds)| self.seeds() >= min_seeds);
+        gaps.into_iter().map(|(name, _)| name).collect()
+    }
+
+    /// Returns the end of a pass's last line, such as `; 6 checks off`, which may be empty.
+    pub(super) fn checks_off_text(&self) -> String {
+        match self.significant(self.description_gaps()).len() {
             0 => String::new(),
             count => format!("; {} off", counted(count as u64, "check")),
         }

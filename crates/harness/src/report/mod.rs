@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use raftworks_check::liveness::Excuse;
-use raftworks_check::{PROPERTIES, Property, Violation, ViolationDetail};
+use raftworks_check::{Coverage, PROPERTIES, Property, Violation, ViolationDetail};
 use raftworks_fuzz::external::{FailureKind, Filter};
 use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts, external};
 use raftworks_scenario::Scenario;
@@ -55,6 +55,8 @@ pub struct Report {
     broken_rules: BTreeSet<Property>,
     violated: BTreeSet<Property>,
     checked_liveness: bool,
+    coverage: Coverage,
+    changed_voters: bool,
     /// The number of runs that did not have to recover, by reason.
     excused: BTreeMap<Excuse, u64>,
     /// The failures that the user has excluded.
@@ -327,6 +329,8 @@ impl Report {
             broken_rules: BTreeSet::new(),
             violated: BTreeSet::new(),
             checked_liveness: false,
+            coverage: Coverage::default(),
+            changed_voters: false,
             excused: BTreeMap::new(),
             filter: Filter::default(),
             missed_minimum: None,
@@ -364,6 +368,8 @@ impl Report {
             self.violated.extend(&self.broken_rules);
         }
         self.checked_liveness |= result.checked_liveness;
+        self.coverage.merge(&result.coverage);
+        self.changed_voters |= result.changed_voters;
         if let Some(excuse) = result.excuse {
             *self.excused.entry(excuse).or_default() += 1;
         }

@@ -40,6 +40,7 @@ pub struct SeedResult {
     pub(crate) warnings: Vec<Violation>,
     pub(crate) evaluations: [u64; PROPERTIES.len()],
     pub(crate) checked_liveness: bool,
+    pub(crate) changed_voters: bool,
     pub(crate) ended_at_known_failure: bool,
     /// The number of expectations that were met, and of all expectations.
     pub(crate) expectations: (usize, usize),
@@ -96,6 +97,7 @@ impl SeedResult {
                 .liveness
                 .as_ref()
                 .is_some_and(|liveness| liveness.guaranteed),
+            changed_voters: has_changed_voters(world),
             excuse: outcome
                 .liveness
                 .as_ref()
@@ -156,6 +158,16 @@ impl Life {
         });
         lives.collect()
     }
+}
+
+/// Returns whether a server uses other voters than the initial ones.
+fn has_changed_voters(world: &ScenarioWorld) -> bool {
+    let initial = world.tapes().next().map(|tape| &tape.setup().voters);
+    world.hosts().iter().any(|host| {
+        let voters = host.node().configuration().voters();
+        let voters: Vec<u64> = voters.iter().map(|id| id.0).collect();
+        !voters.is_empty() && Some(&voters) != initial
+    })
 }
 
 /// Returns the outputs of `step`, which has none if it failed.
