@@ -74,12 +74,9 @@ impl ProgramSearch {
         own.add(&summary);
         result.checks_off = Gaps::new(&own.description_gaps());
 
+        let kinds = self.report.failure_counts().len();
         self.report.add(&summary);
-        if self
-            .failed
-            .iter()
-            .all(|failed| failure_kind(failed) != kind)
-        {
+        if self.report.failure_counts().len() > kinds {
             self.failed.extend(trial);
         }
         let Some(start) = self.open_since else {
