@@ -42,7 +42,7 @@ impl Checker {
         let record = self.record(server);
         // A node that installs a snapshot in the background adopts its members with its state.
         if let Some(in_use) = record.external.reported_quorums
-            && node.applied >= node.log.base().index
+            && node.reported_applied() >= node.log.base().index
             && record.configurations.latest().index > Index::ZERO
         {
             self.check_uses_latest_configuration(server, |latest| in_use.has_same_voters(latest));
