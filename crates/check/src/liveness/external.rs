@@ -361,19 +361,26 @@ impl ExternalLiveness {
         time > Some(self.since.after_us(self.limit_us / 2))
     }
 
-    /// Returns a server that has left its configuration, and one with an older log that still counts
+    /// Returns a server that has left its configuration, and one that is behind and still counts
     /// it as a voter. If the first does not campaign, neither may be able to win (dissertation
     /// §4.2.2).
     fn removed_voter(&self, world: &World) -> Option<(ServerId, ServerId)> {
         // Servers that were removed long ago also qualify, so prefer the best informed.
         let commit = |host: &Host| host.node().commit_index();
+        let reports_log = world.capabilities()?.reports_log;
+        let is_older = |host: &Host, other: &Host| {
+            if reports_log {
+                return host.node().log().last() < other.node().log().last();
+            }
+            let last = |host: &Host| host.node().external().map(|node| node.status.last_index);
+            (commit(host), last(host)) < (commit(other), last(other))
+        };
         let pairs = self
             .hosts(world)
             .filter(|host| !host.node().configuration().is_voter(host.id()))
             .filter_map(|removed| {
                 let behind = self.hosts(world).filter(|other| {
-                    other.node().configuration().is_voter(removed.id())
-                        && other.node().log().last() < removed.node().log().last()
+                    other.node().configuration().is_voter(removed.id()) && is_older(other, removed)
                 });
                 Some((removed, behind.max_by_key(|host| commit(host))?))
             });

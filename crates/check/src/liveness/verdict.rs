@@ -144,7 +144,7 @@ impl fmt::Display for LivenessFailure {
                     write!(
                         f,
                         "; S{removed} no longer counts itself as a voter, but \
-                         S{behind}, whose log is older, still counts it"
+                         S{behind}, which is behind, still counts it"
                     )?;
                 }
                 Ok(())

@@ -23,7 +23,7 @@ impl Gaps {
         self.0.retain(|gap| other.0.contains(gap));
     }
 
-    /// Returns the names that count in a search of so many `seeds`.
+    /// Returns the names that count in a search of this many `seeds`.
     pub(super) fn names(&self, seeds: u64) -> Vec<&str> {
         let gaps = self.0.iter().filter(|(_, min_seeds)| seeds >= *min_seeds);
         gaps.map(|(name, _)| name.as_str()).collect()
