@@ -460,10 +460,6 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             assert!(line.trim().starts_with("20 "), "{counts}");
         }
     }
-}
-
-mod campaign {
-    use super::*;
 
     #[test]
     #[ignore = "needs Go"]
@@ -481,6 +477,10 @@ mod campaign {
         lab.expect(0, "sed -i.old 's/r.host.DeliverSnapshot/go &/' replica.go");
         assert_says(&lab.expect(1, &format!("{fuzz} 3..4")), &["applyCh got"]);
     }
+}
+
+mod campaign {
+    use super::*;
 
     /// Each bug, and a part of the report on it.
     const BUGS: [(&str, &str); 13] = [
