@@ -178,7 +178,7 @@ fn bugs_that_resemble_the_variants_fail() {
         ("CompactsTooFar", SOLE_VOTER, "no such entry is committed"),
         ("ElectsWithMajority", THREE_OF_FIVE, "with valid votes from"),
         ("SharesWrongSnapshots", FAULTS, "no such entry is committed"),
-        ("HidesWrongSnapshots", FAULTS, "State Machine Safety: S"),
+        ("RestoresTooFar", SOLE_VOTER, "Order of Indices: S1"),
         ("NeverAppendsNoOp", CHANGE_IN_TERM_2, "from its own term"),
         ("IgnoresSnapshotMembers", CHANGE_IN_SNAPSHOT, "latest in"),
         ("ChangesVotersAnyTime", CHANGES, "is not committed"),

@@ -228,6 +228,7 @@ fn a_declared_feature_that_is_never_used_leaves_its_guarantee_unchecked() {
             membership: MembershipModel::OnAppend,
             ..Textbook::<false>::CAPABILITIES
         },
+        drops: |setup, _| !setup.voters.contains(&setup.id),
         result: |input, result| {
             if let Some(&Input::Read(read)) = input {
                 result.outputs.push(Output::Reject(read));

@@ -469,8 +469,9 @@ class SharesWrongSnapshots(SharesSnapshots):
         super().on_offer(sender, {**offer, "index": offer["index"] + 100})
 
 
-class HidesWrongSnapshots(SharesWrongSnapshots):
-    declares = {**SharesSnapshots.declares, **HidesLog.declares}
+class RestoresTooFar(HidesLog):
+    def restore(self, index):
+        super().restore(index + 1)
 
 
 class ChangesSmallQuorums(AddsLearnersAnyTime):
