@@ -87,6 +87,9 @@ impl Checker {
         previous: Index,
         index: Index,
     ) {
+        // The snapshot's members must now be in use, even if the status has not changed.
+        self.record_mut(node.config.id).external.has_reported = true;
+
         let entry = self.committed.log().get(index);
         let term = entry.map_or(node.log.base().term, |entry| entry.term);
         let was_applied = index.0 <= self.applied.len() as u64;
