@@ -6,8 +6,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use sailing_adapter::store::{self, Log, Stable};
 use sailing_proto::{
-    ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, Config, Endpoint, Index,
-    Instant, Message, PoisonReason, Role, StateMachine,
+    AppendEntries, ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, ConfState,
+    Config, Data, Endpoint, Entry, EntryKind, Index, InstallSnapshot, Instant, Message,
+    PoisonReason, Role, SnapshotMeta, StateMachine, Term,
 };
 
 struct Machine;
@@ -24,6 +25,17 @@ impl StateMachine for Machine {
     }
     fn restore(&mut self, _: u64) -> Result<(), Infallible> {
         Ok(())
+    }
+}
+
+fn complete_writes(log: &mut Log, stable: &mut Stable) {
+    let records: Vec<_> = stable
+        .writes
+        .drain(..)
+        .chain(log.writes.drain(..))
+        .collect();
+    for record in records {
+        store::complete(record, log, stable);
     }
 }
 
@@ -94,14 +106,7 @@ impl Pair {
     fn take_messages(&mut self, from: usize) -> Vec<Message<u64>> {
         let now = self.now();
         let Server { raft, log, stable } = &mut self.servers[from];
-        let records: Vec<_> = stable
-            .writes
-            .drain(..)
-            .chain(log.writes.drain(..))
-            .collect();
-        for record in records {
-            store::complete(record, log, stable);
-        }
+        complete_writes(log, stable);
         raft.handle_storage(now, log, stable);
         raft.flush_appends(now, log, stable);
         std::iter::from_fn(|| Some(raft.poll_message()?.into_parts().1)).collect()
@@ -164,4 +169,38 @@ fn a_removed_leader_with_a_longer_log_prevents_all_elections() {
         }
     }
     assert!(pair.servers[1].raft.term().get() > 100);
+}
+
+#[test]
+fn a_late_snapshot_replaces_a_newer_one_and_prevents_a_restart() {
+    let ms = Duration::from_millis;
+    let (now, term) = (Instant::from_origin(ms(0)), Term::new(1));
+    let config = Config::try_new(2, vec![1, 2, 3], ms(150), ms(50)).unwrap();
+    let config = config.with_snapshot_threshold(3);
+    let mut raft = Endpoint::new(config.clone(), now, 0, Machine);
+    let (log, stable) = (&mut Log::default(), &mut Stable::default());
+
+    // The follower applies five committed entries, and starts to write them and its own snapshot.
+    let entry = |index| Entry::new(term, Index::new(index), EntryKind::Empty, Bytes::new());
+    let entries = (1..=5).map(entry).collect();
+    let append = AppendEntries::new(term, 1, Index::ZERO, Term::ZERO, entries, Index::new(5));
+    raft.handle_message(now, log, stable, 1, Message::AppendEntries(append));
+    raft.handle_storage(now, log, stable);
+
+    // The leader's snapshot of four entries arrives before those writes complete.
+    let meta = SnapshotMeta::new(Index::new(4), term, ConfState::from_voters([1, 2, 3]));
+    let mut data = Vec::new();
+    0u64.encode(&mut data);
+    let install = InstallSnapshot::new(term, 1, meta, data.into());
+    raft.handle_message(now, log, stable, 1, Message::InstallSnapshot(install));
+    complete_writes(log, stable);
+    raft.handle_storage(now, log, stable);
+    complete_writes(log, stable);
+
+    // Entry 5 is now in neither the snapshot nor the log.
+    let snapshot_index = stable.durable_snapshot.as_ref().unwrap().last_index();
+    assert_eq!((snapshot_index.get(), log.base), (4, 5));
+    assert!(!raft.is_poisoned());
+    let raft = Endpoint::restart(config, now, 0, Machine, 1, log, stable);
+    assert_eq!(raft.poison_reason(), Some(PoisonReason::OrphanedLog));
 }

@@ -5,12 +5,14 @@ use sailing_adapter::Sailing;
 
 /// The symptoms of the known bugs, which `findings.rs` reproduces.
 const LATE_APPEND: &str = "poisoned: Some(CommittedTruncation)";
+const LATE_SNAPSHOT: &str = "poisoned: Some(OrphanedLog)";
 const REMOVED_LEADER: &str = "no longer counts itself as a voter";
 
 /// Returns a harness that passes over the known bugs.
 fn harness() -> Harness {
     Harness::new::<Sailing>()
         .set_aside(LATE_APPEND)
+        .set_aside(LATE_SNAPSHOT)
         .set_aside(REMOVED_LEADER)
 }
 
@@ -20,7 +22,7 @@ fn adapter_conforms() {
 }
 
 #[test]
-fn the_search_finds_each_known_bug_before_any_other_failure() {
+fn the_search_finds_each_frequent_bug_before_any_other_failure() {
     for (wanted, other) in [(LATE_APPEND, REMOVED_LEADER), (REMOVED_LEADER, LATE_APPEND)] {
         let harness = Harness::new::<Sailing>().fail_fast(true).set_aside(other);
         let report = harness.seeds(Harness::DEFAULT_SEEDS).shrink_runs(0).fuzz();
