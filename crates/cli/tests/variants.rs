@@ -114,6 +114,27 @@ fn an_undeclared_design_breaks_a_rule_but_no_guarantee() {
 }
 
 #[test]
+fn only_almost_fixed_timeouts_excuse_a_cluster_without_a_leader() {
+    for (code, max, phrase) in [
+        (1, 165, "timeouts of 150 to 165 ms"),
+        (0, 160, "may be a bug"),
+    ] {
+        let scenario = format!(
+            "servers 3\nelection-timeout 150ms..{max}ms\nuntil 1s\nat 1ms crash all\nat 1s settle all"
+        );
+        let report = run(code, "run a.raft", "StopsVoting", &scenario);
+        assert_contains(&report, &[phrase]);
+    }
+}
+
+#[test]
+fn a_misled_simulator_blames_no_guarantee() {
+    let report = run(1, "run a.raft", "CountsOnlyCommands", FAULTS);
+    assert_contains(&report, &["could not follow", "Apply each command"]);
+    assert!(!report.contains("--ignore"), "{report}");
+}
+
+#[test]
 fn long_timeouts_leave_a_candidate_time_for_its_replies() {
     let search = "fuzz --seeds 0..5 --fail-fast";
     run(0, "fuzz --conformance", "RetriesSoon", "");

@@ -161,8 +161,8 @@ func (l *lab) describe() string {
 		return text + fmt.Sprintf("A new server did not campaign within %d s, so nothing else could be detected.\n", maxTimeoutUs/1_000_000)
 	}
 	text += fmt.Sprintf("Measured election timeouts: %d to %d ms\n", l.timeouts.ElectionMinUs/1000, l.timeouts.ElectionMaxUs/1000)
-	if 2*l.timeouts.ElectionMaxUs < 3*l.timeouts.ElectionMinUs {
-		text += "With so narrow a range, split votes may repeat for any time, so elections that keep repeating are not reported.\n"
+	if 10*l.timeouts.ElectionMaxUs < 11*l.timeouts.ElectionMinUs {
+		text += "With so narrow a range, split votes may repeat for any time, so elections that keep repeating are counted but do not fail.\n"
 	}
 	return text + l.layout.describe(l) + l.describeRPCs()
 }

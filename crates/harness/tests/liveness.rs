@@ -1,7 +1,10 @@
 //! Tests of the liveness check for external implementations.
 
+use raftworks_fuzz::external::Filter;
+use raftworks_fuzz::swarm::external::generate;
 use raftworks_harness::{Capabilities, FailureKind, Harness, Input, Report, Timeouts};
 use raftworks_scenario::recording::Recording;
+use raftworks_sim::external::External;
 
 use crate::core_adapter::CoreNode;
 use crate::fixtures::{Tampered, Textbook, assert_contains, harness, harness_for, scenario};
@@ -127,6 +130,22 @@ fn a_read_may_wait_forever_for_a_leader_without_a_no_op() {
 }
 
 #[test]
+fn unanswered_reads_do_not_hold_up_the_last_reads() {
+    let loses_reads = External::new(Tampered {
+        drops: |_, input| matches!(input, Input::Read(_)),
+        ..Tampered::new::<CoreNode>()
+    });
+    for outcome in (0..30).map(|seed| generate(&loses_reads, seed, &Filter::default())) {
+        let is_waiting = outcome.world.clients()[0].current().is_some();
+        let has_recovered = outcome
+            .liveness
+            .is_some_and(|it| it.holds() && it.excuse.is_none());
+        let has_last_reads = outcome.world.scenario().to_string().contains(" log\n");
+        assert!(!(has_recovered && has_last_reads && is_waiting));
+    }
+}
+
+#[test]
 fn liveness_is_checked_without_a_status() {
     let mut adapter = never_campaigns_again();
     adapter.capabilities = Capabilities {
@@ -139,7 +158,7 @@ fn liveness_is_checked_without_a_status() {
 
 #[test]
 fn narrow_timeouts_excuse_only_a_slow_election() {
-    let narrow = format!("election-timeout 150ms..200ms\n{RESTART_ALL}");
+    let narrow = format!("election-timeout 150ms..160ms\n{RESTART_ALL}");
     assert_contains(
         &run(&harness(never_campaigns_again()), &narrow),
         "no leader within",
@@ -156,20 +175,26 @@ fn narrow_timeouts_excuse_only_a_slow_election() {
     let fixed = format!("election-timeout 200ms\n{RESTART_ALL}");
     assert_waived(
         &run(&harness_for::<Textbook<false>>(), &fixed),
-        "Elections kept failing",
+        "The cluster did not recover",
     );
 }
 
 #[test]
 fn a_correct_library_passes_however_narrow_its_timeouts_are() {
-    for election_max_us in [150_000, 152_000, 200_000] {
+    for election_max_us in [150_000, 152_000, 157_500, 165_000, 180_000, 200_000] {
         let mut library = Tampered::new::<Textbook<false>>();
         library.capabilities.timeouts = Some(Timeouts {
             election_min_us: 150_000,
             election_max_us,
             heartbeat_us: 50_000,
         });
-        harness(library).seeds(0..100).fuzz().assert_passed();
+        for (sizes, seeds) in [(None, 100), (Some([7, 7]), 30)] {
+            library.capabilities.cluster_sizes = sizes;
+            harness(library.clone())
+                .seeds(0..seeds)
+                .fuzz()
+                .assert_passed();
+        }
     }
 }
 

@@ -13,10 +13,11 @@
 //! - Some servers are faulty, and the healthy ones are not a quorum of one agreed configuration.
 //! - A removed server keeps disrupting the others (dissertation §4.2.3).
 //!
-//! With a narrow range of timeouts, split votes can repeat indefinitely (§5.2). That excuses only a
-//! slow election. The servers must still campaign, and a leader must still make progress.
+//! A narrow range of timeouts causes more split votes (§5.2), and gets a later deadline. With almost
+//! fixed timeouts, they can repeat indefinitely. That excuses only a slow election. The servers must
+//! still campaign, and a leader must still make progress.
 
-use raftworks_core::{Index, Role, ServerId, Term, Time};
+use raftworks_core::{Config, Index, Role, ServerId, Term, Time};
 use raftworks_sim::host::ExternalNode;
 use raftworks_sim::{Client, ClientId, Host, Invocation, PendingOperation, SimNode, World};
 
@@ -27,6 +28,10 @@ use super::{
 
 /// The number of maximum election timeouts that a cluster gets to elect a leader.
 const ELECTION_ROUNDS: u64 = 30;
+
+/// The largest ratio of the shortest election timeout to the width of the range that guarantees a
+/// leader. A healed latency is at most 1% of that timeout, so such a range spans ten latencies.
+const MAX_NARROWNESS: u64 = 10;
 
 /// The number of maximum election timeouts without an action after which a leader must answer every
 /// request. Until then, it may still be busy with a transfer or a membership change.
@@ -178,7 +183,8 @@ impl ExternalLiveness {
             return self.decide(Vec::new());
         }
 
-        if self.has_narrow_timeouts(world) {
+        let has_fixed_timeout = |host: &Host| election_rounds(host.node().config()).is_none();
+        if self.hosts(world).any(has_fixed_timeout) {
             // The time that the elections took does not count against their winner.
             if self.leader(world).is_some() && self.led_us < self.limit_us {
                 return;
@@ -237,14 +243,6 @@ impl ExternalLiveness {
 
     fn hosts<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Host> {
         self.healthy.iter().filter_map(|&id| world.host(id))
-    }
-
-    /// Returns whether a server's longest election timeout is less than 1.5 times its shortest.
-    fn has_narrow_timeouts(&self, world: &World) -> bool {
-        self.hosts(world).any(|host| {
-            let config = host.node().config();
-            2 * config.election_timeout_max_us < 3 * config.election_timeout_min_us
-        })
     }
 
     /// Returns whether the healthy servers suffice for progress.
@@ -501,6 +499,16 @@ fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
         .unwrap_or_default()
 }
 
+/// Returns the number of rounds that elect a leader, or `None` if the timeouts are almost fixed.
+fn election_rounds(config: &Config) -> Option<u64> {
+    let min_us = config.election_timeout_min_us;
+    let width_us = config.election_timeout_max_us - min_us;
+    if 2 * width_us >= min_us {
+        return Some(ELECTION_ROUNDS);
+    }
+    (MAX_NARROWNESS * width_us >= min_us).then(|| ELECTION_ROUNDS * min_us / width_us)
+}
+
 /// Returns the time limit. It allows for many split votes, a client that tries every server twice,
 /// and a leader that probes and then sends only one entry per heartbeat.
 fn limit_us(world: &World) -> u64 {
@@ -508,7 +516,8 @@ fn limit_us(world: &World) -> u64 {
     let configs = || nodes().map(SimNode::config);
 
     let timeout_us = configs().map(|config| config.election_timeout_max_us).max();
-    let elections_us = ELECTION_ROUNDS * timeout_us.unwrap_or(0);
+    let rounds = configs().filter_map(election_rounds).max();
+    let elections_us = rounds.unwrap_or(ELECTION_ROUNDS) * timeout_us.unwrap_or(0);
 
     let clients = world.clients().iter();
     let retry_us = clients.map(|client| client.settings().timeout_us).max();

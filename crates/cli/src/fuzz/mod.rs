@@ -215,6 +215,7 @@ impl Fuzzer<'_> {
             if let Some(program) = &self.program
                 && verdict == Verdict::Passed
             {
+                summary += &program.unrecovered_suffix();
                 if program.has_excluded_failures() {
                     summary += "; known failures were excluded";
                 }
@@ -264,6 +265,7 @@ impl Fuzzer<'_> {
         let mut explained = program.explain(&self.source, failures, limit);
         if is_lab {
             for report in &mut explained {
+                report.use_lab_terms();
                 report.cite_rules(program::related_rules);
             }
         }

@@ -106,6 +106,10 @@ impl ProgramSearch {
         }
     }
 
+    pub(super) fn unrecovered_suffix(&self) -> String {
+        self.report.unrecovered_suffix()
+    }
+
     pub(super) fn has_excluded_failures(&self) -> bool {
         !self.report.ignored_counts().is_empty()
     }

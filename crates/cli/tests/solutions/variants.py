@@ -521,6 +521,22 @@ class RestoresLate(Raft):
             self.restoring = None
 
 
+class StopsVoting(Raft):
+    def on_vote(self, candidate, request):
+        if not self.setup.incarnation:
+            super().on_vote(candidate, request)
+
+
+class CountsOnlyCommands(Raft):
+    declares = {"snapshots": False, "reads": False}
+    count = 0
+
+    def apply(self, index, command):
+        if command is not None:
+            self.count += 1
+            super().apply(self.count, command)
+
+
 variant = globals()[sys.argv[1]]
 if "undeclared" not in sys.argv:
     variant.capabilities = {**variant.capabilities, **getattr(variant, "declares", {})}

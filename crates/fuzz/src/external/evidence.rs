@@ -20,6 +20,15 @@ pub(super) fn shows_harm(world: &ScenarioWorld, kind: &FailureKind) -> bool {
         || applied_different_commands(world)
 }
 
+/// Returns whether a guarantee is violated for which the library may not be to blame.
+pub(super) fn has_doubtful_harm(world: &ScenarioWorld) -> bool {
+    let violations = world.violations().iter();
+    let mut kinds = violations.map(|violation| FailureKind::Violation(violation.property));
+    kinds
+        .find(FailureKind::is_harm)
+        .is_some_and(|kind| !shows_harm(world, &kind))
+}
+
 /// Returns whether the list of applied entries may differ from what the nodes have applied.
 fn has_lost_track(world: &ScenarioWorld) -> bool {
     world.violations().iter().any(|violation| {

@@ -47,6 +47,8 @@ pub struct Outcome {
     /// Whether the run ended at a failure that was set aside, or at a panic that was ignored. Its
     /// expectations then cannot fail it.
     pub ended_at_known_failure: bool,
+    /// Whether guarantees seem violated, but a broken rule may have misled the simulator.
+    pub is_misled: bool,
 }
 
 impl Outcome {
@@ -64,6 +66,7 @@ impl Outcome {
             broken_rules: continued.broken_rules,
             liveness: continued.liveness.filter(LivenessVerdict::holds),
             evaluations: continued.evaluations,
+            is_misled: continued.is_misled,
             ..self
         }
     }
@@ -245,7 +248,10 @@ impl<'a> Monitor<'a> {
         } else {
             InconclusiveReason::of_run(&world, &self.recovery, &expectations)
         };
+        let broke_rule =
+            self.has_passed_rule() || self.failure.iter().any(|last| last.kind.is_broken_rule());
         Outcome {
+            is_misled: broke_rule && evidence::has_doubtful_harm(&world),
             inconclusive: inconclusive.filter(|reason| reason.matters_to(self.filter.only)),
             ended_at_known_failure,
             evaluations: PROPERTIES.map(|property| world.evaluations(property)),

@@ -126,6 +126,11 @@ fn read_back(world: &mut ScenarioWorld, monitor: &mut Monitor<'_>) {
 
     // Every implementation serves reads through its log, and the liveness check waits for them.
     let start = world.now().after_us(1);
+    let user = &world.clients()[ClientId::USER.0 as usize];
+    for _ in 0..user.current().into_iter().chain(user.queued()).count() {
+        // A read outside the log may be refused forever, and would hold up these.
+        world.append_step(start, Action::Abandon(ClientId::USER));
+    }
     for key in keys {
         world.append_step(
             start,

@@ -10,6 +10,7 @@ use raftworks_sim::external::MembershipModel;
 
 use super::Report;
 use super::text::{counted, write_wrapped};
+use crate::trial::needs_state_machines;
 
 /// A safety property, or `None` for liveness.
 type Check = Option<Property>;
@@ -151,6 +152,15 @@ impl Report {
         }
     }
 
+    /// Returns the end of a pass's last line if the timeouts have excused any run, or else nothing.
+    pub fn unrecovered_suffix(&self) -> String {
+        let Some(&count) = self.excused.get(&Excuse::SlowElection) else {
+            return String::new();
+        };
+        let runs = counted(count, "run");
+        format!("; {runs} did not recover, which almost fixed timeouts may explain")
+    }
+
     pub(super) fn write_properties(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let (violated, checked): (Vec<Check>, Vec<Check>) = all_checks()
             .filter(|&check| self.is_checked(check))
@@ -267,6 +277,10 @@ impl Report {
         let lacks_votes = self.seeds() > 0 && self.evaluations(Property::OneVotePerTerm) == 0;
         let lacks_commands = self.capabilities.elections_only && check.is_some();
         match check {
+            _ if self.runs_misled > 0 && check.is_none_or(needs_state_machines) => {
+                "After a broken rule, the simulator could not follow what the servers applied. \
+                 Ignoring the rule does not help. Apply committed entries in order, at their log indexes."
+            }
             None if !self.excused.is_empty() => "Recovery was waived, for the reasons below.",
             Some(
                 Property::OneVotePerTerm
@@ -337,8 +351,8 @@ fn lab_reason(requirement: Requirement) -> &'static str {
 fn explain(excuse: Excuse) -> &'static str {
     match excuse {
         Excuse::SlowElection => {
-            "Elections kept failing, which a narrow range of timeouts can cause (§5.2). Make the \
-             longest election timeout at least 1.5 times the shortest."
+            "The cluster did not recover. That may be a bug, or split votes from almost fixed \
+             timeouts (§5.2). Make the longest election timeout at least 1.1 times the shortest."
         }
         Excuse::RemovedServer => {
             "A removed server kept starting elections. Raft then promises no progress \

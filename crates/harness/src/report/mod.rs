@@ -47,6 +47,8 @@ pub struct Report {
     verdicts: VerdictCounts,
     /// The number of runs that a known failure ended early.
     runs_set_aside: u64,
+    /// The number of runs in which a broken rule kept the guarantees from being judged.
+    runs_misled: u64,
     events: u64,
     pub(crate) elapsed: Duration,
     evaluations: [u64; PROPERTIES.len()],
@@ -322,6 +324,7 @@ impl Report {
             first_seed: None,
             verdicts: VerdictCounts::default(),
             runs_set_aside: 0,
+            runs_misled: 0,
             events: 0,
             elapsed: Duration::ZERO,
             evaluations: [0; PROPERTIES.len()],
@@ -353,6 +356,7 @@ impl Report {
     pub fn add(&mut self, result: &SeedResult) {
         self.verdicts.add(result.verdict());
         self.runs_set_aside += u64::from(result.ended_at_known_failure);
+        self.runs_misled += u64::from(result.is_misled);
         self.events += result.events;
         for (total, count) in self.evaluations.iter_mut().zip(result.evaluations) {
             *total += count;

@@ -49,10 +49,13 @@ pub(super) fn assumption(rule: Property) -> Option<&'static str> {
     })
 }
 
-/// Returns advice about a capability that adapts `rule` to a design, which keeps the rule checked.
+/// Returns advice on how to describe a design in a way that keeps `rule` checked.
 pub(super) fn declaration(rule: Property) -> Option<&'static str> {
     Some(match rule {
         Property::CommitJustified => "If less than a majority may commit, declare `commit_quorum`.",
+        Property::IndexOrder => {
+            "Apply each command with its index in the log, counting entries without a command."
+        }
         Property::ReadRules => "If any read may rely on a lease, declare `always_leases`.",
         Property::AppendsFromLeaders => {
             "If followers send snapshots, declare `snapshots_from_followers`."

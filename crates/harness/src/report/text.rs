@@ -107,7 +107,11 @@ impl Report {
         let seeds = counted(self.seeds(), "seed");
         match self.shortfall() {
             Some(shortfall) => format!("{seeds}, {summary}; {shortfall}"),
-            None => format!("{seeds}, {summary}{}", self.checks_off_text()),
+            None => format!(
+                "{seeds}, {summary}{}{}",
+                self.checks_off_text(),
+                self.unrecovered_suffix()
+            ),
         }
     }
 
@@ -180,7 +184,22 @@ impl Report {
             };
             line += &option;
         }
+        // Ignoring the rules would leave no run to check the guarantees.
+        if self.runs_misled == self.seeds() {
+            return Ok(());
+        }
         writeln!(f, "To accept the design, add `{}`", line.trim_start())
+    }
+
+    fn assumed_timeouts(&self, failure: &Failure) -> String {
+        let range = failure.scenario.cluster.election_timeout;
+        let [min, max] = [range.min_us, range.max_us].map(|us| us / 1000);
+        let advice = if self.is_lab {
+            "Your measured timeouts are scaled to that range."
+        } else {
+            "If the library can wait longer, as with backoff, declare its full range in `timeouts`."
+        };
+        format!("The deadline assumes election timeouts of {min} to {max} ms. {advice}")
     }
 
     fn write_notes(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -194,6 +213,11 @@ impl Report {
         write_indented(f, &failure.detail)?;
         for sentence in failure.cause.iter().chain(&failure.circumstances) {
             write_wrapped(f, "  ", sentence)?;
+        }
+        let may_lack_leader =
+            !self.capabilities.reports_status || failure.detail.contains("no leader within");
+        if failure.kind == FailureKind::Liveness && may_lack_leader {
+            write_wrapped(f, "  ", &self.assumed_timeouts(failure))?;
         }
         write_broken_rules(f, &failure.broken_rules)?;
         if let Some(consequence) = failure.kind.property().and_then(consequence) {

@@ -6,7 +6,7 @@ mod servers;
 use std::sync::Arc;
 
 use raftworks_check::liveness::Excuse;
-use raftworks_check::{Coverage, PROPERTIES, Property, Violation};
+use raftworks_check::{Coverage, PROPERTIES, Property, PropertyClass, Violation};
 use raftworks_fuzz::external::Outcome;
 use raftworks_fuzz::{InconclusiveReason, Verdict, external};
 use raftworks_scenario::recording::Recording;
@@ -16,6 +16,7 @@ use raftworks_sim::external::{Output, Setup, TapeStep};
 /// The summary of one run. See [`Trial`].
 #[derive(Clone, Debug)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct SeedResult {
     /// The seed of the run.
     pub seed: u64,
@@ -40,6 +41,7 @@ pub struct SeedResult {
     pub(crate) warnings: Vec<Violation>,
     pub(crate) evaluations: [u64; PROPERTIES.len()],
     pub(crate) checked_liveness: bool,
+    pub(crate) is_misled: bool,
     pub(crate) changed_voters: bool,
     pub(crate) ended_at_known_failure: bool,
     /// The number of expectations that were met, and of all expectations.
@@ -78,7 +80,10 @@ impl SeedResult {
         let world = &outcome.world;
         let expectations = &outcome.expectations;
         let met = expectations.iter().filter(|result| result.holds).count();
+        let is_misled = outcome.is_misled;
+        let is_judged = |property: &Property| !is_misled || !needs_state_machines(*property);
         SeedResult {
+            is_misled,
             seed: world.seed(),
             events: world.events(),
             digest: world.digest().value(),
@@ -90,9 +95,12 @@ impl SeedResult {
                 .violations()
                 .iter()
                 .map(|violation| violation.property)
+                .filter(is_judged)
                 .collect(),
             warnings: world.warnings().to_vec(),
-            evaluations: outcome.evaluations,
+            evaluations: PROPERTIES.map(|property| {
+                u64::from(is_judged(&property)) * outcome.evaluations[property as usize]
+            }),
             checked_liveness: outcome
                 .liveness
                 .as_ref()
@@ -158,6 +166,11 @@ impl Life {
         });
         lives.collect()
     }
+}
+
+/// Returns whether `property` is a guarantee that is judged by the simulator's state machines.
+pub(crate) fn needs_state_machines(property: Property) -> bool {
+    property.class() == PropertyClass::Guarantee && property != Property::RunsOn
 }
 
 /// Returns whether a server uses other voters than the initial ones.

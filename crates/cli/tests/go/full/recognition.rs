@@ -195,7 +195,7 @@ fn timeouts_of_each_id_and_of_later_terms_are_measured() {
 #[ignore = "needs Go"]
 fn narrow_timeouts_do_not_excuse_a_stuck_follower() {
     let lab =
-        Lab::with_flaw("ignores-snapshots").with("int64(minTimeout)", "int64(minTimeout / 3)");
+        Lab::with_flaw("ignores-snapshots").with("int64(minTimeout)", "int64(minTimeout / 12)");
     assert_says(
         &lab.expect(1, SEARCH),
         &["so narrow a range", "has not recovered"],
