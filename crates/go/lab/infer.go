@@ -301,13 +301,18 @@ func (e *evidence) noteProblem(role, problem string) {
 }
 
 // valueBeforeWinning returns the value that a scalar had on each server just before it became leader. It
-// returns nil if those differ, or if a new server has the same value.
+// returns nil if those differ, or if a follower has the same value.
 func (t *trial) valueBeforeWinning(i int) (value *int64) {
+	// A new server need not be a follower, because it may campaign at once.
+	follower := slices.IndexFunc(t.samples, func(s sample) bool { return !s.isLeader && !t.requesters[[2]uint64{s.id, s.term}] })
+	if follower < 0 {
+		return nil
+	}
 	latest := map[uint64]sample{}
 	for _, s := range t.samples {
 		if before, ok := latest[s.id]; ok && s.isLeader && !before.isLeader && before.term == s.term {
 			own := before.scalars[i]
-			if own == t.samples[0].scalars[i] || value != nil && *value != own {
+			if own == t.samples[follower].scalars[i] || value != nil && *value != own {
 				return nil
 			}
 			value = &own
@@ -315,65 +320,6 @@ func (t *trial) valueBeforeWinning(i int) (value *int64) {
 		latest[s.id] = s
 	}
 	return value
-}
-
-// findVote prefers a field that has named the candidate of every vote. A solution that fails to record a
-// vote has none, so a plausible field with a familiar name will do.
-func (t *trial) findVote(l *layout) {
-	words := []string{"votedfor", "votefor", "votedto", "vote"}
-	for _, i := range t.candidates("vote", append(words, "")...) {
-		for _, firstPeer := range []int64{0, 1} {
-			if t.recordsVotes(i, firstPeer) {
-				l.vote, l.firstPeer = t.scalars[i], firstPeer
-				return
-			}
-		}
-	}
-	l.vote = t.findScalar("vote", t.voteDisagreement, words...)
-}
-
-// recordsVotes returns whether a scalar has named the candidate whenever a server asked for votes or
-// granted one, and has done so for two candidates.
-func (t *trial) recordsVotes(i int, firstPeer int64) bool {
-	granted := map[uint64]bool{}
-	for _, s := range t.samples {
-		for _, c := range s.sent {
-			r, candidate := t.lab.rpcs[c.method], s.id
-			if r.kind != requestVote || r.isPreVote(c.args) || r.argument(c, "term") != s.term {
-				continue
-			}
-			if c.isReply {
-				if !r.fields["voteGranted"].accepts(c.reply) {
-					continue
-				}
-				candidate, granted[c.to] = c.to, true
-			}
-			if s.scalars[i]-firstPeer != int64(candidate)-1 {
-				return false
-			}
-		}
-	}
-	return len(granted) > 1
-}
-
-// voteDisagreement requires that a scalar only ever names a server that has campaigned in the current
-// term, and names each of the two leaders that a complete trial has.
-func (t *trial) voteDisagreement(i int) string {
-	named := map[int64]bool{}
-	for _, s := range t.samples {
-		vote := s.scalars[i]
-		if s.term == 0 || vote < 0 || vote >= trialServers {
-			continue
-		}
-		if !t.requesters[[2]uint64{uint64(vote) + 1, s.term}] {
-			return fmt.Sprintf("was %d in term %d, in which peer %d sent no request", vote, s.term, vote)
-		}
-		named[vote] = true
-	}
-	if len(named) == 0 || len(named) == 1 && !t.hasFailed {
-		return "never named two different candidates"
-	}
-	return ""
 }
 
 // findLog returns a layout that agrees with all samples, preferably one that loses no applied entry.

@@ -44,8 +44,8 @@ type lab struct {
 	isInTrial bool
 	// calls has the messages of the trials.
 	calls []*call
-	// isSilent is set if a lone server never campaigned. The timeouts are then a guess.
-	isSilent bool
+	// measuredUs has the election timeouts of lone servers. If none campaigned, timeouts is a guess.
+	measuredUs []uint64
 }
 
 // parts says which parts of the lab are tested, besides elections.
@@ -157,10 +157,10 @@ func (l *lab) describe() string {
 		}
 	}
 	text := fmt.Sprintf("Testing parts: %s\n", strings.Join(tested, ", "))
-	if l.isSilent {
+	if len(l.measuredUs) == 0 {
 		return text + fmt.Sprintf("A new server did not campaign within %d s, so nothing else could be detected.\n", maxTimeoutUs/1_000_000)
 	}
-	text += fmt.Sprintf("Measured election timeouts: %d to %d ms\n", l.timeouts.ElectionMinUs/1000, l.timeouts.ElectionMaxUs/1000)
+	text += fmt.Sprintf("Measured election timeouts: %d to %d ms\n", slices.Min(l.measuredUs)/1000, slices.Max(l.measuredUs)/1000)
 	if 10*l.timeouts.ElectionMaxUs < 11*l.timeouts.ElectionMinUs {
 		text += "With so narrow a range, split votes may repeat for any time, so elections that keep repeating are counted but do not fail.\n"
 	}

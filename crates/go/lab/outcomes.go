@@ -104,6 +104,7 @@ func (t *trial) lastReply(requests ...*call) (reply *call) {
 		alone.runUntil(l.timeouts.ElectionMaxUs, func() bool {
 			if i := slices.IndexFunc(l.calls[before:], func(c *call) bool { return c.isReply }); i >= 0 {
 				reply = l.calls[before+i]
+				reply.sender = m
 			}
 			return reply != nil
 		})

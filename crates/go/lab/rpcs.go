@@ -34,12 +34,12 @@ const (
 	unrecognized     = "no field was recognized as that"
 	withoutLastEntry = "the election restriction is not checked"
 	withoutEntries   = "the entries of these requests are not checked"
-	shownAsZero      = "reports show 0 for it"
+	notShown         = "reports omit it and recordings have 0"
 )
 
 var (
 	requestTerm = parameter{name: "term", names: "currentterm leaderterm candidateterm", endings: "term", loss: "this RPC is not checked"}
-	replyTerm   = parameter{name: "replyTerm", isResult: true, names: "currentterm", endings: "term", loss: shownAsZero}
+	replyTerm   = parameter{name: "replyTerm", isResult: true, names: "currentterm", endings: "term", loss: notShown}
 
 	requestVote = &rpcKind{"RequestVote", []string{"requestvote", "requestvotes"}, []parameter{
 		{name: "lastLogTerm", endings: "lastlogterm lastentryterm", loss: withoutLastEntry},
@@ -51,13 +51,13 @@ var (
 		{name: "entries", names: "log logs", endings: "entries", loss: withoutEntries},
 		{name: "prevLogIndex", endings: "prevlogindex prelogindex previndex previouslogindex", loss: withoutEntries},
 		{name: "prevLogTerm", endings: "prevlogterm prelogterm prevterm previouslogterm", loss: withoutEntries},
-		{name: "leaderCommit", endings: "leadercommit commitindex committedindex commit", loss: shownAsZero},
+		{name: "leaderCommit", endings: "leadercommit commitindex committedindex commit", loss: notShown},
 		{name: "success", isResult: true, names: "ok", endings: "success succeeded accepted", loss: "acknowledgements are not checked"},
 		requestTerm, replyTerm,
 	}}
 	installSnapshot = &rpcKind{"InstallSnapshot", []string{"installsnapshot"}, []parameter{
-		{name: "lastIncludedIndex", endings: "includedindex includeindex snapshotindex", loss: shownAsZero},
-		{name: "lastIncludedTerm", endings: "includedterm includeterm snapshotterm", loss: shownAsZero},
+		{name: "lastIncludedIndex", endings: "includedindex includeindex snapshotindex", loss: notShown},
+		{name: "lastIncludedTerm", endings: "includedterm includeterm snapshotterm", loss: notShown},
 		requestTerm, replyTerm,
 	}}
 	rpcKinds = []*rpcKind{appendEntries, requestVote, installSnapshot}

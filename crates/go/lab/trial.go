@@ -74,7 +74,8 @@ type output struct {
 // runTrial sets the timeouts of l, and returns the finished trial.
 func runTrial(l *lab) *trial {
 	l.timeouts = timeouts{ElectionMaxUs: 1_000_000}
-	l.timeouts.ElectionMinUs, l.timeouts.ElectionMaxUs = measureTimeouts(l)
+	first, later := measureTimeouts(l)
+	l.setTimeouts(slices.Concat(first, later))
 	t := newTrial(l, trialServers)
 	t.members = []*member{{id: 1}, {id: 2}, {id: 3}}
 	for i, m := range t.members {
@@ -84,8 +85,14 @@ func runTrial(l *lab) *trial {
 	for _, m := range t.members {
 		m.node.Drop()
 	}
-	// A server that campaigns as soon as it starts has no shortest timeout.
+
+	// Servers that always campaign within a heartbeat of their start have not waited for a timeout.
 	own := &l.timeouts
+	if len(later) > 0 && slices.Max(first) <= max(own.HeartbeatUs, 20*latencyUs) {
+		l.setTimeouts(later)
+	}
+
+	// The simulator needs plausible settings, whatever was measured.
 	own.HeartbeatUs = max(own.HeartbeatUs, own.ElectionMaxUs/100, 1)
 	own.ElectionMinUs = max(own.ElectionMinUs, own.HeartbeatUs*3/2+1, own.ElectionMaxUs/10)
 	own.ElectionMaxUs = max(own.ElectionMaxUs, own.ElectionMinUs)
@@ -108,19 +115,24 @@ func startAlone(l *lab, m *member, seed int64) *trial {
 	return t
 }
 
-// measureTimeouts returns the range of the times that an isolated server waits before it campaigns. It
+// measureTimeouts returns the first and later times that an isolated server waits before it campaigns. It
 // tries every ID, because some solutions seed their generator with it.
-func measureTimeouts(l *lab) (minUs, maxUs uint64) {
-	var times []uint64
+func measureTimeouts(l *lab) (first, later []uint64) {
 	for seed := range int64(timeoutSamples) {
 		m := &member{id: uint64(seed%maxServers) + 1}
-		times = append(times, startAlone(l, m, 7919*seed).awaitTimeouts(m)...)
+		if times := startAlone(l, m, 7919*seed).awaitTimeouts(m); len(times) > 0 {
+			first, later = append(first, times[0]), append(later, times[1:]...)
+		}
 		m.node.Drop()
 	}
-	if l.isSilent = len(times) == 0; l.isSilent {
-		return 300_000, 600_000
+	return first, later
+}
+
+func (l *lab) setTimeouts(times []uint64) {
+	if l.measuredUs = times; len(times) == 0 {
+		times = []uint64{300_000, 600_000}
 	}
-	return slices.Min(times), max(slices.Max(times), 20*latencyUs)
+	l.timeouts.ElectionMinUs, l.timeouts.ElectionMaxUs = slices.Min(times), max(slices.Max(times), 20*latencyUs)
 }
 
 // awaitTimeouts returns the first few timeouts of an isolated server. The first may differ from the rest.

@@ -17,7 +17,7 @@ macro_rules! sources {
 }
 
 /// The files that are added to the standard library, so that no `go.mod` has to name them.
-const SOURCES: [(&str, &str); 19] = sources! {
+const SOURCES: [(&str, &str); 20] = sources! {
     "internal/runtime/maps/raftworks.go": "runtime/maps.go",
     "runtime/raftworks.go": "runtime/raftworks.go",
     "raftworks/protocol.go": "client/protocol.go",
@@ -37,6 +37,7 @@ const SOURCES: [(&str, &str); 19] = sources! {
     "raftworks/lab/rpcs.go": "lab/rpcs.go",
     "raftworks/lab/server.go": "lab/server.go",
     "raftworks/lab/trial.go": "lab/trial.go",
+    "raftworks/lab/votes.go": "lab/votes.go",
 };
 
 /// Overrides `GOFLAGS=-race`, because the race detector needs cgo.

@@ -101,6 +101,29 @@ fn rpcs_and_their_fields_are_found_by_their_behavior() {
 
 #[test]
 #[ignore = "needs Go"]
+fn vote_is_told_from_fields_that_resemble_it() {
+    // The first decoy differs only in a term that the trial's cluster does not reach.
+    for (last_term, phrase) in [(2, "vote=Replica.choice"), (99, "could be Replica.decoy")] {
+        let copy =
+            format!("r.updateTail(); if r.currentTerm <= {last_term} {{ r.decoy = r.choice }}");
+        let lab = Lab::with_flaw("none")
+            .with("votedFor", "choice")
+            .with("choice int", "decoy, choice int")
+            .with("r.updateTail()", &copy);
+        assert_says(&lab.detected(""), &[phrase]);
+    }
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn campaign_at_startup_is_not_a_timeout() {
+    let lab = Lab::with_flaw("none").with("r.load()\n\tr.resetDeadline()", "r.load()");
+    assert_says(&lab.detected(""), &["timeouts: 30"]);
+    assert!(!lab.detected("").contains("shown as followers"));
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn unfamiliar_pre_vote_is_not_taken_for_a_vote() {
     let ask = r#"r.forEachPeer(func(p int) { host.Invoke(p, "OnBallot", &Ballot{Term: 1, Dry: true}, &BallotResult{}) })"#;
     let grant = "if ballot.Dry { result.Granted = true; return }; isNewTerm, lastTerm";
@@ -320,7 +343,7 @@ fn restart_between_two_votes_is_mentioned() {
         at 55ms restart 2\nat 55ms restart 3\nat 56ms heal\nat 60ms timeout 3' |
         raftworks run - --fail-fast -- $(raftworks go build . --field vote=Replica.size)";
     let report = Lab::with_flaw("vote-not-stored").expect(1, code);
-    assert_says(&report, &["S2 restarted between the two votes"]);
+    assert_says(&report, &["S2 restarted between the two votes", "If both"]);
 }
 
 #[test]
