@@ -13,7 +13,7 @@ const (
 	RwChannel
 	RwYield
 	RwCall
-	// RwPolling is a reading of the clock by a goroutine that does nothing else.
+	// RwPolling is a reading of the clock or a context, or a TryLock, by a goroutine that does nothing else.
 	RwPolling
 )
 
@@ -78,6 +78,8 @@ var (
 	RwRunMain func(main func())
 	// RwMayExit is set while os.Exit ends the process, and not only the node.
 	RwMayExit bool
+	// RwTestsFailed is called after the tests have run, if one has failed.
+	RwTestsFailed = func() {}
 	// RwStackOverflowed is set once a step was interrupted because of the size of a stack.
 	RwStackOverflowed bool
 	// RwOutputBudget is the number of bytes that nodes may still print.
@@ -342,7 +344,8 @@ func rwPoint(pc uintptr, kind RwPointKind) {
 	}
 }
 
-func rwReadClock() {
+// RwPoll counts an operation with which a loop may wait for time to pass.
+func RwPoll() {
 	if gp := getg(); gp.rw.readings < rwFreeReadings {
 		gp.rw.readings++
 	} else {

@@ -114,6 +114,9 @@ func (s *scheduler) Point(pc uintptr, kind runtime.RwPointKind, holdsLock bool) 
 	}
 	if s.points++; (runtime.RwSpin(kind) > limit || s.points > maxPoints) && !holdsLock {
 		s.polled[op] = true
+		if s.cpu != nil {
+			s.cpu.pausedUntil = s.node.Now() + int64(spinPause)
+		}
 		time.Sleep(spinPause)
 	}
 	if op != nil {

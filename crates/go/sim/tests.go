@@ -3,6 +3,7 @@ package sim
 // This file runs a package's own tests as one node.
 
 import (
+	"fmt"
 	"os"
 	"runtime"
 	"strconv"
@@ -22,6 +23,9 @@ const (
 	// machine does the same, so a test must tolerate it.
 	stallOdds    = 100
 	maxTestStall = 5 * time.Millisecond
+	// A failure mentions work that has taken at least this long, and this share of the test's time.
+	notableWork        = 10 * time.Millisecond
+	notableWorkPercent = 25
 )
 
 // The virtual time that work takes.
@@ -45,6 +49,9 @@ type cpu struct {
 	load time.Duration
 	// busy is the total time spent working.
 	busy time.Duration
+	// occupied also counts the pauses of busy loops, of which the latest ends at pausedUntil.
+	occupied    time.Duration
+	pausedUntil int64
 	// isCharged caches the results of charges.
 	isCharged map[uintptr]bool
 }
@@ -77,6 +84,15 @@ func (c *cpu) record(busy, idle time.Duration) {
 	c.load = min(max(c.load+busy-idle, 0), maxSlowdown*slowdownInterval)
 }
 
+// noteWork warns that a failure may be due to the cost of work, if that was much of the time since start.
+func (c *cpu) noteWork(start int64) {
+	percent := 100 * int64(c.occupied) / max(c.node.Now()-start, 1)
+	if c.occupied >= notableWork && percent >= notableWorkPercent {
+		fmt.Fprintf(stderr, "note: busy code took %d%% of this test's virtual time, and may be much faster on a real machine.\n", percent)
+		fmt.Fprintln(stderr, "help: if the test failed for being slow, confirm that with plain `go test`.")
+	}
+}
+
 // UseVirtualTime makes the tests run deterministically, with the seed in RAFTWORKS_SEED. `raftworks go
 // test` adds a call to the package under test, whose import path is implementation.
 func UseVirtualTime(implementation string) {
@@ -104,6 +120,7 @@ func UseVirtualTime(implementation string) {
 
 // runTests runs the main function that `go test` has generated, which ends the process.
 func (s *scheduler) runTests(main func(), start int64) {
+	runtime.RwTestsFailed = func() { s.cpu.noteWork(start) }
 	s.node.Go(main)
 	for now := start; ; collectGarbage() {
 		s.node.SliceEnd = now + int64(timeSlice)
@@ -111,6 +128,7 @@ func (s *scheduler) runTests(main func(), start int64) {
 		s.checkDeadlock(now, 3*time.Second, false)
 		switch {
 		case s.failure != nil:
+			s.cpu.noteWork(start)
 			exit(1, "panic: "+s.failure.text, s.failure.stack)
 		case next == 0:
 			s.exitStuck("deadlock: all goroutines are blocked, and no timer is set")
@@ -123,6 +141,7 @@ func (s *scheduler) runTests(main func(), start int64) {
 		end := s.node.Now()
 		next = max(next, end, s.node.SliceEnd)
 		s.cpu.record(time.Duration(end-now), time.Duration(next-end))
+		s.cpu.occupied += time.Duration(min(max(end, s.cpu.pausedUntil), next) - now)
 		now = next
 	}
 }

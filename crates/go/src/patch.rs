@@ -71,8 +71,12 @@ const EDITS: &[(&str, Edit)] = &[
     // A mutex becomes fair after a goroutine has waited for 1 ms.
     ("runtime/sema.go", Enter("func internal_sync_nanotime(", "if RwInNode() { return getg().bubble.now }")),
 
-    // In a test, polling the clock and encoding take time, as scheduling points do.
-    ("runtime/time.go", Replace("sec = bubble.now / (", "rwReadClock(); sec = bubble.now / (")),
+    // In a test, polling and encoding take time, as scheduling points do.
+    ("runtime/time.go", Replace("sec = bubble.now / (", "RwPoll(); sec = bubble.now / (")),
+    ("sync/mutex.go", Enter("func (m *Mutex) TryLock(", "runtime.RwPoll()")),
+    ("sync/rwmutex.go", Enter("func (rw *RWMutex) TryRLock(", "runtime.RwPoll()")),
+    ("context/context.go", Import("runtime")),
+    ("context/context.go", Enter("func (c *cancelCtx) Err(", "runtime.RwPoll()")),
     ("encoding/gob/encoder.go", Import("runtime")),
     ("encoding/gob/encoder.go", Enter("func (enc *Encoder) writeMessage(", "runtime.RwCountEncoded(b.Len())")),
 
@@ -127,7 +131,7 @@ const EDITS: &[(&str, Edit)] = &[
     ("os/tempfile.go", Replace("runtime_rand runtime.rand", "runtime_rand runtime.RwUnseededRand")),
     // Tests run in a node, together with their TestMain. That may call os.Exit, but a test may not.
     ("runtime/proc.go", Replace("fn := main_main", "if RwRunMain != nil { RwRunMain(main_main) }; fn := main_main")),
-    ("testing/testing.go", Enter("func (m *M) Run(", "runtime.RwMayExit = false; defer func() { runtime.RwMayExit = true }()")),
+    ("testing/testing.go", Enter("func (m *M) Run(", "runtime.RwMayExit = false; defer func() { runtime.RwMayExit = true; if code != 0 { runtime.RwTestsFailed() } }()")),
 ];
 
 /// Returns the new text of each edited file in the standard library at `source`.

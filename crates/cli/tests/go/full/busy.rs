@@ -13,7 +13,7 @@ fn module() -> Lab {
 #[ignore = "needs Go"]
 fn busy_code_cannot_stop_the_clock() {
     let report = module().expect(0, &format!("{TEST} --run Busy --seeds 0..2"));
-    assert_says(&report, &["4 tests", "seconds of CPU time for each seed"]);
+    assert_says(&report, &["5 tests", "seconds of CPU time for each seed"]);
 }
 
 #[test]
@@ -34,6 +34,15 @@ fn only_a_limit_in_virtual_time_fails_a_test() {
 
     let report = module().expect(2, &format!("{TEST} --run Atomic --seed 0"));
     assert_says(&report, &["no result", "does not prove one"]);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn failure_after_much_work_advises_a_plain_run() {
+    for (name, is_busy) in [("AfterWork", true), ("AfterSleep", false)] {
+        let report = module().expect(1, &format!("{TEST} --run {name} --seeds 0..1"));
+        assert_eq!(report.contains("with plain `go test`"), is_busy, "{report}");
+    }
 }
 
 #[test]

@@ -3,6 +3,7 @@
 package kvraft
 
 import (
+	"context"
 	"encoding/gob"
 	"fmt"
 	"io"
@@ -31,6 +32,31 @@ func TestBusyClientSeesTimer(t *testing.T) {
 func TestBusyPollingOfClock(t *testing.T) {
 	for start := time.Now(); time.Since(start) < time.Second; {
 	}
+}
+
+func TestBusyPollingWithoutBlocking(t *testing.T) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	for ctx.Err() == nil {
+	}
+
+	var lock sync.RWMutex
+	lock.Lock()
+	for _, try := range []func() bool{lock.TryLock, lock.TryRLock} {
+		time.AfterFunc(time.Second, lock.Unlock)
+		for !try() {
+		}
+	}
+}
+
+func TestFailsAfterWork(t *testing.T) {
+	TestBusyPollingOfClock(t)
+	t.Fail()
+}
+
+func TestFailsAfterSleep(t *testing.T) {
+	time.Sleep(time.Minute)
+	TestFailsAfterWork(t)
 }
 
 func TestBusyPollingWithLock(t *testing.T) {
