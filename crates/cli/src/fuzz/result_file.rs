@@ -22,9 +22,9 @@ use crate::output::counted;
 
 /// The version of the record format.
 const VERSION: u64 = 3;
-/// The maximum number of failures stored in a record. `failing` still counts every seed.
+/// After this many failures, a record stores only new kinds. `failing` still counts every seed.
 const MAX_FAILURES: usize = 100;
-/// The maximum number of failures printed as text.
+/// After this many failures, only new kinds are printed as text.
 const MAX_SHOWN: usize = 20;
 
 const SAME_SETUP_HELP: &str =
@@ -133,9 +133,12 @@ impl FuzzRecord {
         } else {
             MAX_FAILURES
         };
-        let capacity = limit.saturating_sub(self.failures.len());
-        self.failures
-            .extend(result.failures.into_iter().take(capacity));
+        for failure in result.failures {
+            let is_alike = |other: &FuzzFailure| other.property == failure.property;
+            if self.failures.len() < limit || !self.failures.iter().any(is_alike) {
+                self.failures.push(failure);
+            }
+        }
     }
 
     pub(crate) fn to_json(&self) -> Value {
@@ -452,11 +455,14 @@ impl FuzzTotals {
         }
         // Harm leads the report, so the seeds that only broke a rule must not bury it.
         let lists_rules = self.harm_among_rules().is_empty();
+        let mut kinds = BTreeSet::new();
         let listed = self
             .failures
             .iter()
             .filter(|failure| lists_rules || !is_rule(&failure.property))
-            .take(MAX_SHOWN);
+            .enumerate()
+            .filter(move |&(i, failure)| kinds.insert(&failure.property) || i < MAX_SHOWN)
+            .map(|(_, failure)| failure);
         for failure in listed.clone() {
             let FuzzFailure {
                 seed,

@@ -14,7 +14,8 @@ pub(super) fn consequence(property: Property) -> Option<&'static str> {
         Property::StateMachineSafety => {
             "The servers' states can then differ, so a client's result depends on which one it asks."
         }
-        Property::OneVotePerTerm | Property::LeadershipQuorum => {
+        Property::OneVotePerTerm => "If both votes are counted, one term can have two leaders.",
+        Property::LeadershipQuorum => {
             "Two candidates can then win the same term, and commit different commands at one index."
         }
         Property::VoteDurable | Property::TermMonotonicity => {

@@ -254,7 +254,7 @@ impl Report {
         }
         writeln!(
             f,
-            "\nServers at that time, and their messages in the last second:"
+            "\nServers after their last complete step, and messages of the last second since any restart:"
         )?;
         write_indented(f, &failure.servers.join("\n"))?;
         write_scenario(f, failure)?;

@@ -192,10 +192,19 @@ fn overlapping_writes(life: &Life) -> Option<String> {
     ))
 }
 
-/// Formats the fields of `info` under the program's own name for the message.
+/// Formats the fields of `info` under the program's own name for the message. It omits those that
+/// the program may lack: the Go lab's driver computes `match_index`, and gives 0 for an unread field.
 fn named(name: String, info: &MessageInfo) -> String {
     let text = format!("{info:?}");
-    name + text.trim_start_matches(char::is_alphabetic)
+    let fields = text.split(['{', ',', '}']).skip(1).map(str::trim);
+    let is_known = |field: &&str| match field.split_once(": ") {
+        None | Some(("match_index", _)) => false,
+        Some((key, value)) => value != "0" || key == "entries" || key.starts_with("prev_log"),
+    };
+    match fields.filter(is_known).collect::<Vec<_>>().join(", ") {
+        known if known.is_empty() => name,
+        known => format!("{name} {{ {known} }}"),
+    }
 }
 
 fn input_text(input: &Input<MessageInfo>, step: &TapeStep) -> String {

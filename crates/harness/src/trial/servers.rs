@@ -41,7 +41,12 @@ fn state(world: &ScenarioWorld, host: &Host) -> String {
             let last = node.log().last();
             parts.push(format!("last entry {} (term {})", last.index, last.term));
         }
-        parts.push(format!("committed {}", reported.status.commit_index));
+        // The Go lab's driver reports the snapshot's index if the commit index is lower.
+        let commit = reported.status.commit_index;
+        let is_implied =
+            capabilities.stalls && commit > 0 && commit == reported.status.snapshot_index;
+        let label = if is_implied { "snapshot" } else { "committed" };
+        parts.push(format!("{label} {commit}"));
     }
     parts.push(format!("applied {}", reported.reported_applied()));
     let configuration = node.configuration();
