@@ -115,10 +115,7 @@ fn an_undeclared_design_breaks_a_rule_but_no_guarantee() {
 
 #[test]
 fn only_almost_fixed_timeouts_excuse_a_cluster_without_a_leader() {
-    for (code, max, phrase) in [
-        (1, 165, "timeouts of 150 to 165 ms"),
-        (0, 160, "may be a bug"),
-    ] {
+    for (code, max, phrase) in [(1, 165, "no leader within"), (0, 160, "may be a bug")] {
         let scenario = format!(
             "servers 3\nelection-timeout 150ms..{max}ms\nuntil 1s\nat 1ms crash all\nat 1s settle all"
         );
@@ -129,7 +126,7 @@ fn only_almost_fixed_timeouts_excuse_a_cluster_without_a_leader() {
 
 #[test]
 fn a_misled_simulator_blames_no_guarantee() {
-    let report = run(1, "run a.raft", "CountsOnlyCommands", FAULTS);
+    let report = run(1, "run a.raft", "CountsOnlyCommands", SOLE_VOTER);
     assert_contains(&report, &["could not follow", "Apply each command"]);
     assert!(!report.contains("--ignore"), "{report}");
 }

@@ -43,6 +43,7 @@ fn a_liveness_failure_is_shrunk_explained_and_reproduced_from_its_files() {
     );
     assert_contains(&report, "Violated: Liveness Checked:");
     assert_contains(&report, "no leader within");
+    assert_contains(&report, "assumes election timeouts of 150 to 300 ms");
     assert_contains(&report, "; sent nothing");
     assert_contains(&report, r#".set_aside("no leader within")"#);
 
@@ -190,10 +191,11 @@ fn a_correct_library_passes_however_narrow_its_timeouts_are() {
         });
         for (sizes, seeds) in [(None, 100), (Some([7, 7]), 30)] {
             library.capabilities.cluster_sizes = sizes;
-            harness(library.clone())
-                .seeds(0..seeds)
-                .fuzz()
-                .assert_passed();
+            let report = harness(library.clone()).seeds(0..seeds).fuzz();
+            report.assert_passed();
+            if election_max_us == 150_000 && sizes.is_none() {
+                assert_contains(&report, "did not recover, which almost fixed timeouts");
+            }
         }
     }
 }

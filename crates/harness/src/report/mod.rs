@@ -47,7 +47,7 @@ pub struct Report {
     verdicts: VerdictCounts,
     /// The number of runs that a known failure ended early.
     runs_set_aside: u64,
-    /// The number of runs in which a broken rule kept the guarantees from being judged.
+    /// The number of runs in which a broken rule kept the guarantees from being checked.
     runs_misled: u64,
     events: u64,
     pub(crate) elapsed: Duration,

@@ -54,7 +54,8 @@ pub(super) fn declaration(rule: Property) -> Option<&'static str> {
     Some(match rule {
         Property::CommitJustified => "If less than a majority may commit, declare `commit_quorum`.",
         Property::IndexOrder => {
-            "Apply each command with its index in the log, counting entries without a command."
+            "Apply each command with its index in the log, counting entries without a command. \
+             If the indexes must differ, do not declare `reports_log` or `reports_progress`."
         }
         Property::ReadRules => "If any read may rely on a lease, declare `always_leases`.",
         Property::AppendsFromLeaders => {

@@ -81,7 +81,7 @@ impl SeedResult {
         let expectations = &outcome.expectations;
         let met = expectations.iter().filter(|result| result.holds).count();
         let is_misled = outcome.is_misled;
-        let is_judged = |property: &Property| !is_misled || !needs_state_machines(*property);
+        let is_reliable = |property: &Property| !is_misled || !needs_state_machines(*property);
         SeedResult {
             is_misled,
             seed: world.seed(),
@@ -95,11 +95,11 @@ impl SeedResult {
                 .violations()
                 .iter()
                 .map(|violation| violation.property)
-                .filter(is_judged)
+                .filter(is_reliable)
                 .collect(),
             warnings: world.warnings().to_vec(),
             evaluations: PROPERTIES.map(|property| {
-                u64::from(is_judged(&property)) * outcome.evaluations[property as usize]
+                u64::from(is_reliable(&property)) * outcome.evaluations[property as usize]
             }),
             checked_liveness: outcome
                 .liveness
@@ -168,7 +168,7 @@ impl Life {
     }
 }
 
-/// Returns whether `property` is a guarantee that is judged by the simulator's state machines.
+/// Returns whether `property` is a guarantee whose check relies on the simulator's state machines.
 pub(crate) fn needs_state_machines(property: Property) -> bool {
     property.class() == PropertyClass::Guarantee && property != Property::RunsOn
 }
