@@ -41,7 +41,7 @@ fn only_a_limit_in_virtual_time_fails_a_test() {
 fn failure_after_much_work_advises_a_plain_run() {
     for (name, is_busy) in [("AfterWork", true), ("AfterSleep", false)] {
         let report = module().expect(1, &format!("{TEST} --run {name} --seeds 0..1"));
-        assert_eq!(report.contains("with plain `go test`"), is_busy, "{report}");
+        assert_eq!(report.contains("note: busy code took"), is_busy, "{report}");
     }
 }
 

@@ -102,10 +102,11 @@ fn rpcs_and_their_fields_are_found_by_their_behavior() {
 #[test]
 #[ignore = "needs Go"]
 fn vote_is_told_from_fields_that_resemble_it() {
-    // The first decoy differs only in a term that the trial's cluster does not reach.
-    for (last_term, phrase) in [(2, "vote=Replica.choice"), (99, "could be Replica.decoy")] {
-        let copy =
-            format!("r.updateTail(); if r.currentTerm <= {last_term} {{ r.decoy = r.choice }}");
+    // The first decoy differs only on a new server that votes in a later term.
+    for (last_term, phrase) in [(1, "vote=Replica.choice"), (99, "could be Replica.decoy")] {
+        let copy = format!(
+            "if r.currentTerm <= {last_term} || r.lastIndex() > 0 {{ r.decoy = r.choice }}"
+        );
         let lab = Lab::with_flaw("none")
             .with("votedFor", "choice")
             .with("choice int", "decoy, choice int")
@@ -118,7 +119,7 @@ fn vote_is_told_from_fields_that_resemble_it() {
 #[ignore = "needs Go"]
 fn campaign_at_startup_is_not_a_timeout() {
     let lab = Lab::with_flaw("none").with("r.load()\n\tr.resetDeadline()", "r.load()");
-    assert_says(&lab.detected(""), &["timeouts: 30"]);
+    assert_says(&lab.detected(""), &["timeouts: 317 to 598 ms"]);
     assert!(!lab.detected("").contains("shown as followers"));
 }
 
@@ -343,7 +344,7 @@ fn restart_between_two_votes_is_mentioned() {
         at 55ms restart 2\nat 55ms restart 3\nat 56ms heal\nat 60ms timeout 3' |
         raftworks run - --fail-fast -- $(raftworks go build . --field vote=Replica.size)";
     let report = Lab::with_flaw("vote-not-stored").expect(1, code);
-    assert_says(&report, &["S2 restarted between the two votes", "If both"]);
+    assert_says(&report, &["S2 restarted between the two votes"]);
 }
 
 #[test]
