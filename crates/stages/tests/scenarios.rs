@@ -33,7 +33,7 @@ const STORIES: &[(&str, &str)] = &[
     ("late-candidate", "S1 wins 1 []; S3 runs 1; S2 refuses S3 1"),
     (
         "expired-timers",
-        "S1 times out as leader; S2 times out as leader; S3 rejects S2 2; S2 rejects S1 1; wins 4",
+        "S1 times out as leader; S2 times out as leader; S3 rejects S1 1; S3 rejects S2 2; wins 5",
     ),
     (
         "long-repair",

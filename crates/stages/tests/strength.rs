@@ -103,12 +103,28 @@ fn the_seeds_alone_find_unconfirmed_reads_and_forgotten_votes() {
     assert_eq!(missed, []);
 }
 
-/// With PreVote, the scenario for this bug cannot depose its second leader.
 #[test]
 fn a_former_leader_without_a_timer_fails_even_if_others_can_win() {
     let bug = named("former-leader-has-no-timer");
     let source = bug.in_designs(&["pre-vote"]).unwrap();
     assert!(outcomes(&source, trials(bug.stage, SEED_COUNT / 5)).any(has_failed));
+}
+
+/// A heartbeat timer that still runs might start elections, so only a stuck cluster shows these bugs.
+#[test]
+fn a_former_leader_with_only_a_heartbeat_timer_fails_in_its_stage() {
+    for name in [
+        "former-leader-has-no-timer",
+        "former-leader-keeps-stopped-timer",
+    ] {
+        let bug = named(name);
+        let ticker = "free-running-ticker";
+        for designs in [&[ticker][..], &["pre-vote", ticker]] {
+            let source = bug.in_designs(designs).unwrap();
+            let is_caught = outcomes(&source, trials(bug.stage, 0)).any(has_failed);
+            assert!(is_caught, "{name} in {designs:?}");
+        }
+    }
 }
 
 #[test]
