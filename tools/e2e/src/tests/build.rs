@@ -90,6 +90,8 @@ fn filled_buttons(browser: &Browser<'_>) -> TestResult<Value> {
 
 /// Clicks on the visible line that contains `text`, and turns it into a comment.
 fn comment_out(browser: &Browser<'_>, text: &str) -> TestResult {
+    // The editor scrolls to a new failure in a later frame, which would move the line.
+    browser.wait_for_render()?;
     let script = format!(
         "const line = [...{EDITOR}.querySelectorAll('.cm-line')].find(row => row.textContent.includes({}));
          line.scrollIntoView({{ block: 'center' }});
@@ -129,6 +131,7 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     browser.click("[data-command=run-tests]")?;
     wait_for_text(browser, "[data-part=scenarios] summary", "11 not run")?;
+    wait_for(browser, "[data-brief=failure] .decisive [aria-current]")?;
 
     comment_out(browser, TRUNCATION)?;
     wait_for_text(browser, "[data-part=run-label]", "before your edit")?;
