@@ -27,12 +27,20 @@ fn main() -> ExitCode {
                 None => ExitCode::from(2),
             }
         }
+        [flag] if flag == "--budgets" => {
+            if report::check_budgets() {
+                ExitCode::SUCCESS
+            } else {
+                eprintln!("a budget is exceeded, or Valgrind could not count the instructions");
+                ExitCode::FAILURE
+            }
+        }
         [] => {
             report::print();
             ExitCode::SUCCESS
         }
         _ => {
-            eprintln!("usage: bench [--once LIBRARY WORKLOAD ITERATIONS]");
+            eprintln!("usage: bench [--budgets | --once LIBRARY WORKLOAD ITERATIONS]");
             ExitCode::from(2)
         }
     }

@@ -45,7 +45,7 @@ fn run<L: Library>(workload: &Workload, iterations: u64) {
 /// Runs all benchmarks and prints one table per workload.
 pub fn print() {
     println!("cost per operation; ratios are relative to raftworks, and lower is better\n");
-    let valgrind = Command::new("valgrind").arg("--version").output().is_ok();
+    let valgrind = has_valgrind();
     if !valgrind {
         println!("valgrind is not installed: instructions are not counted\n");
     }
@@ -88,7 +88,11 @@ pub fn print() {
         println!();
     }
     println!("noraft's entries carry no commands, so its results exclude payloads");
-    print_budgets(valgrind);
+    check_budgets();
+}
+
+fn has_valgrind() -> bool {
+    Command::new("valgrind").arg("--version").output().is_ok()
 }
 
 fn measure<L: Library>(workload: &Workload, valgrind: bool) -> Row {
@@ -148,11 +152,12 @@ fn instructions(library: &str, workload: &Workload) -> Option<f64> {
     Some((doubled.saturating_sub(base)) as f64 / (short * workload.operations) as f64)
 }
 
-/// Compares the core's costs with the budgets in its README.
-fn print_budgets(valgrind: bool) {
+/// Prints the core's costs next to their budgets. Returns whether all were measured and met.
+pub fn check_budgets() -> bool {
+    let valgrind = has_valgrind();
     let find = |name: &str| WORKLOADS.iter().find(|workload| workload.name == name);
     let (Some(single), Some(batched)) = (find("commit-3-1-16"), find("commit-3-64-16")) else {
-        return;
+        return false;
     };
     let (single, batched) = (
         measure::<Raftworks>(single, valgrind),
@@ -162,11 +167,13 @@ fn print_budgets(valgrind: bool) {
         "\n{:<44} {:>10} {:>8} {:>7}",
         "raftworks budgets for 3 servers", "measured", "budget", "ratio"
     );
-    let line = |description: &str, measured: f64, budget: f64| {
+    let mut are_met = single.instructions.is_some() && batched.instructions.is_some();
+    let mut line = |description: &str, measured: f64, budget: f64| {
         // Allow for the heartbeat round that occurs about once per 1,000 commits.
         let verdict = if measured <= budget * 1.005 {
             ""
         } else {
+            are_met = false;
             "  over budget"
         };
         println!(
@@ -180,4 +187,5 @@ fn print_budgets(valgrind: bool) {
     }
     line("messages per commit", single.messages, 4.0);
     line("allocations per commit", single.allocations, 5.0);
+    are_met
 }

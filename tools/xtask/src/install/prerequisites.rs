@@ -68,6 +68,7 @@ pub(crate) const PROTOC: Prerequisite = optional(
     "protobuf-compiler",
     "run `brew install protobuf`",
 );
+pub(crate) const VALGRIND: Prerequisite = linux_only(&["valgrind"], "valgrind");
 pub(crate) const SHELLCHECK: Prerequisite = optional(
     &["shellcheck"],
     "shellcheck",

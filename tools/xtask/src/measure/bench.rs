@@ -86,6 +86,11 @@ pub(crate) fn compile() -> TaskResult {
     run_command(check.env("RUSTFLAGS", format!("{MADSIM_FLAGS} -Dwarnings")))
 }
 
+/// Fails if the core needs more instructions, messages or allocations than its budgets allow.
+pub(crate) fn check_budgets() -> TaskResult {
+    run_package("bench", &["--budgets".to_owned()])
+}
+
 pub(super) fn run_package(package: &str, arguments: &[String]) -> TaskResult {
     run_command(command(package, "target/bench").arg("--").args(arguments))
 }

@@ -12,7 +12,7 @@ use crate::TaskResult;
 use crate::build::{npm_package, playground, screenshots, serve, site};
 use crate::ci::{adapters, embedding_guide, fuzz_deployment, release, reproducible};
 use crate::install::browsers::Browser::{Chromium, Firefox, Webkit};
-use crate::install::prerequisites::{GO, PROTOC, PYTHON};
+use crate::install::prerequisites::{GO, PROTOC, PYTHON, VALGRIND};
 use crate::measure::{bench, coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};
 
@@ -61,6 +61,12 @@ fn packaging_steps() -> Vec<Step> {
             release::test_optimized_digests,
         ),
         Step::new("benchmarks", "the benchmarks compile", bench::compile),
+        Step::new(
+            "budgets",
+            "the core's instructions and allocations per commit",
+            bench::check_budgets,
+        )
+        .needs(&[VALGRIND]),
         Step::new(
             "reproducible",
             "two clean builds of the playground are identical",
