@@ -69,6 +69,8 @@ impl<'a> QuorumAnalysis<'a> {
             index > authority.committed()
                 && host.is_up()
                 && host.node().configuration_index() == index
+                // Logs that have diverged can hold different configurations at the same index.
+                && host.node().configuration() == authority.node().configuration()
                 && host.node().may_campaign()
         };
         let is_member = |host: &&Host| {

@@ -43,25 +43,17 @@ use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, cluster_stat
 /// Number of moments to check in each run.
 const MOMENTS: usize = 2;
 
-/// Seeds that once exposed a false statement.
+/// Seeds that once exposed a false statement, in a run that added no servers.
+const REGRESSION_SEEDS_WITHOUT_JOINS: &[u64] = &[
+    6_500, 7_777, 13_428, 14_675, 26_662, 31_251, 31_859, 38_992, 40_764, 45_345, 47_652, 55_270,
+    56_171, 58_401, 61_419, 62_263, 62_597,
+];
+
+/// Other seeds that once exposed a false statement.
 const REGRESSION_SEEDS: &[u64] = &[
-    6_500,
-    7_777,
-    13_428,
-    14_675,
-    26_662,
-    31_251,
-    31_859,
-    38_992,
-    40_764,
-    45_345,
-    47_652,
-    55_270,
-    56_171,
-    58_401,
-    61_419,
-    62_263,
-    62_597,
+    // Servers with another configuration at the same index were counted as members.
+    16_230,
+    19_322,
     // A transfer was said to have timed out after its target had taken over.
     7_300_005_044,
     // A conflict between two logs was missed after Log Matching had been violated.
@@ -98,9 +90,7 @@ impl Tally {
 /// Returns the scenario for `seed` and the time up to which to check it. A third of them add servers.
 fn generate(seed: u64, rng: &mut runs::Rng) -> (Scenario, Time) {
     let (mut scenario, until) = runs::generate(seed, rng);
-    // The small regression seeds were found before runs could add servers.
-    let predates_joins = seed < 100_000 && REGRESSION_SEEDS.contains(&seed);
-    if seed.is_multiple_of(3) && !predates_joins {
+    if seed.is_multiple_of(3) && !REGRESSION_SEEDS_WITHOUT_JOINS.contains(&seed) {
         runs::add_servers(&mut scenario, until, rng);
     }
     (scenario, until)
@@ -206,7 +196,8 @@ fn every_statement_about_a_random_run_is_true() {
 
 #[test]
 fn seeds_that_exposed_false_statements_pass() {
-    let failures = fuzz(REGRESSION_SEEDS.iter().copied(), |_, _| {}).failures;
+    let seeds = [REGRESSION_SEEDS, REGRESSION_SEEDS_WITHOUT_JOINS].concat();
+    let failures = fuzz(seeds.into_iter(), |_, _| {}).failures;
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
