@@ -98,8 +98,9 @@ pub trait Observer {
     /// A server has been polled. There is no output if it has nothing left to do.
     fn on_polled(&mut self, server: ServerId, node: &CoreNode, output: Option<&Output<Command>>) {}
 
-    /// A server has issued a write that replaces its log from `first` on. `is_leader` says whether
-    /// it led `term` both before and after its input.
+    /// A server has replaced its log from `first` on. A change that removes entries is reported at
+    /// once, and again with its write. `is_leader` says whether the server led `term` both before
+    /// and after its input.
     fn on_log_changed(
         &mut self,
         server: ServerId,

@@ -8,7 +8,9 @@ use std::rc::Rc;
 
 use raftworks_check::Property;
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Body, Configuration, Event, EventKind, Message, Packet, Payload, ServerId};
+use raftworks_sim::{
+    Body, Configuration, Event, EventKind, Message, Note, Packet, Payload, ServerId,
+};
 
 use crate::differential::plain::{affects, has_prefix, has_quorum, is_valid_change};
 use crate::differential::view::{LogPrefixes, PlainEntry, ServerView};
@@ -99,7 +101,9 @@ impl NaiveChecker {
                 self.check_log_matching(slot, &before[slot]);
             }
         }
-        self.record_write(&event, &before);
+        for slot in 0..before.len() {
+            self.record_durable_entries(slot, &before);
+        }
         let was: Vec<(u64, u64)> = self.directly_committed.iter().copied().collect();
         self.check_delivery(&event, &before);
         for (slot, old) in before.iter().enumerate() {
@@ -126,7 +130,7 @@ impl NaiveChecker {
             let new = self.servers[slot].clone();
             self.check_match_indexes(&new);
             self.check_commit(old, &new);
-            self.check_snapshot(old, &new);
+            self.check_snapshot(&event, old, &new);
         }
         self.check_state_machines(&event, &before);
         if seen != (self.elections.len(), self.directly_committed.len()) {
@@ -164,26 +168,19 @@ impl NaiveChecker {
         self.check(Property::LogMatching, same);
     }
 
-    /// Records the entries that a completed write made durable, and any that are committed as a
-    /// result.
-    fn record_write(&mut self, event: &Event, before: &[ServerView]) {
-        let EventKind::Written { server, .. } = event.kind else {
+    /// Records the entries that have reached a server's disk, which can also happen as it crashes,
+    /// and any that are committed as a result.
+    fn record_durable_entries(&mut self, slot: usize, before: &[ServerView]) {
+        if self.servers[slot].disk == before[slot].disk {
             return;
-        };
-        let slot = server.0 as usize - 1;
-        let Some((first, last)) = before[slot].writing else {
-            return;
-        };
+        }
         let view = self.servers[slot].clone();
-        for index in first..=last {
-            let Some((term, _)) = view.disk.get(index as usize - 1) else {
-                continue;
-            };
+        for (index, (term, _)) in (1..).zip(view.disk.iter()) {
             if *term != view.disk_term {
                 continue;
             }
             let key = (index, *term);
-            self.holders.entry(key).or_default().insert(server);
+            self.holders.entry(key).or_default().insert(view.id);
             let decided = self.latest_configuration(&view.disk[..index as usize]);
             if has_quorum(&decided, &self.holders[&key], false) {
                 self.directly_committed.insert(key);
@@ -460,11 +457,18 @@ impl NaiveChecker {
     }
 
     /// Checks I20 (Snapshot Consistency).
-    fn check_snapshot(&mut self, old: &ServerView, new: &ServerView) {
+    fn check_snapshot(&mut self, event: &Event, old: &ServerView, new: &ServerView) {
+        for (server, note) in &event.notes {
+            if let Note::SnapshotInstalled { last, .. } = note
+                && *server == new.id
+            {
+                self.check(Property::SnapshotConsistency, old.commit <= last.index.0);
+            }
+        }
         let Some((index, term, configuration)) = new.snapshot.clone() else {
             return;
         };
-        if new.snapshot == old.snapshot || !new.is_same_incarnation(old) {
+        if new.snapshot == old.snapshot {
             return;
         }
         let direct: Vec<(u64, u64)> = self.directly_committed.iter().copied().collect();

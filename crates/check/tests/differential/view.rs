@@ -41,8 +41,6 @@ pub(crate) struct ServerView {
     pub(crate) configuration: String,
     pub(crate) snapshot: Option<(u64, u64, String)>,
     pub(crate) followers: Vec<FollowerView>,
-    /// The first and last index of the entries in the oldest pending write.
-    pub(crate) writing: Option<(u64, u64)>,
     pub(crate) values: BTreeMap<String, String>,
 }
 
@@ -66,7 +64,8 @@ impl ServerView {
     ) -> ServerView {
         let server = host.node();
         let log = server.log();
-        let mut full = prefix_up_to(prefixes, log.base()).unwrap_or_default();
+        let mut full =
+            prefix_up_to(prefixes, log.base()).unwrap_or_else(|| unseen_prefix(host, before));
         for entry in log.range(log.base().index.next(), log.last().index) {
             full.push(plain_entry(entry));
         }
@@ -81,7 +80,6 @@ impl ServerView {
             next: progress.next_index.0,
             regressed: progress.mode == Mode::Regressed,
         });
-        let writing = disk.pending().next().and_then(|write| write.log);
         let values = host.store().values();
         ServerView {
             id: host.id(),
@@ -101,7 +99,6 @@ impl ServerView {
             configuration: format!("{:?}", server.configuration()),
             snapshot,
             followers: followers.collect(),
-            writing: writing.map(|log| (log.first.0, log.last.0)),
             values: values.map(|(k, v)| (k.to_owned(), v.to_owned())).collect(),
         }
     }
@@ -110,6 +107,17 @@ impl ServerView {
     pub(crate) fn is_same_incarnation(&self, before: &ServerView) -> bool {
         before.up && self.up && before.incarnation == self.incarnation
     }
+}
+
+/// Returns the compacted entries of a server that has appended and compacted some in one event.
+fn unseen_prefix(host: &Host, before: Option<&ServerView>) -> Vec<PlainEntry> {
+    let mut log = before.map(|view| view.log.to_vec()).unwrap_or_default();
+    for entry in host.disk().pending().flat_map(|write| &write.entries) {
+        log.truncate(entry.index.previous().0 as usize);
+        log.push(plain_entry(entry));
+    }
+    log.truncate(host.node().log().base().index.0 as usize);
+    log
 }
 
 /// Returns the log on disk from index 1, including entries that have been compacted.

@@ -245,6 +245,18 @@ impl CoreNode {
         self.server.snapshot()
     }
 
+    /// Returns the lowest index that the node has removed from its log since its notes were last
+    /// drained.
+    #[inline]
+    pub(crate) fn first_removed_index(&mut self) -> Option<Index> {
+        let notes = self.server.observer_mut().notes.iter();
+        let removed = notes.filter_map(|(_, note)| match note {
+            Note::EntriesRemoved { first, .. } => Some(*first),
+            _ => None,
+        });
+        removed.min()
+    }
+
     /// Appends the notes recorded since the last call to `notes`.
     pub(crate) fn drain_notes(&mut self, notes: &mut Vec<(ServerId, Note)>) {
         let buffered = &mut self.server.observer_mut().notes;

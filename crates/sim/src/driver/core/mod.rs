@@ -74,6 +74,9 @@ impl Driver<'_> {
         if let Some(snapshot) = self.hosts[self.index].node.core_mut().installed_snapshot() {
             self.observer.on_snapshot_installed(id, snapshot);
         }
+        if let Some(first) = self.hosts[self.index].node.core_mut().first_removed_index() {
+            self.report_truncation(first, led_term);
+        }
         if self.delays_poll() {
             self.observer
                 .on_log_current(&self.hosts[self.index], led_term);
@@ -96,6 +99,20 @@ impl Driver<'_> {
         if self.cx.settings.options.api_fuzzing {
             self.sample_api();
         }
+    }
+
+    /// Shows the observer the entries that have replaced those from `first` onwards. The write may
+    /// come later, and with a rule disabled, the log may still end in the same entry as before.
+    #[cold]
+    fn report_truncation(&mut self, first: Index, led_term: Option<Term>) {
+        let host = &self.hosts[self.index];
+        let node = host.node.core();
+        let log = node.log();
+        let first = first.max(log.base().index.next());
+        let entries: Vec<_> = log.range(first, log.last().index).cloned().collect();
+        let still_leader = led_term == Some(node.term()) && node.is_leader();
+        self.observer
+            .on_log_changed(host.id, node.term(), still_leader, first, &entries);
     }
 
     /// Polls a node and handles its outputs, until none is left or the loop is interrupted.
