@@ -323,7 +323,7 @@ impl SignificantEvents {
         self.side_clients.observe(world);
         self.observe_drop(event);
         self.observe_redirect(event);
-        self.observe_action(event);
+        self.observe_action(world);
         self.observe_forced_members(world);
         if let Some((servers, loss)) = DataLoss::in_last_event(world) {
             self.push(SignificantEvent::DataErased(servers, loss));
@@ -361,13 +361,13 @@ impl SignificantEvents {
         self.recent = [Some(event), kept];
     }
 
-    fn observe_action(&mut self, event: &Event) {
+    fn observe_action(&mut self, world: &World) {
         let EventKind::Acted {
             action,
             groups,
             author,
             skipped,
-        } = &event.kind
+        } = &world.event().kind
         else {
             return;
         };
@@ -390,7 +390,11 @@ impl SignificantEvents {
             ) => JoinStage::Learner,
             _ => return,
         };
-        if let Some(&server) = groups.first().and_then(|group| group.first()) {
+        let Some(&server) = groups.first().and_then(|group| group.first()) else {
+            return;
+        };
+        let will_retry = skipped.is_some() && world.joining_servers().any(|id| id == server);
+        if !will_retry {
             self.push(SignificantEvent::Joining(server, stage));
         }
     }

@@ -5,8 +5,8 @@ use std::cmp::Reverse;
 
 use raftworks_core::{Index, Note, Position, ServerId};
 use raftworks_sim::{
-    Action, Client, ClientId, Command, CommandKind, Effect, EventKind, Host, Invocation, Packet,
-    ResponseBody, World,
+    Action, Address, Client, ClientId, Command, CommandKind, Effect, EventKind, Host, Invocation,
+    Packet, ResponseBody, World,
 };
 
 use super::logs_with;
@@ -35,6 +35,8 @@ pub struct Refusal {
     pub client: ClientId,
     /// The client's sequence number for the request.
     pub sequence: u64,
+    /// The server that refused it, which may have received a copy meant for another.
+    pub server: ServerId,
     /// Whether the server responded that it is not the leader. If not, it gave no reason, as when
     /// a leader cannot confirm a read in time.
     pub is_redirect: bool,
@@ -209,6 +211,7 @@ impl SingleWrite {
             self.fate = fate;
         } else if let Some(refusal) = refusal_in_last_event(world)
             && refusal.is_redirect
+            && refusal.server == self.server
             && (refusal.client, refusal.sequence) == (self.client, self.sequence)
         {
             self.fate = WriteFate::Refused;
@@ -249,10 +252,13 @@ fn entries_with(world: &World, command: &Command) -> Vec<Position> {
 fn refusal_in_last_event(world: &World) -> Option<Refusal> {
     let event = world.event();
     let EventKind::Delivered {
+        message,
         packet: Some(Packet::Response(response)),
-        ..
     } = &event.kind
     else {
+        return None;
+    };
+    let Address::Server(server) = message.from else {
         return None;
     };
     let is_redirect = match response.body {
@@ -264,6 +270,7 @@ fn refusal_in_last_event(world: &World) -> Option<Refusal> {
         Effect::Abandoned { client, sequence } => Some(Refusal {
             client,
             sequence,
+            server,
             is_redirect,
         }),
         _ => None,

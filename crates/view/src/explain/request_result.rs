@@ -180,8 +180,10 @@ fn refusal_of(world: &ScenarioWorld, record: &OperationRecord) -> Option<Outcome
     let refusal = world.side_clients()?.refusal?;
     let is_same =
         (refusal.client, refusal.sequence) == (record.client, record.invocation.sequence());
-    // After several attempts, the refusal may be a late response from another server.
-    if !is_same || record.contacted.count() > 1 {
+    // If the request went to another server too, that one may still serve it.
+    let is_only_recipient =
+        record.contacted.count() == 1 && record.contacted.servers().last() == Some(refusal.server);
+    if !is_same || !is_only_recipient {
         return None;
     }
     Some(if refusal.is_redirect {

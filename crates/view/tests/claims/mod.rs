@@ -54,6 +54,13 @@ const REGRESSION_SEEDS: &[u64] = &[
     // Servers with another configuration at the same index were counted as members.
     16_230,
     19_322,
+    32_457,
+    // A new server was said to be refused, although the operator would try again.
+    21_651,
+    // A redirect was attributed to the wrong server, after the request had been copied to another.
+    26_952,
+    // The heartbeat interval changes during the run, which the oracle did not expect.
+    71_670,
     // A transfer was said to have timed out after its target had taken over.
     7_300_005_044,
     // A conflict between two logs was missed after Log Matching had been violated.

@@ -11,14 +11,20 @@ use super::fork::{Probe, probe, timeout_us};
 /// The commits and leaders of a run.
 #[derive(Default)]
 pub(crate) struct Commits {
-    /// The times at which leaders advanced their commit indexes.
-    advances: Vec<Time>,
+    advances: Vec<CommitAdvance>,
     /// The times at which leaders applied entries of their own terms, and the last such entries.
     applies: Vec<(Time, (Term, Index))>,
     /// The leaders after each event, as a bit set of server IDs.
     leaders: Vec<u128>,
     /// The times of the events.
     times: Vec<Time>,
+}
+
+/// A moment at which a leader advanced its commit index.
+struct CommitAdvance {
+    time: Time,
+    /// The shortest heartbeat interval of any server at that time.
+    heartbeat_us: u64,
 }
 
 impl Commits {
@@ -41,13 +47,18 @@ impl Commits {
                 ..
             } = note
             {
-                self.advances.push(world.now());
+                let configs = world.hosts().iter().map(|host| host.node().config());
+                let intervals = configs.map(|config| config.heartbeat_interval_us);
+                self.advances.push(CommitAdvance {
+                    time: world.now(),
+                    heartbeat_us: intervals.min().unwrap(),
+                });
             }
         }
     }
 
     pub(crate) fn last_advance(&self) -> Time {
-        self.advances.last().copied().unwrap_or_default()
+        self.advances.last().map_or(Time(0), |advance| advance.time)
     }
 
     /// Returns the time of the event that ended the last leadership, unless there is a leader.
@@ -71,12 +82,12 @@ fn check_steady_commits(world: &ScenarioWorld, commits: &Commits, tally: &mut Ta
     if !world.ever_disabled_rules().is_empty() {
         return;
     }
-    let configs = world.hosts().iter().map(|host| host.node().config());
-    let heartbeat_us = configs.map(|config| config.heartbeat_interval_us).min();
-    let heartbeat_us = heartbeat_us.unwrap();
-    let is_steady = |one: &Time, next: &Time| *next <= one.after_us(heartbeat_us);
+    let is_steady = |one: &CommitAdvance, next: &CommitAdvance| {
+        next.time <= one.time.after_us(one.heartbeat_us)
+    };
     for series in commits.advances.chunk_by(is_steady) {
-        let (from, to) = (series[0], series[series.len() - 1]);
+        let (from, to) = (series[0].time, series[series.len() - 1].time);
+        let heartbeat_us = series[0].heartbeat_us;
         let length_us = to.0 - from.0;
         // Commits answer no client unless the leader also applies entries.
         let has_applied = commits
