@@ -148,7 +148,8 @@ for (let text = texts.nextNode(); text; text = texts.nextNode()) {
   if (ancestors(element).some((box) => getComputedStyle(box).textOverflow === "ellipsis")) continue;
   const range = document.createRange();
   range.selectNodeContents(text);
-  check(element, range, false);
+  // Firefox measures a range of SVG text wrongly. Such text has one line, so its element will do.
+  check(element, element instanceof SVGElement ? element : range, false);
 }
 for (const [element, left, top] of scrolled) {
   if (element.scrollLeft !== left || element.scrollTop !== top) element.scrollTo(left, top);

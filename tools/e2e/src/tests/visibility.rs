@@ -216,6 +216,10 @@ fn detection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             ".button-row { height: 10px; overflow: hidden }",
             "is clipped by div.button-row",
         ),
+        (
+            ".cluster text { translate: 100vw }",
+            "is clipped by svg.cluster",
+        ),
         (".button-row { translate: 0 100vh }", "is off screen"),
         (
             ".button-row .pill { position: fixed; inset: 0 }",
