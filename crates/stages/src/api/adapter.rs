@@ -141,6 +141,7 @@ impl Implementation for Adapter {
             state: Arc::new(State::initial(saved)),
             election_at_us: None,
             heartbeat_at_us: None,
+            last_request_us: setup.now_us,
             calls_in_term: 0,
             clock_offset_us: 0,
             fast_forward: None,
@@ -174,6 +175,8 @@ struct HandlerNode {
     state: Arc<State>,
     election_at_us: Option<u64>,
     heartbeat_at_us: Option<u64>,
+    /// The time at which the server last received a request from a peer, or else started.
+    last_request_us: u64,
     /// With the term, this keys the random numbers. Removing a fault from a scenario then leaves
     /// the timeouts of other terms unchanged, which helps the shrinker.
     calls_in_term: u64,
@@ -242,6 +245,7 @@ impl HandlerNode {
                 let message = message?;
                 let request = Arc::clone(&message.request);
                 let Some(reply) = message.reply.clone() else {
+                    self.last_request_us = now_us;
                     return Some(Trigger::Request { from, request });
                 };
                 // A server that has restarted no longer knows the request.
@@ -289,6 +293,10 @@ impl HandlerNode {
     fn expire_timer(&mut self, now_us: u64, is_barred: bool) -> Option<Trigger> {
         let is_due = |at_us: &mut u64| *at_us <= now_us;
         if self.heartbeat_at_us.take_if(is_due).is_some() {
+            if is_barred && self.is_ticking_toward_election(now_us) {
+                self.heartbeat_at_us = Some(now_us + self.setup.heartbeat_us);
+                return None;
+            }
             return Some(Trigger::HeartbeatTimeout);
         }
         self.election_at_us.take_if(is_due)?;
@@ -298,6 +306,17 @@ impl HandlerNode {
             return None;
         }
         Some(Trigger::ElectionTimeout { is_forced: false })
+    }
+
+    /// Returns whether the heartbeat timer may be about to start an election, in a stage that has only
+    /// one leader. Some designs never set the election timer, and count these ticks instead.
+    ///
+    /// A follower that hears from its leader gets its ticks, which it may need to apply entries.
+    fn is_ticking_toward_election(&self, now_us: u64) -> bool {
+        self.shared.stage.has_one_leader()
+            && self.state.role == Role::Follower
+            && self.election_at_us.is_none()
+            && now_us > self.last_request_us + 2 * self.setup.heartbeat_us
     }
 
     /// Calls a handler. `incarnation` is that of the sender, if the trigger is a request.
