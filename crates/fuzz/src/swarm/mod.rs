@@ -234,8 +234,8 @@ struct Goal {
 
 impl Goal {
     /// Returns the violations of what is promised. After an accepted loss, the servers must still
-    /// agree with each other, but clients may miss writes that were acknowledged, and a snapshot may
-    /// replace the lost entries on a survivor that had committed them.
+    /// agree on all other entries, but clients may miss writes that were acknowledged. A survivor
+    /// that had committed the lost entries may still apply them, or replace them with a snapshot.
     fn violations(self, world: &ScenarioWorld) -> impl Iterator<Item = &Violation> {
         let mut lost = None;
         let violations = world.violations().iter();
@@ -249,6 +249,7 @@ impl Goal {
             (_, None) => true,
             (
                 ViolationDetail::CommittedRemoved { index, .. }
+                | ViolationDetail::AppliedDifferently { index, .. }
                 // The response to a lost command may arrive after the loss.
                 | ViolationDetail::AcknowledgedButNotApplied { index, .. },
                 Some(lost),
