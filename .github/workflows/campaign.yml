@@ -54,14 +54,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: ./.github/actions/test-tools
-      - if: matrix.step == 'logs'
-        uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-root-path: /opt/mamba
-          environment-name: clusters
-          create-args: etcd nomad
-      - if: matrix.step == 'logs'
-        run: echo /opt/mamba/envs/clusters/bin >> "$GITHUB_PATH"
       - run: cargo xtask campaign --only "$STEP"
       - name: Keep the surviving mutants and the fuzzer's results for review
         if: ${{ !cancelled() }}

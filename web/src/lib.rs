@@ -12,7 +12,6 @@
 //! - `labs`: the pages of the labs.
 //! - `dialogs`: command palette, contents, scenario editor, sharing and help.
 //! - `build`: the Build tab, in which the user writes and tests their own Raft server.
-//! - `diagnose`: the report on the logs of a real cluster.
 //! - `recording`: opens and shows recordings of other implementations.
 //! - `panels`: events, the sequence diagram and the other panels.
 //! - `components`: header, caption, cluster view, timeline and shared widgets.
@@ -29,7 +28,6 @@
 pub mod app;
 mod build;
 pub mod components;
-mod diagnose;
 mod dialogs;
 mod labs;
 mod panels;

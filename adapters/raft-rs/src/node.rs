@@ -75,7 +75,23 @@ impl RaftNode for RaftRs {
     };
 
     fn start(setup: &Setup, disk: &[Record], io: &mut Io<Self>) -> RaftRs {
-        RaftRs::with_logger(setup, disk, io, &Logger::root(Discard, o!()))
+        let members = ConfState::from((setup.voters.clone(), setup.learners.clone()));
+        let store = Store::recover(members, disk);
+        io.restore(store.applied);
+        let ticker = Ticker::start(setup, io);
+        let config = ticker.config(setup, store.applied);
+        let logger = Logger::root(Discard, o!());
+        RaftRs {
+            raw: RawNode::new(&config, store, &logger).expect("the configuration is valid"),
+            ticker,
+            writes_in_background: setup.cluster_seed & 1 == 1,
+            is_flushing: false,
+            unpersisted: VecDeque::new(),
+            unapplied: VecDeque::new(),
+            is_apply_paused: false,
+            forwarded_reads: BTreeSet::new(),
+            disabled: None,
+        }
     }
 
     fn step(&mut self, input: Input<Message>, io: &mut Io<Self>) {
@@ -113,28 +129,8 @@ impl RaftNode for RaftRs {
     }
 }
 
-/// Starting.
+/// Workarounds.
 impl RaftRs {
-    /// Starts a server whose library logs to `logger`.
-    pub fn with_logger(setup: &Setup, disk: &[Record], io: &mut Io<Self>, logger: &Logger) -> Self {
-        let members = ConfState::from((setup.voters.clone(), setup.learners.clone()));
-        let store = Store::recover(members, disk);
-        io.restore(store.applied);
-        let ticker = Ticker::start(setup, io);
-        let config = ticker.config(setup, store.applied);
-        RaftRs {
-            raw: RawNode::new(&config, store, logger).expect("the configuration is valid"),
-            ticker,
-            writes_in_background: setup.cluster_seed & 1 == 1,
-            is_flushing: false,
-            unpersisted: VecDeque::new(),
-            unapplied: VecDeque::new(),
-            is_apply_paused: false,
-            forwarded_reads: BTreeSet::new(),
-            disabled: None,
-        }
-    }
-
     /// Returns an adapter that leaves out `workaround`, and so exposes the bug behind it.
     pub fn without(workaround: Workaround) -> Adapter<RaftRs> {
         Adapter::with_start(move |setup, disk, io| RaftRs {

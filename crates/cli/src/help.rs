@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use clap::Command;
 
 /// Each heading with its commands.
-pub(crate) const GROUPS: [(&str, &[&str]); 6] = [
+pub(crate) const GROUPS: [(&str, &[&str]); 5] = [
     ("Run and share scenarios", &["run", "fmt", "render", "link"]),
     (
         "Find bugs in a Raft implementation",
@@ -13,7 +13,6 @@ pub(crate) const GROUPS: [(&str, &[&str]); 6] = [
     ),
     ("Write your own Raft", &["new", "test"]),
     ("Size a cluster", &["plan", "bench"]),
-    ("Read an incident", &["diagnose"]),
     ("Set up your shell", &["completions"]),
 ];
 

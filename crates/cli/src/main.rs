@@ -4,7 +4,6 @@
 //! is in the library crates.
 
 mod built_in;
-mod diagnose;
 mod diagnostic;
 mod fmt;
 mod fuzz;
@@ -49,7 +48,6 @@ Examples:
   raftworks fuzz -- ./my-raft
   raftworks test --stage 1 raft.js
   raftworks go fuzz ./raft1
-  raftworks diagnose m1.log m2.log m3.log
   raftworks plan quorum --voters 1,2,3,4,5
 
 Exit status:
@@ -118,13 +116,6 @@ enum Command {
     /// Test Go code that uses goroutines, without changing it
     #[command(subcommand, after_help = examples!("go fuzz ./raft1", "go test ./raft --seed 7"))]
     Go(Go),
-    /// Diagnose an outage from the logs of a cluster
-    #[command(after_help = examples!(
-        "diagnose m1.log m2.log m3.log",
-        "diagnose m1.log.gz --since 12:30 -o incident.svg",
-        "diagnose - < cluster.log",
-    ))]
-    Diagnose(diagnose::DiagnoseArguments),
     /// Measure failover time, latency, throughput or maximum load
     #[command(after_help = examples!(
         "bench leader-crash --seeds 0..20",
@@ -216,7 +207,6 @@ fn main() -> ExitCode {
         Command::Go(Go::Fuzz(arguments)) => go::fuzz(*arguments),
         Command::Go(Go::Test(arguments)) => go::test(&arguments),
         Command::Go(Go::Build(arguments)) => go::build(&arguments),
-        Command::Diagnose(arguments) => diagnose::run(&arguments),
         Command::Bench(arguments) => lab::bench::run(&arguments),
         Command::Plan(Plan::Quorum(arguments)) => lab::plan::quorum::run(&arguments),
         Command::Plan(Plan::Timeouts(arguments)) => lab::plan::timeouts::run(&arguments),

@@ -32,10 +32,9 @@ fn split(line: &str) -> Vec<&str> {
 
 #[test]
 fn every_command_has_a_one_line_imperative_summary() {
-    const VERBS: [&str; 21] = [
+    const VERBS: [&str; 20] = [
         "Check",
         "Compare",
-        "Diagnose",
         "Compute",
         "Create",
         "Export",

@@ -1,7 +1,6 @@
 //! All CLI integration tests, built as one binary so that shared code is compiled once.
 
 mod common;
-mod diagnose;
 mod document;
 mod experiments;
 mod explanations;

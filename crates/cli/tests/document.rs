@@ -16,7 +16,6 @@ const DOCUMENTS: &[&str] = &[
     "docs/election-timeouts.md",
     "docs/failover.md",
     "docs/crdts.md",
-    "docs/diagnose.md",
     "docs/fuzz-on-many-machines.md",
     "docs/test-a-program.md",
     "docs/measure.md",
@@ -125,9 +124,6 @@ fn the_examples_print_what_is_shown() {
         let _ = std::fs::remove_dir_all(&folder);
         for shared in ["scenarios", "clients/python", "docs/recordings"] {
             copy(&Path::new(ROOT).join(shared), &folder.join(shared));
-        }
-        if *path == "docs/diagnose.md" {
-            copy(&Path::new(ROOT).join("docs/incidents/etcd"), &folder);
         }
         let document = read(path);
         save_files(&document, &folder);

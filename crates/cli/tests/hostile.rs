@@ -78,8 +78,6 @@ fn no_command_passes_control_characters_to_a_terminal() {
         ("merge results.jsonl", true),
         ("fuzz --seeds 0..1 --json \"$FILE\"", true),
         ("shrink --max-runs 5 \"$FILE\"", true),
-        ("diagnose m1.log", true),
-        ("diagnose --json m1.log", true),
         ("bench --seeds 0..2 plain.raft --compare \"$SETTING\"", true),
         (
             "bench --seeds 0..2 plain.raft --compare \"$SETTING\" --csv",
@@ -94,7 +92,6 @@ fn no_command_passes_control_characters_to_a_terminal() {
         ("render \"$FILE\" -o \"$TEXT.svg\"", true),
         ("link \"$FILE\"", true),
         ("fmt --check broken.raft", false),
-        ("diagnose \"$FILE\"", false),
         ("merge \"$FILE\"", false),
         ("mdbook < \"$FILE\"", false),
         ("run \"missing$TEXT\"", false),
@@ -114,10 +111,6 @@ fn no_command_passes_control_characters_to_a_terminal() {
         let argument = text.replace('\0', "");
         let path = file(&format!("{argument}.raft"), scenario_with(text).as_bytes());
         file("broken.raft", format!("servers 3 x{text}\n").as_bytes());
-        let member_name: String = text.chars().filter(|&c| c != '\n').take(16).collect();
-        let log =
-            format!("published {{Name:{member_name} ClientURLs:[]}}\na1 became leader at term 1\n");
-        file("m1.log", log.as_bytes());
         let _ = std::fs::remove_file(temp_path("results.jsonl"));
         let link = stdout(&raftworks(&["link", &path]));
         let setting = format!("title {}", quoted(&argument.replace(';', "")));

@@ -263,7 +263,6 @@ fn other_errors_start_with_the_same_prefix() {
         &["fuzz", "--seeds", "3..1"],
         &["merge", "missing.jsonl"],
         &["shrink", "missing.raft"],
-        &["diagnose", "missing.log"],
         &["link", &good, "--at", "9s"],
         &["man", "missing"],
     ] {

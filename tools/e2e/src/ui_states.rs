@@ -308,16 +308,6 @@ pub(crate) const VIEWS: &[PageView] = &[
         "await find('open a recording'); await there('[data-recording]')",
     ),
     view(
-        "diagnose",
-        RUN,
-        "await find('diagnose logs'); await there('[data-incident]')",
-    ),
-    view(
-        "incident",
-        RUN,
-        "await find('diagnose logs'); await there('[data-incident]'); document.querySelector('[data-incident]').click(); await there('.incident-picture svg')",
-    ),
-    view(
         "recording",
         RECORDING,
         "await there('[data-part=verdicts]')",

@@ -12,7 +12,7 @@ use super::shortcuts::use_shortcuts;
 use super::url_sync::use_url_sync;
 use crate::components::caption::CaptionPane;
 use crate::components::cluster_pane::ClusterPane;
-use crate::components::file_drop::use_dropped_files;
+use crate::components::file_drop::use_dropped_file;
 use crate::components::header::header;
 use crate::components::menu::use_menu_dismissal;
 use crate::components::playback_controls::{PlaybackControls, UndoButtons};
@@ -34,7 +34,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     use_players_tab(ui);
     use_message_deselection(ui);
     let is_recording = use_recording(ui);
-    let dropped = use_dropped_files();
+    let dropped = use_dropped_file();
     use_url_sync(ui);
     let kind = *use_view_model(
         player,
@@ -47,7 +47,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let failures = use_failures_module(ui, is_recording, is_challenge);
     let failure = use_failure(ui, failures.map(|failures| failures.analyzer));
     let labs = use_lazy::<Labs>(ui, state.tab.belongs_to(Tab::Labs));
-    let dialogs = use_dialogs(ui, state.dialog.is_some() || !dropped.is_empty());
+    let dialogs = use_dialogs(ui, state.dialog.is_some() || dropped.is_some());
     let shows_panels = (state.tab == Tab::Explore || state.panel.is_some()) && !is_challenge;
     let panels = use_lazy::<Panels>(ui, shows_panels || state.main_view != MainView::Cluster);
 

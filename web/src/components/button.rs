@@ -3,8 +3,6 @@
 use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
 
-use crate::platform;
-
 /// Renders a button. `name` becomes its `data-action` attribute, for tests and CSS.
 ///
 /// This is a function because each Yew component adds kilobytes to the binary.
@@ -37,25 +35,19 @@ pub fn text_button(
     html! { <button type="button" {class} data-command={name} {onclick}>{ label }</button> }
 }
 
-/// Renders a button that passes one or more files to `open`. `part` identifies it in tests.
-pub fn file_button(
-    label: &str,
-    part: &'static str,
-    multiple: bool,
-    open: Callback<Vec<File>>,
-) -> Html {
+/// Renders a button that passes the chosen file to `open`. `part` identifies it in tests.
+pub fn file_button(label: &str, part: &'static str, open: Callback<File>) -> Html {
     let onchange = move |event: Event| {
         let input: HtmlInputElement = event.target_unchecked_into();
-        let files = platform::file_list(input.files());
-        if !files.is_empty() {
-            open.emit(files);
+        if let Some(file) = input.files().and_then(|files| files.get(0)) {
+            open.emit(file);
         }
         // Reset the input, so that selecting the same file again fires another `change` event.
         input.set_value("");
     };
     html! {
         <label class="button file"><span>{ label }</span>
-            <input type="file" class="hidden" data-part={part} {multiple} {onchange} />
+            <input type="file" class="hidden" data-part={part} {onchange} />
         </label>
     }
 }

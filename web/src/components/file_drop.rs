@@ -1,4 +1,4 @@
-//! Lets the user open a scenario, a recording or logs by dropping files anywhere on the page.
+//! Lets the user open a scenario or a recording by dropping its file anywhere on the page.
 
 use gloo_events::EventListenerOptions;
 use wasm_bindgen::JsCast;
@@ -8,16 +8,16 @@ use yew::prelude::*;
 use crate::platform;
 use crate::platform::Listener;
 
-/// Returns the files that were last dropped on the page.
+/// Returns the file that was last dropped on the page.
 #[hook]
-pub(crate) fn use_dropped_files() -> Vec<File> {
-    let dropped = use_state_eq(Vec::new);
-    let set_files = dropped.setter();
+pub(crate) fn use_dropped_file() -> Option<File> {
+    let dropped = use_state_eq(|| None);
+    let set_file = dropped.setter();
     use_effect_with((), move |()| {
         let listeners = ["dragover", "drop"].map(|kind| {
-            let set_files = set_files.clone();
+            let set_file = set_file.clone();
             let options = EventListenerOptions::enable_prevent_default();
-            let listener = move |event: &Event| on_drag(event, &set_files);
+            let listener = move |event: &Event| on_drag(event, &set_file);
             let document = platform::document();
             document.map(|document| Listener::new_with_options(&document, kind, options, listener))
         });
@@ -28,15 +28,14 @@ pub(crate) fn use_dropped_files() -> Vec<File> {
 
 /// Handles a drag event that carries files. Anything else, such as dragged text, is left to the
 /// browser.
-fn on_drag(event: &Event, set_files: &UseStateSetter<Vec<File>>) {
+fn on_drag(event: &Event, set_file: &UseStateSetter<Option<File>>) {
     let data = event.dyn_ref().and_then(DragEvent::data_transfer);
     let Some(data) = data.filter(|data| data.types().includes(&"Files".into(), 0)) else {
         return;
     };
     event.prevent_default();
     // The files are only accessible on `drop`, not on `dragover`.
-    let files = platform::file_list(data.files());
-    if !files.is_empty() {
-        set_files.set(files);
+    if let Some(file) = data.files().and_then(|files| files.get(0)) {
+        set_file.set(Some(file));
     }
 }

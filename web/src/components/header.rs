@@ -31,7 +31,6 @@ pub fn header(ui: &UiContext) -> Html {
     let mut more: Vec<CommandItem> = select_global_commands(&[
         command_name!("command-presentation"),
         command_name!("command-open-recording"),
-        command_name!("command-diagnose"),
         command_name!("command-theme"),
         command_name!("command-help"),
         command_name!("command-docs"),

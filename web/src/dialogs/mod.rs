@@ -6,7 +6,6 @@
 mod answers;
 mod editor;
 mod help;
-mod lazy_diagnose;
 mod palette;
 mod recap;
 mod share;
@@ -14,9 +13,7 @@ mod table_of_contents;
 
 use editor::{Draft, Editor};
 use help::help;
-use lazy_diagnose::LazyDiagnose;
 use palette::CommandPalette;
-use raftworks_scenario::recording::Recording;
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{Dialog, Tab, UiChange};
 use raftworks_view::t;
@@ -35,8 +32,8 @@ use crate::recording::open::Source;
 #[derive(Properties, PartialEq)]
 pub(crate) struct DialogsProps {
     pub(crate) ui: UiContext,
-    /// The files that were last dropped on the page.
-    pub(crate) dropped: Vec<web_sys::File>,
+    /// The file that was last dropped on the page.
+    pub(crate) dropped: Option<web_sys::File>,
     /// The contents of the Build tab's Share dialog, whose code is downloaded with that tab.
     pub(crate) share_code: Html,
 }
@@ -58,7 +55,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let close = ui.run.reform(|()| UiCommand::Ui(UiChange::CloseDialog));
     let shown = ui.state.dialog;
     let (open_recording, recording_error) = use_recording_opener(player, shown, &open);
-    let logs = use_dropped_logs(ui, dropped, &open, &open_recording);
+    use_dropped_file_opener(player, dropped.as_ref(), &open_recording);
     // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
     let closing = use_mut_ref(|| false);
     {
@@ -128,7 +125,6 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         Some(Dialog::Recordings) => {
             crate::recording::dialog::dialog(&open_recording, recording_error.as_deref())
         }
-        Some(Dialog::Diagnose) => html! { <LazyDiagnose ui={ui.clone()} dropped={logs} /> },
         Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
         Some(Dialog::Help) => help(ui),
         None => Html::default(),
@@ -136,7 +132,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let class = classes!(
         "dialog",
         (shown == Some(Dialog::Palette)).then_some("is-find"),
-        matches!(shown, Some(Dialog::Recordings | Dialog::Diagnose)).then_some("is-small")
+        (shown == Some(Dialog::Recordings)).then_some("is-small")
     );
     html! {
         <dialog ref={dialog_ref} {class} data-part="dialog" aria-label={title} {oncancel} {onclose} {onclick}>
@@ -191,64 +187,29 @@ fn use_recording_opener(
     (open, (*error).clone())
 }
 
-/// Opens dropped files as what they are. Returns those that are neither a scenario nor a recording,
-/// until the dialog that diagnoses them closes.
+/// Opens a dropped `.raft` file as a scenario, and any other file as a recording, because bug
+/// trackers make people rename their attachments.
 #[hook]
-fn use_dropped_logs(
-    ui: &UiContext,
-    dropped: &[web_sys::File],
-    open_dialog: &Callback<Dialog>,
+fn use_dropped_file_opener(
+    player: &Player,
+    dropped: Option<&web_sys::File>,
     open_recording: &Callback<Source>,
-) -> Vec<web_sys::File> {
-    let logs = use_state_eq(Vec::new);
-    let set_logs = logs.setter();
-    use_effect_with(
-        ui.state.dialog == Some(Dialog::Diagnose),
-        move |&is_shown| {
-            move || {
-                if is_shown {
-                    set_logs.set(Vec::new());
-                }
-            }
-        },
-    );
-    let (player, set_logs) = (ui.player.clone(), logs.setter());
-    let (open_dialog, open_recording) = (open_dialog.clone(), open_recording.clone());
-    let expects_recording = ui.state.dialog == Some(Dialog::Recordings);
-    use_effect_with(dropped.to_vec(), move |files| {
-        let files = files.clone();
-        wasm_bindgen_futures::spawn_local(async move {
-            match files.first().cloned() {
-                None => {}
-                Some(file) if has_extension(&file, "raft") => {
-                    open_scenario_file(player, file).await;
-                }
-                Some(file) if expects_recording || is_recording(&file).await => {
-                    open_recording.emit(Source::File(file));
-                }
-                Some(_) => {
-                    set_logs.set(files);
-                    open_dialog.emit(Dialog::Diagnose);
-                }
-            }
-        });
+) {
+    let player = player.clone();
+    let open_recording = open_recording.clone();
+    use_effect_with(dropped.cloned(), move |dropped| match dropped.clone() {
+        Some(file) if has_extension(&file, "raft") => {
+            wasm_bindgen_futures::spawn_local(open_scenario_file(player, file));
+        }
+        Some(file) => open_recording.emit(Source::File(file)),
+        None => {}
     });
-    (*logs).clone()
 }
 
 fn has_extension(file: &web_sys::File, wanted: &str) -> bool {
     let name = file.name();
     let extension = name.rsplit_once('.').map(|(_, extension)| extension);
     extension.is_some_and(|extension| extension.eq_ignore_ascii_case(wanted))
-}
-
-/// Looks at the contents too, because bug trackers make people rename their attachments.
-async fn is_recording(file: &web_sys::File) -> bool {
-    let Ok(start) = file.slice_with_i32_and_i32(0, 1_024) else {
-        return false;
-    };
-    let bytes = platform::read_file(&start).await.unwrap_or_default();
-    has_extension(file, "raftrec") || Recording::is_recording(&String::from_utf8_lossy(&bytes))
 }
 
 /// Opens a scenario file in Explore. If it is invalid, reports why and leaves the run unchanged.
@@ -279,11 +240,10 @@ fn title(dialog: Dialog, tab: Tab) -> &'static str {
         Dialog::Share => t!("page-share-moment"),
         Dialog::Help => t!("help-title"),
         Dialog::Recordings => t!("command-open-recording"),
-        Dialog::Diagnose => t!("command-diagnose"),
     }
 }
 
 /// Renders the open dialog, if any.
-pub(crate) fn dialog(ui: &UiContext, dropped: Vec<web_sys::File>, share_code: Html) -> Html {
+pub(crate) fn dialog(ui: &UiContext, dropped: Option<web_sys::File>, share_code: Html) -> Html {
     html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} {share_code} /> }
 }

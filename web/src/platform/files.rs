@@ -35,13 +35,3 @@ pub async fn read_file(file: &web_sys::Blob) -> Option<Vec<u8>> {
     let bytes = wasm_bindgen_futures::JsFuture::from(file.array_buffer());
     Some(js_sys::Uint8Array::new(&bytes.await.ok()?).to_vec())
 }
-
-/// Returns the files that were selected or dropped.
-pub fn file_list(list: Option<web_sys::FileList>) -> Vec<web_sys::File> {
-    let files = |list: web_sys::FileList| {
-        (0..list.length())
-            .filter_map(|index| list.get(index))
-            .collect()
-    };
-    list.map(files).unwrap_or_default()
-}

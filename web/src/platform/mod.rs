@@ -21,7 +21,7 @@ pub use color_theme::{custom_properties, cycle_theme, on_system_theme, set_theme
 pub use crash_screen::{report_panic, set_recovery_link, set_unsaved_file};
 pub use deferred::{TaskTimer, queue_microtask};
 pub use downloads::{announce_build, fetch_text, load_style_sheet, recording_from_element};
-pub use files::{file_list, read_file, save_text};
+pub use files::{read_file, save_text};
 pub use focus::{
     blur_focused_button, close_menus, cycle_focus, focus, has_focus_elsewhere, has_visible_focus,
     is_typing_ahead, push_type_ahead, start_type_ahead, take_type_ahead, value_unless_focused,

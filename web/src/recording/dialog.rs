@@ -2,7 +2,6 @@
 
 use raftworks_view::recording::examples::{EXAMPLES, Example};
 use raftworks_view::t;
-use web_sys::File;
 use yew::prelude::*;
 
 use super::open::Source;
@@ -10,7 +9,7 @@ use crate::components::file_button;
 
 /// Renders the dialog. `error` is the reason why the last recording could not be opened.
 pub(crate) fn dialog(open: &Callback<Source>, error: Option<&str>) -> Html {
-    let open_file = open.reform(|files: Vec<File>| Source::File(files[0].clone()));
+    let open_file = open.reform(Source::File);
     let example = |example: Example| {
         let onclick = open.reform(move |_: MouseEvent| Source::Example(example));
         html! {
@@ -24,7 +23,7 @@ pub(crate) fn dialog(open: &Callback<Source>, error: Option<&str>) -> Html {
             <p class="quiet">{ t!("recording-hint") }{ " " }
                 <a href="book/recordings.html" target="_blank" rel="noopener">{ t!("recording-help") }</a></p>
             <div class="button-row">
-                { file_button(t!("recording-choose"), "recording-file", false, open_file) }
+                { file_button(t!("recording-choose"), "recording-file", open_file) }
                 <span class="quiet">{ t!("recording-drop") }</span>
             </div>
             <div role="alert">

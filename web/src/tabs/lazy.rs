@@ -121,8 +121,8 @@ split_point!(
 /// The dialogs, such as the command palette and the scenario editor.
 #[derive(Clone, Copy)]
 pub(crate) struct Dialogs {
-    /// Renders the open dialog, if any, given the files that were last dropped on the page.
-    pub(crate) render: fn(&UiContext, Vec<web_sys::File>) -> Html,
+    /// Renders the open dialog, if any, given the file that was last dropped on the page.
+    pub(crate) render: fn(&UiContext, Option<web_sys::File>) -> Html,
 }
 
 split_point!(

@@ -1,6 +1,6 @@
 //! The only functions that write to standard output and standard error.
 //!
-//! Scenarios, links, logs and file names are untrusted, so all text is escaped here before it can
+//! Scenarios, links and file names are untrusted, so all text is escaped here before it can
 //! reach a terminal.
 
 mod exit_code;

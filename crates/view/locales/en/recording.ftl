@@ -36,8 +36,6 @@ external-contents = contents
 
 command-open-recording = Open a recording
     .also = raftrec library adapter bug example file
-command-diagnose = Diagnose logs
-    .also = incident outage etcd consul vault nomad no leader
 command-close-recording = Close recording
     .also = back to my cluster
 recording-hint = A recording is a run of another Raft implementation. The fuzzer saves one for each failure that it finds.

@@ -154,8 +154,6 @@ pub enum Dialog {
     Help,
     /// The file picker and the examples for recordings.
     Recordings,
-    /// The report on the logs of a real cluster.
-    Diagnose,
 }
 
 /// The parameters of one lab, or of the *Build* tab. They are opaque to this crate, which only puts

@@ -7,7 +7,6 @@ mod build;
 mod challenges;
 mod code;
 mod contents;
-mod diagnose;
 mod downloads;
 mod editor;
 mod element;
@@ -129,7 +128,6 @@ const TOPICS: &[&[BrowserTest]] = &[
     editor::TESTS,
     code::TESTS,
     recordings::TESTS,
-    diagnose::TESTS,
     share::TESTS,
     element::TESTS,
     origins::TESTS,

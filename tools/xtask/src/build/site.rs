@@ -13,13 +13,12 @@ use crate::install::tools;
 use crate::process::{build_test_programs, cargo, copy_folder, files_in, run as run_command};
 
 /// Crates whose API documentation is published.
-const CRATES: [&str; 8] = [
+const CRATES: [&str; 7] = [
     "raftworks-core",
     "raftworks-sim",
     "raftworks-check",
     "raftworks-scenario",
     "raftworks-fuzz",
-    "raftworks-diagnose",
     "raftworks-harness",
     "raftworks-labs",
 ];

@@ -23,13 +23,12 @@ fn forbidden_words() -> Vec<String> {
 }
 
 /// The code whose results must be the same on every machine.
-const DETERMINISTIC_SOURCES: [&str; 6] = [
+const DETERMINISTIC_SOURCES: [&str; 5] = [
     "core/src/",
     "crates/sim/src/",
     "crates/check/src/",
     "crates/scenario/src/",
     "crates/fuzz/src/",
-    "crates/diagnose/src/",
 ];
 
 /// Nondeterministic types, which the core and the simulator must not use.

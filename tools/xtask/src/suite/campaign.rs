@@ -166,11 +166,6 @@ fn oracle_steps() -> Vec<Step> {
             differential,
         ),
         Step::new(
-            "logs",
-            "the reports on fresh incidents of etcd, Nomad and raft-rs are right (needs etcd and nomad)",
-            real_logs,
-        ),
-        Step::new(
             "labs",
             "the labs' statements about 200 random clusters match independent oracles",
             lab_claims,
@@ -343,13 +338,6 @@ fn stages(filter: &str) -> TaskResult {
 
 fn kills() -> TaskResult {
     run_extended_test("store", "fault_injection", "", ("STORE_SECONDS", "600"))
-}
-
-fn real_logs() -> TaskResult {
-    let mut test = cargo(&["test", "--package", "raftworks-diagnose", "--test", "all"]);
-    test.args(["real_clusters::", "--", "--ignored", "--nocapture"]);
-    // A cluster that competes for the processor has incidents of its own.
-    run_command(test.arg("--test-threads=1"))
 }
 
 fn lab_claims() -> TaskResult {

@@ -198,11 +198,6 @@ pub fn global_commands() -> Vec<CommandItem> {
             "",
             UiChange::OpenDialog(Dialog::Recordings),
         ),
-        ui_item(
-            &command_name!("command-diagnose"),
-            "",
-            UiChange::OpenDialog(Dialog::Diagnose),
-        ),
         view_item(
             &command_name!("command-close-recording"),
             "",
