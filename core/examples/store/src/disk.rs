@@ -1,8 +1,7 @@
 //! Durable storage for one server: a write-ahead journal and snapshot files in a directory.
 
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, ErrorKind, Write as _};
-use std::os::unix::fs::FileExt;
+use std::io::{self, ErrorKind, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -31,7 +30,7 @@ impl Disk {
     pub fn open(folder: &Path) -> io::Result<(Disk, Saved<StoreCommand>)> {
         fs::create_dir_all(folder)?;
         // A new directory survives a power failure only after its parent has been synced.
-        File::open(folder.join(".."))?.sync_all()?;
+        sync_folder(&folder.join(".."))?;
         let journal = match fs::read(folder.join("journal")) {
             Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
             journal => journal?,
@@ -81,16 +80,17 @@ impl Disk {
                 .folder
                 .join(name(snapshot.taken_by, snapshot.last.index));
             let mut options = OpenOptions::new();
-            let file = options
+            let mut file = options
                 .create(true)
                 .truncate(false)
                 .write(true)
                 .open(path)?;
-            file.write_all_at(data, *offset)?;
+            file.seek(SeekFrom::Start(*offset))?;
+            file.write_all(data)?;
             data.clear();
             if installs.is_some() {
                 file.sync_all()?;
-                File::open(&self.folder)?.sync_all()?;
+                sync_folder(&self.folder)?;
             }
         }
         self.batch.push((write, entries));
@@ -121,11 +121,12 @@ impl Disk {
     /// Reads `size_bytes` bytes of a snapshot, starting at `offset`.
     pub fn read(&self, snapshot: &Snapshot, offset: u64, size_bytes: u64) -> io::Result<Vec<u8>> {
         let mut data = vec![0; size_bytes as usize];
-        let file = File::open(
+        let mut file = File::open(
             self.folder
                 .join(name(snapshot.taken_by, snapshot.last.index)),
         )?;
-        file.read_exact_at(&mut data, offset)?;
+        file.seek(SeekFrom::Start(offset))?;
+        file.read_exact(&mut data)?;
         Ok(data)
     }
 
@@ -164,8 +165,17 @@ fn replace_file(folder: &Path, name: &str, content: &[u8]) -> io::Result<File> {
     file.write_all(content)?;
     file.sync_all()?;
     fs::rename(&unfinished, folder.join(name))?;
-    File::open(folder)?.sync_all()?;
+    sync_folder(folder)?;
     Ok(file)
+}
+
+/// Makes the names of a directory's files durable. Does nothing on Windows, where `File::open`
+/// cannot open a directory.
+fn sync_folder(folder: &Path) -> io::Result<()> {
+    if cfg!(windows) {
+        return Ok(());
+    }
+    File::open(folder)?.sync_all()
 }
 
 #[cfg(test)]
