@@ -394,7 +394,8 @@ fn rpc_name(value: &Value) -> Option<&str> {
 }
 
 fn rpc(name: &str, request: &Value) -> Result<Rpc, Invalid> {
-    let at = Place(&Source::Request(name.to_owned()));
+    let source = Source::Request(name.to_owned());
+    let at = Place(&source);
     let number = |field| at.number(field, &request[field]);
     Ok(match name {
         // A pre-vote promises nothing, and has the term that its sender would campaign in.
