@@ -5,8 +5,9 @@
 //! Pages are served without a Content Security Policy, so that only escaping protects them. A
 //! payload that runs sets `top.pwned`.
 
+use std::env::consts::EXE_SUFFIX;
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 
 use serde_json::{Value, json};
@@ -256,10 +257,12 @@ impl Drop for TempSite {
     }
 }
 
-/// Returns the path of the CLI: `$RAFTWORKS`, or the debug build.
+/// Returns the path of the CLI: `$RAFTWORKS`, or the one that was built next to this program.
 pub(super) fn raftworks() -> TestResult<PathBuf> {
-    let path = std::env::var_os("RAFTWORKS").unwrap_or_else(|| "target/debug/raftworks".into());
-    let path = Path::new(&path);
+    let this = std::env::current_exe().map_err(|error| error.to_string())?;
+    let sibling = this.with_file_name(format!("raftworks{EXE_SUFFIX}"));
+    let path = std::env::var_os("RAFTWORKS").map_or(sibling, PathBuf::from);
+
     let help = "build the CLI, or set RAFTWORKS to its path";
     path.canonicalize()
         .map_err(|error| format!("{}: {error}; {help}", path.display()).into())

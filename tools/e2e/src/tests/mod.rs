@@ -216,8 +216,10 @@ pub(crate) fn run(
     if failed == 0 && passed > 0 {
         return Ok(());
     }
+    let program = std::env::current_exe().map_err(|error| error.to_string())?;
     Err(format!(
-        "end-to-end tests failed; to rerun one: target/debug/e2e test --dist {} --browser {} --filter NAME",
+        "end-to-end tests failed; to rerun one: \"{}\" test --dist \"{}\" --browser {} --filter NAME",
+        program.display(),
         dist.display(),
         kind.to_string().to_lowercase()
     ).into())
