@@ -2,7 +2,7 @@
 
 mod claims;
 
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use claims::{false_claims, pattern};
 use raftworks_check::{Property, ViolationDetail};
@@ -28,6 +28,14 @@ struct Case {
     replay: Replay,
 }
 
+/// A file that is tested on first use, so that a test pays only for the cases that it needs.
+struct LazyCase {
+    name: String,
+    stage: Stage,
+    source: String,
+    case: OnceLock<Option<Case>>,
+}
+
 /// Bugs in `ticks.js`, which has no election timer. Each has a name, a stage and an edit.
 const TICK_BUGS: [(&str, Stage, &str, &str); 3] = [
     (
@@ -45,8 +53,8 @@ const TICK_BUGS: [(&str, Stage, &str, &str); 3] = [
     ),
 ];
 
-/// The failures of all starting files, bugs and slips. Other tests require that bugs are caught.
-static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
+/// All starting files, bugs and slips. Other tests require that bugs are caught.
+static CASES: LazyLock<Vec<LazyCase>> = LazyLock::new(|| {
     let starts = Stage::ALL.map(|stage| {
         (
             format!("{stage}-start"),
@@ -64,23 +72,41 @@ static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
         )
     });
     let files = starts.into_iter().chain(variants).chain(ticks);
-    let cases = files.filter_map(|(name, stage, source)| {
-        let Report::Failed(failure) = test(stage, SEED_COUNT / 5, &source) else {
-            return None;
-        };
-        let replay = Replay::new(failure.trial, failure.transcript, "raft.js").unwrap();
-        Some(Case {
-            name,
-            source,
-            replay,
-        })
+    let cases = files.map(|(name, stage, source)| LazyCase {
+        name,
+        stage,
+        source,
+        case: OnceLock::new(),
     });
     cases.collect()
 });
 
+impl LazyCase {
+    /// Returns `None` if the file does not fail.
+    fn get(&self) -> Option<&Case> {
+        self.case.get_or_init(|| self.run()).as_ref()
+    }
+
+    fn run(&self) -> Option<Case> {
+        let Report::Failed(failure) = test(self.stage, SEED_COUNT / 5, &self.source) else {
+            return None;
+        };
+        Some(Case {
+            name: self.name.clone(),
+            source: self.source.clone(),
+            replay: Replay::new(failure.trial, failure.transcript, "raft.js").unwrap(),
+        })
+    }
+}
+
 impl Case {
+    fn all() -> impl Iterator<Item = &'static Case> {
+        CASES.iter().filter_map(LazyCase::get)
+    }
+
     fn named(name: &str) -> &'static Case {
-        CASES.iter().find(|case| case.name == name).expect(name)
+        let case = CASES.iter().find(|case| case.name == name);
+        case.and_then(LazyCase::get).expect(name)
     }
 
     fn explain(&self) -> Explanation {
@@ -113,13 +139,14 @@ fn texts(explanation: &Explanation) -> Vec<&Text> {
 
 /// Collects the problems of all cases, so that one run of the test reports them all.
 fn check_all(check: impl Fn(&Case) -> Vec<String>) {
-    let problems = CASES.iter().flat_map(|case| {
+    let problems = Case::all().flat_map(|case| {
         let problems = check(case).into_iter();
         problems.map(|problem| format!("{}: {problem}", case.name))
     });
     let problems: Vec<_> = problems.collect();
     assert!(problems.is_empty(), "\n{}", problems.join("\n"));
-    assert!(CASES.len() > 150, "{}", CASES.len());
+    let count = Case::all().count();
+    assert!(count > 150, "{count}");
 }
 
 #[test]
@@ -211,7 +238,7 @@ fn literal_parts(message: &str) -> Vec<String> {
 
 #[test]
 fn every_diagnosis_and_cause_has_an_example() {
-    let examples = CASES.iter().map(Case::explain).chain(simulated());
+    let examples = Case::all().map(Case::explain).chain(simulated());
     let examples = examples
         .map(|example| format!("{} {}", marked(&example.headline), marked(&example.details)));
     let examples: Vec<_> = examples.collect();
