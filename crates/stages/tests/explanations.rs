@@ -150,47 +150,6 @@ fn check_all(check: impl Fn(&Case) -> Vec<String>) {
 }
 
 #[test]
-fn explanations_point_at_the_bug() {
-    let mut wrong = Vec::new();
-    for paragraph in include_str!("explanations/expected.txt")
-        .split("\n\n")
-        .skip(1)
-    {
-        let [title, headline, step, evidence] = paragraph.lines().collect::<Vec<_>>()[..] else {
-            panic!("{paragraph}");
-        };
-        let (name, handler) = title.split_once(' ').unwrap();
-        let explanation = Case::named(name).explain();
-        let shown = |text: &Text| pattern(&marked(text)).0;
-        let mut visible = explanation.steps[explanation.folded_steps()..].iter();
-        let reasons = [&explanation.details, &explanation.hint.question];
-        let is_expected = explanation.mark.as_ref().unwrap().handler == handler
-            && shown(&explanation.headline) == headline
-            && visible.any(|shown_step| shown(&shown_step.text).contains(step))
-            && reasons
-                .iter()
-                .any(|reason| shown(reason).contains(evidence));
-        if !is_expected {
-            let found: Vec<_> = texts(&explanation).into_iter().map(marked).collect();
-            wrong.push(format!("{name}: {found:#?}"));
-        }
-    }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
-}
-
-#[test]
-fn every_slip_is_caught() {
-    for slip in slips() {
-        Case::named(slip.name);
-    }
-}
-
-#[test]
-fn every_step_is_true() {
-    check_all(|case| false_claims(&case.replay, &case.explain()));
-}
-
-#[test]
 fn steps_moved_to_another_call_are_found_to_be_false() {
     let case = Case::named("vote-forgotten");
     let mut explanation = case.explain();
@@ -199,22 +158,6 @@ fn steps_moved_to_another_call_are_found_to_be_false() {
         (step.call, step.moment) = (Some(0), 1);
     }
     assert!(false_claims(&case.replay, &explanation).len() >= count);
-}
-
-#[test]
-fn every_known_bug_has_a_specific_diagnosis() {
-    check_all(|case| {
-        let text =
-            |explanation: Explanation| format!("{} {}", explanation.headline, explanation.details);
-        let text = text(case.explain());
-        let fallbacks = ["no single cause", "a safety property"];
-        Vec::from_iter(
-            fallbacks
-                .iter()
-                .any(|fallback| text.contains(fallback))
-                .then_some(text),
-        )
-    });
 }
 
 /// Returns the parts of a message's value and details that are outside all placeables.
@@ -234,23 +177,6 @@ fn literal_parts(message: &str) -> Vec<String> {
         }
     }
     parts
-}
-
-#[test]
-fn every_diagnosis_and_cause_has_an_example() {
-    let examples = Case::all().map(Case::explain).chain(simulated());
-    let examples = examples
-        .map(|example| format!("{} {}", marked(&example.headline), marked(&example.details)));
-    let examples: Vec<_> = examples.collect();
-    let catalog = include_str!("../locales/en/explain.ftl").split("\n\n");
-    let messages = catalog.filter(|message| message.contains(".question ="));
-    let missing = messages.filter(|message| {
-        let parts = literal_parts(message);
-        !examples
-            .iter()
-            .any(|example| parts.iter().all(|part| example.contains(part)))
-    });
-    assert_eq!(missing.collect::<Vec<_>>(), [""; 0]);
 }
 
 /// Explains a run as if it had failed in ways that no JavaScript file causes: with a violation and
@@ -333,74 +259,6 @@ fn the_marked_line_has_the_wrong_value() {
             .map_or(text == expected, |(a, b)| a.starts_with(b));
         assert!(is_expected, "{name}: {text:?}");
     }
-}
-
-#[test]
-fn steps_are_in_order_and_end_at_the_marked_handler() {
-    check_all(|case| {
-        let (explanation, replay) = (case.explain(), &case.replay);
-        let steps = &explanation.steps;
-        let failure = replay.failure.as_ref().unwrap();
-        let mark = explanation.mark.as_ref().unwrap();
-        let panel = explanation
-            .call_panel(replay, explanation.moment())
-            .unwrap();
-        let first_line = mark
-            .handler_lines
-            .as_ref()
-            .map(|lines| *lines.start() as usize - 1);
-        let declaration = format!("function {}(", mark.handler);
-        let is_at_call = |step: &Step| {
-            step.call.is_none_or(|position| {
-                (replay.calls[position].moment, replay.calls[position].time)
-                    == (step.moment, step.time)
-            })
-        };
-        let checks = [
-            ("order", steps.is_sorted_by(|a, b| a.moment < b.moment)),
-            ("moments", steps.iter().all(is_at_call)),
-            ("end", explanation.moment() <= failure.moment),
-            (
-                "visible",
-                steps.len() - explanation.folded_steps() <= MAX_VISIBLE_STEPS,
-            ),
-            ("panel", panel.handler == mark.handler),
-            (
-                "highlight",
-                steps.last().unwrap().highlights.servers[0].0 == panel.server,
-            ),
-            (
-                "line",
-                mark.line.is_none_or(|line| Some(line) <= failure.line),
-            ),
-            (
-                "handler",
-                first_line
-                    == case
-                        .source
-                        .lines()
-                        .position(|line| line.starts_with(&declaration)),
-            ),
-            (
-                "question",
-                explanation.hint.question.to_string().contains('?'),
-            ),
-        ];
-        let failed = checks.into_iter().filter(|(_, is_ok)| !is_ok);
-        failed.map(|(name, _)| name.to_owned()).collect()
-    });
-}
-
-#[test]
-fn every_text_is_a_whole_sentence() {
-    let is_whole = |text: &str| {
-        text.ends_with(['.', '?']) && !text.contains(['$', '\n']) && !text.contains("  ")
-    };
-    check_all(|case| {
-        let explanation = case.explain();
-        let sentences = texts(&explanation).into_iter().map(ToString::to_string);
-        sentences.filter(|text| !is_whole(text)).collect()
-    });
 }
 
 #[test]
@@ -624,4 +482,159 @@ fn a_syntax_error_quotes_the_parser() {
     });
     assert_eq!(notice.headline.to_string(), "Line 42 has a syntax error.");
     assert_eq!(notice.quote.as_deref(), Some("unexpected `}`"));
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn explanations_point_at_the_bug() {
+        let mut wrong = Vec::new();
+        for paragraph in include_str!("explanations/expected.txt")
+            .split("\n\n")
+            .skip(1)
+        {
+            let [title, headline, step, evidence] = paragraph.lines().collect::<Vec<_>>()[..]
+            else {
+                panic!("{paragraph}");
+            };
+            let (name, handler) = title.split_once(' ').unwrap();
+            let explanation = Case::named(name).explain();
+            let shown = |text: &Text| pattern(&marked(text)).0;
+            let mut visible = explanation.steps[explanation.folded_steps()..].iter();
+            let reasons = [&explanation.details, &explanation.hint.question];
+            let is_expected = explanation.mark.as_ref().unwrap().handler == handler
+                && shown(&explanation.headline) == headline
+                && visible.any(|shown_step| shown(&shown_step.text).contains(step))
+                && reasons
+                    .iter()
+                    .any(|reason| shown(reason).contains(evidence));
+            if !is_expected {
+                let found: Vec<_> = texts(&explanation).into_iter().map(marked).collect();
+                wrong.push(format!("{name}: {found:#?}"));
+            }
+        }
+        assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_slip_is_caught() {
+        for slip in slips() {
+            Case::named(slip.name);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_step_is_true() {
+        check_all(|case| false_claims(&case.replay, &case.explain()));
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_known_bug_has_a_specific_diagnosis() {
+        check_all(|case| {
+            let text = |explanation: Explanation| {
+                format!("{} {}", explanation.headline, explanation.details)
+            };
+            let text = text(case.explain());
+            let fallbacks = ["no single cause", "a safety property"];
+            Vec::from_iter(
+                fallbacks
+                    .iter()
+                    .any(|fallback| text.contains(fallback))
+                    .then_some(text),
+            )
+        });
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_diagnosis_and_cause_has_an_example() {
+        let examples = Case::all().map(Case::explain).chain(simulated());
+        let examples = examples
+            .map(|example| format!("{} {}", marked(&example.headline), marked(&example.details)));
+        let examples: Vec<_> = examples.collect();
+        let catalog = include_str!("../locales/en/explain.ftl").split("\n\n");
+        let messages = catalog.filter(|message| message.contains(".question ="));
+        let missing = messages.filter(|message| {
+            let parts = literal_parts(message);
+            !examples
+                .iter()
+                .any(|example| parts.iter().all(|part| example.contains(part)))
+        });
+        assert_eq!(missing.collect::<Vec<_>>(), [""; 0]);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn steps_are_in_order_and_end_at_the_marked_handler() {
+        check_all(|case| {
+            let (explanation, replay) = (case.explain(), &case.replay);
+            let steps = &explanation.steps;
+            let failure = replay.failure.as_ref().unwrap();
+            let mark = explanation.mark.as_ref().unwrap();
+            let panel = explanation
+                .call_panel(replay, explanation.moment())
+                .unwrap();
+            let first_line = mark
+                .handler_lines
+                .as_ref()
+                .map(|lines| *lines.start() as usize - 1);
+            let declaration = format!("function {}(", mark.handler);
+            let is_at_call = |step: &Step| {
+                step.call.is_none_or(|position| {
+                    (replay.calls[position].moment, replay.calls[position].time)
+                        == (step.moment, step.time)
+                })
+            };
+            let checks = [
+                ("order", steps.is_sorted_by(|a, b| a.moment < b.moment)),
+                ("moments", steps.iter().all(is_at_call)),
+                ("end", explanation.moment() <= failure.moment),
+                (
+                    "visible",
+                    steps.len() - explanation.folded_steps() <= MAX_VISIBLE_STEPS,
+                ),
+                ("panel", panel.handler == mark.handler),
+                (
+                    "highlight",
+                    steps.last().unwrap().highlights.servers[0].0 == panel.server,
+                ),
+                (
+                    "line",
+                    mark.line.is_none_or(|line| Some(line) <= failure.line),
+                ),
+                (
+                    "handler",
+                    first_line
+                        == case
+                            .source
+                            .lines()
+                            .position(|line| line.starts_with(&declaration)),
+                ),
+                (
+                    "question",
+                    explanation.hint.question.to_string().contains('?'),
+                ),
+            ];
+            let failed = checks.into_iter().filter(|(_, is_ok)| !is_ok);
+            failed.map(|(name, _)| name.to_owned()).collect()
+        });
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_text_is_a_whole_sentence() {
+        let is_whole = |text: &str| {
+            text.ends_with(['.', '?']) && !text.contains(['$', '\n']) && !text.contains("  ")
+        };
+        check_all(|case| {
+            let explanation = case.explain();
+            let sentences = texts(&explanation).into_iter().map(ToString::to_string);
+            sentences.filter(|text| !is_whole(text)).collect()
+        });
+    }
 }

@@ -30,74 +30,6 @@ const KNOWN_MISSES: [(&str, &str); 4] = [
 ];
 
 #[test]
-fn no_design_fails_a_scenario_and_only_known_ones_miss_a_premise() {
-    let mut problems = Vec::new();
-    for design in designs() {
-        // These wait for a timer that the script holds back, or keep time in a way that it cannot.
-        let may_miss = [
-            "sticky-until-timeout",
-            "ticks",
-            "check-quorum",
-            "only-heartbeats",
-            "free-running",
-            "slowest",
-        ];
-        let may_miss = may_miss.iter().any(|part| design.name.contains(part));
-        for (trial, outcome) in outcomes(&design.source, trials(Stage::Reads, 3)) {
-            let is_scenario = matches!(trial.origin, Origin::Scenario(_));
-            match outcome.verdict {
-                Verdict::Passed => {}
-                Verdict::Inconclusive
-                    if KNOWN_MISSES.iter().any(|&(name, key)| {
-                        name == design.name && trial.origin == Origin::Scenario(key.to_owned())
-                    }) => {}
-                Verdict::Inconclusive if may_miss || !is_scenario => {}
-                _ => problems.push(format!(
-                    "{}: {:?}: {:?}",
-                    design.name, trial.origin, outcome.failure
-                )),
-            }
-        }
-    }
-    assert_eq!(problems, [""; 0]);
-}
-
-#[test]
-fn harmless_departures_from_figure_2_get_a_note() {
-    for (name, stage, expected) in [
-        (
-            "new-term-resets-timer",
-            Stage::Restriction,
-            Note::ElectionBlocked,
-        ),
-        (
-            "refusal-resets-timer",
-            Stage::Restriction,
-            Note::ElectionBlocked,
-        ),
-        ("vote-keeps-timer", Stage::Election, Note::VoteKeptTimer),
-        ("timeout-drawn-once", Stage::Election, Note::TimeoutReused),
-        ("old-terms-dropped", Stage::Heartbeats, Note::OldTermIgnored),
-        (
-            "commit-index-follows-leader",
-            Stage::Commit,
-            Note::CommitIndexDecreased,
-        ),
-    ] {
-        let notes = notes(name, stage, SEED_COUNT / 5, &named(name).source);
-        assert_eq!(notes, [expected], "{name}");
-    }
-}
-
-#[test]
-fn a_timer_that_only_polls_gets_no_note() {
-    for name in ["deadline", "heard-flag", "counted-ticks"] {
-        let notes = notes(name, Stage::Heartbeats, SEED_COUNT / 5, &named(name).source);
-        assert_eq!(notes, [], "{name}");
-    }
-}
-
-#[test]
 fn a_missed_premise_is_named_and_does_not_count_as_a_pass() {
     let source = named("sticky-until-timeout").source;
     let Report::Passed(pass) = test(Stage::Heartbeats, SEED_COUNT / 5, &source) else {
@@ -113,40 +45,6 @@ fn a_missed_premise_is_named_and_does_not_count_as_a_pass() {
         notes[0].to_string().contains("“Deposed leader”"),
         "{notes:?}"
     );
-}
-
-/// A leader with CheckQuorum steps down in about a third of the seeds, which ends those runs.
-#[test]
-fn check_quorum_passes_stage_4_with_replaced_seeds() {
-    let Report::Passed(totals) = test(Stage::Commit, SEED_COUNT, &named("check-quorum").source)
-    else {
-        panic!("the stage is not passed");
-    };
-    assert!(
-        totals.replaced > u64::from(SEED_COUNT / 10),
-        "{}",
-        totals.replaced
-    );
-    assert_eq!(
-        totals.seeds + totals.verdicts.inconclusive,
-        u64::from(SEED_COUNT)
-    );
-}
-
-/// Stage 4 has no log repair, so it must keep these followers from starting elections.
-#[test]
-fn followers_that_count_ticks_pass_stage_4() {
-    let source = named("ticks").source;
-    // Holding back all of a follower's ticks would fail this design.
-    let applies_on_tick = source
-        .replace(
-            "commit(m.leaderCommit);",
-            "commitIndex = Math.max(commitIndex, m.leaderCommit);",
-        )
-        .replace("elapsed += 1;", "elapsed += 1; commit(commitIndex);");
-    for (name, source) in [("ticks", source), ("applies on tick", applies_on_tick)] {
-        assert_eq!(notes(name, Stage::Commit, SEED_COUNT / 2, &source), []);
-    }
 }
 
 /// Each of these seeds takes its design through a situation that a check has to allow for.
@@ -255,6 +153,117 @@ fn every_solution_passes_its_stages_with_more_seeds() {
         for stage in Stage::ALL.into_iter().filter(|&stage| stage <= solved) {
             let name = format!("solution {solved}");
             assert_eq!(notes(&name, stage, 5 * SEED_COUNT, solved.solution()), []);
+        }
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn no_design_fails_a_scenario_and_only_known_ones_miss_a_premise() {
+        let mut problems = Vec::new();
+        for design in designs() {
+            // These wait for a timer that the script holds back, or keep time in a way that it cannot.
+            let may_miss = [
+                "sticky-until-timeout",
+                "ticks",
+                "check-quorum",
+                "only-heartbeats",
+                "free-running",
+                "slowest",
+            ];
+            let may_miss = may_miss.iter().any(|part| design.name.contains(part));
+            for (trial, outcome) in outcomes(&design.source, trials(Stage::Reads, 3)) {
+                let is_scenario = matches!(trial.origin, Origin::Scenario(_));
+                match outcome.verdict {
+                    Verdict::Passed => {}
+                    Verdict::Inconclusive
+                        if KNOWN_MISSES.iter().any(|&(name, key)| {
+                            name == design.name && trial.origin == Origin::Scenario(key.to_owned())
+                        }) => {}
+                    Verdict::Inconclusive if may_miss || !is_scenario => {}
+                    _ => problems.push(format!(
+                        "{}: {:?}: {:?}",
+                        design.name, trial.origin, outcome.failure
+                    )),
+                }
+            }
+        }
+        assert_eq!(problems, [""; 0]);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn harmless_departures_from_figure_2_get_a_note() {
+        for (name, stage, expected) in [
+            (
+                "new-term-resets-timer",
+                Stage::Restriction,
+                Note::ElectionBlocked,
+            ),
+            (
+                "refusal-resets-timer",
+                Stage::Restriction,
+                Note::ElectionBlocked,
+            ),
+            ("vote-keeps-timer", Stage::Election, Note::VoteKeptTimer),
+            ("timeout-drawn-once", Stage::Election, Note::TimeoutReused),
+            ("old-terms-dropped", Stage::Heartbeats, Note::OldTermIgnored),
+            (
+                "commit-index-follows-leader",
+                Stage::Commit,
+                Note::CommitIndexDecreased,
+            ),
+        ] {
+            let notes = notes(name, stage, SEED_COUNT / 5, &named(name).source);
+            assert_eq!(notes, [expected], "{name}");
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_timer_that_only_polls_gets_no_note() {
+        for name in ["deadline", "heard-flag", "counted-ticks"] {
+            let notes = notes(name, Stage::Heartbeats, SEED_COUNT / 5, &named(name).source);
+            assert_eq!(notes, [], "{name}");
+        }
+    }
+
+    /// A leader with CheckQuorum steps down in about a third of the seeds, which ends those runs.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn check_quorum_passes_stage_4_with_replaced_seeds() {
+        let Report::Passed(totals) = test(Stage::Commit, SEED_COUNT, &named("check-quorum").source)
+        else {
+            panic!("the stage is not passed");
+        };
+        assert!(
+            totals.replaced > u64::from(SEED_COUNT / 10),
+            "{}",
+            totals.replaced
+        );
+        assert_eq!(
+            totals.seeds + totals.verdicts.inconclusive,
+            u64::from(SEED_COUNT)
+        );
+    }
+
+    /// Stage 4 has no log repair, so it must keep these followers from starting elections.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn followers_that_count_ticks_pass_stage_4() {
+        let source = named("ticks").source;
+        // Holding back all of a follower's ticks would fail this design.
+        let applies_on_tick = source
+            .replace(
+                "commit(m.leaderCommit);",
+                "commitIndex = Math.max(commitIndex, m.leaderCommit);",
+            )
+            .replace("elapsed += 1;", "elapsed += 1; commit(commitIndex);");
+        for (name, source) in [("ticks", source), ("applies on tick", applies_on_tick)] {
+            assert_eq!(notes(name, Stage::Commit, SEED_COUNT / 2, &source), []);
         }
     }
 }

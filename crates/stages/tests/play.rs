@@ -178,53 +178,6 @@ fn direct_run(run: &Run, stage: Stage, source: &str) -> Run {
 }
 
 #[test]
-fn a_streamed_run_equals_a_direct_run() {
-    let (stage, source) = (Stage::Reads, Stage::Reads.solution());
-    for seed in 1..=4_u64 {
-        let mut state = seed;
-        let mut below = |limit: u64| {
-            state = state
-                .wrapping_mul(6_364_136_223_846_793_005)
-                .wrapping_add(1);
-            (state >> 33) % limit
-        };
-        let mut page = Page::open(stage, source);
-        page.submit(Command::Start(seed));
-        let mut branch = page.run().fork();
-        for step in 1..=90 {
-            match below(12) {
-                0 => page.act(["write x=1", "read x index"][below(2) as usize]),
-                1 => page.act(["restart down", "timeout follower"][below(2) as usize]),
-                2..=7 => {
-                    let mut offered = offered_actions(page.run());
-                    let actions = offered.swap_remove(below(offered.len() as u64) as usize);
-                    page.submit(Command::Act(actions));
-                }
-                8 => {
-                    let moment = page.run().moment().saturating_sub(below(60));
-                    page.run().seek(moment);
-                }
-                9 => drop(page.run().undo_action()),
-                10 => std::mem::swap(page.run(), &mut branch),
-                // A view simulates ahead as far as it can.
-                _ => page.run().fork().seek(u64::MAX),
-            }
-            page.play(below(40));
-            assert_eq!((page.ending(), &page.refused[..]), (None, &[][..]));
-            if step % 30 == 0 {
-                let direct = direct_run(page.run(), stage, source);
-                assert_eq!(
-                    page.run().world().digest(),
-                    direct.world().digest(),
-                    "{seed}"
-                );
-                assert_eq!(page.run().world().violations(), [], "{seed}");
-            }
-        }
-    }
-}
-
-#[test]
 fn a_run_waits_at_the_last_event_that_has_arrived() {
     let mut page = Page::open(Stage::Heartbeats, Stage::Heartbeats.solution());
     let calls = page.program.1.get();
@@ -486,4 +439,56 @@ fn next_index_is_shown_without_changing_the_run() {
         play(&solution.replace("nextIndex", "cursor")),
         (vec![], digest)
     );
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_streamed_run_equals_a_direct_run() {
+        let (stage, source) = (Stage::Reads, Stage::Reads.solution());
+        for seed in 1..=4_u64 {
+            let mut state = seed;
+            let mut below = |limit: u64| {
+                state = state
+                    .wrapping_mul(6_364_136_223_846_793_005)
+                    .wrapping_add(1);
+                (state >> 33) % limit
+            };
+            let mut page = Page::open(stage, source);
+            page.submit(Command::Start(seed));
+            let mut branch = page.run().fork();
+            for step in 1..=90 {
+                match below(12) {
+                    0 => page.act(["write x=1", "read x index"][below(2) as usize]),
+                    1 => page.act(["restart down", "timeout follower"][below(2) as usize]),
+                    2..=7 => {
+                        let mut offered = offered_actions(page.run());
+                        let actions = offered.swap_remove(below(offered.len() as u64) as usize);
+                        page.submit(Command::Act(actions));
+                    }
+                    8 => {
+                        let moment = page.run().moment().saturating_sub(below(60));
+                        page.run().seek(moment);
+                    }
+                    9 => drop(page.run().undo_action()),
+                    10 => std::mem::swap(page.run(), &mut branch),
+                    // A view simulates ahead as far as it can.
+                    _ => page.run().fork().seek(u64::MAX),
+                }
+                page.play(below(40));
+                assert_eq!((page.ending(), &page.refused[..]), (None, &[][..]));
+                if step % 30 == 0 {
+                    let direct = direct_run(page.run(), stage, source);
+                    assert_eq!(
+                        page.run().world().digest(),
+                        direct.world().digest(),
+                        "{seed}"
+                    );
+                    assert_eq!(page.run().world().violations(), [], "{seed}");
+                }
+            }
+        }
+    }
 }

@@ -226,42 +226,47 @@ fn every_scenario_tells_its_story() {
     assert!(problems.is_empty(), "{}", problems.join("\n\n"));
 }
 
-#[test]
-fn the_run_shown_after_a_pass_ends_with_one_leader_and_equal_logs() {
-    for stage in Stage::ALL {
-        let Report::Passed(pass) = test(stage, 0, stage.solution()) else {
-            panic!("the solution of stage {stage} fails");
-        };
-        let (_, outcome) = outcomes(stage.solution(), [pass.example.0]).next().unwrap();
-        // The first stage shows just one election.
-        let may_be_short = stage == Stage::Election;
-        assert!(may_be_short || outcome.calls.len() >= 30, "stage {stage}");
-        let calls = outcome.calls.iter();
-        let states: BTreeMap<_, _> = calls
-            .map(|call| (call.server, call.after.as_ref().unwrap()))
-            .collect();
-        let (leaders, others): (Vec<_>, Vec<_>) = states
-            .into_values()
-            .partition(|state| state.role == Role::Leader);
-        let [leader] = leaders[..] else {
-            panic!("stage {stage} ends with {} leaders", leaders.len());
-        };
-        for follower in others {
-            assert_eq!(
-                (
-                    follower.role,
-                    follower.term,
-                    &follower.log,
-                    follower.commit_index
-                ),
-                (
-                    Role::Follower,
-                    leader.term,
-                    &leader.log,
-                    leader.commit_index
-                ),
-                "stage {stage}"
-            );
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn the_run_shown_after_a_pass_ends_with_one_leader_and_equal_logs() {
+        for stage in Stage::ALL {
+            let Report::Passed(pass) = test(stage, 0, stage.solution()) else {
+                panic!("the solution of stage {stage} fails");
+            };
+            let (_, outcome) = outcomes(stage.solution(), [pass.example.0]).next().unwrap();
+            // The first stage shows just one election.
+            let may_be_short = stage == Stage::Election;
+            assert!(may_be_short || outcome.calls.len() >= 30, "stage {stage}");
+            let calls = outcome.calls.iter();
+            let states: BTreeMap<_, _> = calls
+                .map(|call| (call.server, call.after.as_ref().unwrap()))
+                .collect();
+            let (leaders, others): (Vec<_>, Vec<_>) = states
+                .into_values()
+                .partition(|state| state.role == Role::Leader);
+            let [leader] = leaders[..] else {
+                panic!("stage {stage} ends with {} leaders", leaders.len());
+            };
+            for follower in others {
+                assert_eq!(
+                    (
+                        follower.role,
+                        follower.term,
+                        &follower.log,
+                        follower.commit_index
+                    ),
+                    (
+                        Role::Follower,
+                        leader.term,
+                        &leader.log,
+                        leader.commit_index
+                    ),
+                    "stage {stage}"
+                );
+            }
         }
     }
 }

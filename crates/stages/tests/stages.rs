@@ -15,16 +15,6 @@ fn every_starting_file_fails_its_stage() {
 }
 
 #[test]
-fn every_solution_passes_its_stage() {
-    for stage in Stage::ALL {
-        let Report::Passed(pass) = test(stage, SEED_COUNT, stage.solution()) else {
-            panic!("the solution of stage {stage} fails");
-        };
-        assert!(pass.notes.is_empty(), "stage {stage}: {:?}", pass.notes);
-    }
-}
-
-#[test]
 fn every_solution_passes_the_earlier_stages() {
     for solved in Stage::ALL {
         for stage in Stage::ALL.into_iter().filter(|&stage| stage < solved) {
@@ -61,6 +51,21 @@ fn only_starting_files_have_todos_and_all_files_fit_the_editor() {
         assert!(start.contains("// TODO: ") && !solution.contains("TODO"));
         for line in start.lines().chain(solution.lines()) {
             assert!(line.chars().count() <= 80, "stage {stage}: {line}");
+        }
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_solution_passes_its_stage() {
+        for stage in Stage::ALL {
+            let Report::Passed(pass) = test(stage, SEED_COUNT, stage.solution()) else {
+                panic!("the solution of stage {stage} fails");
+            };
+            assert!(pass.notes.is_empty(), "stage {stage}: {:?}", pass.notes);
         }
     }
 }

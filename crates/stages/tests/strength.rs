@@ -16,18 +16,6 @@ fn has_failed((_, outcome): (Trial, Outcome)) -> bool {
     outcome.verdict == Verdict::Failed
 }
 
-/// A bug that needs many seeds could escape if it were written in another way.
-#[test]
-fn every_bug_is_caught_by_a_scenario_or_an_early_seed() {
-    let mut missed = bugs();
-    missed.retain(|bug| {
-        let mut outcomes = outcomes(&bug.source, trials(bug.stage, SEED_COUNT / 5));
-        !outcomes.any(has_failed)
-    });
-    let names: Vec<_> = missed.iter().map(|bug| bug.name).collect();
-    assert!(names.is_empty(), "not caught: {names:?}");
-}
-
 /// Ways to keep the election timeout and to replicate. The empty name stands for our solution's.
 const TIMERS: [&str; 5] = ["", "deadline", "heard-flag", "counted-ticks", "pre-vote"];
 const REPLICATIONS: [&str; 4] = ["", "pipelining", "empty-heartbeats", "free-running-ticker"];
@@ -69,38 +57,9 @@ fn late_failures(stride: usize) -> Vec<String> {
 }
 
 #[test]
-fn a_sample_of_bugs_in_other_designs_fails_in_the_right_stage() {
-    assert_eq!(late_failures(37), [""; 0]);
-}
-
-#[test]
 #[ignore = "takes ten minutes"]
 fn every_bug_in_every_design_fails_in_the_right_stage() {
     assert_eq!(late_failures(1), [""; 0]);
-}
-
-/// These bugs are harmful in every design. They must not depend on a scenario, which a student could
-/// recognize.
-#[test]
-fn the_seeds_alone_find_unconfirmed_reads_and_forgotten_votes() {
-    let mut missed = Vec::new();
-    for name in [
-        "read-unconfirmed",
-        "first-reply-confirms",
-        "late-replies-confirm",
-        "candidate-forgets-vote",
-    ] {
-        let bug = named(name);
-        for timer in &TIMERS[1..] {
-            let source = bug.in_designs(&[timer]).unwrap();
-            let seeds = trials(bug.stage, SEED_COUNT)
-                .filter(|trial| matches!(trial.origin, Origin::Seed(_)));
-            if !outcomes(&source, seeds).any(has_failed) {
-                missed.push((name, timer));
-            }
-        }
-    }
-    assert_eq!(missed, []);
 }
 
 #[test]
@@ -154,18 +113,6 @@ fn the_last_stage_catches_bugs_from_all_stages() {
     assert!(names.is_empty(), "not caught: {names:?}");
 }
 
-/// No run of stage 4 fails this leader, but most end before they could.
-#[test]
-fn a_leader_that_steps_down_for_one_silent_follower_does_not_pass_stage_4() {
-    let Report::Inconclusive(totals) = test(Stage::Commit, SEED_COUNT, &resigning_leader()) else {
-        panic!("the stage is not inconclusive");
-    };
-    assert_eq!(
-        totals.example.0.origin,
-        Origin::Scenario("lagging-follower".to_owned())
-    );
-}
-
 /// Runs that need the election restriction end early in stage 5. The others must still repair logs.
 #[test]
 fn the_seeds_of_stage_5_repair_logs() {
@@ -188,25 +135,88 @@ fn the_seeds_of_stage_5_repair_logs() {
     assert!(passed >= 33 && repaired >= 15, "{passed}, {repaired}");
 }
 
-/// Scenarios that depend on the moment at which a leader sends would miss these combinations.
-#[test]
-fn state_from_an_earlier_term_is_found_if_only_heartbeats_replicate() {
-    let mut missed = Vec::new();
-    for name in [
-        "match-index-not-reset",
-        "next-index-not-reset",
-        "reads-outlive-the-term",
-    ] {
-        let bug = named(name);
-        for design in ["only-heartbeats-replicate", "free-running-ticker"] {
-            let source = bug.in_designs(&[design]).unwrap();
-            for interval_ms in [30, 40, 50, 75, 100] {
-                let source = source.replace("timing.heartbeat", &interval_ms.to_string());
-                if !outcomes(&source, trials(bug.stage, 0)).any(has_failed) {
-                    missed.push((name, design, interval_ms));
+mod slow {
+    use super::*;
+
+    /// A bug that needs many seeds could escape if it were written in another way.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn every_bug_is_caught_by_a_scenario_or_an_early_seed() {
+        let mut missed = bugs();
+        missed.retain(|bug| {
+            let mut outcomes = outcomes(&bug.source, trials(bug.stage, SEED_COUNT / 5));
+            !outcomes.any(has_failed)
+        });
+        let names: Vec<_> = missed.iter().map(|bug| bug.name).collect();
+        assert!(names.is_empty(), "not caught: {names:?}");
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_sample_of_bugs_in_other_designs_fails_in_the_right_stage() {
+        assert_eq!(late_failures(37), [""; 0]);
+    }
+
+    /// These bugs are harmful in every design. They must not depend on a scenario, which a student could
+    /// recognize.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn the_seeds_alone_find_unconfirmed_reads_and_forgotten_votes() {
+        let mut missed = Vec::new();
+        for name in [
+            "read-unconfirmed",
+            "first-reply-confirms",
+            "late-replies-confirm",
+            "candidate-forgets-vote",
+        ] {
+            let bug = named(name);
+            for timer in &TIMERS[1..] {
+                let source = bug.in_designs(&[timer]).unwrap();
+                let seeds = trials(bug.stage, SEED_COUNT)
+                    .filter(|trial| matches!(trial.origin, Origin::Seed(_)));
+                if !outcomes(&source, seeds).any(has_failed) {
+                    missed.push((name, timer));
                 }
             }
         }
+        assert_eq!(missed, []);
     }
-    assert_eq!(missed, []);
+
+    /// No run of stage 4 fails this leader, but most end before they could.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_leader_that_steps_down_for_one_silent_follower_does_not_pass_stage_4() {
+        let Report::Inconclusive(totals) = test(Stage::Commit, SEED_COUNT, &resigning_leader())
+        else {
+            panic!("the stage is not inconclusive");
+        };
+        assert_eq!(
+            totals.example.0.origin,
+            Origin::Scenario("lagging-follower".to_owned())
+        );
+    }
+
+    /// Scenarios that depend on the moment at which a leader sends would miss these combinations.
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn state_from_an_earlier_term_is_found_if_only_heartbeats_replicate() {
+        let mut missed = Vec::new();
+        for name in [
+            "match-index-not-reset",
+            "next-index-not-reset",
+            "reads-outlive-the-term",
+        ] {
+            let bug = named(name);
+            for design in ["only-heartbeats-replicate", "free-running-ticker"] {
+                let source = bug.in_designs(&[design]).unwrap();
+                for interval_ms in [30, 40, 50, 75, 100] {
+                    let source = source.replace("timing.heartbeat", &interval_ms.to_string());
+                    if !outcomes(&source, trials(bug.stage, 0)).any(has_failed) {
+                        missed.push((name, design, interval_ms));
+                    }
+                }
+            }
+        }
+        assert_eq!(missed, []);
+    }
 }
