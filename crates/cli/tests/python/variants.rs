@@ -88,7 +88,7 @@ const CORRECT: [(&str, &str); 32] = [
 #[track_caller]
 fn run(code: i32, arguments: &str, variant: &str, scenario: &str) -> String {
     install(&example(&[]));
-    file("variants.py", include_bytes!("solutions/variants.py"));
+    file("variants.py", include_bytes!("../solutions/variants.py"));
     file("a.raft", scenario.as_bytes());
     let mut command = command(arguments, &["python3", "-S", "variants.py"]);
     let output = command.args(variant.split(' ')).output();

@@ -1,0 +1,4 @@
+//! Files in which every test runs a Raft implementation in Python.
+
+mod program;
+mod variants;
