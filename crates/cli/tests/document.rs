@@ -11,21 +11,26 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 /// The documents whose `console` blocks are run, relative to the repository root.
 const DOCUMENTS: &[&str] = &[
-    "docs/cli.md",
     "docs/size-a-cluster.md",
-    "docs/election-timeouts.md",
-    "docs/failover.md",
     "docs/crdts.md",
     "docs/fuzz-on-many-machines.md",
-    "docs/test-a-program.md",
-    "docs/measure.md",
     "docs/recordings.md",
-    "docs/reproduce-an-outage.md",
     "docs/install.md",
     "docs/first-run.md",
     "docs/scenarios.md",
     "docs/write-a-scenario.md",
     "README.md",
+];
+
+/// Further documents, whose examples start Python.
+const PYTHON_DOCUMENTS: &[&str] = &["docs/cli.md", "docs/test-a-program.md"];
+
+/// Further documents, whose examples simulate many runs.
+const SLOW_DOCUMENTS: &[&str] = &[
+    "docs/election-timeouts.md",
+    "docs/failover.md",
+    "docs/measure.md",
+    "docs/reproduce-an-outage.md",
 ];
 
 fn read(document: &str) -> String {
@@ -116,8 +121,12 @@ fn save_files(document: &str, folder: &Path) {
 
 #[test]
 fn the_examples_print_what_is_shown() {
+    check_examples(DOCUMENTS);
+}
+
+fn check_examples(documents: &[&str]) {
     let mut failures = Vec::new();
-    for path in DOCUMENTS {
+    for path in documents {
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
             .join("documents")
             .join(path);
@@ -180,5 +189,25 @@ fn every_command_and_option_is_documented() {
                 "{command:?} {option} is not in docs/cli.md"
             );
         }
+    }
+}
+
+mod python {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn the_examples_print_what_is_shown() {
+        check_examples(PYTHON_DOCUMENTS);
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn the_examples_print_what_is_shown() {
+        check_examples(SLOW_DOCUMENTS);
     }
 }

@@ -2,9 +2,10 @@
 
 use std::process::{Command, Output};
 
+use crate::common::python::{example, install};
 use crate::common::{
-    commands, file, help, json, listed_commands, python, raftworks, scenario, stderr, stdout,
-    temp_path, words,
+    commands, file, help, json, listed_commands, raftworks, scenario, stderr, stdout, temp_path,
+    words,
 };
 
 /// Runs a command line in the test's own directory, which has no `scenarios/`.
@@ -32,42 +33,6 @@ fn the_help_groups_commands_and_hides_those_for_tools() {
         assert!(!listed_commands("").contains(&hidden.to_owned()));
         assert!(help(hidden).contains("Usage:"));
     }
-}
-
-#[test]
-fn every_example_that_names_a_scenario_runs_outside_a_checkout() {
-    // The examples call the user's program `raft.py`.
-    python::install(&python::example(&[]));
-    let names = built_in_names();
-    let helps = help("")
-        + &commands()
-            .iter()
-            .map(|command| help(command))
-            .collect::<String>();
-
-    let mut count = 0;
-    for example in helps
-        .lines()
-        .filter_map(|line| line.strip_prefix("  raftworks "))
-    {
-        let names_a_scenario = words(example).into_iter().any(|word| {
-            let is_file = word
-                .rsplit_once('.')
-                .is_some_and(|(stem, extension)| stem != "*" && extension == "raft");
-            is_file || names.iter().any(|name| name == word)
-        });
-        if names_a_scenario {
-            let output = outside_checkout(example);
-            assert!(
-                output.status.success(),
-                "{example}: {}{}",
-                stdout(&output),
-                stderr(&output)
-            );
-            count += 1;
-        }
-    }
-    assert!(count >= 8, "{helps}");
 }
 
 #[test]
@@ -137,4 +102,47 @@ fn completions_and_man_pages_cover_every_command() {
     }
     let output = raftworks(&["man", "/no/such/folder"]);
     assert_eq!(output.status.code(), Some(2));
+}
+
+mod python {
+    mod slow {
+        use super::super::*;
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn every_example_that_names_a_scenario_runs_outside_a_checkout() {
+            // The examples call the user's program `raft.py`.
+            install(&example(&[]));
+            let names = built_in_names();
+            let helps = help("")
+                + &commands()
+                    .iter()
+                    .map(|command| help(command))
+                    .collect::<String>();
+
+            let mut count = 0;
+            for example in helps
+                .lines()
+                .filter_map(|line| line.strip_prefix("  raftworks "))
+            {
+                let names_a_scenario = words(example).into_iter().any(|word| {
+                    let is_file = word
+                        .rsplit_once('.')
+                        .is_some_and(|(stem, extension)| stem != "*" && extension == "raft");
+                    is_file || names.iter().any(|name| name == word)
+                });
+                if names_a_scenario {
+                    let output = outside_checkout(example);
+                    assert!(
+                        output.status.success(),
+                        "{example}: {}{}",
+                        stdout(&output),
+                        stderr(&output)
+                    );
+                    count += 1;
+                }
+            }
+            assert!(count >= 8, "{helps}");
+        }
+    }
 }

@@ -60,81 +60,6 @@ fn in_terminal(command: &str, variables: &[(&str, &str)]) -> String {
     stdout(&output)
 }
 
-#[cfg(target_os = "linux")]
-#[test]
-fn no_command_passes_control_characters_to_a_terminal() {
-    // Each command, and whether it must accept its input.
-    const COMMANDS: &[(&str, bool)] = &[
-        ("run \"$FILE\"", true),
-        ("run --explain \"$FILE\"", true),
-        ("run --json \"$FILE\"", true),
-        ("run --link \"$LINK\"", true),
-        ("fmt --check \"$FILE\"", true),
-        ("fmt --stdin < \"$FILE\"", true),
-        (
-            "fuzz --seeds 0..1 --json-lines results.jsonl \"$FILE\"",
-            true,
-        ),
-        ("merge results.jsonl", true),
-        ("fuzz --seeds 0..1 --json \"$FILE\"", true),
-        ("shrink --max-runs 5 \"$FILE\"", true),
-        ("bench --seeds 0..2 plain.raft --compare \"$SETTING\"", true),
-        (
-            "bench --seeds 0..2 plain.raft --compare \"$SETTING\" --csv",
-            true,
-        ),
-        (
-            "bench --seeds 0..2 \"$FILE\" --sweep 'heartbeat 20ms,50ms'",
-            true,
-        ),
-        ("bench --metric load --seeds 0..1 \"$FILE\"", true),
-        ("render \"$FILE\"", true),
-        ("render \"$FILE\" -o \"$TEXT.svg\"", true),
-        ("link \"$FILE\"", true),
-        ("fmt --check broken.raft", false),
-        ("merge \"$FILE\"", false),
-        ("mdbook < \"$FILE\"", false),
-        ("run \"missing$TEXT\"", false),
-        ("run --link \"#v=$TEXT\"", false),
-        ("render \"$FILE\" --at \"x$TEXT\"", false),
-        ("plan quorum --voters \"$TEXT\"", false),
-        ("plan timeouts --round-trip \"$TEXT\"", false),
-        ("\"$TEXT\"", false),
-    ];
-    file("plain.raft", PLAIN);
-    let mut failures = Vec::new();
-    for text in strings()
-        .iter()
-        .filter(|text| text.contains(controls_terminal))
-    {
-        // Arguments and file names cannot contain NUL.
-        let argument = text.replace('\0', "");
-        let path = file(&format!("{argument}.raft"), scenario_with(text).as_bytes());
-        file("broken.raft", format!("servers 3 x{text}\n").as_bytes());
-        let _ = std::fs::remove_file(temp_path("results.jsonl"));
-        let link = stdout(&raftworks(&["link", &path]));
-        let setting = format!("title {}", quoted(&argument.replace(';', "")));
-        let variables = [
-            ("FILE", path.as_str()),
-            ("TEXT", &argument),
-            ("LINK", link.trim()),
-            ("SETTING", &setting),
-        ];
-        for (command, accepts) in COMMANDS {
-            let shown = in_terminal(
-                &format!("\"$RAFTWORKS\" {command}; echo \"<$?>\""),
-                &variables,
-            );
-            let exits_with = |code: u8| shown.ends_with(&format!("<{code}>\n"));
-            let completed = exits_with(0) || exits_with(1) || !accepts && exits_with(2);
-            if !completed || shown.contains(controls_terminal) {
-                failures.push(format!("{command} with {text:?}: {shown:.400?}"));
-            }
-        }
-    }
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
-
 #[test]
 fn escaping_for_a_terminal_preserves_the_meaning_of_json() {
     let json = json!(strings());
@@ -160,21 +85,6 @@ fn svg_text(svg: &str, tag: &str) -> String {
         .and_then(|node| node.text())
         .expect("text")
         .to_owned()
-}
-
-#[test]
-fn rendered_svgs_are_well_formed_and_show_the_text() {
-    for text in strings() {
-        let path = file("a.raft", scenario_with(&text).as_bytes());
-        for view in ["cluster", "logs", "sequence"] {
-            for when in [["--at", "150ms"], ["--to", "150ms"]] {
-                let output = raftworks(&["render", &path, "--view", view, when[0], when[1]]);
-                assert!(output.status.success(), "{}", stderr(&output));
-                let title = svg_text(&stdout(&output), "title");
-                assert_eq!(title, escape::terminal(&text), "{view} {when:?}");
-            }
-        }
-    }
 }
 
 #[test]
@@ -257,5 +167,101 @@ fn a_shell_reads_quoted_text_as_one_word() {
         let command = format!("printf '<%s>' {}", escape::shell(&text));
         let output = Command::new("sh").args(["-c", &command]).output();
         assert_eq!(stdout(&output.expect("a shell")), format!("<{text}>"));
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn no_command_passes_control_characters_to_a_terminal() {
+        // Each command, and whether it must accept its input.
+        const COMMANDS: &[(&str, bool)] = &[
+            ("run \"$FILE\"", true),
+            ("run --explain \"$FILE\"", true),
+            ("run --json \"$FILE\"", true),
+            ("run --link \"$LINK\"", true),
+            ("fmt --check \"$FILE\"", true),
+            ("fmt --stdin < \"$FILE\"", true),
+            (
+                "fuzz --seeds 0..1 --json-lines results.jsonl \"$FILE\"",
+                true,
+            ),
+            ("merge results.jsonl", true),
+            ("fuzz --seeds 0..1 --json \"$FILE\"", true),
+            ("shrink --max-runs 5 \"$FILE\"", true),
+            ("bench --seeds 0..2 plain.raft --compare \"$SETTING\"", true),
+            (
+                "bench --seeds 0..2 plain.raft --compare \"$SETTING\" --csv",
+                true,
+            ),
+            (
+                "bench --seeds 0..2 \"$FILE\" --sweep 'heartbeat 20ms,50ms'",
+                true,
+            ),
+            ("bench --metric load --seeds 0..1 \"$FILE\"", true),
+            ("render \"$FILE\"", true),
+            ("render \"$FILE\" -o \"$TEXT.svg\"", true),
+            ("link \"$FILE\"", true),
+            ("fmt --check broken.raft", false),
+            ("merge \"$FILE\"", false),
+            ("mdbook < \"$FILE\"", false),
+            ("run \"missing$TEXT\"", false),
+            ("run --link \"#v=$TEXT\"", false),
+            ("render \"$FILE\" --at \"x$TEXT\"", false),
+            ("plan quorum --voters \"$TEXT\"", false),
+            ("plan timeouts --round-trip \"$TEXT\"", false),
+            ("\"$TEXT\"", false),
+        ];
+        file("plain.raft", PLAIN);
+        let mut failures = Vec::new();
+        for text in strings()
+            .iter()
+            .filter(|text| text.contains(controls_terminal))
+        {
+            // Arguments and file names cannot contain NUL.
+            let argument = text.replace('\0', "");
+            let path = file(&format!("{argument}.raft"), scenario_with(text).as_bytes());
+            file("broken.raft", format!("servers 3 x{text}\n").as_bytes());
+            let _ = std::fs::remove_file(temp_path("results.jsonl"));
+            let link = stdout(&raftworks(&["link", &path]));
+            let setting = format!("title {}", quoted(&argument.replace(';', "")));
+            let variables = [
+                ("FILE", path.as_str()),
+                ("TEXT", &argument),
+                ("LINK", link.trim()),
+                ("SETTING", &setting),
+            ];
+            for (command, accepts) in COMMANDS {
+                let shown = in_terminal(
+                    &format!("\"$RAFTWORKS\" {command}; echo \"<$?>\""),
+                    &variables,
+                );
+                let exits_with = |code: u8| shown.ends_with(&format!("<{code}>\n"));
+                let completed = exits_with(0) || exits_with(1) || !accepts && exits_with(2);
+                if !completed || shown.contains(controls_terminal) {
+                    failures.push(format!("{command} with {text:?}: {shown:.400?}"));
+                }
+            }
+        }
+        assert!(failures.is_empty(), "{}", failures.join("\n"));
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn rendered_svgs_are_well_formed_and_show_the_text() {
+        for text in strings() {
+            let path = file("a.raft", scenario_with(&text).as_bytes());
+            for view in ["cluster", "logs", "sequence"] {
+                for when in [["--at", "150ms"], ["--to", "150ms"]] {
+                    let output = raftworks(&["render", &path, "--view", view, when[0], when[1]]);
+                    assert!(output.status.success(), "{}", stderr(&output));
+                    let title = svg_text(&stdout(&output), "title");
+                    assert_eq!(title, escape::terminal(&text), "{view} {when:?}");
+                }
+            }
+        }
     }
 }

@@ -77,31 +77,6 @@ fn bench_measures_failover_time() {
 }
 
 #[test]
-fn bench_compares_settings() {
-    let file = crate::common::scenario("leader-crash");
-    let (fast, same) = ("election-timeout 50ms..100ms; heartbeat 20ms", "loss 0%");
-    let arguments = [
-        "bench",
-        &file,
-        "--seeds",
-        "0..100",
-        "--compare",
-        fast,
-        "--compare",
-        same,
-    ];
-    let output = stdout(&raftworks(&arguments));
-    assert!(output.contains("% lower ("), "{output}");
-    assert!(output.contains("not significant"), "{output}");
-    assert!(output.contains("--compare 'loss 0%'"), "{output}");
-    let table = stdout(&raftworks(&[&arguments[..], &["--csv"]].concat()));
-    let lines: Vec<&str> = table.lines().collect();
-    assert_eq!(lines.len(), 4, "{table}");
-    assert!(lines[0].contains("p50,p50_high,p50_low"), "{table}");
-    assert!(lines[2].contains("\"election-timeout 50ms..100ms; heartbeat 20ms\""));
-}
-
-#[test]
 fn bench_rejects_invalid_arguments() {
     let file = crate::common::scenario("leader-crash");
     for (arguments, reason) in [
@@ -189,30 +164,6 @@ fn bench_draws_charts() {
 }
 
 #[test]
-fn bench_finds_the_knee() {
-    // Applying an entry takes 10 ms, which allows 100 requests per second.
-    let file = empty_temp_dir("load").join("slow.raft");
-    std::fs::write(&file, "servers 3\nuntil 2s\noption apply 10ms\n").unwrap();
-    let file = file.to_str().unwrap();
-    let load = ["bench", file, "--metric", "load", "--seeds", "0..1"];
-    let levels: Vec<serde_json::Value> = stdout(&raftworks(&[&load[..], &["--json"]].concat()))
-        .lines()
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect();
-    let highest = levels.iter().rfind(|level| level["below_knee"] == true);
-    let rate = highest.unwrap()["requests_per_second"].as_u64().unwrap();
-    assert!([50, 100].contains(&rate), "{rate}");
-    assert_eq!(levels.last().unwrap()["below_knee"], false);
-    let csv = stdout(&raftworks(&[&load[..], &["--csv"]].concat()));
-    assert_eq!(csv.lines().count(), 1 + levels.len(), "{csv}");
-    let dead = empty_temp_dir("dead").join("dead.raft");
-    std::fs::write(&dead, "servers 3\nuntil 2s\nat 0s crash all\n").unwrap();
-    let dead = raftworks(&["bench", dead.to_str().unwrap(), "--metric", "load"]);
-    assert_eq!(dead.status.code(), Some(1));
-    assert!(stdout(&dead).contains("No leader was elected"));
-}
-
-#[test]
 fn bench_names_the_bottleneck() {
     let file = empty_temp_dir("limits").join("slow.raft");
     let text = "servers 3\nuntil 2s\nlatency 1ms\ndisk 30ms\nclient pause 5ms\n";
@@ -257,15 +208,6 @@ fn a_sweep_of_the_rate_replaces_the_client() {
             "{line}"
         );
     }
-}
-
-#[test]
-fn plan_timeouts_adapts_to_the_network() {
-    let near = json(&["plan", "timeouts", "--round-trip", "1ms", "--json"]);
-    let far = json(&["plan", "timeouts", "--round-trip", "80ms", "--json"]);
-    let shortest =
-        |result: &serde_json::Value| result["recommended"]["election_timeout_us"][0].as_u64();
-    assert!(shortest(&near) >= Some(100_000) && shortest(&far) > shortest(&near));
 }
 
 #[test]
@@ -340,4 +282,69 @@ fn plan_quorum_reports_disjoint_quorums() {
         "{}",
         stderr(&example)
     );
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn bench_compares_settings() {
+        let file = crate::common::scenario("leader-crash");
+        let (fast, same) = ("election-timeout 50ms..100ms; heartbeat 20ms", "loss 0%");
+        let arguments = [
+            "bench",
+            &file,
+            "--seeds",
+            "0..100",
+            "--compare",
+            fast,
+            "--compare",
+            same,
+        ];
+        let output = stdout(&raftworks(&arguments));
+        assert!(output.contains("% lower ("), "{output}");
+        assert!(output.contains("not significant"), "{output}");
+        assert!(output.contains("--compare 'loss 0%'"), "{output}");
+        let table = stdout(&raftworks(&[&arguments[..], &["--csv"]].concat()));
+        let lines: Vec<&str> = table.lines().collect();
+        assert_eq!(lines.len(), 4, "{table}");
+        assert!(lines[0].contains("p50,p50_high,p50_low"), "{table}");
+        assert!(lines[2].contains("\"election-timeout 50ms..100ms; heartbeat 20ms\""));
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn bench_finds_the_knee() {
+        // Applying an entry takes 10 ms, which allows 100 requests per second.
+        let file = empty_temp_dir("load").join("slow.raft");
+        std::fs::write(&file, "servers 3\nuntil 2s\noption apply 10ms\n").unwrap();
+        let file = file.to_str().unwrap();
+        let load = ["bench", file, "--metric", "load", "--seeds", "0..1"];
+        let levels: Vec<serde_json::Value> = stdout(&raftworks(&[&load[..], &["--json"]].concat()))
+            .lines()
+            .map(|line| serde_json::from_str(line).unwrap())
+            .collect();
+        let highest = levels.iter().rfind(|level| level["below_knee"] == true);
+        let rate = highest.unwrap()["requests_per_second"].as_u64().unwrap();
+        assert!([50, 100].contains(&rate), "{rate}");
+        assert_eq!(levels.last().unwrap()["below_knee"], false);
+        let csv = stdout(&raftworks(&[&load[..], &["--csv"]].concat()));
+        assert_eq!(csv.lines().count(), 1 + levels.len(), "{csv}");
+        let dead = empty_temp_dir("dead").join("dead.raft");
+        std::fs::write(&dead, "servers 3\nuntil 2s\nat 0s crash all\n").unwrap();
+        let dead = raftworks(&["bench", dead.to_str().unwrap(), "--metric", "load"]);
+        assert_eq!(dead.status.code(), Some(1));
+        assert!(stdout(&dead).contains("No leader was elected"));
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn plan_timeouts_adapts_to_the_network() {
+        let near = json(&["plan", "timeouts", "--round-trip", "1ms", "--json"]);
+        let far = json(&["plan", "timeouts", "--round-trip", "80ms", "--json"]);
+        let shortest =
+            |result: &serde_json::Value| result["recommended"]["election_timeout_us"][0].as_u64();
+        assert!(shortest(&near) >= Some(100_000) && shortest(&far) > shortest(&near));
+    }
 }

@@ -138,6 +138,20 @@ fn an_include_is_rejected_because_it_can_close_the_block() {
     }
 }
 
+/// Checks the error for a block with `options` and `body` in a block quote.
+#[track_caller]
+fn assert_block_fails(options: &str, body: &str, position: &str, message: &str) {
+    let block = format!("```raft {options}\n{body}```").replace('\n', "\n> ");
+    let chapter = format!("# In\n\n> {block}\n");
+    let output = preprocess(&chapter, &chapter);
+    let error = stderr(&output);
+    assert_eq!(output.status.code(), Some(2), "{options}");
+    assert!(
+        error.contains(position) && error.contains(message),
+        "{error}"
+    );
+}
+
 #[test]
 fn errors_point_at_the_block_or_the_file() {
     std::fs::create_dir_all(temp_path("src/a")).expect("a directory");
@@ -149,12 +163,6 @@ fn errors_point_at_the_block_or_the_file() {
         ("play file=bad.raft", SCENARIO, "b.md:3:3", "must be empty"),
         ("play", "", "b.md:3:3", "contains no scenario"),
         ("play start=soon", SCENARIO, "b.md:3:3", "invalid start"),
-        (
-            "play start=1min",
-            "servers 1\nuntil 60min\nat 0s every 1us heal\n",
-            "b.md:3:3",
-            "limit of 5000000 events",
-        ),
         ("play seed=x", SCENARIO, "b.md:3:3", "invalid seed"),
         ("play wide", SCENARIO, "b.md:3:3", "unknown option \"wide\""),
         ("loop", SCENARIO, "b.md:3:3", "unexpected option \"loop\""),
@@ -168,15 +176,7 @@ fn errors_point_at_the_block_or_the_file() {
         ("play theme=drak", SCENARIO, "b.md:3:3", "invalid theme"),
         ("play start=\"It", SCENARIO, "b.md:3:3", "closing quote"),
     ] {
-        let block = format!("```raft {options}\n{body}```").replace('\n', "\n> ");
-        let chapter = format!("# In\n\n> {block}\n");
-        let output = preprocess(&chapter, &chapter);
-        let error = stderr(&output);
-        assert_eq!(output.status.code(), Some(2), "{options}");
-        assert!(
-            error.contains(position) && error.contains(message),
-            "{error}"
-        );
+        assert_block_fails(options, body, position, message);
     }
 }
 
@@ -197,5 +197,21 @@ fn a_recording_becomes_a_player_with_its_violation_as_the_poster() {
         "alt=\"noraft 0.4.0: Leader Completeness is violated. ",
     ] {
         assert!(content.contains(part), "{part}");
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_start_beyond_the_limit_on_events_is_an_error() {
+        let endless = "servers 1\nuntil 60min\nat 0s every 1us heal\n";
+        assert_block_fails(
+            "play start=1min",
+            endless,
+            "b.md:3:3",
+            "limit of 5000000 events",
+        );
     }
 }

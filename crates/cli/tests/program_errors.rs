@@ -212,88 +212,96 @@ fn a_failed_handshake_is_explained() {
     assert_contains(&exits_with(2, &missing), &["cannot start ./missing"]);
 }
 
-/// The seed in which the program broke is left out, so that `--resume` runs it again.
-#[test]
-fn the_seeds_before_an_error_are_kept() {
-    prepare();
-    let start = "def on_start(self, disk):";
-    let exit = format!("{start}\n        if self.setup.node == 7: raise SystemExit(4)");
-    file("raft.py", example(&[(start, &exit)]).as_bytes());
-    let arguments = "fuzz a.raft --seeds 0..9 --threads 1 --json-lines a.jsonl";
-    let text = error(arguments, "python3 -S raft.py");
-    assert_contains(
-        &text,
-        &["missing: seeds 2..9", "error: seed 2 ", "exit status: 4"],
-    );
-    assert_eq!(json_lines(&temp_path("a.jsonl"))[0]["to"], 2);
-}
+mod python {
+    use super::*;
 
-#[test]
-fn each_thread_uses_one_process() {
-    prepare();
-    let counted = ["sh", "-c", "echo 1 >> starts; exec python3 -S raft.py"];
-    let output = command("fuzz a.raft --seeds 0..30 --threads 2", &counted).output();
-    exits_with(0, &output.expect("the command runs"));
-    assert!(json_lines(&temp_path("starts")).len() <= 2);
-}
-
-#[test]
-fn no_process_is_left_after_success() {
-    prepare();
-    let (fifo, script) = (
-        Fifo::create(),
-        format!("{GRANDCHILD} python3 -S raft.py; touch exited"),
-    );
-    let output = command("run a.raft", &["sh", "-c", &script]).output();
-    exits_with(0, &output.expect("the command runs"));
-    assert!(
-        std::fs::exists(temp_path("exited")).expect("a path"),
-        "it may exit by itself"
-    );
-    fifo.wait_until_open();
-    fifo.assert_closes();
-}
-
-#[test]
-fn no_process_is_left_after_a_signal() {
-    use std::os::unix::process::CommandExt as _;
-    prepare();
-    let stubborn = format!("trap '' INT TERM; {STARTED}; {GRANDCHILD} sleep 600");
-    let fuzzing = format!("{STARTED}; {GRANDCHILD} exec python3 -S replies.py");
-    let replies = "import json, sys\nprint('{\"seq\":2}', flush=True)\n\
-        for line in sys.stdin: print(json.dumps({'seq': json.loads(line)['seq']}), flush=True)\n";
-    file("replies.py", replies.as_bytes());
-    // This search is inconclusive however many seeds precede the signal.
-    file("short.raft", b"servers 1\nuntil 1s\nat 2s settle");
-    for (signal, arguments, script, code) in [
-        // Not INT, which a background job inherits as ignored unless it installs a handler.
-        ("TERM", "run a.raft", &stubborn, None),
-        ("KILL", "fuzz --threads 1", &stubborn, None),
-        (
-            "INT",
-            "fuzz short.raft --seeds 0..1000000000 --threads 1",
-            &fuzzing,
-            Some(1),
-        ),
-    ] {
-        let fifo = Fifo::create();
-        let mut command = command(arguments, &["sh", "-c", script]);
-        command
-            .process_group(0)
-            .stdout(Stdio::null())
-            .stderr(Stdio::null());
-        let mut child = command.spawn().expect("the command runs");
-        fifo.wait_until_open();
-        // Like a terminal, signal the whole process group.
-        let kill = format!("kill -s {signal} -- -{}", child.id());
-        assert!(
-            Command::new("sh")
-                .args(["-c", &kill])
-                .status()
-                .expect("sh")
-                .success()
+    /// The seed in which the program broke is left out, so that `--resume` runs it again.
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn the_seeds_before_an_error_are_kept() {
+        prepare();
+        let start = "def on_start(self, disk):";
+        let exit = format!("{start}\n        if self.setup.node == 7: raise SystemExit(4)");
+        file("raft.py", example(&[(start, &exit)]).as_bytes());
+        let arguments = "fuzz a.raft --seeds 0..9 --threads 1 --json-lines a.jsonl";
+        let text = error(arguments, "python3 -S raft.py");
+        assert_contains(
+            &text,
+            &["missing: seeds 2..9", "error: seed 2 ", "exit status: 4"],
         );
-        assert_eq!(child.wait().expect("it ends").code(), code, "{arguments}");
+        assert_eq!(json_lines(&temp_path("a.jsonl"))[0]["to"], 2);
+    }
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn each_thread_uses_one_process() {
+        prepare();
+        let counted = ["sh", "-c", "echo 1 >> starts; exec python3 -S raft.py"];
+        let output = command("fuzz a.raft --seeds 0..30 --threads 2", &counted).output();
+        exits_with(0, &output.expect("the command runs"));
+        assert!(json_lines(&temp_path("starts")).len() <= 2);
+    }
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn no_process_is_left_after_success() {
+        prepare();
+        let (fifo, script) = (
+            Fifo::create(),
+            format!("{GRANDCHILD} python3 -S raft.py; touch exited"),
+        );
+        let output = command("run a.raft", &["sh", "-c", &script]).output();
+        exits_with(0, &output.expect("the command runs"));
+        assert!(
+            std::fs::exists(temp_path("exited")).expect("a path"),
+            "it may exit by itself"
+        );
+        fifo.wait_until_open();
         fifo.assert_closes();
+    }
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn no_process_is_left_after_a_signal() {
+        use std::os::unix::process::CommandExt as _;
+        prepare();
+        let stubborn = format!("trap '' INT TERM; {STARTED}; {GRANDCHILD} sleep 600");
+        let fuzzing = format!("{STARTED}; {GRANDCHILD} exec python3 -S replies.py");
+        let replies = "import json, sys\nprint('{\"seq\":2}', flush=True)\n\
+            for line in sys.stdin: print(json.dumps({'seq': json.loads(line)['seq']}), flush=True)\n";
+        file("replies.py", replies.as_bytes());
+        // This search is inconclusive however many seeds precede the signal.
+        file("short.raft", b"servers 1\nuntil 1s\nat 2s settle");
+        for (signal, arguments, script, code) in [
+            // Not INT, which a background job inherits as ignored unless it installs a handler.
+            ("TERM", "run a.raft", &stubborn, None),
+            ("KILL", "fuzz --threads 1", &stubborn, None),
+            (
+                "INT",
+                "fuzz short.raft --seeds 0..1000000000 --threads 1",
+                &fuzzing,
+                Some(1),
+            ),
+        ] {
+            let fifo = Fifo::create();
+            let mut command = command(arguments, &["sh", "-c", script]);
+            command
+                .process_group(0)
+                .stdout(Stdio::null())
+                .stderr(Stdio::null());
+            let mut child = command.spawn().expect("the command runs");
+            fifo.wait_until_open();
+            // Like a terminal, signal the whole process group.
+            let kill = format!("kill -s {signal} -- -{}", child.id());
+            assert!(
+                Command::new("sh")
+                    .args(["-c", &kill])
+                    .status()
+                    .expect("sh")
+                    .success()
+            );
+            assert_eq!(child.wait().expect("it ends").code(), code, "{arguments}");
+            fifo.assert_closes();
+        }
     }
 }

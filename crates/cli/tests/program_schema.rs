@@ -129,54 +129,6 @@ fn used_types<'a>(values: impl Iterator<Item = &'a Value>) -> BTreeSet<&'a str> 
 }
 
 #[test]
-fn real_traffic_matches_the_schema_and_covers_it() {
-    let schema = schema();
-    let [mut inputs, mut replies] = traffic(&example(&[]), EXAMPLE_SCENARIO, "", 0);
-    let leaderless = OTHER_FEATURES.replace("id == 1", "id == 0");
-    let known = " --ignore NotImplementedError";
-    for [more_inputs, more_replies] in [
-        traffic(OTHER_FEATURES, OTHER_SCENARIO, known, 0),
-        traffic(
-            &leaderless,
-            "servers 3\nat 0s write x=1\nat 1s settle all",
-            "",
-            1,
-        ),
-        handler_traffic(),
-    ] {
-        inputs.extend(more_inputs);
-        replies.extend(more_replies);
-    }
-    assert_eq!(inputs.len(), replies.len());
-    let validate_line = validator("");
-    for (name, lines) in [("input", &inputs), ("reply", &replies)] {
-        let validate_definition = validator(&format!("/$defs/{name}"));
-        for line in lines {
-            assert_eq!(validate_line(line), Ok(()), "{line}");
-            assert_eq!(validate_definition(line), Ok(()), "{line}");
-        }
-    }
-    assert_eq!(
-        used_types(inputs.iter()),
-        declared_types(&schema["$defs"]["input"])
-    );
-    let outputs = replies
-        .iter()
-        .filter_map(|reply| reply["outputs"].as_array())
-        .flatten();
-    assert_eq!(
-        used_types(outputs),
-        declared_types(&schema["$defs"]["output"])
-    );
-    assert!(replies.iter().any(|reply| reply["error"].is_string()));
-    assert!(
-        replies
-            .iter()
-            .any(|reply| reply["failure"]["line"].is_u64())
-    );
-}
-
-#[test]
 fn the_reference_names_every_type_and_field() {
     // The protocol refers to the guide for the fields that are the same in Rust.
     let page = concat!(
@@ -215,5 +167,58 @@ fn invalid_lines_are_rejected() {
         json!({ "seq": 1, "outputs": [{ "type": "wake_at", "time_us": 1.5 }] }),
     ] {
         assert!(validate(&invalid).is_err(), "{invalid}");
+    }
+}
+
+mod python {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn real_traffic_matches_the_schema_and_covers_it() {
+        let schema = schema();
+        let [mut inputs, mut replies] = traffic(&example(&[]), EXAMPLE_SCENARIO, "", 0);
+        let leaderless = OTHER_FEATURES.replace("id == 1", "id == 0");
+        let known = " --ignore NotImplementedError";
+        for [more_inputs, more_replies] in [
+            traffic(OTHER_FEATURES, OTHER_SCENARIO, known, 0),
+            traffic(
+                &leaderless,
+                "servers 3\nat 0s write x=1\nat 1s settle all",
+                "",
+                1,
+            ),
+            handler_traffic(),
+        ] {
+            inputs.extend(more_inputs);
+            replies.extend(more_replies);
+        }
+        assert_eq!(inputs.len(), replies.len());
+        let validate_line = validator("");
+        for (name, lines) in [("input", &inputs), ("reply", &replies)] {
+            let validate_definition = validator(&format!("/$defs/{name}"));
+            for line in lines {
+                assert_eq!(validate_line(line), Ok(()), "{line}");
+                assert_eq!(validate_definition(line), Ok(()), "{line}");
+            }
+        }
+        assert_eq!(
+            used_types(inputs.iter()),
+            declared_types(&schema["$defs"]["input"])
+        );
+        let outputs = replies
+            .iter()
+            .filter_map(|reply| reply["outputs"].as_array())
+            .flatten();
+        assert_eq!(
+            used_types(outputs),
+            declared_types(&schema["$defs"]["output"])
+        );
+        assert!(replies.iter().any(|reply| reply["error"].is_string()));
+        assert!(
+            replies
+                .iter()
+                .any(|reply| reply["failure"]["line"].is_u64())
+        );
     }
 }

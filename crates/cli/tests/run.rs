@@ -452,21 +452,6 @@ fn summarizes_an_attack() {
 }
 
 #[test]
-fn a_run_with_too_many_events_ends_with_an_error() {
-    let path = file(
-        "endless.raft",
-        b"servers 1\nuntil 60min\nat 0s every 1us heal\n",
-    );
-    let output = raftworks(&["run", &path]);
-    assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
-    assert!(
-        stderr(&output).contains("limit of 5000000 events"),
-        "{}",
-        stderr(&output)
-    );
-}
-
-#[test]
 fn a_challenge_needs_a_goal() {
     let output = raftworks_with_stdin(&["run", "-"], "solution crash 1");
     assert!(stdout(&output).contains("FAILED: A challenge needs"));
@@ -496,5 +481,25 @@ fn a_challenge_is_checked_against_its_solution() {
         let text = stdout(&output) + &stderr(&output);
         assert_eq!(output.status.code(), Some(code), "{text}");
         assert!(text.contains(expected), "{text}");
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_run_with_too_many_events_ends_with_an_error() {
+        let path = file(
+            "endless.raft",
+            b"servers 1\nuntil 60min\nat 0s every 1us heal\n",
+        );
+        let output = raftworks(&["run", &path]);
+        assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
+        assert!(
+            stderr(&output).contains("limit of 5000000 events"),
+            "{}",
+            stderr(&output)
+        );
     }
 }

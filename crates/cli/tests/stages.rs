@@ -246,17 +246,6 @@ fn a_file_that_cannot_run_fails_with_a_report() {
 }
 
 #[test]
-fn the_default_seeds_are_those_of_the_playground_and_others_give_other_runs() {
-    file("raft.js", Stage::Election.solution().as_bytes());
-    let digest = |seeds: &str| report(&format!("1 {seeds}raft.js"))["digest"].clone();
-    assert_eq!(digest(""), digest(&format!("--seeds {SEEDS:?} ")));
-    assert_ne!(digest("--seeds 1..3 "), digest("--seeds 5000..5002 "));
-    for seeds in ["5", "3..1", "0..1000001"] {
-        exits_with(2, &run(&format!("test --stage 1 --seeds {seeds} raft.js")));
-    }
-}
-
-#[test]
 fn all_stages_are_tested_and_reported_as_text_json_and_junit() {
     file("raft.js", Stage::Commit.solution().as_bytes());
     let arguments = "test --stage all --seeds 1..3 --junit results.xml raft.js";
@@ -341,39 +330,6 @@ fn a_crash_of_the_javascript_engine_still_gives_a_result() {
 }
 
 #[test]
-fn the_grading_script_writes_a_row_for_each_student() {
-    let _ = std::fs::remove_dir_all(temp_path(""));
-    std::fs::create_dir_all(temp_path("submissions")).expect("a directory");
-    file(
-        "submissions/ada.js",
-        Stage::Replication.solution().as_bytes(),
-    );
-    file("submissions/bob, jr.js", b"let a = ;");
-    std::fs::create_dir(temp_path("submissions/=1+1.js")).expect("a directory");
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/grading/grade.py");
-    let mut command = Command::new("python3");
-    command
-        .args([script, "submissions", "--seeds", "1..3"])
-        .current_dir(temp_path(""));
-    command.env("RAFTWORKS", env!("CARGO_BIN_EXE_raftworks"));
-    let table = exits_with(0, &command.output().expect("Python runs"));
-    let mut reader = csv::Reader::from_reader(table.as_bytes());
-    let rows: Vec<_> = reader.records().map(|row| row.expect("a row")).collect();
-    let rows: Vec<_> = rows
-        .iter()
-        .map(|row| [&row[0], &row[1], &row[4], &row[5]])
-        .collect();
-    assert_eq!(
-        rows,
-        [
-            ["'=1+1", "0", "not_loaded", "not_loaded"],
-            ["ada", "3", "passed", "failed"],
-            ["bob, jr", "0", "not_loaded", "not_loaded"]
-        ]
-    );
-}
-
-#[test]
 fn a_file_in_another_encoding_gets_a_report() {
     let latin_1 = [b"// \xa75.2\n", Stage::Election.solution().as_bytes()].concat();
     file("raft.js", &latin_1);
@@ -405,11 +361,16 @@ fn an_engine_that_is_stuck_in_a_built_in_is_abandoned() {
     );
 }
 
+#[track_caller]
+fn assert_rejected(arguments: &str, message: &str) {
+    let output = run(arguments);
+    assert_contains(&exits_with(2, &output), &[message]);
+    assert_eq!(stdout(&output), "", "{arguments}");
+}
+
 #[test]
 fn a_wrong_command_line_is_an_error() {
-    install(&example(&[]));
-    std::fs::rename(temp_path("raft.py"), temp_path("node.py")).unwrap();
-    exits_with(0, &run("new --lang python ."));
+    new_project("python");
     for (arguments, message) in [
         ("test --stage 9 raft.js", "a number from 1 to 8"),
         ("test --stage 1", "required"),
@@ -420,13 +381,9 @@ fn a_wrong_command_line_is_an_error() {
             "test --stage 2 -- python3 raft.py",
         ),
         ("test --stage 1 -- ./missing", "cannot start ./missing"),
-        ("test --stage 1 -- python3 node.py", "uses the node API"),
-        ("fuzz -- python3 raft.py", "only `raftworks test`"),
         ("new --lang go --stage 2", "only --lang js"),
     ] {
-        let output = run(arguments);
-        assert_contains(&exits_with(2, &output), &[message]);
-        assert_eq!(stdout(&output), "", "{arguments}");
+        assert_rejected(arguments, message);
     }
 }
 
@@ -478,116 +435,6 @@ fn a_project_has_every_task_and_stub_in_its_own_names() {
     }
     new_project("js --stage 5");
     assert_eq!(read("raft.js"), Stage::Repair.starting_file());
-}
-
-#[test]
-fn the_python_project_starts_like_the_javascript_one() {
-    new_project("python");
-    file("raft.js", Stage::Election.starting_file().as_bytes());
-    let (python, javascript) = (report(&format!("1 {PYTHON}")), report("1 raft.js"));
-    assert_eq!(python["status"], "failed");
-    assert_eq!(python["digest"], javascript["digest"]);
-}
-
-#[test]
-fn the_python_solution_passes_like_the_javascript_one() {
-    new_project("python");
-    file("raft.py", PYTHON_SOLUTION.as_bytes());
-    assert_passes_like_javascript(PYTHON, 3);
-}
-
-#[test]
-fn a_python_reply_or_saved_state_can_be_a_dict() {
-    new_project("python");
-    let classes = "RequestVoteReply = lambda term, vote_granted: locals()
-Saved = lambda current_term, voted_for, log: locals()
-class Raft(";
-    file(
-        "raft.py",
-        PYTHON_SOLUTION.replace("class Raft(", classes).as_bytes(),
-    );
-    let report = report(&format!("7 --seeds 0..0 {PYTHON}"));
-    assert_eq!(report["status"], "passed", "{report:#}");
-}
-
-#[test]
-fn a_python_failure_has_its_line_names_and_output() {
-    new_project("python");
-    let anchor = "def on_request_vote(self, request, peer):";
-    // A second bar marks the whole handler: the call that exceeds a limit is rarely at fault.
-    for (statement, message, gutter) in [
-        ("self.log[9]", "IndexError", "|"),
-        ("self.send(peer, {})", "send() needs a request", "|"),
-        ("self.set_timer('vote', 5)", "set_timer", "|"),
-        ("while True: self.answer(1)", "too much output", "| |"),
-    ] {
-        let new = format!("\n        print('asked by', peer)\n        {statement}");
-        let line = insert("raft.py", PYTHON_SOLUTION, anchor, &new);
-        let text = exits_with(1, &run(&format!("test --stage 1 {PYTHON}")));
-        let code = format!("{line} {gutter}         {statement}");
-        assert_contains(
-            &text,
-            &[
-                message,
-                &code,
-                "on_request_vote",
-                "candidate_id: ",
-                "ms  asked by",
-            ],
-        );
-    }
-}
-
-#[test]
-fn state_that_python_servers_share_is_reported_as_that() {
-    new_project("python");
-    let source = PYTHON_SOLUTION.replace("self.log = [Entry(term=0)]", "");
-    insert(
-        "raft.py",
-        &source,
-        "class Raft(Server):",
-        "\n    log = [Entry(term=0)]\n",
-    );
-    let report = report(&format!("3 --threads 1 {PYTHON}"));
-    assert_eq!(report["status"], "not_repeatable", "{report:#}");
-    assert_contains(&report["details"].to_string(), &["share", "hash map"]);
-}
-
-#[test]
-fn a_program_that_stops_working_fails_with_its_standard_error() {
-    new_project("python");
-    for (statement, message, has_run) in [
-        ("(", "SyntaxError", false),
-        (
-            "raise SystemExit('giving up' + 99 * '\\n.')",
-            "giving up",
-            true,
-        ),
-        (
-            "__import__('time').sleep(60)",
-            "in on_election_timeout",
-            true,
-        ),
-    ] {
-        let new = format!("\n        {statement}");
-        insert(
-            "raft.py",
-            PYTHON_SOLUTION,
-            "def on_election_timeout(self):",
-            &new,
-        );
-        let report = report(&format!("1 --threads 1 --reply-timeout 4s {PYTHON}"));
-        assert_eq!(report["status"], "aborted");
-        assert_contains(&report["message"].to_string(), &[message]);
-        assert_eq!(report["failure"].is_object(), has_run, "{report:#}");
-        if has_run {
-            assert_eq!(report["failure"]["call"]["handler"], "on_election_timeout");
-            let json = read(report["failure"]["recording"].as_str().unwrap());
-            let recorded = RecordedRun::play(&Recording::parse(&json).unwrap()).unwrap();
-            assert_eq!(report["headline"], recorded.reported.unwrap().headline());
-            assert!(!json.contains(message));
-        }
-    }
 }
 
 #[test]
@@ -663,5 +510,189 @@ fn with_all_seeds_python_and_go_pass_like_javascript() {
         new_project(language);
         file(name, source.as_bytes());
         assert_passes_like_javascript(program, SEEDS.end - 1);
+    }
+}
+
+mod python {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn the_grading_script_writes_a_row_for_each_student() {
+        let _ = std::fs::remove_dir_all(temp_path(""));
+        std::fs::create_dir_all(temp_path("submissions")).expect("a directory");
+        file(
+            "submissions/ada.js",
+            Stage::Replication.solution().as_bytes(),
+        );
+        file("submissions/bob, jr.js", b"let a = ;");
+        std::fs::create_dir(temp_path("submissions/=1+1.js")).expect("a directory");
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/grading/grade.py");
+        let mut command = Command::new("python3");
+        command
+            .args([script, "submissions", "--seeds", "1..3"])
+            .current_dir(temp_path(""));
+        command.env("RAFTWORKS", env!("CARGO_BIN_EXE_raftworks"));
+        let table = exits_with(0, &command.output().expect("Python runs"));
+        let mut reader = csv::Reader::from_reader(table.as_bytes());
+        let rows: Vec<_> = reader.records().map(|row| row.expect("a row")).collect();
+        let rows: Vec<_> = rows
+            .iter()
+            .map(|row| [&row[0], &row[1], &row[4], &row[5]])
+            .collect();
+        assert_eq!(
+            rows,
+            [
+                ["'=1+1", "0", "not_loaded", "not_loaded"],
+                ["ada", "3", "passed", "failed"],
+                ["bob, jr", "0", "not_loaded", "not_loaded"]
+            ]
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn a_program_with_the_wrong_api_is_an_error() {
+        install(&example(&[]));
+        std::fs::rename(temp_path("raft.py"), temp_path("node.py")).unwrap();
+        exits_with(0, &run("new --lang python ."));
+        assert_rejected("test --stage 1 -- python3 node.py", "uses the node API");
+        assert_rejected("fuzz -- python3 raft.py", "only `raftworks test`");
+    }
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn the_python_project_starts_like_the_javascript_one() {
+        new_project("python");
+        file("raft.js", Stage::Election.starting_file().as_bytes());
+        let (python, javascript) = (report(&format!("1 {PYTHON}")), report("1 raft.js"));
+        assert_eq!(python["status"], "failed");
+        assert_eq!(python["digest"], javascript["digest"]);
+    }
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn a_python_failure_has_its_line_names_and_output() {
+        new_project("python");
+        let anchor = "def on_request_vote(self, request, peer):";
+        // A second bar marks the whole handler: the call that exceeds a limit is rarely at fault.
+        for (statement, message, gutter) in [
+            ("self.log[9]", "IndexError", "|"),
+            ("self.send(peer, {})", "send() needs a request", "|"),
+            ("self.set_timer('vote', 5)", "set_timer", "|"),
+            ("while True: self.answer(1)", "too much output", "| |"),
+        ] {
+            let new = format!("\n        print('asked by', peer)\n        {statement}");
+            let line = insert("raft.py", PYTHON_SOLUTION, anchor, &new);
+            let text = exits_with(1, &run(&format!("test --stage 1 {PYTHON}")));
+            let code = format!("{line} {gutter}         {statement}");
+            assert_contains(
+                &text,
+                &[
+                    message,
+                    &code,
+                    "on_request_vote",
+                    "candidate_id: ",
+                    "ms  asked by",
+                ],
+            );
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn state_that_python_servers_share_is_reported_as_that() {
+        new_project("python");
+        let source = PYTHON_SOLUTION.replace("self.log = [Entry(term=0)]", "");
+        insert(
+            "raft.py",
+            &source,
+            "class Raft(Server):",
+            "\n    log = [Entry(term=0)]\n",
+        );
+        let report = report(&format!("3 --threads 1 {PYTHON}"));
+        assert_eq!(report["status"], "not_repeatable", "{report:#}");
+        assert_contains(&report["details"].to_string(), &["share", "hash map"]);
+    }
+
+    #[test]
+    #[ignore = "needs Python; run by `cargo xtask test`"]
+    fn a_program_that_stops_working_fails_with_its_standard_error() {
+        new_project("python");
+        for (statement, message, has_run) in [
+            ("(", "SyntaxError", false),
+            (
+                "raise SystemExit('giving up' + 99 * '\\n.')",
+                "giving up",
+                true,
+            ),
+            (
+                "__import__('time').sleep(60)",
+                "in on_election_timeout",
+                true,
+            ),
+        ] {
+            let new = format!("\n        {statement}");
+            insert(
+                "raft.py",
+                PYTHON_SOLUTION,
+                "def on_election_timeout(self):",
+                &new,
+            );
+            let report = report(&format!("1 --threads 1 --reply-timeout 4s {PYTHON}"));
+            assert_eq!(report["status"], "aborted");
+            assert_contains(&report["message"].to_string(), &[message]);
+            assert_eq!(report["failure"].is_object(), has_run, "{report:#}");
+            if has_run {
+                assert_eq!(report["failure"]["call"]["handler"], "on_election_timeout");
+                let json = read(report["failure"]["recording"].as_str().unwrap());
+                let recorded = RecordedRun::play(&Recording::parse(&json).unwrap()).unwrap();
+                assert_eq!(report["headline"], recorded.reported.unwrap().headline());
+                assert!(!json.contains(message));
+            }
+        }
+    }
+
+    mod slow {
+        use super::*;
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn the_python_solution_passes_like_the_javascript_one() {
+            new_project("python");
+            file("raft.py", PYTHON_SOLUTION.as_bytes());
+            assert_passes_like_javascript(PYTHON, 3);
+        }
+
+        #[test]
+        #[ignore = "slow; run by `cargo xtask test --full`"]
+        fn a_python_reply_or_saved_state_can_be_a_dict() {
+            new_project("python");
+            let classes = "RequestVoteReply = lambda term, vote_granted: locals()\n\
+                Saved = lambda current_term, voted_for, log: locals()\n\
+                class Raft(";
+            file(
+                "raft.py",
+                PYTHON_SOLUTION.replace("class Raft(", classes).as_bytes(),
+            );
+            let report = report(&format!("7 --seeds 0..0 {PYTHON}"));
+            assert_eq!(report["status"], "passed", "{report:#}");
+        }
+    }
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn the_default_seeds_are_those_of_the_playground_and_others_give_other_runs() {
+        file("raft.js", Stage::Election.solution().as_bytes());
+        let digest = |seeds: &str| report(&format!("1 {seeds}raft.js"))["digest"].clone();
+        assert_eq!(digest(""), digest(&format!("--seeds {SEEDS:?} ")));
+        assert_ne!(digest("--seeds 1..3 "), digest("--seeds 5000..5002 "));
+        for seeds in ["5", "3..1", "0..1000001"] {
+            exits_with(2, &run(&format!("test --stage 1 --seeds {seeds} raft.js")));
+        }
     }
 }

@@ -50,6 +50,7 @@ fn violations(path: &Value) -> Vec<Property> {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn the_example_passes_fuzzing() {
     install(&example(&[]));
     let text = exits_with(0, &with_python("fuzz --seeds 0..12"));
@@ -66,21 +67,8 @@ fn the_example_passes_fuzzing() {
     assert!(text.ends_with("PASSED: 12 seeds, no failures\n"), "{text}");
 }
 
-#[cfg(unix)]
 #[test]
-fn a_segmentation_fault_is_shrunk_like_an_exception() {
-    let crash = "def on_compact(self):\n        import os; os.kill(os.getpid(), 11)";
-    install(&example(&[("def on_compact(self):", crash)]));
-    file("a.raft", &[SNAPSHOT, b"at 100ms pause 3\n"].concat());
-    let text = exits_with(
-        1,
-        &with_python(&format!("fuzz a.raft --seeds 0..1 {SHRINK_FULLY}")),
-    );
-    assert_contains(&text, &["the program crashed with SIGSEGV", "snapshot 1"]);
-    assert!(!text.contains("pause 3"), "{text}");
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_search_that_never_checks_liveness_is_inconclusive_even_when_merged() {
     let hidden = (
         "    def on_compact(",
@@ -105,6 +93,7 @@ fn a_search_that_never_checks_liveness_is_inconclusive_even_when_merged() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_run_that_ends_too_early_is_inconclusive() {
     install(&example(&[]));
     file("short.raft", b"servers 3\nuntil 100ms\nat 1s settle\n");
@@ -117,6 +106,7 @@ fn a_run_that_ends_too_early_is_inconclusive() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn conformance_finds_a_missing_sync() {
     install(&example(&[("        self.sync()\n", "")]));
     let result = python_json(1, "fuzz --conformance");
@@ -124,14 +114,7 @@ fn conformance_finds_a_missing_sync() {
 }
 
 #[test]
-fn conformance_advises_a_program_in_the_names_of_the_protocol() {
-    install(&example(&[("self.apply(", "slice(")]));
-    let result = python_json(1, "fuzz --conformance");
-    let advice = result["advice"].as_str().expect("advice");
-    assert_contains(advice, &["messages and `propose`", "output `apply`"]);
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_bug_is_found_shrunk_and_recorded() {
     install(&example(&[DOUBLE_VOTE]));
     let result = python_json(1, &format!("fuzz --fail-fast {SHRINK_FULLY}"));
@@ -157,36 +140,7 @@ fn a_bug_is_found_shrunk_and_recorded() {
 }
 
 #[test]
-fn a_broken_rule_without_harm_fails_until_the_design_is_accepted() {
-    install(&example(&[DOUBLE_VOTE]));
-    file(
-        "split.raft",
-        b"servers 3\nuntil 100ms\nat 10ms timeout 1\nat 10ms timeout 2\n",
-    );
-    for command in ["run split.raft", "fuzz split.raft --seeds 0..2"] {
-        let output = with_python(command);
-        let text = exits_with(1, &output);
-        assert!(
-            stdout(&output).ends_with("a rule was broken, but no harm was shown\n"),
-            "{text}"
-        );
-        assert_contains(&text, &["One Vote per Term assumes that"]);
-
-        let (_, rest) = text.split_once("To accept the design, add `").expect(&text);
-        let (options, _) = rest.split_once('`').expect(&text);
-        let accepted = exits_with(0, &with_python(&format!("{command} {options}")));
-        assert_contains(&accepted, &["known failures"]);
-    }
-
-    let search = "fuzz split.raft --seeds 0..2 --json-lines rule.jsonl";
-    with_python(search);
-    let resumed = with_python(&format!("{search} --resume"));
-    for output in [resumed, raftworks(&["merge", &temp_path("rule.jsonl")])] {
-        assert_contains(&exits_with(1, &output), &["but no harm was shown\n"]);
-    }
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn harm_after_a_broken_rule_leads_the_report() {
     install(&example(&[DOUBLE_VOTE, NO_SNAPSHOTS]));
     // Every seed has a double vote, but only a few have applied an entry in time for the snapshot.
@@ -219,6 +173,7 @@ fn harm_after_a_broken_rule_leads_the_report() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn shrink_minimizes_a_scenario_for_the_program() {
     install(&example(&[DOUBLE_VOTE]));
     file("split.raft", SPLIT_VOTE);
@@ -241,6 +196,7 @@ fn shrink_minimizes_a_scenario_for_the_program() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn an_unmet_expectation_is_shrunk() {
     install(&example(&[]));
     file(
@@ -253,6 +209,7 @@ fn an_unmet_expectation_is_shrunk() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn an_exception_is_a_finding_that_can_be_ignored() {
     install(&example(&[NO_SNAPSHOTS]));
     file("snapshot.raft", SNAPSHOT);
@@ -283,6 +240,7 @@ fn an_exception_is_a_finding_that_can_be_ignored() {
 
 /// A second run in one fresh process would fail in exactly the same way.
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn state_that_servers_share_is_reported_as_nondeterminism() {
     let start = "def on_start(self, disk):";
     let shared = format!(
@@ -297,6 +255,7 @@ fn state_that_servers_share_is_reported_as_nondeterminism() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_passing_run_can_be_explained_and_recorded() {
     install(&example(&[]));
     file(
@@ -320,6 +279,7 @@ fn a_passing_run_can_be_explained_and_recorded() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn downtime_of_a_program_is_measured_with_and_without_clients() {
     install(&example(&[]));
     for load in ["", "client pause 50ms\n"] {
@@ -345,6 +305,7 @@ fn downtime_of_a_program_is_measured_with_and_without_clients() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn downtime_of_a_program_without_a_log_is_unknown() {
     install(&example(&[]).replace(r#""reports_log": True"#, r#""reports_log": False"#));
     file("idle.raft", b"servers 3\nuntil 1s\n");
@@ -357,24 +318,7 @@ fn downtime_of_a_program_without_a_log_is_unknown() {
 }
 
 #[test]
-fn run_keeps_an_earlier_recording() {
-    install(&example(&[DOUBLE_VOTE]));
-    file("split.raft", SPLIT_VOTE);
-    let record = |code| {
-        let result = python_json(code, "run split.raft --seed 1 --record");
-        result["implementation"]["recording"].clone()
-    };
-    let failed = record(1);
-    let contents = read(&failed);
-    assert_eq!(record(1), failed, "an identical run reuses its file");
-    file("raft.py", example(&[]).as_bytes());
-    let passed = record(0);
-    assert_contains(passed.as_str().expect("a path"), &["split-1_2.raftrec"]);
-    assert_eq!(violations(&passed), []);
-    assert_eq!(read(&failed), contents);
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn ranges_resume_and_merge_only_for_the_same_implementation() {
     install(&example(&[]));
     file("short.raft", SNAPSHOT);
@@ -414,34 +358,7 @@ fn ranges_resume_and_merge_only_for_the_same_implementation() {
 }
 
 #[test]
-fn a_resumed_search_records_the_failures_in_its_file() {
-    install(&example(&[NO_SNAPSHOTS]));
-    file("snapshot.raft", SNAPSHOT);
-    let fuzz = "fuzz snapshot.raft --seeds 0..2 --json-lines a.jsonl --resume";
-    let first = python_json(1, &format!("{fuzz} --shrink first {SHRINK_FULLY}"));
-    assert_eq!(first["failing"], 2, "a range is searched to its end");
-    let resumed = python_json(1, &format!("{fuzz} --output-dir second {SHRINK_FULLY}"));
-    let [first, resumed] =
-        [first, resumed].map(|result| result["implementation"]["failures"][0]["recording"].clone());
-    assert_ne!(first, resumed);
-    assert_eq!(read(&first), read(&resumed));
-}
-
-#[test]
-fn shrinking_warns_of_a_resumed_seed_that_no_longer_fails() {
-    let (compact, _) = NO_SNAPSHOTS;
-    let flaky = format!("{compact}\n        import os; assert os.path.exists('fixed')");
-    install(&example(&[(compact, &flaky)]));
-    file("snapshot.raft", SNAPSHOT);
-    let fuzz = "fuzz snapshot.raft --seeds 0..1 --json-lines a.jsonl --resume --shrink out";
-    let text = exits_with(1, &with_python(fuzz));
-    assert!(!text.contains("warning"), "{text}");
-    file("fixed", b"");
-    let text = exits_with(1, &with_python(fuzz));
-    assert_contains(&text, &["warning: seed 0 no longer fails"]);
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn rejects_options_that_cannot_apply() {
     install(&example(&[]));
     file("pre-vote.raft", b"servers 3\noption pre-vote on\n");
@@ -458,4 +375,112 @@ fn rejects_options_that_cannot_apply() {
     }
     let without_program = raftworks(&["fuzz", "--seeds=0..1", "--ignore=liveness"]);
     assert_contains(&exits_with(2, &without_program), &["<COMMAND>"]);
+}
+
+mod slow {
+    use super::*;
+
+    #[cfg(unix)]
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_segmentation_fault_is_shrunk_like_an_exception() {
+        let crash = "def on_compact(self):\n        import os; os.kill(os.getpid(), 11)";
+        install(&example(&[("def on_compact(self):", crash)]));
+        file("a.raft", &[SNAPSHOT, b"at 100ms pause 3\n"].concat());
+        let text = exits_with(
+            1,
+            &with_python(&format!("fuzz a.raft --seeds 0..1 {SHRINK_FULLY}")),
+        );
+        assert_contains(&text, &["the program crashed with SIGSEGV", "snapshot 1"]);
+        assert!(!text.contains("pause 3"), "{text}");
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn conformance_advises_a_program_in_the_names_of_the_protocol() {
+        install(&example(&[("self.apply(", "slice(")]));
+        let result = python_json(1, "fuzz --conformance");
+        let advice = result["advice"].as_str().expect("advice");
+        assert_contains(advice, &["messages and `propose`", "output `apply`"]);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_broken_rule_without_harm_fails_until_the_design_is_accepted() {
+        install(&example(&[DOUBLE_VOTE]));
+        file(
+            "split.raft",
+            b"servers 3\nuntil 100ms\nat 10ms timeout 1\nat 10ms timeout 2\n",
+        );
+        for command in ["run split.raft", "fuzz split.raft --seeds 0..2"] {
+            let output = with_python(command);
+            let text = exits_with(1, &output);
+            assert!(
+                stdout(&output).ends_with("a rule was broken, but no harm was shown\n"),
+                "{text}"
+            );
+            assert_contains(&text, &["One Vote per Term assumes that"]);
+
+            let (_, rest) = text.split_once("To accept the design, add `").expect(&text);
+            let (options, _) = rest.split_once('`').expect(&text);
+            let accepted = exits_with(0, &with_python(&format!("{command} {options}")));
+            assert_contains(&accepted, &["known failures"]);
+        }
+
+        let search = "fuzz split.raft --seeds 0..2 --json-lines rule.jsonl";
+        with_python(search);
+        let resumed = with_python(&format!("{search} --resume"));
+        for output in [resumed, raftworks(&["merge", &temp_path("rule.jsonl")])] {
+            assert_contains(&exits_with(1, &output), &["but no harm was shown\n"]);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn run_keeps_an_earlier_recording() {
+        install(&example(&[DOUBLE_VOTE]));
+        file("split.raft", SPLIT_VOTE);
+        let record = |code| {
+            let result = python_json(code, "run split.raft --seed 1 --record");
+            result["implementation"]["recording"].clone()
+        };
+        let failed = record(1);
+        let contents = read(&failed);
+        assert_eq!(record(1), failed, "an identical run reuses its file");
+        file("raft.py", example(&[]).as_bytes());
+        let passed = record(0);
+        assert_contains(passed.as_str().expect("a path"), &["split-1_2.raftrec"]);
+        assert_eq!(violations(&passed), []);
+        assert_eq!(read(&failed), contents);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_resumed_search_records_the_failures_in_its_file() {
+        install(&example(&[NO_SNAPSHOTS]));
+        file("snapshot.raft", SNAPSHOT);
+        let fuzz = "fuzz snapshot.raft --seeds 0..2 --json-lines a.jsonl --resume";
+        let first = python_json(1, &format!("{fuzz} --shrink first {SHRINK_FULLY}"));
+        assert_eq!(first["failing"], 2, "a range is searched to its end");
+        let resumed = python_json(1, &format!("{fuzz} --output-dir second {SHRINK_FULLY}"));
+        let [first, resumed] = [first, resumed]
+            .map(|result| result["implementation"]["failures"][0]["recording"].clone());
+        assert_ne!(first, resumed);
+        assert_eq!(read(&first), read(&resumed));
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn shrinking_warns_of_a_resumed_seed_that_no_longer_fails() {
+        let (compact, _) = NO_SNAPSHOTS;
+        let flaky = format!("{compact}\n        import os; assert os.path.exists('fixed')");
+        install(&example(&[(compact, &flaky)]));
+        file("snapshot.raft", SNAPSHOT);
+        let fuzz = "fuzz snapshot.raft --seeds 0..1 --json-lines a.jsonl --resume --shrink out";
+        let text = exits_with(1, &with_python(fuzz));
+        assert!(!text.contains("warning"), "{text}");
+        file("fixed", b"");
+        let text = exits_with(1, &with_python(fuzz));
+        assert_contains(&text, &["warning: seed 0 no longer fails"]);
+    }
 }

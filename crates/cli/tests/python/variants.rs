@@ -96,13 +96,7 @@ fn run(code: i32, arguments: &str, variant: &str, scenario: &str) -> String {
 }
 
 #[test]
-fn correct_variants_pass_with_their_capabilities() {
-    for (variant, scenario) in CORRECT {
-        run(0, "run a.raft", variant, scenario);
-    }
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn an_undeclared_design_breaks_a_rule_but_no_guarantee() {
     for (variant, detail) in [
         ("EvenQuorum undeclared", "declare `commit_quorum`"),
@@ -114,17 +108,7 @@ fn an_undeclared_design_breaks_a_rule_but_no_guarantee() {
 }
 
 #[test]
-fn only_almost_fixed_timeouts_excuse_a_cluster_without_a_leader() {
-    for (code, max, phrase) in [(1, 165, "no leader within"), (0, 160, "may be a bug")] {
-        let scenario = format!(
-            "servers 3\nelection-timeout 150ms..{max}ms\nuntil 1s\nat 1ms crash all\nat 1s settle all"
-        );
-        let report = run(code, "run a.raft", "StopsVoting", &scenario);
-        assert_contains(&report, &[phrase]);
-    }
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_misled_simulator_blames_no_guarantee() {
     let report = run(1, "run a.raft", "CountsOnlyCommands", SOLE_VOTER);
     assert_contains(&report, &["could not follow", "Apply each command"]);
@@ -132,48 +116,7 @@ fn a_misled_simulator_blames_no_guarantee() {
 }
 
 #[test]
-fn long_timeouts_leave_a_candidate_time_for_its_replies() {
-    let search = "fuzz --seeds 0..5 --fail-fast";
-    run(0, "fuzz --conformance", "RetriesSoon", "");
-    run(0, search, "RetriesSoon", "");
-
-    let report = run(1, search, "RetriesSoonAndCommitsAlone", "");
-    assert_contains(&report, &["Commit Justified"]);
-}
-
-#[test]
-fn a_report_says_when_reads_need_no_quorum() {
-    for (code, variant, phrase) in [
-        (
-            1,
-            "Leases undeclared",
-            "only messages that were sent after a read",
-        ),
-        (1, "Leases undeclared", "`always_leases`"),
-        (0, "Leases", "The adapter declares `always_leases`."),
-        (0, "ReadsThroughLog", "does not serve reads outside the log"),
-    ] {
-        assert_contains(&run(code, "run a.raft", variant, READS), &[phrase]);
-    }
-}
-
-#[test]
-fn each_opening_finds_its_bug() {
-    for (seeds, variant, property) in [
-        ("0..1", "JoinsRound", "Linearizability"),
-        ("1..2", "ReadsBeforeNoOp", "Linearizability"),
-        ("2..3", "KeepsConflictingSuffix", "Log Matching"),
-        ("3..4", "RestoresLate", "State Machine Safety"),
-    ] {
-        let search = format!("fuzz --seeds {seeds} --shrink-time-limit 1ms");
-        assert_contains(
-            &run(1, &search, variant, ""),
-            &[&format!("s: {property}: ")],
-        );
-    }
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn a_report_refers_to_the_declared_quorum() {
     let search = "fuzz a.raft --seeds 0..1 --fail-fast";
     let report = run(
@@ -186,30 +129,7 @@ fn a_report_refers_to_the_declared_quorum() {
 }
 
 #[test]
-fn bugs_that_resemble_the_variants_fail() {
-    for (variant, scenario, detail) in [
-        ("NeverSyncsAtStart", SOLE_VOTER, "Commit Justified: S1"),
-        ("JoinsRound", READS, UNCONFIRMED),
-        ("ConfirmsWithLearners", ONLY_LEARNER, UNCONFIRMED),
-        ("CommitsAlone", FAULTS, "Commit Justified: S1"),
-        ("CompactsAlone", FAULTS, "Commit Justified: S1"),
-        ("CompactsTooFar", SOLE_VOTER, "no such entry is committed"),
-        ("ElectsWithMajority", THREE_OF_FIVE, "with valid votes from"),
-        ("SharesWrongSnapshots", FAULTS, "no such entry is committed"),
-        ("RestoresTooFar", SOLE_VOTER, "Order of Indices: S1"),
-        ("NeverAppendsNoOp", CHANGE_IN_TERM_2, "from its own term"),
-        ("IgnoresSnapshotMembers", CHANGE_IN_SNAPSHOT, "latest in"),
-        ("ChangesVotersAnyTime", CHANGES, "is not committed"),
-        ("NeverReusesIds undeclared", CHANGES, "reused ID"),
-    ] {
-        assert_contains(
-            &run(1, "run a.raft --fail-fast", variant, scenario),
-            &[detail],
-        );
-    }
-}
-
-#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn overlap_is_checked_with_the_declared_quorums() {
     // Two of four voters can commit while the other three of five elect a leader.
     let search = |variant| run(0, "fuzz a.raft --seeds 0..1", variant, CHANGES);
@@ -218,6 +138,7 @@ fn overlap_is_checked_with_the_declared_quorums() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn an_apply_that_a_crash_discarded_is_no_evidence() {
     let scenario = "servers 3\nuntil 800ms\nelection-timeout 1s..2s\nat 10ms timeout 1\n\
         at 150ms disk 1 latency 100ms\nat 200ms write x=1 to 1\nat 260ms crash 1\n\
@@ -230,7 +151,102 @@ fn an_apply_that_a_crash_discarded_is_no_evidence() {
 }
 
 #[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
 fn the_table_shows_only_what_a_server_has_reported() {
     let report = run(0, "run a.raft", "HidesLog", ONLY_NO_OP);
     assert_contains(&report, &["leader            1    -          1        0"]);
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn correct_variants_pass_with_their_capabilities() {
+        for (variant, scenario) in CORRECT {
+            run(0, "run a.raft", variant, scenario);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn only_almost_fixed_timeouts_excuse_a_cluster_without_a_leader() {
+        for (code, max, phrase) in [(1, 165, "no leader within"), (0, 160, "may be a bug")] {
+            let scenario = format!(
+                "servers 3\nelection-timeout 150ms..{max}ms\nuntil 1s\nat 1ms crash all\nat 1s settle all"
+            );
+            let report = run(code, "run a.raft", "StopsVoting", &scenario);
+            assert_contains(&report, &[phrase]);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn long_timeouts_leave_a_candidate_time_for_its_replies() {
+        let search = "fuzz --seeds 0..5 --fail-fast";
+        run(0, "fuzz --conformance", "RetriesSoon", "");
+        run(0, search, "RetriesSoon", "");
+
+        let report = run(1, search, "RetriesSoonAndCommitsAlone", "");
+        assert_contains(&report, &["Commit Justified"]);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_report_says_when_reads_need_no_quorum() {
+        for (code, variant, phrase) in [
+            (
+                1,
+                "Leases undeclared",
+                "only messages that were sent after a read",
+            ),
+            (1, "Leases undeclared", "`always_leases`"),
+            (0, "Leases", "The adapter declares `always_leases`."),
+            (0, "ReadsThroughLog", "does not serve reads outside the log"),
+        ] {
+            assert_contains(&run(code, "run a.raft", variant, READS), &[phrase]);
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn each_opening_finds_its_bug() {
+        for (seeds, variant, property) in [
+            ("0..1", "JoinsRound", "Linearizability"),
+            ("1..2", "ReadsBeforeNoOp", "Linearizability"),
+            ("2..3", "KeepsConflictingSuffix", "Log Matching"),
+            ("3..4", "RestoresLate", "State Machine Safety"),
+        ] {
+            let search = format!("fuzz --seeds {seeds} --shrink-time-limit 1ms");
+            assert_contains(
+                &run(1, &search, variant, ""),
+                &[&format!("s: {property}: ")],
+            );
+        }
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn bugs_that_resemble_the_variants_fail() {
+        for (variant, scenario, detail) in [
+            ("NeverSyncsAtStart", SOLE_VOTER, "Commit Justified: S1"),
+            ("JoinsRound", READS, UNCONFIRMED),
+            ("ConfirmsWithLearners", ONLY_LEARNER, UNCONFIRMED),
+            ("CommitsAlone", FAULTS, "Commit Justified: S1"),
+            ("CompactsAlone", FAULTS, "Commit Justified: S1"),
+            ("CompactsTooFar", SOLE_VOTER, "no such entry is committed"),
+            ("ElectsWithMajority", THREE_OF_FIVE, "with valid votes from"),
+            ("SharesWrongSnapshots", FAULTS, "no such entry is committed"),
+            ("RestoresTooFar", SOLE_VOTER, "Order of Indices: S1"),
+            ("NeverAppendsNoOp", CHANGE_IN_TERM_2, "from its own term"),
+            ("IgnoresSnapshotMembers", CHANGE_IN_SNAPSHOT, "latest in"),
+            ("ChangesVotersAnyTime", CHANGES, "is not committed"),
+            ("NeverReusesIds undeclared", CHANGES, "reused ID"),
+        ] {
+            assert_contains(
+                &run(1, "run a.raft --fail-fast", variant, scenario),
+                &[detail],
+            );
+        }
+    }
 }
