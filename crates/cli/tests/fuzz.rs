@@ -287,8 +287,8 @@ fn sigint_stops_cleanly() {
         std::thread::yield_now();
     }
     let id = child.id().to_string();
-    let sent = Command::new("kill")
-        .args(["-INT", &id])
+    let sent = Command::new("sh")
+        .args(["-c", r#"kill -s INT "$0""#, &id])
         .status()
         .expect("a signal");
     assert!(sent.success());
