@@ -2,8 +2,10 @@
 //! inputs are in `crates/view/tests/hostile.json`. Outputs that a browser reads are also checked in
 //! `tools/e2e/src/tests/hostile.rs`.
 
+#[cfg(unix)]
 use std::process::Command;
 
+#[cfg(unix)]
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use raftworks_view::markup::escape;
 use serde_json::{Value, json};
@@ -40,6 +42,7 @@ fn quoted(text: &str) -> String {
 }
 
 /// Returns whether a terminal would interpret the character instead of displaying it.
+#[cfg(target_os = "linux")]
 fn controls_terminal(c: char) -> bool {
     let is_bidi = matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     is_bidi || c.is_control() && c != '\n' && c != '\t'

@@ -1,6 +1,7 @@
 //! Tests the exit codes, JSON output and error messages of `raftworks run`.
 
 use std::collections::BTreeSet;
+#[cfg(unix)]
 use std::process::Command;
 
 use raftworks_labs::security::{AttackOutcome, THREATS};
