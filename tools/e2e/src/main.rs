@@ -47,6 +47,9 @@ enum Command {
         /// Run only the tests whose name contains FILTER
         #[arg(long, default_value = "")]
         filter: String,
+        /// Leave out the tests whose name contains FILTER
+        #[arg(long, value_name = "FILTER")]
+        skip: Option<String>,
         /// Run only this suite
         #[arg(long, value_enum)]
         suite: Option<tests::Suite>,
@@ -77,9 +80,17 @@ enum Command {
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     let outcome = match &arguments.command {
-        Command::Test { filter, suite } => {
-            tests::run(&arguments.dist, arguments.browser, filter, *suite)
-        }
+        Command::Test {
+            filter,
+            skip,
+            suite,
+        } => tests::run(
+            &arguments.dist,
+            arguments.browser,
+            filter,
+            skip.as_deref(),
+            *suite,
+        ),
         Command::CheckReadme => screenshots::check_readme(&arguments.dist),
         Command::Shots { readme: true, .. } => screenshots::take_for_readme(&arguments.dist),
         Command::Shots {

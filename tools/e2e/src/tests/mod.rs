@@ -166,16 +166,19 @@ fn skip_reason(test: &BrowserTest, kind: BrowserKind) -> Option<&'static str> {
     }
 }
 
-/// Runs the tests of `suite`, or of all suites, whose name contains `filter`.
+/// Runs the tests of `suite`, or of all suites, whose name contains `filter` but not `skip`.
 pub(crate) fn run(
     dist: &Path,
     kind: BrowserKind,
     filter: &str,
+    skip: Option<&str>,
     suite: Option<Suite>,
 ) -> TestResult {
     let all = TOPICS.iter().copied().flatten();
     let is_selected = |test: &&BrowserTest| {
-        test.name.contains(filter) && suite.is_none_or(|suite| suite.contains(test))
+        test.name.contains(filter)
+            && skip.is_none_or(|skip| !test.name.contains(skip))
+            && suite.is_none_or(|suite| suite.contains(test))
     };
     let selected = all.filter(is_selected);
     let (skipped, mut selected): (Vec<&BrowserTest>, Vec<&BrowserTest>) =
