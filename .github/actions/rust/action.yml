@@ -1,12 +1,17 @@
 name: Install Rust
-description: Selects the one Rust version of all workflows, so that we ship the code that we tested.
+description: Selects a Rust version. The default is the one that we lint, measure and ship with.
+
+inputs:
+  version:
+    description: A toolchain name, such as 1.88.0 or stable
+    default: "1.95.0"
 
 runs:
   using: composite
   steps:
     - shell: bash
       env:
-        VERSION: "1.95.0"
+        VERSION: ${{ inputs.version }}
       run: |
         rustup toolchain install "$VERSION" --profile minimal --no-self-update
         echo "RUSTUP_TOOLCHAIN=$VERSION" >> "$GITHUB_ENV"

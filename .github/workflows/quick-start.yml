@@ -1,0 +1,38 @@
+# Runs the tests as a newcomer does: without caches, and not as root. They include the build that
+# `cargo xtask serve` makes. These runners come with Chrome, ChromeDriver, Node.js and Python.
+#
+# This is separate from test.yml, so that a new release of Rust cannot hold back the site.
+name: Quick start
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * 5"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  quick-start:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, rust: 1.88.0 }
+          - { os: ubuntu-latest, rust: stable, site: true }
+          - { os: macos-latest, rust: stable }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    env:
+      CARGO_INCREMENTAL: "0"
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/rust
+        with:
+          version: ${{ matrix.rust }}
+      - run: cargo xtask test
+      - if: matrix.site
+        run: cargo xtask site
