@@ -7,7 +7,7 @@ on:
   workflow_dispatch:
     inputs:
       only:
-        description: Steps to run, separated by commas (all if empty)
+        description: Steps to run, separated by commas (if empty, all but mutants)
         type: string
   workflow_call:
     inputs:
@@ -33,7 +33,9 @@ jobs:
         env:
           ONLY: ${{ inputs.only }}
         run: |
-          steps=$(cargo xtask campaign --list ${ONLY:+--only "$ONLY"} | jq -Rnc '[inputs | split(" ")[0]]')
+          # Mutation testing takes 32 jobs and a review of the survivors, so it runs only on request.
+          steps=$(cargo xtask campaign --list ${ONLY:+--only "$ONLY"} |
+            jq -Rnc '[inputs | split(" ")[0] | select(env.ONLY != "" or (startswith("mutants/") | not))]')
           echo "steps=$steps" >> "$GITHUB_OUTPUT"
 
   step:
@@ -46,8 +48,8 @@ jobs:
     timeout-minutes: 90
     container:
       image: rust:bookworm
-      # The step many-machines creates namespaces.
-      options: --init --shm-size 2g --privileged
+      # Only the step many-machines needs privileges, to create namespaces.
+      options: --init --shm-size 2g ${{ matrix.step == 'many-machines' && '--privileged' || '' }}
     env:
       CARGO_INCREMENTAL: "0"
       STEP: ${{ matrix.step }}

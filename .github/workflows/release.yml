@@ -18,10 +18,15 @@ jobs:
   test:
     uses: ./.github/workflows/test.yml
 
-  packaging:
+  crate-tests:
     uses: ./.github/workflows/campaign.yml
     with:
-      only: core,crates,release,package,pictures
+      only: core,crates,release,pictures
+
+  npm-tests:
+    uses: ./.github/workflows/campaign.yml
+    with:
+      only: package
 
   archives:
     needs: test
@@ -87,11 +92,11 @@ jobs:
           path: raftworks-*-site.tar.gz
           if-no-files-found: error
 
-  # Nothing is published until everything has been built and tested. Each of these jobs skips
-  # what is already published, so that a failed one can be run again.
+  # Only a tag publishes. Each of these jobs skips what is already published, so that a failed one
+  # can be run again.
   publish-crates:
     if: github.event_name == 'push'
-    needs: [packaging, archives, site]
+    needs: [crate-tests, archives, site]
     runs-on: ubuntu-latest
     # The first release waits ten minutes for each crate after the fifth.
     timeout-minutes: 180
@@ -104,7 +109,8 @@ jobs:
           CARGO_REGISTRY_TOKEN: ${{ secrets.CARGO_REGISTRY_TOKEN }}
 
   publish-npm:
-    needs: publish-crates
+    if: github.event_name == 'push'
+    needs: [test, npm-tests, site]
     runs-on: ubuntu-latest
     environment: release
     steps:
@@ -121,7 +127,7 @@ jobs:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
 
   github-release:
-    needs: publish-crates
+    needs: [publish-crates, publish-npm]
     runs-on: ubuntu-latest
     permissions:
       contents: write
