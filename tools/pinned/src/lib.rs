@@ -1,0 +1,1 @@
+//! Empty, because Cargo requires a target. See `Cargo.toml`.
