@@ -8,6 +8,7 @@ mod install;
 mod measure;
 mod process;
 mod suite;
+mod workspace;
 
 use std::process::ExitCode;
 
@@ -58,13 +59,19 @@ enum Command {
     /// Write the short addresses; Trunk runs this after each build
     #[command(hide = true)]
     StaticPages,
+    /// Replace the book's page of findings; mdBook runs this for `site --without-findings`
+    #[command(hide = true)]
+    WithholdFindings {
+        /// mdBook first passes `supports RENDERER`, and takes success for a yes
+        renderer_query: Vec<String>,
+    },
 }
 
 /// Result of a task. The error message says what to do next.
 pub(crate) type TaskResult<T = ()> = Result<T, String>;
 
 fn main() -> ExitCode {
-    let outcome = process::enter_root().and_then(|()| match Arguments::parse().command {
+    let outcome = workspace::enter().and_then(|()| match Arguments::parse().command {
         Command::Serve(arguments) => build::serve::run(&arguments),
         Command::Build => build::playground::build(),
         Command::Site(arguments) => build::site::run(&arguments),
@@ -82,6 +89,10 @@ fn main() -> ExitCode {
             build::notices::collect("raftworks", "all").map(|text| print!("{text}"))
         }
         Command::StaticPages => build::static_pages::write(),
+        Command::WithholdFindings { renderer_query } if renderer_query.is_empty() => {
+            build::findings::preprocess()
+        }
+        Command::WithholdFindings { .. } => Ok(()),
     });
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

@@ -1,15 +1,36 @@
 //! Helpers for running external commands and copying files.
 
+use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::TaskResult;
+use crate::workspace::{target, target_directory};
 
-/// Changes the working directory to the workspace root.
-pub(crate) fn enter_root() -> TaskResult {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
-    let root = root.ok_or("cannot find the workspace root")?;
-    std::env::set_current_dir(root).map_err(|error| error.to_string())
+/// Creates a command, and adapts the user's environment to it. Every child process starts here.
+pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
+    let mut command = Command::new(program);
+    for (name, value) in std::env::vars_os() {
+        match name.to_str() {
+            // By convention, any value but the empty one disables colors. Trunk 0.21 rejects all
+            // values but `true` and `false`.
+            Some("NO_COLOR") if value.is_empty() => command.env_remove(name),
+            Some("NO_COLOR") => command.env(name, "true"),
+            // A relative path would mean another folder to a child that runs elsewhere.
+            Some("CARGO_TARGET_DIR" | "CARGO_BUILD_TARGET_DIR") => {
+                command.env(name, target_directory())
+            }
+            _ => continue,
+        };
+    }
+    command
+}
+
+/// Returns `PATH` with these folders prepended.
+pub(crate) fn path_with(folders: &[PathBuf]) -> TaskResult<OsString> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let all = folders.iter().cloned().chain(std::env::split_paths(&path));
+    std::env::join_paths(all).map_err(|error| error.to_string())
 }
 
 /// Formats a command as it would be typed into a shell.
@@ -46,7 +67,7 @@ pub(crate) fn output(command: &mut Command) -> Option<String> {
 
 /// Returns the host's target triple.
 pub(crate) fn host_triple() -> TaskResult<String> {
-    let version = output(Command::new("rustc").arg("-vV")).ok_or("rustc -vV failed")?;
+    let version = output(command("rustc").arg("-vV")).ok_or("rustc -vV failed")?;
     let mut lines = version.lines();
     let host_triple = lines.find_map(|line| line.strip_prefix("host: "));
     Ok(host_triple
@@ -56,18 +77,27 @@ pub(crate) fn host_triple() -> TaskResult<String> {
 
 /// Creates a `cargo` command with these arguments.
 pub(crate) fn cargo(arguments: &[&str]) -> Command {
-    let mut command = Command::new("cargo");
-    command.args(arguments);
-    command
+    let mut cargo = command("cargo");
+    cargo.args(arguments);
+    cargo
 }
 
-/// Builds `target/debug/raftworks` and `target/debug/e2e` from the crates of the native tests.
+/// Creates an `npm install` or `npm ci` command that runs none of the packages' scripts.
+pub(crate) fn npm_install(subcommand: &str) -> Command {
+    let mut npm = command("npm");
+    npm.args([subcommand, "--ignore-scripts", "--no-audit", "--no-fund"]);
+    npm.arg("--loglevel=error");
+    npm
+}
+
+/// Builds `raftworks` and `e2e` from the crates of the native tests, and returns their folder.
 ///
 /// Building either program alone would select other features, and compile the simulator again.
-pub(crate) fn build_test_programs() -> TaskResult {
+pub(crate) fn build_test_programs() -> TaskResult<PathBuf> {
     let mut build = cargo(&["build", "--workspace", "--quiet", "--profile", "test"]);
     // Selecting any test enables the features of all development dependencies.
-    run(build.args(["--test", "digests", "--bin", "raftworks", "--bin", "e2e"]))
+    run(build.args(["--test", "digests", "--bin", "raftworks", "--bin", "e2e"]))?;
+    Ok(target("debug"))
 }
 
 /// Lists all files below a folder, sorted.

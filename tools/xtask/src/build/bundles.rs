@@ -3,12 +3,11 @@
 //! `web/npm/bundle.mjs` writes them to `web/npm/public/`, which Trunk copies into the playground.
 
 use std::path::Path;
-use std::process::Command;
 use std::time::SystemTime;
 
 use crate::TaskResult;
 use crate::install::prerequisites::{Host, NPM};
-use crate::process::{output, run};
+use crate::process::{command, npm_install, run};
 
 const PACKAGE: &str = "web/npm";
 /// The files that the editor loads.
@@ -18,17 +17,20 @@ pub(crate) const ENGINE: [&str; 2] = ["build-engine.js", "quickjs.wasm"];
 
 /// Installs the locked packages if needed, and bundles them. Does nothing if npm is missing.
 pub(crate) fn build() -> TaskResult {
-    if output(Command::new("npm").arg("--version")).is_none() {
-        println!("{}", Host::current().instructions(&[NPM]));
+    let host = Host::current();
+    if !host.has(NPM) {
+        println!("{}", host.instructions(&[NPM]));
         println!("Continuing without the editor and the engine of the Build tab.");
         return Ok(());
     }
-    let npm = |arguments: &[&str]| run(Command::new("npm").args(arguments).current_dir(PACKAGE));
+
     let modified_at = |name| modified(&Path::new(PACKAGE).join(name));
     if modified_at("node_modules/.package-lock.json") < modified_at("package-lock.json") {
-        npm(&["ci", "--ignore-scripts", "--no-audit", "--no-fund"])?;
+        run(npm_install("ci").current_dir(PACKAGE))?;
     }
-    npm(&["run", "--silent", "bundle"])
+    run(command("npm")
+        .args(["run", "--silent", "bundle"])
+        .current_dir(PACKAGE))
 }
 
 /// Returns the time of the latest change to the sources of the bundles.

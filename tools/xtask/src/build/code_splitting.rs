@@ -6,19 +6,17 @@
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use crate::TaskResult;
 use crate::build::playground::{DIST, NAME};
 use crate::install::tools;
-use crate::process::run;
+use crate::process::{command, run};
+use crate::workspace::target;
 
 /// Linker flag that keeps the relocations.
 pub(crate) const LINK_FLAGS: &str = " -Clink-arg=--emit-relocs";
 /// Feature of `raftworks-web` that enables the split points.
 pub(crate) const FEATURE: &str = "split";
-/// Intermediate output folder.
-const PARTS: &str = "target/split";
 /// Generated script that loads the lazy modules.
 const LOADER: &str = "__wasm_split.js";
 /// File name prefixes of the lazy modules.
@@ -26,20 +24,20 @@ const LAZY_PREFIXES: [&str; 2] = ["split_", "chunk_"];
 
 /// Returns the path of the unsplit module.
 fn unsplit_module() -> PathBuf {
-    let name = format!("target/{}/page/{NAME}.wasm", tools::WASM);
-    PathBuf::from(name)
+    target(format!("{}/page/{NAME}.wasm", tools::WASM))
 }
 
 /// Replaces Trunk's single module in `dist/` with the split modules.
 pub(crate) fn split_module(tools: &tools::BuildTools) -> TaskResult {
-    let parts = Path::new(PARTS);
+    let parts = &target("split");
     // Remove the output of earlier builds.
     let _ = std::fs::remove_dir_all(parts);
-    run(Command::new("wasm-split-cli")
+    run(command("wasm-split-cli")
         .arg(unsplit_module())
-        .args([PARTS, "--out-name", NAME])
+        .arg(parts)
+        .args(["--out-name", NAME])
         .env("PATH", &tools.path))?;
-    run(Command::new("wasm-bindgen")
+    run(command("wasm-bindgen")
         .arg(parts.join(format!("{NAME}.wasm")))
         .args([
             "--target",

@@ -3,6 +3,7 @@
 //! - [`playground`]: the optimized build, which uses [`code_splitting`].
 //! - [`bundles`]: the npm packages of the Build tab.
 //! - [`site`]: the playground together with the book and the API documentation.
+//! - [`findings`]: keeps unreported bugs in other libraries out of the site.
 //! - [`npm_package`]: the package for embedding the player.
 //! - [`notices`]: the licenses of third-party crates.
 //! - [`static_pages`]: the contents page, the questions, the search index and short addresses.
@@ -14,6 +15,7 @@
 pub(crate) mod bundles;
 pub(crate) mod code_splitting;
 mod entry_points;
+pub(crate) mod findings;
 pub(crate) mod notices;
 pub(crate) mod npm_package;
 pub(crate) mod playground;

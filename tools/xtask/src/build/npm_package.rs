@@ -5,7 +5,6 @@
 use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use crate::TaskResult;
 use crate::build::playground::{self, DIST};
@@ -13,12 +12,9 @@ use crate::build::{bundles, notices};
 use crate::install::browsers::Browser;
 use crate::install::prerequisites::{NPM, require};
 use crate::install::tools;
-use crate::process::{copy_folder, files_in, output, run};
+use crate::process::{command, copy_folder, files_in, npm_install, output, run};
+use crate::workspace::target;
 
-/// The folder in which the package is assembled.
-const STAGING: &str = "./target/raft-playground";
-/// The folder in which the test projects of `embed/tests` are built.
-const PROJECTS: &str = "target/raft-playground-tests";
 const TARBALL: &str = concat!("raft-playground-", env!("CARGO_PKG_VERSION"), ".tgz");
 const TYPESCRIPT: &str = "7.1.2";
 
@@ -51,7 +47,7 @@ pub(crate) fn build(base_url: Option<&str>) -> TaskResult {
 /// [`parse_base_url`](crate::build::site::parse_base_url) has validated. Without one, it has no link.
 pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<PathBuf> {
     require(&[NPM])?;
-    let staging = Path::new(STAGING);
+    let staging = &staging_folder();
     create_empty(staging)?;
     let assets = files_in(DIST)?.into_iter().filter(|path| is_asset(path));
     for path in SOURCES.into_iter().map(PathBuf::from).chain(assets) {
@@ -64,8 +60,15 @@ pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<PathBuf> {
     );
     let html = fs::read_to_string(&built).map_err(with_path(&built))?;
     fs::write(&packed, link_to_playground(&html, base_url)?).map_err(with_path(&packed))?;
-    run(Command::new("npm").args(["pack", "--silent", "--pack-destination", DIST, STAGING]))?;
+    run(command("npm")
+        .args(["pack", "--silent", "--pack-destination", DIST])
+        .arg(staging))?;
     tarball()
+}
+
+/// Returns the folder with the uncompressed files of the package that [`pack`] made last.
+pub(crate) fn staging_folder() -> PathBuf {
+    target("raft-playground")
 }
 
 /// Tests the tarball in `dist/` as a dependency of two projects: strict TypeScript without
@@ -80,18 +83,18 @@ pub(crate) fn test() -> TaskResult {
         .ok_or("the package tests need npm; install Node and try again")?;
     let [plain, react] = [install("plain")?, install("react")?];
     for project in [&plain, &react] {
-        run(Command::new(typescript.join(".bin/tsc")).current_dir(project))?;
+        run(command(typescript.join(".bin/tsc")).current_dir(project))?;
     }
     let esbuild = |arguments: &[&str]| {
-        let mut command = Command::new(esbuild.join("esbuild"));
+        let mut command = command(esbuild.join("esbuild"));
         command.args(["--bundle", "--format=esm", "--log-level=warning"]);
         run(command.args(arguments).current_dir(&react))
     };
     // The packages stay external, so that Node itself imports the element.
     esbuild(&["server.tsx", "--packages=external", "--outfile=server.js"])?;
     esbuild(&["client.tsx", "--outfile=client.js"])?;
-    let html = output(Command::new("node").arg("server.js").current_dir(&react));
-    let html = html.ok_or(format!("failed: node {PROJECTS}/react/server.js"))?;
+    let html = output(command("node").arg("server.js").current_dir(&react));
+    let html = html.ok_or(format!("failed: node server.js in {}", react.display()))?;
     let index = react.join("index.html");
     fs::write(&index, html).map_err(with_path(&index))?;
     let mut test = playground::end_to_end(Browser::Chromium)?;
@@ -101,12 +104,11 @@ pub(crate) fn test() -> TaskResult {
 
 /// Copies a project from `embed/tests` and installs the tarball in it. Returns its folder.
 fn install(name: &str) -> TaskResult<PathBuf> {
-    let project = Path::new(PROJECTS).join(name);
+    let project = target("raft-playground-tests").join(name);
     create_empty(&project)?;
     copy_folder(Path::new("embed/tests").join(name), &project)?;
-    let mut npm = Command::new("npm");
-    npm.args(["install", "--no-package-lock", "--prefer-offline"]);
-    npm.args(["--no-audit", "--no-fund", "--loglevel=error"]);
+    let mut npm = npm_install("install");
+    npm.args(["--no-package-lock", "--prefer-offline"]);
     run(npm.arg(tarball()?).current_dir(&project))?;
     Ok(project)
 }

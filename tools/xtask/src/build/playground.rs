@@ -7,7 +7,7 @@ use crate::TaskResult;
 use crate::build::{bundles, code_splitting, entry_points, notices};
 use crate::install::browsers::{self, Browser};
 use crate::install::tools;
-use crate::process::{build_test_programs, files_in, run};
+use crate::process::{build_test_programs, command, files_in, run};
 
 /// Output folder.
 pub(crate) const DIST: &str = "dist";
@@ -24,8 +24,12 @@ const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 pub(crate) fn build() -> TaskResult {
     let tools = tools::for_playground(true)?;
     bundles::build()?;
-    let mut trunk = Command::new("trunk");
+    let mut trunk = command("trunk");
     trunk.args(["build", "--release"]).env("PATH", &tools.path);
+    // Cargo would use either of these instead of our flags.
+    trunk
+        .env_remove("RUSTFLAGS")
+        .env_remove("CARGO_ENCODED_RUSTFLAGS");
     if tools.splitter {
         trunk.args(["--features", code_splitting::FEATURE]);
         run(trunk.env(FLAGS, remap_paths() + code_splitting::LINK_FLAGS))?;
@@ -59,7 +63,7 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
     };
     for module in with_extension(&["wasm"]).filter(|_| tools.wasm_opt) {
         // Functions with similar names have similar code, which compresses better in sequence.
-        run(Command::new("wasm-opt")
+        run(command("wasm-opt")
             .args(["-Oz", "--reorder-functions-by-name", "--strip-debug"])
             .args(["--strip-producers", "--strip-target-features"])
             .args([module.as_path(), Path::new("-o"), module.as_path()])
@@ -67,7 +71,7 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
     }
     if tools.esbuild {
         let texts = with_extension(&["js", "css"]);
-        run(Command::new("esbuild")
+        run(command("esbuild")
             .args(["--minify", "--allow-overwrite", "--log-level=error"])
             .args(texts)
             .arg(format!("--outdir={DIST}"))
@@ -120,8 +124,14 @@ fn write_licenses() -> TaskResult {
 fn remap_paths() -> String {
     let home = std::env::var("CARGO_HOME").ok();
     let home = home.or_else(|| std::env::var("HOME").ok().map(|home| home + "/.cargo"));
-    let flags = home.map(|home| format!("--remap-path-prefix={home}/registry/src="));
-    flags.unwrap_or_default()
+    match home {
+        // Cargo splits the flags at spaces, and has no way to quote one.
+        Some(home) if !home.contains(' ') => format!("--remap-path-prefix={home}/registry/src="),
+        _ => {
+            println!("The playground's panic messages will contain the path of Cargo's home.");
+            String::new()
+        }
+    }
 }
 
 /// Builds the playground, unless `dist/` already has one.
@@ -135,8 +145,7 @@ pub(crate) fn ensure_built() -> TaskResult {
 
 /// Builds the `e2e` program, installs a browser, and returns a command that drives that browser.
 pub(crate) fn end_to_end(browser: Browser) -> TaskResult<Command> {
-    build_test_programs()?;
-    let mut command = Command::new("target/debug/e2e");
+    let mut command = command(build_test_programs()?.join("e2e"));
     command.args(["--browser", browser.name()]);
     command.envs([browser.driver()?]);
     if let Browser::Chromium = browser {

@@ -1,14 +1,12 @@
 //! `cargo xtask shots`: takes screenshots of the playground.
 
-use std::process::Command;
-
 use clap::Args;
 
 use super::playground::{build, end_to_end, ensure_built};
 use crate::TaskResult;
 use crate::install::browsers::Browser;
 use crate::install::prerequisites::{linux_only, require};
-use crate::process::{output, run as run_command};
+use crate::process::{command, output, run as run_command};
 
 /// Options of `cargo xtask shots`.
 #[derive(Args)]
@@ -39,7 +37,7 @@ pub(crate) fn check_readme() -> TaskResult {
 /// Requires the font of the README's screenshots. With another font, labels wrap differently.
 fn require_inter() -> TaskResult {
     const PATHS: &[&str] = &["/usr/share/fonts/opentype/inter/Inter-Regular.otf"];
-    if output(Command::new("fc-list").args(["--quiet", "Inter"])).is_some() {
+    if output(command("fc-list").args(["--quiet", "Inter"])).is_some() {
         return Ok(());
     }
     require(&[linux_only(PATHS, "fonts-inter")]).map_err(|_| {

@@ -1,25 +1,27 @@
 //! `cargo xtask serve`: serves the playground and the documentation (the book) locally. It uses the
 //! development server of Trunk, a build tool for Rust web apps.
 
-use std::net::TcpListener;
-use std::path::Path;
+use std::net::{TcpListener, TcpStream};
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 use std::time::{Duration, SystemTime};
 
 use clap::Args;
 
 use crate::TaskResult;
-use crate::build::{bundles, site};
+use crate::build::bundles;
+use crate::build::site::{self, BookOptions};
 use crate::install::tools;
-use crate::process::{copy_folder, files_in, format_command, run as run_command};
+use crate::process::{
+    build_test_programs, command, copy_folder, files_in, format_command, run as run_command,
+};
+use crate::workspace::target;
 
-/// The folder of the development build. `dist/` is reserved for the optimized one.
-pub(crate) const SITE: &str = "target/serve";
-/// The book is kept here, because Trunk empties [`SITE`] on every rebuild.
-const BOOK: &str = "target/serve-book";
 /// Stands in for the book while the CLI, its preprocessor, is compiling.
 const BOOK_PLACEHOLDER: &str = "<!doctype html><html lang=en><meta http-equiv=refresh content=5>\
     <title>Raftworks</title><p>The book is being built. The terminal shows the progress.";
+/// The address in `Trunk.toml`.
+const HOST: &str = "127.0.0.1";
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Options of `cargo xtask serve`.
@@ -33,78 +35,112 @@ pub(crate) struct ServeArguments {
     release: bool,
 }
 
+/// Returns the folder of the development build. `dist/` is reserved for the optimized one.
+pub(crate) fn site_folder() -> PathBuf {
+    target("serve")
+}
+
 /// Serves the playground until Trunk exits.
 pub(crate) fn run(arguments: &ServeArguments) -> TaskResult {
-    let ServeArguments { port, release } = *arguments;
     // These two report a missing Rust target or npm. Installing the tools can take minutes.
     tools::wasm_target()?;
     let mut bundled_at = None;
     bundle_if_changed(&mut bundled_at);
-    let mut command = trunk("serve")?;
-    let port = free_port(port)?;
-    command.args(["--port", &port.to_string()]);
-    command.args(release.then_some("--release"));
-    println!("$ {}", format_command(&command));
-    let started = SystemTime::now();
-    let trunk = command.spawn();
-    let mut trunk = trunk.map_err(|error| format!("cannot run trunk: {error}"))?;
 
-    let index = Path::new(SITE).join("index.html");
-    let is_built = || {
-        index
-            .metadata()
-            .and_then(|metadata| metadata.modified())
-            .is_ok_and(|modified| modified > started)
-    };
-    while !is_built() {
-        if !is_still_running(&mut trunk)? {
-            return Ok(());
-        }
-    }
-    let url = format!("http://127.0.0.1:{port}/");
+    let mut serve = trunk("serve")?;
+    let port = free_port(arguments.port)?;
+    serve.args(["--port", &port.to_string()]);
+    serve.args(arguments.release.then_some("--release"));
+    let mut trunk = start_server(&mut serve, port)?;
+
+    let url = format!("http://{HOST}:{port}/");
     println!("\nThe playground is at {url} (reload it after a change; Ctrl+C stops the server).");
-    println!("Building the book in the meantime.\n");
-    let served_book = Path::new(SITE).join("book");
-    if let Err(error) = write_placeholders(&served_book) {
-        println!("{error}");
-    }
-    let has_book = site::book(Path::new(BOOK), Some(&url), None);
-    match &has_book {
-        Ok(()) => println!("\nThe playground is at {url} and the book is at {url}book/"),
-        Err(error) => println!("\n{error}\nThe playground is at {url}, without the book."),
-    }
-    let _ = std::fs::remove_dir_all(&served_book);
-    loop {
+    let served_book = site_folder().join("book");
+    let book = build_book(&served_book, &url);
+
+    while is_still_running(&mut trunk)? {
         bundle_if_changed(&mut bundled_at);
-        if has_book.is_ok() && !served_book.exists() && copy_folder(BOOK, &served_book).is_err() {
-            // Trunk emptied the folder during the copy. Start again on the next round.
+        // Trunk empties its folder on every rebuild, possibly in the middle of this copy.
+        if let Some(book) = &book
+            && !served_book.exists()
+            && copy_folder(book, &served_book).is_err()
+        {
             let _ = std::fs::remove_dir_all(&served_book);
         }
-        if !is_still_running(&mut trunk)? {
-            return Ok(());
-        }
     }
+    Ok(())
 }
 
 /// Builds the files that [`run`] serves, for the tests.
 pub(crate) fn build() -> TaskResult {
     bundles::build()?;
     run_command(&mut trunk("build")?)?;
-    site::book(
-        &Path::new(SITE).join("book"),
-        None,
-        Some(site::test_preprocessor()?),
-    )
+
+    let options = BookOptions {
+        cli_folder: Some(build_test_programs()?),
+        ..BookOptions::default()
+    };
+    site::book(&site_folder().join("book"), &options)
 }
 
 /// Installs the build tools, and returns a Trunk command for the development build.
 fn trunk(subcommand: &str) -> TaskResult<Command> {
-    // Trunk does not create the parents of its output folder.
-    std::fs::create_dir_all(SITE).map_err(|error| format!("{SITE}: {error}"))?;
-    let mut command = Command::new("trunk");
-    command.args([subcommand, "--dist", SITE]);
-    command.env("PATH", tools::for_playground(false)?.path);
-    Ok(command)
+    let mut trunk = command("trunk");
+    trunk.args([subcommand, "--dist"]).arg(site_folder());
+    trunk.env("PATH", tools::for_playground(false)?.path);
+    Ok(trunk)
+}
+
+/// Starts `trunk serve`, and waits for its first build. Stops it if that build fails.
+fn start_server(serve: &mut Command, port: u16) -> TaskResult<Child> {
+    // Only a successful build writes this file.
+    let index = site_folder().join("index.html");
+    let _ = std::fs::remove_file(&index);
+
+    println!("$ {}", format_command(serve));
+    let mut trunk = serve
+        .spawn()
+        .map_err(|error| format!("cannot run trunk: {error}"))?;
+
+    // Trunk starts to listen after its first build, even if that build has failed.
+    while !has_listener(port) {
+        if !is_still_running(&mut trunk)? {
+            return Err("trunk serve stopped before it had built the playground".to_owned());
+        }
+    }
+    if !index.is_file() {
+        let _ = trunk.kill();
+        let _ = trunk.wait();
+        return Err(format!(
+            "the playground failed to build; see the error above\n\
+             If there is none, another program took port {port} during the build."
+        ));
+    }
+    Ok(trunk)
+}
+
+/// Builds the book while placeholders are served from `served_book`. Returns the book's folder, or
+/// `None` after a failure, which does not affect the playground.
+fn build_book(served_book: &Path, url: &str) -> Option<PathBuf> {
+    println!("Building the book in the meantime.\n");
+    if let Err(error) = write_placeholders(served_book) {
+        println!("{error}");
+    }
+
+    let folder = target("serve-book");
+    let options = BookOptions {
+        base_url: Some(url),
+        ..BookOptions::default()
+    };
+    let outcome = site::book(&folder, &options);
+    let _ = std::fs::remove_dir_all(served_book);
+
+    if let Err(error) = outcome {
+        println!("\n{error}\nThe playground is at {url}, without the book.");
+        return None;
+    }
+    println!("\nThe playground is at {url} and the book is at {url}book/");
+    Some(folder)
 }
 
 /// Writes [`BOOK_PLACEHOLDER`] at the address of each page of the book.
@@ -144,7 +180,13 @@ fn is_still_running(trunk: &mut Child) -> TaskResult<bool> {
 }
 
 fn free_port(wanted: u16) -> TaskResult<u16> {
-    let mut ports = wanted..=wanted.saturating_add(50);
-    let free = ports.find(|&port| TcpListener::bind(("127.0.0.1", port)).is_ok());
-    free.ok_or_else(|| format!("no free port at or above {wanted}; choose another with --port"))
+    // On macOS, binding succeeds even if another program listens on all addresses.
+    let is_free = |&port: &u16| !has_listener(port) && TcpListener::bind((HOST, port)).is_ok();
+    (wanted..=wanted.saturating_add(50))
+        .find(is_free)
+        .ok_or_else(|| format!("no free port at or above {wanted}; choose another with --port"))
+}
+
+fn has_listener(port: u16) -> bool {
+    TcpStream::connect((HOST, port)).is_ok()
 }

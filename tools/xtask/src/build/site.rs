@@ -1,16 +1,18 @@
 //! Builds the site into `dist/`: the playground, the book (`book/`), the API documentation
 //! (`api/`) and the npm tarball.
 
-use std::path::Path;
-use std::process::Command;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 
 use crate::TaskResult;
 use crate::build::playground::DIST;
-use crate::build::{npm_package, playground, static_pages};
+use crate::build::{findings, npm_package, playground, static_pages};
 use crate::install::tools;
-use crate::process::{build_test_programs, cargo, copy_folder, files_in, run as run_command};
+use crate::process::{
+    build_test_programs, cargo, command, copy_folder, files_in, path_with, run as run_command,
+};
+use crate::workspace::target;
 
 /// Crates whose API documentation is published.
 const CRATES: [&str; 7] = [
@@ -22,8 +24,6 @@ const CRATES: [&str; 7] = [
     "raftworks-harness",
     "raftworks-labs",
 ];
-/// A separate target folder, so that no other crate's documentation is included.
-const API: &str = "target/api";
 /// Stands for the site's address in the book's sources.
 const PLACEHOLDER_URL: &str = "https://example.com/raftworks/";
 
@@ -36,23 +36,56 @@ pub(crate) struct SiteArguments {
     /// Reuse the playground that is already in dist/
     #[arg(long)]
     keep_page: bool,
+    /// Leave out the bugs in other libraries that we have not reported yet
+    #[arg(long)]
+    without_findings: bool,
+}
+
+/// Whether the book lists the bugs that we found in other libraries.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Findings {
+    #[default]
+    Published,
+    Withheld,
+}
+
+/// How to build the book.
+#[derive(Default)]
+pub(crate) struct BookOptions<'a> {
+    /// The address of the site, for snippets and links.
+    pub(crate) base_url: Option<&'a str>,
+    /// A folder with the CLI, which is the book's preprocessor. Without it, mdBook compiles the CLI,
+    /// which takes minutes.
+    pub(crate) cli_folder: Option<PathBuf>,
+    pub(crate) findings: Findings,
 }
 
 /// Runs `cargo xtask site`.
 pub(crate) fn run(arguments: &SiteArguments) -> TaskResult {
-    build(arguments.keep_page, arguments.base_url.as_deref(), None)
+    if arguments.keep_page {
+        playground::ensure_built()?;
+    } else {
+        playground::build()?;
+    }
+    build(&BookOptions {
+        base_url: arguments.base_url.as_deref(),
+        cli_folder: None,
+        findings: if arguments.without_findings {
+            Findings::Withheld
+        } else {
+            Findings::Published
+        },
+    })
 }
 
-/// Builds the site around the playground in `dist/`.
-pub(crate) fn build_for_tests() -> TaskResult {
-    build(true, None, Some(test_preprocessor()?))
-}
-
-/// Returns the book's preprocessor from the build of the native tests, because compiling another
-/// CLI takes minutes.
-pub(super) fn test_preprocessor() -> TaskResult<&'static str> {
-    build_test_programs()?;
-    Ok("../target/debug/raftworks mdbook")
+/// Builds the site with the CLI of the native tests.
+pub(crate) fn build_for_tests(findings: Findings) -> TaskResult {
+    playground::ensure_built()?;
+    build(&BookOptions {
+        base_url: None,
+        cli_folder: Some(build_test_programs()?),
+        findings,
+    })
 }
 
 /// Validates `--base-url`, and adds the trailing slash.
@@ -70,32 +103,43 @@ pub(crate) fn parse_base_url(url: &str) -> TaskResult<String> {
     }
 }
 
-/// Builds the site. With `keep_page`, reuses the playground in `dist/`. `preprocessor`
-/// overrides the command in `book.toml`, which runs in `docs/`.
-fn build(keep_page: bool, base_url: Option<&str>, preprocessor: Option<&str>) -> TaskResult {
-    if keep_page {
-        playground::ensure_built()?;
-    } else {
-        playground::build()?;
+/// Builds the site around the playground in `dist/`.
+fn build(options: &BookOptions<'_>) -> TaskResult {
+    let dist = Path::new(DIST);
+    if let Some(url) = options.base_url {
+        static_pages::set_base_url(dist, url)?;
     }
-    if let Some(url) = base_url {
-        static_pages::set_base_url(Path::new(DIST), url)?;
+    book(&dist.join("book"), options)?;
+    api_documentation(&dist.join("api"))?;
+    npm_package::pack(options.base_url)?;
+
+    if options.findings == Findings::Withheld {
+        findings::check_absent(dist)?;
+        findings::check_absent(&npm_package::staging_folder())?;
     }
-    let book_folder = Path::new(DIST).join("book");
-    book(&book_folder, base_url, preprocessor)?;
-    let mut doc = cargo(&["doc", "--no-deps", "--quiet", "--target-dir", API]);
-    run_command(doc.args(CRATES.iter().flat_map(|name| ["--package", name])))?;
-    let api = Path::new(DIST).join("api");
-    let _ = std::fs::remove_dir_all(&api);
-    copy_folder(Path::new(API).join("doc"), &api)?;
-    npm_package::pack(base_url)?;
     println!("The site is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
 }
 
+/// Builds the API documentation into `folder`.
+fn api_documentation(folder: &Path) -> TaskResult {
+    // A target folder of its own keeps out the documentation of other crates.
+    let build_folder = target("api");
+    // Cargo never removes the pages of a crate or a source file that no longer exists.
+    let _ = std::fs::remove_dir_all(build_folder.join("doc"));
+    run_command(
+        cargo(&["doc", "--no-deps", "--quiet", "--target-dir"])
+            .arg(&build_folder)
+            .args(CRATES.iter().flat_map(|name| ["--package", name])),
+    )?;
+
+    let _ = std::fs::remove_dir_all(folder);
+    copy_folder(build_folder.join("doc"), folder)
+}
+
 /// Checks that every local link in the book and the static pages leads to an existing file and anchor.
 pub(crate) fn check_links() -> TaskResult {
-    let mut lychee = Command::new("lychee");
+    let mut lychee = command("lychee");
     lychee.args(["--offline", "--include-fragments", "--no-progress"]);
     lychee.args(["--index-files", "index.html"]);
     // The fragment of a link to the playground is a share link, not an anchor.
@@ -107,16 +151,33 @@ pub(crate) fn check_links() -> TaskResult {
 }
 
 /// Builds the book into `folder`.
-pub(crate) fn book(
-    folder: &Path,
-    base_url: Option<&str>,
-    preprocessor: Option<&str>,
-) -> TaskResult {
-    let mut mdbook = Command::new("mdbook");
-    mdbook.envs(preprocessor.map(|command| ("MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND", command)));
+pub(crate) fn book(folder: &Path, options: &BookOptions<'_>) -> TaskResult {
+    let mut mdbook = command("mdbook");
     mdbook.args(["build", "docs", "--dest-dir"]).arg(folder);
-    run_command(mdbook.env("PATH", tools::mdbook()?))?;
-    base_url.map_or(Ok(()), |url| fill_in_base_url(folder, url))
+
+    // The preprocessors are found through `PATH`, because mdBook splits their commands at spaces.
+    let mut programs = vec![tools::mdbook()?];
+    if let Some(cli_folder) = &options.cli_folder {
+        programs.push(cli_folder.clone());
+        mdbook.env(
+            "MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND",
+            "raftworks mdbook",
+        );
+    }
+    if options.findings == Findings::Withheld {
+        let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
+        programs.extend(xtask.parent().map(Path::to_owned));
+        mdbook.env(
+            "MDBOOK_PREPROCESSOR__FINDINGS__COMMAND",
+            "xtask withhold-findings",
+        );
+    }
+    run_command(mdbook.env("PATH", path_with(&programs)?))?;
+
+    match options.base_url {
+        Some(url) => fill_in_base_url(folder, url),
+        None => Ok(()),
+    }
 }
 
 fn fill_in_base_url(folder: &Path, url: &str) -> TaskResult {

@@ -12,8 +12,11 @@ use crate::TaskResult;
 use crate::build::entry_points::{ELEMENT, ENTRY_POINTS, PAGE, SHELL};
 use crate::build::playground::DIST;
 use crate::build::{bundles, code_splitting};
+use crate::install::prerequisites::Host;
+use crate::install::prerequisites::Prerequisite::ReferenceRust;
 use crate::install::tools;
 use crate::process::{cargo, run};
+use crate::workspace::target;
 
 /// Limits in bytes, after brotli compression. Each of the [`ENTRY_POINTS`] has one too.
 const FIRST_ANIMATION_LIMIT: usize = 25_000;
@@ -143,6 +146,15 @@ pub(crate) fn print() -> TaskResult {
         );
     }
     core()?;
+
+    let host = Host::current();
+    if !host.has(ReferenceRust) {
+        println!(
+            "These sizes are not judged: {}",
+            host.instructions(&[ReferenceRust])
+        );
+        return Ok(());
+    }
     within_limits
 }
 
@@ -161,10 +173,11 @@ fn core() -> TaskResult {
         "--package",
         "driver",
     ]);
-    build.args(["--target", tools::WASM, "--target-dir", "target/bench"]);
+    build.args(["--target", tools::WASM]);
+    build.arg("--target-dir").arg(target("bench"));
     run(build.args(["--manifest-path", "tools/bench/Cargo.toml"]))?;
-    let module = format!("target/bench/{}/small/driver.wasm", tools::WASM);
-    let size = size_of(Path::new(&module))?;
+    let module = target("bench").join(tools::WASM).join("small/driver.wasm");
+    let size = size_of(&module)?;
     let ratio = size.raw as f64 / CORE_TARGET as f64;
     print_row("the core, with a driver", size);
     println!("    target {CORE_TARGET} raw, ratio {ratio:.2}");

@@ -9,11 +9,13 @@ use std::process::Command;
 use crate::TaskResult;
 use crate::install::prerequisites::{GO, PROTOC, require};
 use crate::install::tools;
-use crate::process::{cargo, output, run};
+use crate::process::{cargo, command, output, run};
+use crate::workspace::target;
 
 const CURRENT: &str = "adapters";
 const OLD: &str = "adapters/old";
-const TARGET: &str = "target/adapters";
+/// The adapters' folder inside Cargo's target folder.
+const TARGET: &str = "adapters";
 
 /// Checks the formatting of all Rust adapters.
 pub(crate) fn check_formatting() -> TaskResult {
@@ -26,10 +28,10 @@ pub(crate) fn check_formatting() -> TaskResult {
 /// Tests the Go clients, and the adapters for etcd/raft and PySyncObj.
 pub(crate) fn test_clients() -> TaskResult {
     build_etcd()?;
-    run(Command::new("go")
+    run(command("go")
         .args(["test", "."])
         .current_dir("crates/go/client"))?;
-    run(Command::new("go")
+    run(command("go")
         .args(["vet", "./..."])
         .current_dir("crates/cli/templates/go"))?;
     run_ignored_cli_tests("stages::go_")?;
@@ -71,7 +73,7 @@ pub(crate) fn run_go_tests_optimized(filter: &str) -> TaskResult {
 /// Requires a release of Go that can download others. The package in Debian 12 is too old.
 fn require_recent_go() -> TaskResult {
     require(&[GO])?;
-    let setting = output(Command::new("go").args(["env", "GOTOOLCHAIN"]));
+    let setting = output(command("go").args(["env", "GOTOOLCHAIN"]));
     if setting.is_none_or(|setting| setting.trim().is_empty()) {
         return Err("Go 1.21 or later is needed; see https://go.dev/doc/install".to_owned());
     }
@@ -84,7 +86,7 @@ fn test_pysyncobj() -> TaskResult {
     let mut test = cargo(&["test", "--workspace", "--quiet", "--test", "all"]);
     test.env("PYSYNCOBJ_PYTHON", folder.join("python"));
     run(test.args(["--", "--ignored", "pysyncobj::"]))?;
-    run(Command::new(folder.join("python")).arg("adapters/pysyncobj/lost_write.py"))
+    run(command(folder.join("python")).arg("adapters/pysyncobj/lost_write.py"))
 }
 
 /// Tests the solutions in Python and Go with all seeds of every stage.
@@ -151,20 +153,20 @@ fn fuzz_etcd(options: &[&str], adapter_options: &[&str]) -> TaskResult {
 /// Builds the adapter for etcd/raft, and returns the program's path.
 fn build_etcd() -> TaskResult<PathBuf> {
     require(&[GO])?;
-    let program = std::path::absolute(Path::new(TARGET).join("etcd-raft"));
-    let program = program.map_err(|error| error.to_string())?;
+    let program = target(TARGET).join("etcd-raft");
     run(go_in_etcd(&["build", "-o"]).arg(&program).arg("."))?;
     Ok(program)
 }
 
 fn go_in_etcd(arguments: &[&str]) -> Command {
-    let mut go = Command::new("go");
+    let mut go = command("go");
     go.args(arguments).current_dir("adapters/etcd");
     go
 }
 
 fn adapter_command(subcommand: &str, manifest: &Path) -> Command {
-    let mut command = cargo(&[subcommand, "--quiet", "--locked", "--target-dir", TARGET]);
+    let mut command = cargo(&[subcommand, "--quiet", "--locked"]);
+    command.arg("--target-dir").arg(target(TARGET));
     command.arg("--manifest-path").arg(manifest);
     command
 }

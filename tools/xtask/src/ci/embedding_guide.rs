@@ -7,7 +7,6 @@
 
 use std::ffi::OsStr;
 use std::path::Path;
-use std::process::Command;
 
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use serde_json::json;
@@ -17,7 +16,7 @@ use crate::build::playground::DIST;
 use crate::build::{npm_package, playground};
 use crate::install::browsers::Browser;
 use crate::install::tools;
-use crate::process::{build_test_programs, run as run_command};
+use crate::process::{build_test_programs, command, npm_install, path_with, run as run_command};
 
 const PAGE: &str = "docs/embed-docs.md";
 /// The placeholder for the player's URL. In the test, the player is at the root of the server.
@@ -59,13 +58,11 @@ pub(crate) fn check() -> TaskResult {
     let copy = folder.join(package.file_name().unwrap_or_default());
     std::fs::copy(&package, copy).map_err(|error| error.to_string())?;
 
-    build_test_programs()?;
-    let mut programs = vec![
-        absolute(Path::new("target/debug"))?,
+    let path = path_with(&[
+        build_test_programs()?,
         tools::python(&PYTHON, "needed to build the recipes")?,
-    ];
-    programs.extend(std::env::split_paths(&tools::mdbook()?));
-    let path = std::env::join_paths(programs).map_err(|error| error.to_string())?;
+        tools::mdbook()?,
+    ])?;
 
     follow_page(&folder, &path)?;
     let notebook = notebook(&folder.join("jupyter/cell.py"))?;
@@ -115,7 +112,7 @@ fn follow_page(folder: &Path, path: &OsStr) -> TaskResult {
 
 fn shell(script: &str, directory: &Path, path: &OsStr) -> TaskResult {
     std::fs::create_dir_all(directory).map_err(|error| error.to_string())?;
-    let mut shell = Command::new("sh");
+    let mut shell = command("sh");
     run_command(
         shell
             .args(["-ec", script])
@@ -147,10 +144,8 @@ fn docusaurus(folder: &Path) -> TaskResult {
     let here = r#"baseUrl: "/unprotected/recipes/docusaurus/build/""#;
     write(&settings, &text.replace(r#"baseUrl: "/""#, here))?;
     write(&folder.join("package.json"), "{ \"private\": true }\n")?;
-    let mut install = Command::new("npm");
-    install.args(["install", "--no-audit", "--no-fund", "--silent"]);
-    run_command(install.args(DOCUSAURUS).current_dir(folder))?;
-    let mut build = Command::new(folder.join("node_modules/.bin/docusaurus"));
+    run_command(npm_install("install").args(DOCUSAURUS).current_dir(folder))?;
+    let mut build = command(folder.join("node_modules/.bin/docusaurus"));
     build.env("DOCUSAURUS_DISABLE_TELEMETRY", "1");
     run_command(build.args(["build"]).current_dir(folder))
 }

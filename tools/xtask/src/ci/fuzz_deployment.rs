@@ -3,12 +3,12 @@
 //! This module installs the tools, runs the linters and starts `deploy/test.sh` in a sandbox.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use crate::TaskResult;
 use crate::install::prerequisites::{Host, Prerequisite, linux_only, require};
 use crate::install::tools;
-use crate::process::run;
+use crate::process::{command, path_with, run};
+use crate::workspace::target;
 
 /// Programs that the test needs, and their Debian packages.
 const PROGRAMS: [Prerequisite; 12] = [
@@ -55,9 +55,9 @@ pub(crate) fn check() -> TaskResult {
 }
 
 fn lint(linters: &Path) -> TaskResult {
-    run(Command::new("sh").args(["-c", "shellcheck deploy/*.sh"]))?;
-    run(Command::new(linters.join("hadolint")).arg("deploy/Dockerfile"))?;
-    let mut validate = Command::new(linters.join("kubernetes-validate"));
+    run(command("sh").args(["-c", "shellcheck deploy/*.sh"]))?;
+    run(command(linters.join("hadolint")).arg("deploy/Dockerfile"))?;
+    let mut validate = command(linters.join("kubernetes-validate"));
     run(validate.args(["--strict", "deploy/fuzz-job.yaml", "deploy/merge-job.yaml"]))
 }
 
@@ -71,9 +71,9 @@ fn build_like_the_dockerfile() -> TaskResult<PathBuf> {
             .find_map(|line| line.strip_prefix(prefix));
         rest.ok_or_else(|| format!("deploy/Dockerfile has no line that starts with `{prefix}`"))
     };
-    run(Command::new("sh").args(["-c", after("RUN ")?]))?;
-    let source = after("COPY --from=build /src/")?.split(' ').next();
-    Ok(PathBuf::from(source.unwrap_or_default()))
+    run(command("sh").args(["-c", after("RUN ")?]))?;
+    let source = after("COPY --from=build /src/target/")?.split(' ').next();
+    Ok(target(source.unwrap_or_default()))
 }
 
 /// Runs `deploy/test.sh` in new namespaces, so that no daemon can outlive it.
@@ -82,9 +82,9 @@ fn run_sandboxed(binary: &Path, python: PathBuf, work: &Path) -> TaskResult {
     std::fs::create_dir_all(&bin)
         .and_then(|()| std::fs::copy(binary, bin.join("raftworks")))
         .map_err(|error| format!("cannot copy {}: {error}", binary.display()))?;
-    let mut test = Command::new("timeout");
+    let mut test = command("timeout");
     test.args(["--foreground", "--signal=KILL", TIMEOUT, "unshare"]);
     test.args(["--pid", "--mount-proc", "--net", "--uts", "--kill-child"]);
     test.arg("deploy/test.sh").arg(work);
-    run(test.env("PATH", tools::path_with(&[bin, python])?))
+    run(test.env("PATH", path_with(&[bin, python])?))
 }

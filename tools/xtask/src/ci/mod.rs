@@ -3,6 +3,7 @@
 //! - [`static_checks`]: formatting and lints, plus repository hygiene ([`tidy`]) and cycles
 //!   between modules ([`layers`]).
 //! - [`adapters`]: the adapters for other Raft libraries.
+//! - [`oldest_rust`]: the oldest compiler that we support.
 //! - [`embedding_guide`]: the book's embedding instructions.
 //! - [`fuzz_deployment`]: the files that spread fuzzing over many machines.
 //! - [`release`] and [`reproducible`]: workflows, crate packages and reproducible builds.
@@ -12,6 +13,7 @@ pub(crate) mod adapters;
 pub(crate) mod embedding_guide;
 pub(crate) mod fuzz_deployment;
 pub(crate) mod layers;
+pub(crate) mod oldest_rust;
 pub(crate) mod publish;
 pub(crate) mod release;
 pub(crate) mod reproducible;

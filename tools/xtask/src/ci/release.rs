@@ -9,50 +9,43 @@ use serde_json::Value;
 
 use crate::TaskResult;
 use crate::install::tools;
-use crate::process::{cargo, format_command, output, run};
+use crate::process::{cargo, command, format_command, output, run};
+use crate::workspace::{target, target_directory};
 
 /// Lints the workflows with actionlint, which passes their shell commands to `shellcheck`.
 pub(crate) fn lint_workflows() -> TaskResult {
-    run(Command::new("actionlint").env("PATH", tools::actionlint()?))
+    run(command("actionlint").env("PATH", tools::actionlint()?))
 }
 
-/// Packages the published crates and builds each one from its package alone.
+/// Packages the published crates, and builds each one from its package alone. Fails if Cargo warns.
 pub(crate) fn package_crates() -> TaskResult {
+    let members = members()?;
+    check_no_warnings(&members)?;
+
     // Cargo serves the packages to each other from a registry inside the target directory, and
     // caches them by that path and their version. Reusing a path would verify stale code.
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
-    let target = format!("target/package-{}", now.unwrap_or_default().as_secs());
-    let mut package = package_command(&members()?);
-    package.args(["--target-dir", &target]);
+    let folder = target(format!("package-{}", now.unwrap_or_default().as_secs()));
+    let mut package = package_command(&members);
+    package.arg("--target-dir").arg(&folder);
     let outcome = run(package.env("CARGO_PROFILE_DEV_DEBUG", "0"));
-    let _ = std::fs::remove_dir_all(&target);
+    let _ = std::fs::remove_dir_all(&folder);
     outcome
 }
 
 /// Tests the packaged core on its own. In the workspace, feature unification with the simulator
 /// would enable `ablation`.
 pub(crate) fn test_packaged_core() -> TaskResult {
-    run(&mut cargo(&[
-        "package",
-        "--quiet",
-        "--package",
-        "raftworks-core",
-        "--allow-dirty",
-    ]))?;
-    let manifest = format!(
-        "target/package/raftworks-core-{}/Cargo.toml",
-        env!("CARGO_PKG_VERSION")
-    );
-    run(&mut cargo(&[
-        "test",
-        "--quiet",
-        "--manifest-path",
-        &manifest,
-        "--target-dir",
-        "target",
-        "--features",
-        "serde",
-    ]))
+    run(cargo(&["package", "--quiet", "--allow-dirty"]).args(["--package", "raftworks-core"]))?;
+
+    let version = env!("CARGO_PKG_VERSION");
+    run(cargo(&["test", "--quiet", "--features", "serde"])
+        .arg("--manifest-path")
+        .arg(target(format!(
+            "package/raftworks-core-{version}/Cargo.toml"
+        )))
+        .arg("--target-dir")
+        .arg(target_directory()))
 }
 
 /// Runs only the digest tests, since no other result could differ in a release build.
@@ -68,11 +61,18 @@ pub(crate) fn test_optimized_digests() -> TaskResult {
     ]))
 }
 
-/// Checks the packages without compiling them: Cargo must have no complaints about the metadata,
-/// and no packaged source file, not even a test, may refer to a file outside its crate.
+/// Checks that no packaged source file, not even a test, refers to a file outside its crate.
 pub(crate) fn check_packages() -> TaskResult {
-    let members = members()?;
-    let mut package = package_command(&members);
+    members()?
+        .iter()
+        .filter(|member| member.is_published)
+        .try_for_each(check_self_contained)
+}
+
+/// Fails if `cargo package` warns. This is not part of the tests, because a dependency can be yanked
+/// on any day, and that should hold back only the crates.
+fn check_no_warnings(members: &[Member]) -> TaskResult {
+    let mut package = package_command(members);
     package.args(["--no-verify", "--color", "never"]);
     let packaged = package.output().map_err(|error| error.to_string())?;
     let messages = String::from_utf8_lossy(&packaged.stderr);
@@ -82,8 +82,7 @@ pub(crate) fn check_packages() -> TaskResult {
     if !packaged.status.success() || messages.lines().any(is_problem) {
         return Err(format!("failed: {}\n{messages}", format_command(&package)));
     }
-    let mut published = members.iter().filter(|member| member.is_published);
-    published.try_for_each(check_self_contained)
+    Ok(())
 }
 
 /// Returns the names of the crates that a release publishes.

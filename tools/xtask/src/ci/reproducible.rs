@@ -1,12 +1,12 @@
 //! Checks that two clean builds of the playground are identical.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 
 use crate::TaskResult;
 use crate::build::playground::DIST;
-use crate::process::{cargo, files_in, run};
+use crate::process::{cargo, command, files_in, run};
+use crate::workspace::target;
 
 /// Builds two clones of the last commit in different folders, and compares the results.
 pub(crate) fn check() -> TaskResult {
@@ -26,14 +26,12 @@ pub(crate) fn check() -> TaskResult {
 
 /// Returns the contents of all files that a fresh clone builds.
 fn build(name: &str) -> TaskResult<BTreeMap<PathBuf, Vec<u8>>> {
-    let clone = Path::new("target/reproducible").join(name);
+    let clone = target("reproducible").join(name);
     let _ = std::fs::remove_dir_all(&clone);
-    run(Command::new("git")
-        .args(["clone", "--quiet", "."])
-        .arg(&clone))?;
+    run(command("git").args(["clone", "--quiet", "."]).arg(&clone))?;
     run(cargo(&["xtask", "build"])
         .current_dir(&clone)
-        .env_remove("CARGO_TARGET_DIR"))?;
+        .env("CARGO_TARGET_DIR", clone.join("target")))?;
     let dist = clone.join(DIST);
     let read = |file: PathBuf| {
         let bytes = std::fs::read(&file).map_err(|error| format!("{}: {error}", file.display()))?;

@@ -1,20 +1,11 @@
-//! Static checks: formatting, lints, documentation and manifests.
+//! Static checks: formatting, lints and documentation.
 
 use std::path::Path;
-use std::process::Command;
-
-use serde_json::Value;
 
 use crate::TaskResult;
-use crate::ci::{adapters, release};
+use crate::ci::adapters;
 use crate::install::tools;
-use crate::process::{cargo, output, run};
-
-/// Checks the Rust version and the contents of the published packages.
-pub(crate) fn manifests() -> TaskResult {
-    rust_version()?;
-    release::check_packages()
-}
+use crate::process::{cargo, command, output, run};
 
 /// Checks the formatting of all Cargo workspaces.
 pub(crate) fn rustfmt() -> TaskResult {
@@ -26,28 +17,28 @@ pub(crate) fn rustfmt() -> TaskResult {
 
 /// Checks the formatting of style sheets, scripts and JSON files.
 pub(crate) fn prettier() -> TaskResult {
-    let mut prettier = Command::new(tools::prettier()?);
+    let mut prettier = command(tools::prettier()?);
     run(prettier.args(["--check", "**/*.{css,js,mjs,ts,tsx,json}"]))
         .map_err(|error| format!("{error}\nTo format the files, replace --check with --write."))
 }
 
 /// Lints JavaScript and TypeScript.
 pub(crate) fn oxlint() -> TaskResult {
-    let mut oxlint = Command::new(tools::oxlint()?);
+    let mut oxlint = command(tools::oxlint()?);
     run(oxlint.args(["--deny-warnings", "--ignore-path", ".prettierignore"]))
 }
 
 /// Lints Python, and checks its formatting.
 pub(crate) fn ruff() -> TaskResult {
     let ruff = tools::ruff()?;
-    run(Command::new(&ruff).args(["check", "--no-cache"]))?;
-    run(Command::new(&ruff).args(["format", "--no-cache", "--check"]))
+    run(command(&ruff).args(["check", "--no-cache"]))?;
+    run(command(&ruff).args(["format", "--no-cache", "--check"]))
 }
 
 /// Checks the formatting of Go.
 pub(crate) fn gofmt() -> TaskResult {
     // `gofmt` lists the files that it would change, but still succeeds.
-    let files = output(Command::new("gofmt").args(["-l", "adapters", "crates"]));
+    let files = output(command("gofmt").args(["-l", "adapters", "crates"]));
     let files = files.ok_or("failed: gofmt -l adapters crates")?;
     if !files.is_empty() {
         return Err(format!("run `gofmt -w` on these files:\n{files}"));
@@ -106,51 +97,4 @@ fn benchmark_formatting() -> TaskResult {
         }
     }
     Ok(())
-}
-
-/// Checks that our `rust-version` equals the highest one that any dependency requires. A lower one
-/// would be wrong, and a higher one needlessly strict.
-fn rust_version() -> TaskResult {
-    let packages = packages()?;
-    let version_of = |package: &Value| package["rust_version"].as_str().map(parse_version);
-    let ours = packages
-        .iter()
-        .find(|package| package["name"] == "raftworks-sim");
-    let ours = ours
-        .and_then(version_of)
-        .ok_or("raftworks-sim does not specify a rust-version")?;
-    let others = packages
-        .iter()
-        .filter(|package| !package["source"].is_null());
-    let required = others.filter_map(|package| {
-        let name = package["name"].as_str().unwrap_or_default().to_owned();
-        version_of(package).map(|version| (version, name))
-    });
-    let (highest, name) = required
-        .max()
-        .ok_or("no dependency specifies a rust-version")?;
-    if ours == highest {
-        println!(
-            "rust-version {}.{} matches the version that {name} requires",
-            ours.0, ours.1
-        );
-        return Ok(());
-    }
-    Err(format!(
-        "rust-version is {}.{}, but {name} requires {}.{}; update Cargo.toml",
-        ours.0, ours.1, highest.0, highest.1
-    ))
-}
-
-/// Returns Cargo's metadata for the workspace's packages and all their dependencies.
-fn packages() -> Result<Vec<Value>, String> {
-    let mut metadata = cargo(&["metadata", "--format-version", "1"]);
-    let text = output(&mut metadata).ok_or("cargo metadata failed; is Cargo.lock up to date?")?;
-    let metadata: Value = serde_json::from_str(&text).map_err(|error| error.to_string())?;
-    Ok(metadata["packages"].as_array().cloned().unwrap_or_default())
-}
-
-fn parse_version(text: &str) -> (u32, u32) {
-    let mut parts = text.split('.').map(|part| part.parse().unwrap_or(0));
-    (parts.next().unwrap_or(0), parts.next().unwrap_or(0))
 }

@@ -2,12 +2,11 @@
 //! debugging macros, and nondeterministic types such as `HashMap` in the simulator.
 
 use std::path::Path;
-use std::process::Command;
 
 use pulldown_cmark::{Event, Options, Parser};
 
 use crate::TaskResult;
-use crate::process::output;
+use crate::process::{command, output};
 
 /// Returns the markers that must not be committed. They are split up so that this file passes the
 /// check.
@@ -36,7 +35,7 @@ const NONDETERMINISTIC: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant",
 
 /// Checks every file that is tracked, or untracked and not ignored.
 pub(crate) fn check() -> TaskResult {
-    let mut list = Command::new("git");
+    let mut list = command("git");
     list.args(["ls-files", "--cached", "--others", "--exclude-standard"]);
     let files = output(&mut list).ok_or("failed to list files with git")?;
     let existing: Vec<&str> = files

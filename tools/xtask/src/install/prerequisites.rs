@@ -2,37 +2,38 @@
 //! missing ones installed with `apt-get`. Everyone else gets instructions.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use crate::TaskResult;
-use crate::process::{output, run};
+use crate::process::{command, output, run};
 
-/// A program or file that must come from the system.
+/// The release of Rust with which lints, sizes and instruction counts are judged. Each release has
+/// lints and generates code of its own.
+const REFERENCE_RUST_VERSION: &str = "1.95.0";
+
+/// Something that must come from the system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Prerequisite {
-    /// Whether the test suite may skip the steps that need it.
-    pub(crate) is_optional: bool,
-    /// Alternative paths, each absolute or relative to a folder that [`Host`] searches.
-    paths: &'static [&'static str],
-    debian_package: &'static str,
-    /// Installation instructions for macOS.
-    macos_help: &'static str,
+pub(crate) enum Prerequisite {
+    /// A program or another file.
+    File {
+        /// Alternative paths, each absolute or relative to a folder that [`Host`] searches.
+        paths: &'static [&'static str],
+        debian_package: &'static str,
+        /// Installation instructions for macOS.
+        macos_help: &'static str,
+    },
+    /// The part of Python that creates virtual environments, which Debian packages separately.
+    PythonVenv,
+    /// [`REFERENCE_RUST_VERSION`] as the active compiler.
+    ReferenceRust,
 }
 
-pub(crate) const GIT: Prerequisite = required(&["git"], "git", "run `xcode-select --install`");
-pub(crate) const CURL: Prerequisite = required(&["curl"], "curl", "run `brew install curl`");
-pub(crate) const NPM: Prerequisite = required(&["npm"], "npm", "run `brew install node`");
+pub(crate) const GIT: Prerequisite = program(&["git"], "git", "run `xcode-select --install`");
+pub(crate) const NPM: Prerequisite = program(&["npm"], "npm", "run `brew install node`");
 pub(crate) const PYTHON: Prerequisite =
-    required(&["python3"], "python3", "run `brew install python`");
-/// The part of Python that Debian packages separately. It has no program to look for.
-pub(crate) const PYTHON_VENV: Prerequisite = required(
-    &["python3-venv", "/usr/share/doc/python3-venv/copyright"],
-    "python3-venv",
-    "run `brew install python`",
-);
+    program(&["python3"], "python3", "run `brew install python`");
 
 /// Chromium or Chrome, in the places where its driver looks for it.
-pub(crate) const CHROMIUM: Prerequisite = optional(
+pub(crate) const CHROMIUM: Prerequisite = program(
     &[
         "chromium",
         "chromium-browser",
@@ -43,13 +44,13 @@ pub(crate) const CHROMIUM: Prerequisite = optional(
     "chromium",
     "run `brew install --cask google-chrome`",
 );
-pub(crate) const CHROMEDRIVER: Prerequisite = optional(
+pub(crate) const CHROMEDRIVER: Prerequisite = program(
     &["chromedriver"],
     "chromium-driver",
     "download it from https://developer.chrome.com/docs/chromedriver/downloads into your PATH",
 );
 /// Firefox, in the places where its driver looks for it.
-pub(crate) const FIREFOX: Prerequisite = optional(
+pub(crate) const FIREFOX: Prerequisite = program(
     &[
         "firefox",
         "firefox-esr",
@@ -61,50 +62,48 @@ pub(crate) const FIREFOX: Prerequisite = optional(
 pub(crate) const WEBKIT_DRIVER: Prerequisite =
     linux_only(&["WebKitWebDriver"], "webkit2gtk-driver");
 pub(crate) const XVFB: Prerequisite = linux_only(&["Xvfb"], "xvfb");
-pub(crate) const GO: Prerequisite = optional(&["go"], "golang-go", "run `brew install go`");
+pub(crate) const GO: Prerequisite = program(&["go"], "golang-go", "run `brew install go`");
 /// The Protocol Buffers compiler, which the build script of `sailing-proto` runs.
-pub(crate) const PROTOC: Prerequisite = optional(
+pub(crate) const PROTOC: Prerequisite = program(
     &["protoc"],
     "protobuf-compiler",
     "run `brew install protobuf`",
 );
 pub(crate) const VALGRIND: Prerequisite = linux_only(&["valgrind"], "valgrind");
-pub(crate) const SHELLCHECK: Prerequisite = optional(
+pub(crate) const SHELLCHECK: Prerequisite = program(
     &["shellcheck"],
     "shellcheck",
     "run `brew install shellcheck`",
 );
 
-const fn required(
+const fn program(
     paths: &'static [&'static str],
     debian_package: &'static str,
     macos_help: &'static str,
 ) -> Prerequisite {
-    Prerequisite {
-        is_optional: false,
+    Prerequisite::File {
         paths,
         debian_package,
         macos_help,
     }
 }
 
-const fn optional(
-    paths: &'static [&'static str],
-    debian_package: &'static str,
-    macos_help: &'static str,
-) -> Prerequisite {
-    Prerequisite {
-        is_optional: true,
-        ..required(paths, debian_package, macos_help)
-    }
-}
-
-/// Creates an optional prerequisite that macOS cannot provide.
+/// Creates a prerequisite that macOS cannot provide.
 pub(crate) const fn linux_only(
     paths: &'static [&'static str],
     debian_package: &'static str,
 ) -> Prerequisite {
-    optional(paths, debian_package, "it is available only on Linux")
+    program(paths, debian_package, "it is available only on Linux")
+}
+
+impl Prerequisite {
+    fn debian_package(self) -> Option<&'static str> {
+        match self {
+            Prerequisite::File { debian_package, .. } => Some(debian_package),
+            Prerequisite::PythonVenv => Some("python3-venv"),
+            Prerequisite::ReferenceRust => None,
+        }
+    }
 }
 
 /// Installs the missing prerequisites if possible, and fails with instructions for the rest.
@@ -134,7 +133,7 @@ impl Host {
             folders.push("/Applications".into());
             folders.extend(std::env::home_dir().map(|home| home.join("Applications")));
         }
-        let is_root = output(Command::new("id").arg("-u")).is_some_and(|id| id.trim() == "0");
+        let is_root = output(command("id").arg("-u")).is_some_and(|id| id.trim() == "0");
         Host {
             folders,
             is_macos,
@@ -152,9 +151,13 @@ impl Host {
     /// Installs the missing prerequisites if possible, and returns those that are still missing.
     pub(crate) fn install(&self, prerequisites: &[Prerequisite]) -> Vec<Prerequisite> {
         let missing = self.missing(prerequisites);
-        if !missing.is_empty()
+        let packages: Vec<&str> = missing
+            .iter()
+            .filter_map(|prerequisite| prerequisite.debian_package())
+            .collect();
+        if !packages.is_empty()
             && self.can_use_apt()
-            && let Err(error) = apt_install(&missing)
+            && let Err(error) = apt_install(&packages)
         {
             println!("{error}");
         }
@@ -163,22 +166,51 @@ impl Host {
 
     /// Returns one line for each missing prerequisite, which says how to install it.
     pub(crate) fn instructions(&self, missing: &[Prerequisite]) -> String {
-        let line = |prerequisite: &Prerequisite| {
-            let name = prerequisite.paths[0];
-            if self.is_macos {
-                return format!("{name} is missing; {}", prerequisite.macos_help);
+        let lines: Vec<String> = missing
+            .iter()
+            .map(|&prerequisite| self.instruction(prerequisite))
+            .collect();
+        lines.join("\n")
+    }
+
+    fn instruction(&self, prerequisite: Prerequisite) -> String {
+        let (name, macos_help) = match prerequisite {
+            Prerequisite::File {
+                paths, macos_help, ..
+            } => (paths[0], macos_help),
+            Prerequisite::PythonVenv => ("Python's venv module", "run `brew install python`"),
+            Prerequisite::ReferenceRust => {
+                let version = REFERENCE_RUST_VERSION;
+                return format!(
+                    "lints, sizes and instruction counts are judged with Rust {version}; \
+                     run `rustup toolchain install {version}` and set RUSTUP_TOOLCHAIN={version}"
+                );
             }
-            let package = prerequisite.debian_package;
-            format!("{name} is missing; on Debian, run `sudo apt-get install {package}`")
         };
-        missing.iter().map(line).collect::<Vec<_>>().join("\n")
+        if self.is_macos {
+            return format!("{name} is missing; {macos_help}");
+        }
+        let package = prerequisite.debian_package().unwrap_or(name);
+        format!("{name} is missing; on Debian, run `sudo apt-get install {package}`")
+    }
+
+    /// Returns whether the machine has a prerequisite.
+    pub(crate) fn has(&self, prerequisite: Prerequisite) -> bool {
+        match prerequisite {
+            Prerequisite::File { paths, .. } => self.find(paths).is_some(),
+            Prerequisite::PythonVenv => {
+                output(command("python3").args(["-c", "import ensurepip"])).is_some()
+            }
+            Prerequisite::ReferenceRust => output(command("rustc").arg("--version"))
+                .is_some_and(|line| line.split(' ').nth(1) == Some(REFERENCE_RUST_VERSION)),
+        }
     }
 
     fn missing(&self, prerequisites: &[Prerequisite]) -> Vec<Prerequisite> {
         let mut missing = Vec::new();
-        for prerequisite in prerequisites {
-            if self.find(prerequisite.paths).is_none() && !missing.contains(prerequisite) {
-                missing.push(*prerequisite);
+        for &prerequisite in prerequisites {
+            if !missing.contains(&prerequisite) && !self.has(prerequisite) {
+                missing.push(prerequisite);
             }
         }
         missing
@@ -189,18 +221,15 @@ impl Host {
     }
 }
 
-fn apt_install(missing: &[Prerequisite]) -> TaskResult {
+fn apt_install(packages: &[&str]) -> TaskResult {
     let apt_get = || {
-        let mut command = Command::new("apt-get");
+        let mut apt_get = command("apt-get");
         // Wait for the lock if another installation is running.
-        command.args(["-o", "DPkg::Lock::Timeout=300"]);
-        command.env("DEBIAN_FRONTEND", "noninteractive");
-        command
+        apt_get.args(["-o", "DPkg::Lock::Timeout=300"]);
+        apt_get.env("DEBIAN_FRONTEND", "noninteractive");
+        apt_get
     };
     run(apt_get().arg("update"))?;
-    let packages = missing
-        .iter()
-        .map(|prerequisite| prerequisite.debian_package);
     run(apt_get()
         .args(["install", "--yes", "--no-install-recommends"])
         .args(packages))
@@ -235,6 +264,14 @@ mod tests {
             let missing = host.missing(&[CHROMEDRIVER, CHROMIUM, FIREFOX, CHROMEDRIVER]);
             assert_eq!(missing, [CHROMEDRIVER]);
         });
+    }
+
+    #[test]
+    fn continuous_integration_uses_the_reference_rust() {
+        let action = include_str!("../../../../.github/actions/rust/action.yml");
+        assert!(action.contains(&format!("default: \"{REFERENCE_RUST_VERSION}\"")));
+        let script = include_str!("../../../../.ci/run");
+        assert!(script.contains(&format!("rust={REFERENCE_RUST_VERSION}\n")));
     }
 
     #[test]

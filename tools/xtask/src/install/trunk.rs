@@ -4,14 +4,14 @@
 use std::fmt::Write as _;
 use std::io::Write as _;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use sha2::{Digest as _, Sha256};
 
-use crate::process::host_triple;
+use crate::process::{command, host_triple};
 
-/// Version of Trunk that builds the playground.
-pub(crate) const TRUNK: &str = "0.21.14";
+/// The release of Trunk to which the checksums belong.
+const TRUNK: &str = "0.21.14";
 /// SHA-256 of Trunk's release archive for each target triple.
 const ARCHIVES: [(&str, &str); 4] = [
     (
@@ -42,35 +42,32 @@ pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
     };
     let releases = "https://github.com/trunk-rs/trunk/releases/download";
     let url = format!("{releases}/v{version}/trunk-{host}.tar.gz");
-    unpack(&url, digest, folder)
+    download(&url).is_some_and(|archive| unpack(&archive, digest, folder))
 }
 
-/// Downloads an archive and unpacks it if its SHA-256 matches `digest`. Returns whether it
-/// succeeded.
-fn unpack(url: &str, digest: &str, folder: &Path) -> bool {
-    let mut curl = Command::new("curl");
-    curl.args([
-        "--fail",
-        "--silent",
-        "--location",
-        "--connect-timeout",
-        "10",
-    ]);
-    let fetched = curl.arg(url).stderr(Stdio::null()).output();
-    let Some(fetched) = fetched.ok().filter(|fetched| fetched.status.success()) else {
-        return false;
-    };
-    let actual = sha256(&fetched.stdout);
+fn download(url: &str) -> Option<Vec<u8>> {
+    let response = command("curl")
+        .args(["--fail", "--silent", "--location"])
+        .args(["--connect-timeout", "10", url])
+        .output()
+        .ok()?;
+    response.status.success().then_some(response.stdout)
+}
+
+/// Unpacks an archive if its SHA-256 matches `digest`. Returns whether it succeeded.
+fn unpack(archive: &[u8], digest: &str, folder: &Path) -> bool {
+    let actual = sha256(archive);
     if actual != digest {
-        println!("Checksum mismatch for {url}: found SHA-256 {actual}.");
+        println!("Checksum mismatch for Trunk {TRUNK}: found SHA-256 {actual}.");
         return false;
     }
-    let mut tar = Command::new("tar");
+
+    let mut tar = command("tar");
     tar.args(["-xzf", "-", "-C"]).arg(folder);
     let unpacked = std::fs::create_dir_all(folder).and_then(|()| {
         let mut tar = tar.stdin(Stdio::piped()).spawn()?;
         if let Some(mut stdin) = tar.stdin.take() {
-            stdin.write_all(&fetched.stdout)?;
+            stdin.write_all(archive)?;
         }
         tar.wait()
     });
@@ -92,22 +89,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_checksums_are_those_of_the_pinned_version() {
+        assert_eq!(crate::install::pinned::TRUNK.version(), Ok(TRUNK));
+    }
+
+    #[test]
     fn unpacks_only_archives_with_the_expected_checksum() {
         let folder = std::env::temp_dir().join(format!("raftworks-{}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
         std::fs::write(folder.join("tool"), "a program").unwrap();
-        let archive = folder.join("tool.tar.gz");
-        let mut tar = Command::new("tar");
-        tar.arg("-czf").arg(&archive).arg("-C").arg(&folder);
-        assert!(tar.arg("tool").status().unwrap().success());
-        let digest = sha256(&std::fs::read(&archive).unwrap());
-        let url = format!("file://{}", archive.display());
+        let mut tar = command("tar");
+        tar.args(["-czf", "-", "-C"]).arg(&folder).arg("tool");
+        let archive = tar.output().unwrap().stdout;
 
         let bin = folder.join("bin");
-        assert!(!unpack(&url, ARCHIVES[0].1, &bin));
-        assert!(!unpack("file:///nowhere", &digest, &bin));
+        assert!(!unpack(&archive, ARCHIVES[0].1, &bin));
         assert!(!bin.exists());
-        assert!(unpack(&url, &digest, &bin));
+        assert!(unpack(&archive, &sha256(&archive), &bin));
         assert_eq!(
             std::fs::read_to_string(bin.join("tool")).unwrap(),
             "a program"

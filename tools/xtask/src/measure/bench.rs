@@ -12,6 +12,7 @@ use crate::build::{playground, size};
 use crate::ci::adapters;
 use crate::install::browsers::Browser;
 use crate::process::{cargo, run as run_command};
+use crate::workspace::target;
 
 /// Flag that enables madsim's simulation mode. It applies to the whole build.
 const MADSIM_FLAGS: &str = "--cfg madsim";
@@ -68,7 +69,7 @@ fn build_tab() -> TaskResult {
 fn compare_libraries() -> TaskResult {
     run_package("bench", &[])?;
     for features in ["--features=monitor", "--features="] {
-        let mut simulators = command("simulators", "target/bench-simulators");
+        let mut simulators = cargo_run("simulators", "bench-simulators");
         run_command(simulators.arg(features).env("RUSTFLAGS", MADSIM_FLAGS))?;
     }
     Ok(())
@@ -82,7 +83,7 @@ pub(crate) fn compile() -> TaskResult {
     }
     let mut check = cargo(&["check", "--workspace", "--quiet"]);
     check.args(["--manifest-path", "tools/bench/Cargo.toml"]);
-    check.args(["--target-dir", "target/bench-simulators"]);
+    check.arg("--target-dir").arg(target("bench-simulators"));
     run_command(check.env("RUSTFLAGS", format!("{MADSIM_FLAGS} -Dwarnings")))
 }
 
@@ -92,12 +93,14 @@ pub(crate) fn check_budgets() -> TaskResult {
 }
 
 pub(super) fn run_package(package: &str, arguments: &[String]) -> TaskResult {
-    run_command(command(package, "target/bench").arg("--").args(arguments))
+    run_command(cargo_run(package, "bench").arg("--").args(arguments))
 }
 
-fn command(package: &str, target: &str) -> Command {
+/// Returns a command that runs a package of `tools/bench/`. It is built in `folder`, inside Cargo's
+/// target folder.
+fn cargo_run(package: &str, folder: &str) -> Command {
     let mut command = cargo(&["run", "--release", "--quiet", "--package", package]);
     command.args(["--manifest-path", "tools/bench/Cargo.toml"]);
-    command.args(["--target-dir", target]);
+    command.arg("--target-dir").arg(target(folder));
     command
 }

@@ -2,7 +2,7 @@
 
 use crate::TaskResult;
 use crate::install::tools;
-use crate::process::run;
+use crate::process::{command, run};
 
 const CARGO_LLVM_COV: &str = "0.8.5";
 const OTHER_CRATES: &str = "/(crates|scenarios|fuzzer|registry|rustc|rustlib)/";
@@ -18,7 +18,7 @@ pub(crate) fn measure() -> TaskResult {
     let name = "cargo-llvm-cov";
     let folder = tools::install_crate(name, CARGO_LLVM_COV, name, reason, &["--locked"])?;
     let seeds = std::env::var("COVERAGE_SEEDS").unwrap_or_else(|_| "3000".to_owned());
-    let mut command = std::process::Command::new(folder.join(name));
+    let mut command = command(folder.join(name));
     command.args([
         "llvm-cov",
         "run",

@@ -4,14 +4,12 @@
 //! `cargo-mutants` generates mutants for the core's own tests, as configured in
 //! `.cargo/mutants.toml`. `tools/bench/mutants` has hand-written ones for the fuzzer.
 
-use std::process::Command;
-
 use clap::Args;
 
 use super::bench::run_package;
 use crate::TaskResult;
 use crate::install::tools;
-use crate::process::format_command;
+use crate::process::{command, format_command};
 
 const CARGO_MUTANTS: &str = "27.1.0";
 /// Exit code of `cargo-mutants` if a mutant passed the tests.
@@ -65,7 +63,7 @@ pub(crate) fn generated(options: &[String]) -> TaskResult {
     let name = "cargo-mutants";
     let reason = "needed for mutation testing";
     let folder = tools::install_crate(name, CARGO_MUTANTS, name, reason, &["--locked"])?;
-    let mut command = Command::new(folder.join(name));
+    let mut command = command(folder.join(name));
     command.args(["mutants", "--package", "raftworks-core"]);
     command.args(options);
     let line = format_command(&command);

@@ -4,30 +4,49 @@ use crate::TaskResult;
 use crate::build::{playground, serve};
 use crate::install::browsers::Browser;
 use crate::install::tools;
-use crate::process::{cargo, run};
+use crate::process::{cargo, path_with, run};
+
+/// The start of the name of the Build tab's journey, which needs the bundles from npm.
+const BUILD_JOURNEY: &str = "build_";
 
 /// Runs the wasm-bindgen tests, which reuse the crates of the development build.
 pub(super) fn wasm(browser: Browser) -> TaskResult {
-    let mut command = cargo(&["test", "--package", "raftworks-web", "--test", "all"]);
-    command.args(["--target", tools::WASM]);
-    command.env("PATH", tools::path_with(&[tools::for_wasm_tests()?])?);
+    let mut test = cargo(&["test", "--package", "raftworks-web", "--test", "all"]);
+    test.args(["--target", tools::WASM]);
+    test.env("PATH", path_with(&[tools::for_wasm_tests()?])?);
 
     // The test runner uses the first driver variable that it finds.
-    command.env_remove("CHROMEDRIVER").env_remove("GECKODRIVER");
-    run(command.envs([browser.driver()?]))
+    test.env_remove("CHROMEDRIVER").env_remove("GECKODRIVER");
+    run(test.envs([browser.driver()?]))
 }
 
 /// Runs one journey through each tab and an embed, on the development build.
 pub(super) fn journeys(browser: Browser) -> TaskResult {
-    let mut command = playground::end_to_end(browser)?;
-    run(command.args(["test", "--suite", "journeys", "--dist", serve::SITE]))
+    run_journeys(browser, &[])
+}
+
+/// Runs the journeys that work without Node.js.
+pub(super) fn journeys_except_build(browser: Browser) -> TaskResult {
+    run_journeys(browser, &["--skip", BUILD_JOURNEY])
+}
+
+/// Runs the journey through the Build tab.
+pub(super) fn build_journey(browser: Browser) -> TaskResult {
+    run_journeys(browser, &["--filter", BUILD_JOURNEY])
+}
+
+fn run_journeys(browser: Browser, options: &[&str]) -> TaskResult {
+    run(playground::end_to_end(browser)?
+        .args(["test", "--suite", "journeys", "--dist"])
+        .arg(serve::site_folder())
+        .args(options))
 }
 
 /// Runs a suite of end-to-end tests on the site in `dist/`.
 pub(super) fn on_site(browser: Browser, suite: &str) -> TaskResult {
-    let mut command = playground::end_to_end(browser)?;
-    command.env("AXE", tools::axe()?);
+    let mut e2e = playground::end_to_end(browser)?;
+    e2e.env("AXE", tools::axe()?);
     // One test builds a book.
-    command.env("PATH", tools::mdbook()?);
-    run(command.args(["test", "--suite", suite]))
+    e2e.env("PATH", path_with(&[tools::mdbook()?])?);
+    run(e2e.args(["test", "--suite", suite]))
 }

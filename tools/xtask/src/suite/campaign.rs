@@ -9,12 +9,17 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use super::browser_tests;
 use super::steps::{self, Selection, Step};
 use crate::TaskResult;
+use crate::build::site::Findings;
 use crate::build::{npm_package, playground, screenshots, serve, site};
-use crate::ci::{adapters, embedding_guide, fuzz_deployment, release, reproducible};
+use crate::ci::{
+    adapters, embedding_guide, fuzz_deployment, oldest_rust, release, reproducible,
+};
 use crate::install::browsers::Browser::{Chromium, Firefox, Webkit};
+use crate::install::prerequisites::Prerequisite::ReferenceRust;
 use crate::install::prerequisites::{GO, PROTOC, PYTHON, VALGRIND};
 use crate::measure::{bench, coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};
+use crate::workspace::target;
 
 /// The shards of the step `go`, each with the filter for its tests.
 const GO_SHARDS: [(&str, &str); 5] = [
@@ -60,13 +65,18 @@ fn packaging_steps() -> Vec<Step> {
             "an optimized build has the same digests",
             release::test_optimized_digests,
         ),
-        Step::new("benchmarks", "the benchmarks compile", bench::compile),
+        Step::new(
+            "oldest-rust",
+            "the oldest supported Rust compiles the workspace and the build tools",
+            oldest_rust::check,
+        ),
+        Step::new("benchmarks", "the benchmarks compile", bench::compile).needs(&[ReferenceRust]),
         Step::new(
             "budgets",
             "the core's instructions and allocations per commit",
             bench::check_budgets,
         )
-        .needs(&[VALGRIND]),
+        .needs(&[VALGRIND, ReferenceRust]),
         Step::new(
             "reproducible",
             "two clean builds of the playground are identical",
@@ -261,7 +271,7 @@ fn shards(
 
 fn firefox() -> TaskResult {
     playground::build()?;
-    site::build_for_tests()?;
+    site::build_for_tests(Findings::Published)?;
     browser_tests::on_site(Firefox, "behavior")
 }
 
@@ -275,13 +285,11 @@ fn webkit() -> TaskResult {
 fn seeds(shard: Shard) -> TaskResult {
     let today = SystemTime::now().duration_since(UNIX_EPOCH);
     let day = today.map_or(0, |since| since.as_secs() / (24 * 60 * 60));
-    // With `CARGO_TARGET_DIR`, Cargo does not create this folder.
-    std::fs::create_dir_all("target").map_err(|error| format!("target: {error}"))?;
-    let results = format!("target/seeds-{day}-{}.jsonl", shard.index);
+    let results = target(format!("seeds-{day}-{}.jsonl", shard.index));
     let seeds = shard.seeds(day * 1_000_000, 1_000_000);
     let mut fuzz = cargo(&["run", "--profile=dist", "--package", "raftworks", "--"]);
     fuzz.args(["fuzz", "--seeds", &seeds, "--resume"]);
-    run_command(fuzz.args(["--json-lines", &results]))
+    run_command(fuzz.arg("--json-lines").arg(results))
 }
 
 /// Runs a test in a release build, with an environment variable that makes it run longer.
@@ -357,9 +365,10 @@ fn unseen_mutants() -> TaskResult {
 }
 
 fn mutants(shard: Shard) -> TaskResult {
+    let output = target(format!("mutants-{}", shard.index));
     mutants::generated(&[
         format!("--shard={}/{}", shard.index, shard.count),
-        format!("--output=target/mutants-{}", shard.index),
+        format!("--output={}", output.display()),
     ])
 }
 

@@ -15,7 +15,7 @@ pub(super) struct Step {
     name: String,
     description: &'static str,
     run: Box<dyn Fn() -> TaskResult>,
-    prerequisites: &'static [Prerequisite],
+    prerequisites: Vec<Prerequisite>,
     /// The earlier step whose output this one uses.
     dependency: Option<&'static str>,
 }
@@ -30,14 +30,14 @@ impl Step {
             name: name.into(),
             description,
             run: Box::new(run),
-            prerequisites: &[],
+            prerequisites: Vec::new(),
             dependency: None,
         }
     }
 
     /// Declares the programs that must come from the system.
-    pub(super) fn needs(mut self, prerequisites: &'static [Prerequisite]) -> Step {
-        self.prerequisites = prerequisites;
+    pub(super) fn needs(mut self, prerequisites: &[Prerequisite]) -> Step {
+        self.prerequisites.extend(prerequisites);
         self
     }
 
@@ -90,15 +90,15 @@ pub(super) fn run(task: &str, steps: Vec<Step>, selection: &Selection) -> TaskRe
     let host = Host::current();
     let needed: Vec<Prerequisite> = steps
         .iter()
-        .flat_map(|step| step.prerequisites)
+        .flat_map(|step| &step.prerequisites)
         .copied()
         .collect();
     let missing = host.install(&needed);
-    let is_strict = std::env::var_os("CI").is_some() || !selection.only.is_empty();
-    if !can_continue_without(&missing, is_strict) {
-        return Err(host.instructions(&missing));
-    }
     if !missing.is_empty() {
+        // In CI, or for a step that was asked for by name, a skip would look like a pass.
+        if std::env::var_os("CI").is_some() || !selection.only.is_empty() {
+            return Err(host.instructions(&missing));
+        }
         println!(
             "Some steps will be skipped:\n{}",
             host.instructions(&missing)
@@ -107,7 +107,10 @@ pub(super) fn run(task: &str, steps: Vec<Step>, selection: &Selection) -> TaskRe
 
     let verdict = summarize(task, &run_all(&steps, &missing));
     if !missing.is_empty() {
-        println!("{}", host.instructions(&missing));
+        println!(
+            "Steps were skipped because:\n{}",
+            host.instructions(&missing)
+        );
     }
     verdict
 }
@@ -123,13 +126,6 @@ fn select(mut steps: Vec<Step>, names: &[String]) -> TaskResult<Vec<Step>> {
         steps.retain(|step| names.iter().any(|name| step.is_named(name)));
     }
     Ok(steps)
-}
-
-/// Returns whether the steps that need the `missing` programs may be skipped.
-fn can_continue_without(missing: &[Prerequisite], is_strict: bool) -> bool {
-    missing
-        .iter()
-        .all(|prerequisite| prerequisite.is_optional && !is_strict)
 }
 
 fn run_all<'a>(steps: &'a [Step], missing: &[Prerequisite]) -> Vec<Outcome<'a>> {
@@ -246,14 +242,6 @@ mod tests {
             passing("site").needs(&[NPM]),
         ];
         assert_eq!(statuses(&run_all(&steps, &[FIREFOX])), [Skipped, Passed]);
-    }
-
-    #[test]
-    fn only_optional_programs_may_be_missing_and_none_in_ci() {
-        assert!(can_continue_without(&[FIREFOX], false));
-        assert!(!can_continue_without(&[FIREFOX, NPM], false));
-        assert!(!can_continue_without(&[FIREFOX], true));
-        assert!(can_continue_without(&[], true));
     }
 
     #[test]

@@ -5,20 +5,22 @@
 
 use clap::Args;
 
-use super::browser_tests::{journeys, on_site, wasm};
+use super::browser_tests::{build_journey, journeys, journeys_except_build, on_site, wasm};
 use super::steps::{self, Selection, Step};
 use crate::TaskResult;
+use crate::build::site::Findings;
 use crate::build::{playground, serve, site, size};
 use crate::ci::{adapters, layers, release, static_checks, tidy};
 use crate::install::browsers::Browser::{Chromium, Firefox};
-use crate::install::prerequisites::{CURL, GIT, GO, NPM, PYTHON, SHELLCHECK};
+use crate::install::prerequisites::Prerequisite::{PythonVenv, ReferenceRust};
+use crate::install::prerequisites::{GIT, GO, NPM, PYTHON, SHELLCHECK};
 use crate::install::tools;
 use crate::process::{cargo, run as run_command};
 
 /// Options of `cargo xtask test`.
 #[derive(Args)]
 pub(crate) struct TestArguments {
-    /// Add lints, the optimized site, all browser tests, Firefox and Go
+    /// Add lints, slow tests, the optimized site, all browser tests, Firefox and Go
     #[arg(long)]
     full: bool,
     #[command(flatten)]
@@ -42,19 +44,28 @@ pub(crate) fn check(selection: &Selection) -> TaskResult {
 
 fn default_steps() -> Vec<Step> {
     vec![
-        Step::new("native", "native tests of all crates", native).needs(&[PYTHON, CURL]),
+        Step::new("native", "native tests of all crates", native),
+        Step::new("python", "native tests that run Python", || {
+            ignored_tests(&["python::", "--skip", "slow::"])
+        })
+        .needs(&[PYTHON]),
         Step::new(
             "dev-build",
             "the playground and the book, as `serve` builds them",
             serve::build,
-        )
-        .needs(&[NPM]),
+        ),
         Step::new("wasm", "wasm-bindgen-test in Chromium", || wasm(Chromium))
             .needs(Chromium.prerequisites()),
-        Step::new("journeys", "each tab and an embed in Chromium", || {
-            journeys(Chromium)
+        Step::new("journeys", "four tabs and an embed in Chromium", || {
+            journeys_except_build(Chromium)
         })
         .needs(Chromium.prerequisites())
+        .after("dev-build"),
+        Step::new("build-journey", "the Build tab in Chromium", || {
+            build_journey(Chromium)
+        })
+        .needs(Chromium.prerequisites())
+        .needs(&[NPM])
         .after("dev-build"),
     ]
 }
@@ -69,11 +80,11 @@ fn static_checks() -> Vec<Step> {
         .needs(&[GIT]),
         Step::new("layers", "no cycles between modules", layers::check),
         Step::new(
-            "manifests",
-            "the Rust version and package contents",
-            static_checks::manifests,
+            "packages",
+            "published crates use no file outside their folder",
+            release::check_packages,
         ),
-        Step::new("rustfmt", "formatting of Rust", static_checks::rustfmt),
+        Step::new("rustfmt", "formatting of Rust", static_checks::rustfmt).needs(&[ReferenceRust]),
         Step::new(
             "prettier",
             "formatting of CSS, JavaScript, TypeScript and JSON",
@@ -86,26 +97,34 @@ fn static_checks() -> Vec<Step> {
             "formatting and lints of Python",
             static_checks::ruff,
         )
-        .needs(&[PYTHON]),
+        .needs(&[PYTHON, PythonVenv]),
         Step::new("gofmt", "formatting of Go", static_checks::gofmt).needs(&[GO]),
-        Step::new("clippy", "lints of Rust", static_checks::clippy),
+        Step::new("clippy", "lints of Rust", static_checks::clippy).needs(&[ReferenceRust]),
     ]
 }
 
 fn full_steps() -> Vec<Step> {
     vec![
+        Step::new("slow", "the slow native tests", || {
+            ignored_tests(&["slow::", "--skip", "python::"])
+        }),
+        Step::new("slow-python", "all tests that run Python", || {
+            ignored_tests(&["python::"])
+        })
+        .needs(&[PYTHON]),
         Step::new(
             "docs",
             "API documentation without warnings",
             static_checks::docs,
-        ),
+        )
+        .needs(&[ReferenceRust]),
         Step::new(
             "workflows",
             "lints of the GitHub workflows",
             release::lint_workflows,
         )
-        .needs(&[SHELLCHECK, PYTHON]),
-        Step::new("no-std", "the core without a standard library", no_std),
+        .needs(&[SHELLCHECK, PYTHON, PythonVenv]),
+        Step::new("no-std", "the core without a standard library", no_std).needs(&[ReferenceRust]),
         Step::new(
             "go-lab",
             "`raftworks go` finds a planted bug",
@@ -122,13 +141,22 @@ fn full_steps() -> Vec<Step> {
             || journeys(Firefox),
         )
         .needs(Firefox.prerequisites())
+        .needs(&[NPM])
         .after("dev-build"),
         Step::new("build", "the optimized playground", playground::build).needs(&[NPM]),
-        Step::new("size", "the download limits", size::check).after("build"),
+        Step::new("size", "the download limits", size::check)
+            .needs(&[ReferenceRust])
+            .after("build"),
+        Step::new(
+            "withheld",
+            "`site --without-findings` reveals no unreported bug",
+            || site::build_for_tests(Findings::Withheld),
+        )
+        .after("build"),
         Step::new(
             "site",
             "the book, the API documentation and the npm tarball",
-            site::build_for_tests,
+            || site::build_for_tests(Findings::Published),
         )
         .after("build"),
         Step::new("links", "the links of the site", site::check_links).after("site"),
@@ -146,13 +174,16 @@ fn full_steps() -> Vec<Step> {
 }
 
 fn native() -> TaskResult {
-    run_command(&mut cargo(&[
-        "test",
-        "--workspace",
-        "--no-fail-fast",
-        "--",
-        "--quiet",
-    ]))
+    run_command(cargo(&["test", "--workspace", "--no-fail-fast"]).args(["--", "--quiet"]))
+}
+
+/// Runs the tests that plain `cargo test` ignores, and that `filters` select by their module.
+fn ignored_tests(filters: &[&str]) -> TaskResult {
+    run_command(
+        cargo(&["test", "--workspace", "--tests", "--no-fail-fast"])
+            .args(["--", "--quiet", "--ignored"])
+            .args(filters),
+    )
 }
 
 fn no_std() -> TaskResult {
