@@ -3,6 +3,7 @@
 //! - [`static_checks`]: formatting and lints, plus repository hygiene ([`tidy`]) and cycles
 //!   between modules ([`layers`]).
 //! - [`adapters`]: the adapters for other Raft libraries.
+//! - [`advisories`]: known vulnerabilities in our dependencies.
 //! - [`oldest_rust`]: the oldest compiler that we support.
 //! - [`embedding_guide`]: the book's embedding instructions.
 //! - [`fuzz_deployment`]: the files that spread fuzzing over many machines.
@@ -10,6 +11,7 @@
 //! - [`publish`]: uploads the crates.
 
 pub(crate) mod adapters;
+pub(crate) mod advisories;
 pub(crate) mod embedding_guide;
 pub(crate) mod fuzz_deployment;
 pub(crate) mod layers;

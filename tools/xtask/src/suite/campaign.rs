@@ -12,11 +12,11 @@ use crate::TaskResult;
 use crate::build::site::Findings;
 use crate::build::{npm_package, playground, screenshots, serve, site};
 use crate::ci::{
-    adapters, embedding_guide, fuzz_deployment, oldest_rust, release, reproducible,
+    adapters, advisories, embedding_guide, fuzz_deployment, oldest_rust, release, reproducible,
 };
 use crate::install::browsers::Browser::{Chromium, Firefox, Webkit};
 use crate::install::prerequisites::Prerequisite::ReferenceRust;
-use crate::install::prerequisites::{GO, PROTOC, PYTHON, VALGRIND};
+use crate::install::prerequisites::{GIT, GO, NPM, PROTOC, PYTHON, VALGRIND};
 use crate::measure::{bench, coverage, model_check, mutants};
 use crate::process::{cargo, run as run_command};
 use crate::workspace::target;
@@ -70,6 +70,18 @@ fn packaging_steps() -> Vec<Step> {
             "the oldest supported Rust compiles the workspace and the build tools",
             oldest_rust::check,
         ),
+        Step::new(
+            "advisories/crates",
+            "no crate in Cargo.lock has a known vulnerability",
+            advisories::check_crates,
+        )
+        .needs(&[GIT]),
+        Step::new(
+            "advisories/npm",
+            "no bundled npm package has a known vulnerability",
+            advisories::check_npm_packages,
+        )
+        .needs(&[NPM]),
         Step::new("benchmarks", "the benchmarks compile", bench::compile).needs(&[ReferenceRust]),
         Step::new(
             "budgets",
