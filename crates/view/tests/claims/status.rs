@@ -46,8 +46,8 @@ pub(crate) fn holds(world: &ScenarioWorld, commits: &Commits, claim: &Claim) -> 
 
 fn check_repair(world: &ScenarioWorld, Repair { fault, actions, .. }: &Repair, tally: &mut Tally) {
     let fork = after(world, actions);
-    let statement = format_args!("Undoes {fault:?} by {actions:?}");
-    tally.check(&statement, is_gone(&fork, fault));
+    let is_undone = is_gone(&fork, fault);
+    tally.check(&format_args!("Undoes {fault:?} by {actions:?}"), is_undone);
     // Damage from a disabled rule can surface at any time, even after the rule is enabled again.
     if matches!(fault, ActiveFault::RulesDisabled(_)) {
         return;
