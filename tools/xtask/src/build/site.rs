@@ -49,7 +49,7 @@ pub(crate) enum Findings {
     Withheld,
 }
 
-/// How to build the book.
+/// Options for building the book.
 #[derive(Default)]
 pub(crate) struct BookOptions<'a> {
     /// The address of the site, for snippets and links.

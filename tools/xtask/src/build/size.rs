@@ -150,7 +150,7 @@ pub(crate) fn print() -> TaskResult {
     let host = Host::current();
     if !host.has(ReferenceRust) {
         println!(
-            "These sizes are not judged: {}",
+            "These sizes are not checked: {}",
             host.instructions(&[ReferenceRust])
         );
         return Ok(());

@@ -14,7 +14,7 @@ pub(crate) struct PinnedTool {
     pub(crate) package: &'static str,
     /// The programs that we need from it.
     pub(crate) programs: &'static [&'static str],
-    /// Why it is installed, for the progress message.
+    /// The reason for installing it, for the progress message.
     pub(crate) reason: &'static str,
 }
 

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::TaskResult;
 use crate::process::{command, output, run};
 
-/// The release of Rust with which lints, sizes and instruction counts are judged. Each release has
+/// The release of Rust with which lints, sizes and instruction counts are checked. Each release has
 /// lints and generates code of its own.
 const REFERENCE_RUST_VERSION: &str = "1.95.0";
 
@@ -182,7 +182,7 @@ impl Host {
             Prerequisite::ReferenceRust => {
                 let version = REFERENCE_RUST_VERSION;
                 return format!(
-                    "lints, sizes and instruction counts are judged with Rust {version}; \
+                    "lints, sizes and instruction counts are checked with Rust {version}; \
                      run `rustup toolchain install {version}` and set RUSTUP_TOOLCHAIN={version}"
                 );
             }
