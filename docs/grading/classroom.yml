@@ -1,4 +1,4 @@
-# Grades raft.js in GitHub Classroom, with one point for each stage.
+# Grades stage-1.js to stage-8.js in GitHub Classroom, with one point for each file that passes its stage.
 # Save this file as .github/workflows/classroom.yml in the assignment's template repository.
 name: Autograding Tests
 
@@ -27,35 +27,59 @@ jobs:
       - id: stage1
         uses: classroom-resources/autograding-command-grader@v1
         with:
-          { test-name: Stage 1, command: raftworks test --stage 1 --time-limit 4min raft.js, timeout: 5, max-score: 1 }
+          test-name: Stage 1
+          command: raftworks test --stage 1 --time-limit 4min stage-1.js
+          timeout: 5
+          max-score: 1
       - id: stage2
         uses: classroom-resources/autograding-command-grader@v1
         with:
-          { test-name: Stage 2, command: raftworks test --stage 2 --time-limit 4min raft.js, timeout: 5, max-score: 1 }
+          test-name: Stage 2
+          command: raftworks test --stage 2 --time-limit 4min stage-2.js
+          timeout: 5
+          max-score: 1
       - id: stage3
         uses: classroom-resources/autograding-command-grader@v1
         with:
-          { test-name: Stage 3, command: raftworks test --stage 3 --time-limit 4min raft.js, timeout: 5, max-score: 1 }
+          test-name: Stage 3
+          command: raftworks test --stage 3 --time-limit 4min stage-3.js
+          timeout: 5
+          max-score: 1
       - id: stage4
         uses: classroom-resources/autograding-command-grader@v1
         with:
-          { test-name: Stage 4, command: raftworks test --stage 4 --time-limit 4min raft.js, timeout: 5, max-score: 1 }
+          test-name: Stage 4
+          command: raftworks test --stage 4 --time-limit 4min stage-4.js
+          timeout: 5
+          max-score: 1
       - id: stage5
         uses: classroom-resources/autograding-command-grader@v1
         with:
-          { test-name: Stage 5, command: raftworks test --stage 5 --time-limit 4min raft.js, timeout: 5, max-score: 1 }
+          test-name: Stage 5
+          command: raftworks test --stage 5 --time-limit 4min stage-5.js
+          timeout: 5
+          max-score: 1
       - id: stage6
         uses: classroom-resources/autograding-command-grader@v1
         with:
-          { test-name: Stage 6, command: raftworks test --stage 6 --time-limit 4min raft.js, timeout: 5, max-score: 1 }
+          test-name: Stage 6
+          command: raftworks test --stage 6 --time-limit 4min stage-6.js
+          timeout: 5
+          max-score: 1
       - id: stage7
         uses: classroom-resources/autograding-command-grader@v1
         with:
-          { test-name: Stage 7, command: raftworks test --stage 7 --time-limit 4min raft.js, timeout: 5, max-score: 1 }
+          test-name: Stage 7
+          command: raftworks test --stage 7 --time-limit 4min stage-7.js
+          timeout: 5
+          max-score: 1
       - id: stage8
         uses: classroom-resources/autograding-command-grader@v1
         with:
-          { test-name: Stage 8, command: raftworks test --stage 8 --time-limit 4min raft.js, timeout: 5, max-score: 1 }
+          test-name: Stage 8
+          command: raftworks test --stage 8 --time-limit 4min stage-8.js
+          timeout: 5
+          max-score: 1
       - uses: classroom-resources/autograding-grading-reporter@v1
         env:
           STAGE1_RESULTS: ${{ steps.stage1.outputs.result }}

@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
-"""Tests every DIRECTORY/<student>.js against all stages, and prints the results as CSV.
+"""Tests every DIRECTORY/<student>/stage-<N>.js against stage N, and prints the results as CSV.
 
-Usage: grade.py DIRECTORY [options of raftworks test] > results.csv
+Usage: grade.py DIRECTORY [--stage N]... [options of raftworks test] > results.csv
 
-The recordings of a student's failures are written to DIRECTORY/<student>.failures/.
+Each stage has its own file, because a mistake in a later stage's code can fail the earlier stages.
+The recordings of a file's failures are written beside it, to stage-<N>.failures/.
 Set RAFTWORKS to the path of the command if it is not on the PATH.
 """
 
+import argparse
 import csv
 import json
 import os
@@ -14,12 +16,16 @@ import subprocess
 import sys
 from pathlib import Path
 
+STAGES = range(1, 9)
 
-def test(file, options):
-    """Returns the result of each stage."""
-    if not (file.is_file() and os.access(file, os.R_OK)):
-        return [{"ok": False, "status": "not_loaded", "headline": "The file cannot be read."}] * 8
-    command = [os.environ.get("RAFTWORKS", "raftworks"), "test", "--stage", "all", "--json"]
+
+def test(student, stage, options):
+    """Returns the result of the student's file for one stage."""
+    file = student / f"stage-{stage}.js"
+    if not (os.access(file, os.R_OK) and file.is_file()):
+        return {"ok": False, "status": "missing", "headline": f"{file.name} cannot be read."}
+
+    command = [os.environ.get("RAFTWORKS", "raftworks"), "test", "--stage", str(stage), "--json"]
     command += ["--output-dir", file.with_suffix(".failures"), *options, file]
     result = subprocess.run(command, stdout=subprocess.PIPE, check=False)
     if result.returncode not in (0, 1):
@@ -35,14 +41,23 @@ def as_text(cell):
 def main():
     if len(sys.argv) < 2 or not Path(sys.argv[1]).is_dir():
         sys.exit(__doc__)
+    parser = argparse.ArgumentParser(allow_abbrev=False)
+    parser.add_argument("--stage", type=int, choices=STAGES, action="append")
+    arguments, options = parser.parse_known_args(sys.argv[2:])
+    stages = sorted(set(arguments.stage or STAGES))
+
+    students = sorted(path for path in Path(sys.argv[1]).resolve().glob("[!.]*") if path.is_dir())
+    if not students:
+        sys.exit(f"{sys.argv[1]} must contain a directory for each student")
+
     table = csv.writer(sys.stdout, lineterminator="\n")
-    table.writerow(["student", "passed", *(f"stage {n}" for n in range(1, 9)), "first problem"])
-    for file in sorted(Path(sys.argv[1]).resolve().glob("*.js")):
-        stages = test(file, sys.argv[2:])
-        passed = sum(stage["ok"] for stage in stages)
-        problem = next((stage["headline"] for stage in stages if not stage["ok"]), "")
-        statuses = [stage["status"] for stage in stages]
-        table.writerow([as_text(file.stem), passed, *statuses, as_text(problem)])
+    table.writerow(["student", "passed", *(f"stage {n}" for n in stages), "first problem"])
+    for student in students:
+        results = [test(student, stage, options) for stage in stages]
+        passed = sum(result["ok"] for result in results)
+        problem = next((result["headline"] for result in results if not result["ok"]), "")
+        statuses = [result["status"] for result in results]
+        table.writerow([as_text(student.name), passed, *statuses, as_text(problem)])
 
 
 if __name__ == "__main__":

@@ -518,19 +518,23 @@ mod python {
 
     #[test]
     #[ignore = "needs Python; run by `cargo xtask test`"]
-    fn the_grading_script_writes_a_row_for_each_student() {
+    fn the_grading_script_tests_each_file_against_its_own_stage() {
         let _ = std::fs::remove_dir_all(temp_path(""));
-        std::fs::create_dir_all(temp_path("submissions")).expect("a directory");
-        file(
-            "submissions/ada.js",
-            Stage::Replication.solution().as_bytes(),
-        );
-        file("submissions/bob, jr.js", b"let a = ;");
-        std::fs::create_dir(temp_path("submissions/=1+1.js")).expect("a directory");
+        for folder in ["ada", "bob, jr", "=1+1/stage-1.js"] {
+            std::fs::create_dir_all(temp_path(&format!("submissions/{folder}")))
+                .expect("a directory");
+        }
+        let solution = Stage::Election.solution();
+        file("submissions/ada/stage-1.js", solution.as_bytes());
+        file("submissions/ada/stage-3.js", solution.as_bytes());
+        file("submissions/bob, jr/stage-1.js", solution.as_bytes());
+        file("submissions/bob, jr/stage-3.js", b"let a = ;");
+
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/grading/grade.py");
         let mut command = Command::new("python3");
         command
             .args([script, "submissions", "--seeds", "1..3"])
+            .args(["--stage", "1", "--stage", "3"])
             .current_dir(temp_path(""));
         command.env("RAFTWORKS", env!("CARGO_BIN_EXE_raftworks"));
         let table = exits_with(0, &command.output().expect("Python runs"));
@@ -538,14 +542,14 @@ mod python {
         let rows: Vec<_> = reader.records().map(|row| row.expect("a row")).collect();
         let rows: Vec<_> = rows
             .iter()
-            .map(|row| [&row[0], &row[1], &row[4], &row[5]])
+            .map(|row| [&row[0], &row[1], &row[2], &row[3]])
             .collect();
         assert_eq!(
             rows,
             [
-                ["'=1+1", "0", "not_loaded", "not_loaded"],
-                ["ada", "3", "passed", "failed"],
-                ["bob, jr", "0", "not_loaded", "not_loaded"]
+                ["'=1+1", "0", "missing", "missing"],
+                ["ada", "1", "passed", "failed"],
+                ["bob, jr", "1", "passed", "not_loaded"]
             ]
         );
     }
