@@ -57,6 +57,8 @@ const MODULE_NAME = /^[\w.-]+\.wasm(\?[\w-]+)?$/;
 const HANDSHAKE_TIMEOUT_MS = 5000;
 /** Time after which the page's background is read again, in case its theme switch is animated. */
 const THEME_TRANSITION_MS = 500;
+/** Interval at which running players are checked for having been faded in or out. */
+const VISIBILITY_POLL_MS = 250;
 /** Delays before each retry of a failed download. */
 const RETRY_DELAYS_MS = [2000, 4000, 8000, 16000, 32000, 64000];
 /** Time without a single byte after which a download counts as failed. */
@@ -65,6 +67,10 @@ const MAX_HEIGHT_PX = 4000;
 const MAX_FAILURE_CHARS = 1000;
 const SETUP_HELP =
   'Copy the files of the raft-playground package to your site and set the player attribute: for example, copy node_modules/raft-playground to public/raft-playground and set player="/raft-playground/".';
+const FRAMING_HELP =
+  "If it is served with X-Frame-Options or frame-ancestors, set them to SAMEORIGIN and 'self'. If this page has a Content Security Policy, it needs frame-src 'self'.";
+const POLICY_HELP =
+  "If this page has a Content Security Policy, serve the player from your own origin.";
 
 const STYLES = `
   :host { display: block; position: relative; max-width: 100%; }
@@ -88,6 +94,8 @@ const STYLES = `
   @media print {
     .has-poster slot { display: contents; }
     .has-poster :is(iframe, button, .spacer) { display: none; }
+    .box:not(.has-poster, .revealed, .failed) > * { display: none; }
+    .box:not(.has-poster, .revealed, .failed)::before { content: "Interactive figure: " attr(data-title); }
   }
 `;
 
@@ -254,6 +262,15 @@ function preloadModule(player) {
   };
 }
 
+/** Parses embed.html. Any text is valid HTML, so only the page's policy can make this fail. */
+function parsePlayer(html) {
+  try {
+    return new DOMParser().parseFromString(html, "text/html");
+  } catch {
+    throw new Error("This page requires Trusted Types, so serve the player from your own origin.");
+  }
+}
+
 /** Creates the player's frame. The query holds the settings, and the fragment the scenario. */
 function createFrame(player, query, fragment) {
   const frame = createElement("iframe");
@@ -263,7 +280,7 @@ function createFrame(player, query, fragment) {
     return frame;
   }
   // CDNs serve HTML as text/plain, so the document is passed in srcdoc instead of by URL.
-  const page = new DOMParser().parseFromString(player.html, "text/html");
+  const page = parsePlayer(player.html);
   for (const policy of page.querySelectorAll('meta[http-equiv="Content-Security-Policy"]')) {
     policy.content = policy.content
       .replace("base-uri 'none'", "base-uri 'self'")
@@ -318,14 +335,25 @@ class Session {
   isLoading = false;
   /** Whether the element is close enough to the viewport for lazy loading. */
   isNear = false;
-  isVisible = false;
-  /** Whether the session is paused only because another one is playing. */
+  isInViewport = false;
+  /** Whether the session is paused only because it is invisible or another one is playing. */
   isSuspended = false;
   hasPlayed = false;
 
   #controller = new AbortController();
   #calls = new Map();
   #nextCall = 0;
+  #element;
+
+  constructor(element) {
+    this.#element = element;
+  }
+
+  /** Whether the reader can see the player. Slides that fade are all in the viewport at once. */
+  get isVisible() {
+    const options = { opacityProperty: true, visibilityProperty: true };
+    return this.isInViewport && (this.#element.checkVisibility?.(options) ?? true);
+  }
 
   /** Aborts when the session ends. */
   get signal() {
@@ -371,17 +399,25 @@ const scheduler = {
   /** Sessions that are playing or suspended. */
   sessions: new Set(),
   active: null,
+  timer: undefined,
 
   update(preferred) {
-    const visible = [...this.sessions].filter((session) => session.isVisible);
+    // A player outside the viewport stops by itself.
+    const inViewport = [...this.sessions].filter((session) => session.isInViewport);
+    const visible = inViewport.filter((session) => session.isVisible);
     this.active =
       [preferred, this.active].find((session) => visible.includes(session)) ?? visible[0];
-    for (const session of visible) {
+
+    for (const session of inViewport) {
       const suspend = session !== this.active;
       if (suspend !== session.isSuspended)
         session.call(suspend ? "pause" : "resume").catch(() => {});
       session.isSuspended = suspend;
     }
+
+    // No event reports a change in the opacity of an ancestor.
+    clearTimeout(this.timer);
+    if (inViewport.length > 0) this.timer = setTimeout(() => this.update(), VISIBILITY_POLL_MS);
   },
 
   played(session, byAutoplay) {
@@ -648,6 +684,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       this.title || /^[ \t]*title[ \t]+"(.*?)"/m.exec(text)?.[1] || name || "Raft playground";
     this.#button.lastChild.textContent = title;
     this.#button.setAttribute("aria-label", `Play: ${title}`);
+    this.#box.dataset.title = title;
     this.#session.title = title;
     if (this.#session.frame) this.#session.frame.title = title;
   }
@@ -668,7 +705,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.#session?.close(
       new DOMException("The player was restarted with new settings.", "AbortError"),
     );
-    const session = (this.#session = new Session());
+    const session = (this.#session = new Session(this));
     this.#box.classList.remove("connected", "revealed", "failed");
     this.#alert.hidden = true;
 
@@ -680,7 +717,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       { rootMargin: "600px" },
     );
     const visible = new IntersectionObserver((entries) => {
-      session.isVisible = entries.at(-1).isIntersecting;
+      session.isInViewport = entries.at(-1).isIntersecting;
       scheduler.update();
     });
     for (const observer of [near, visible]) until(session.signal, observer).observe(this);
@@ -728,7 +765,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     const { frame, signal } = session;
     let timeout;
     const onLoad = () => {
-      const message = `The player at ${player.url} did not start. If this page has a Content Security Policy, serve the player from your own origin.`;
+      const help = player.isLocal ? FRAMING_HELP : POLICY_HELP;
+      const message = `The player at ${player.url} did not start. ${help}`;
       clearTimeout(timeout);
       timeout = setTimeout(() => this.#fail(session, message), HANDSHAKE_TIMEOUT_MS);
       this.#updateTheme();

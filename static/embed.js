@@ -273,6 +273,24 @@
     }
   }
 
+  /** Reports a policy that forbids markup in strings, with which the cluster is drawn. */
+  function checkTrustedTypes() {
+    try {
+      document.createElement("p").innerHTML = " ";
+    } catch {
+      fail(
+        "The player does not support Trusted Types. Serve embed.html from your own origin, without require-trusted-types-for.",
+      );
+    }
+  }
+
+  /** Makes the player the main landmark, unless it is in a page that has its own. */
+  function markLandmark() {
+    if (parent === window) document.getElementById("app").setAttribute("role", "main");
+  }
+
+  checkTrustedTypes();
+  addEventListener("DOMContentLoaded", markLandmark);
   addEventListener("raftworks:ready", countLanes, { once: true });
   addEventListener("raftworks:retry", restartIfOutdated);
   addEventListener("raftworks:refused", () =>

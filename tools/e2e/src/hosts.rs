@@ -26,6 +26,10 @@ pub(crate) enum WebHost {
     Package,
     /// A copy of the package on a cross-origin isolated site, with CORS.
     Isolated,
+    /// A copy of the package that forbids frames.
+    FramesDenied,
+    /// A copy of the package that requires Trusted Types.
+    TrustedTypes,
     /// An npm CDN: CORS, and HTML as `text/plain`.
     Cdn,
     /// Redirects every request to the CDN on the second origin.
@@ -43,6 +47,8 @@ impl WebHost {
             Some(("unprotected", rest)) => (WebHost::Unprotected, rest),
             Some(("raft-playground", rest)) => (WebHost::Package, rest),
             Some(("isolated", rest)) => (WebHost::Isolated, rest),
+            Some(("frames-denied", rest)) => (WebHost::FramesDenied, rest),
+            Some(("trusted-types", rest)) => (WebHost::TrustedTypes, rest),
             Some(("cdn", rest)) => (WebHost::Cdn, rest),
             Some(("redirect", rest)) => (WebHost::Redirect, rest),
             Some(("blank", rest)) => (WebHost::Blank, rest),
@@ -51,7 +57,7 @@ impl WebHost {
         }
     }
 
-    /// Returns the names and values of the host's cross-origin headers.
+    /// Returns the names and values of the host's security headers.
     pub(crate) fn headers(self) -> &'static [(&'static str, &'static str)] {
         const CORS: (&str, &str) = ("Access-Control-Allow-Origin", "*");
         match self {
@@ -61,12 +67,17 @@ impl WebHost {
                 ("Cross-Origin-Embedder-Policy", "require-corp"),
                 ("Cross-Origin-Resource-Policy", "cross-origin"),
             ],
+            WebHost::FramesDenied => &[("X-Frame-Options", "DENY")],
+            WebHost::TrustedTypes => &[(
+                "Content-Security-Policy",
+                "require-trusted-types-for 'script'",
+            )],
             WebHost::Cdn => &[CORS, ("X-Content-Type-Options", "nosniff")],
             WebHost::Package | WebHost::Blank | WebHost::React => &[],
         }
     }
 
-    /// Returns whether the host sends a Content Security Policy.
+    /// Returns whether the host sends the strict Content Security Policy.
     pub(crate) fn has_policy(self) -> bool {
         matches!(self, WebHost::Site | WebHost::Package | WebHost::Isolated)
     }
@@ -109,7 +120,11 @@ impl HostedFiles {
             WebHost::Site | WebHost::Unprotected => self.site.clone(),
             // The demo page is not in the package, but its relative URLs resolve there.
             WebHost::Package | WebHost::Isolated if path == "host.html" => self.site.clone(),
-            WebHost::Package | WebHost::Isolated | WebHost::Cdn => self.package()?,
+            WebHost::Package
+            | WebHost::Isolated
+            | WebHost::FramesDenied
+            | WebHost::TrustedTypes
+            | WebHost::Cdn => self.package()?,
             WebHost::React => std::env::var_os("REACT_APP")?.into(),
             WebHost::Blank => return Some(BLANK_PAGE.into()),
             WebHost::Redirect => return None,

@@ -3,8 +3,8 @@
 
 use serde_json::json;
 
-use super::element::HOST;
-use super::{BrowserTest, test};
+use super::element::{HOST, script};
+use super::{BrowserTest, chromium_only, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::driver::BrowserKind;
 use crate::server::TestServer;
@@ -30,6 +30,26 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "isolated/host.html",
         cross_origin_isolated,
     ),
+    test(
+        "a_host_can_show_a_figure_from_the_package",
+        HOST,
+        packaged_figure,
+    ),
+    test(
+        "a_host_with_fading_slides_plays_the_visible_one",
+        HOST,
+        slides,
+    ),
+    test(
+        "a_host_prints_the_title_of_an_unloaded_player",
+        HOST,
+        printed_title,
+    ),
+    chromium_only(test(
+        "a_host_is_told_which_header_blocks_the_player",
+        HOST,
+        blocking_headers,
+    )),
     BrowserTest {
         skip_in: &[(
             BrowserKind::Webkit,
@@ -124,6 +144,50 @@ fn lazy_loading(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let size = "return fetch('raft-playground.js').then(response => response.text()).then(text => text.length)";
     let size = browser.run(size)?.as_u64().unwrap_or(u64::MAX);
     check("the script is small", size < 60_000)
+}
+
+fn packaged_figure(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let body = r#"
+        for (const name of ["election", "two-leaders"]) {
+            const [player] = mount(`<raft-playground src=figures/${name}.raft controls=button></raft-playground>`);
+            await player.press();
+        }"#;
+    script(browser, body).map(drop)
+}
+
+fn slides(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let body = r#"
+        const slide = "<section><raft-playground text='servers 3' autoplay height=200></raft-playground></section>";
+        const [first, second] = mount(slide.repeat(2));
+        await Promise.all([first.play(), second.play()]);
+        for (const [shown, faded] of [[first, second], [second, first]]) {
+            shown.parentElement.style.opacity = 1;
+            faded.parentElement.style.opacity = 0;
+            await until(() => !shown.paused && faded.paused);
+        }"#;
+    script(browser, body).map(drop)
+}
+
+/// Applies the element's print rules to the screen, where they can be inspected.
+fn printed_title(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let body = r#"
+        const [player] = mount("<raft-playground scenario=leader-crash loading=click></raft-playground>");
+        const rules = [...player.shadowRoot.adoptedStyleSheets[0].cssRules];
+        rules.find((rule) => rule.conditionText === "print").media.mediaText = "all";
+        const box = await until(() => player.shadowRoot.querySelector("[data-title='Leader crash']"));
+        contains("the printed text", getComputedStyle(box, "::before").content, "Interactive figure");
+        same("no blank space", player.offsetHeight < 100, true);"#;
+    script(browser, body).map(drop)
+}
+
+fn blocking_headers(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    let body = r#"
+        for (const [host, header] of [["frames-denied", "X-Frame-Options"], ["trusted-types", "require-trusted-types-for"]]) {
+            const [player] = mount(`<raft-playground player=/${host}/ scenario=leader-crash></raft-playground>`);
+            contains("the error", await rejection(player.state()), header);
+        }"#;
+    script(browser, body)?;
+    browser.take_console_errors().map(drop)
 }
 
 const PLAYER_IS_RUNNING: &str = "const player = document.querySelector('#own'); return !!player && customElements.whenDefined('raft-playground').then(() => player.state()).then(state => state.servers.length === 3)";
