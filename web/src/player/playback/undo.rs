@@ -73,6 +73,7 @@ impl Playback {
             self.undone.extend(undone);
         }
         self.show_rewritten_run();
+        self.jump_to(actions[0].time.0);
     }
 
     /// Removes all actions from event `moment` on, and rewinds to that point.
@@ -163,10 +164,15 @@ impl Playback {
     /// Replaces the run and its branches. If there is a `step`, the user can undo it.
     pub fn replace(&mut self, saved: SavedRun, step: Option<HistoryStep>) {
         self.clear_redo();
-        // Undo must not lead from one challenge into the previous one.
-        let (old, new) = (self.run.scenario(), saved.run.scenario());
+
+        // Undo leads from a challenge back to the user's own cluster, never into another challenge.
+        let old = self.run.scenario();
+        let new = saved.run.scenario();
         if old.is_challenge() && new.is_challenge() && step != Some(HistoryStep::Restart) {
-            self.history = History::default();
+            self.history
+                .earlier
+                .retain(|earlier| !earlier.saved.run.scenario().is_challenge());
+            self.history.inherited.clear();
         } else if let Some(step) = step
             && self.origin != Origin::Unused
         {
