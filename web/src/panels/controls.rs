@@ -34,6 +34,27 @@ impl ButtonView {
     }
 }
 
+/// A picker, and the health note of each of its choices.
+#[derive(PartialEq)]
+pub(super) struct PickerView {
+    picker: Picker,
+    health_notes: Vec<Option<String>>,
+}
+
+impl PickerView {
+    pub(super) fn new(world: &ScenarioWorld, picker: Picker) -> PickerView {
+        let health_notes = picker
+            .choices
+            .iter()
+            .map(|choice| health_note(world, &choice.actions))
+            .collect();
+        PickerView {
+            picker,
+            health_notes,
+        }
+    }
+}
+
 /// Renders the buttons that have this `prominence`, followed by their health notes.
 ///
 /// The buttons have no Yew keys, so that Crash keeps the focus when it turns into Restart.
@@ -50,10 +71,15 @@ pub(super) fn button_row(ui: &UiContext, all: &[ButtonView], prominence: Promine
         Prominence::Request => ("plain", "request-notes"),
         Prominence::Minor => ("plain", "minor-notes"),
     };
+    let notes: Vec<_> = row
+        .iter()
+        .map(|view| (view.button.label.as_str(), view.health_note.as_deref()))
+        .collect();
+
     html! {
         <div class="control-row">
             { for row.iter().map(|view| button(ui, view, class, notes_id)) }
-            <p id={notes_id} class="health-note" data-part="health-note">{ health_notes(&row) }</p>
+            <p id={notes_id} class="health-note" data-part="health-note">{ join_notes(&notes) }</p>
         </div>
     }
 }
@@ -80,12 +106,12 @@ fn button(ui: &UiContext, view: &ButtonView, class: &'static str, notes_id: &'st
     }
 }
 
-/// Joins the notes of `row`, as in "Crash, Pause: Leaves no majority."
-fn health_notes(row: &[&ButtonView]) -> String {
+/// Joins pairs of a label and its note, as in "Crash, Pause: Leaves no majority."
+fn join_notes(notes: &[(&str, Option<&str>)]) -> String {
     let mut sentences = Vec::new();
-    for group in row.chunk_by(|a, b| a.health_note == b.health_note) {
-        if let Some(note) = &group[0].health_note {
-            let labels: Vec<&str> = group.iter().map(|view| &*view.button.label).collect();
+    for group in notes.chunk_by(|(_, a), (_, b)| a == b) {
+        if let (_, Some(note)) = group[0] {
+            let labels: Vec<&str> = group.iter().map(|&(label, _)| label).collect();
             sentences.push(t!("selected-note", buttons = labels.join(", "), note));
         }
     }
@@ -93,15 +119,34 @@ fn health_notes(row: &[&ButtonView]) -> String {
 }
 
 /// Renders a picker as a segmented control.
-pub(super) fn picker(ui: &UiContext, picker: &Picker) -> Html {
-    let segments = picker.choices.iter().map(|choice| {
+///
+/// The health notes share the line of its name, so that they do not move the choices.
+pub(super) fn picker(ui: &UiContext, view: &PickerView) -> Html {
+    let picker = &view.picker;
+    let notes_id = format!("{}-notes", picker.key);
+
+    let mut segments = Vec::new();
+    let mut notes = Vec::new();
+    for (choice, note) in picker.choices.iter().zip(&view.health_notes) {
         let onclick = ui.run_on_click(UiCommand::Act(choice.actions.clone()));
-        segment(choice.label, choice.is_current, onclick)
-    });
+        let described_by = note.is_some().then(|| notes_id.clone());
+        segments.push(segment(
+            choice.label,
+            choice.is_current,
+            described_by,
+            onclick,
+        ));
+        notes.push((choice.label, note.as_deref()));
+    }
+
     let class = classes!("picker", (picker.choices.len() == 2).then_some("is-switch"));
     html! {
         <div {class} data-control={picker.key} role="group" aria-label={picker.name.name}>
-            <p class="picker-name"><b>{ picker.name.name }</b>{ " " }<span>{ &picker.detail }</span></p>
+            <p class="picker-name">
+                <b>{ picker.name.name }</b>{ " " }
+                <small id={notes_id} class="health-note">{ join_notes(&notes) }</small>{ " " }
+                <span>{ &picker.detail }</span>
+            </p>
             <div class="segments">{ for segments }</div>
             if !picker.purpose.is_empty() {
                 <p class="quiet">{ picker.purpose }</p>
@@ -114,6 +159,7 @@ pub(super) fn picker(ui: &UiContext, picker: &Picker) -> Html {
 pub(super) fn segment(
     label: &'static str,
     is_current: bool,
+    described_by: Option<String>,
     onclick: Callback<MouseEvent>,
 ) -> Html {
     html! {
@@ -121,6 +167,7 @@ pub(super) fn segment(
             type="button"
             data-choice={label.to_ascii_lowercase()}
             aria-pressed={is_current.to_string()}
+            aria-describedby={described_by}
             onclick={(!is_current).then_some(onclick)}
         >
             { label }

@@ -4,7 +4,7 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Host, ServerId, Time};
 use raftworks_view::app::commands::selection_buttons;
 use raftworks_view::app::state::UiChange;
-use raftworks_view::controls::{Picker, Prominence, example_line, pickers};
+use raftworks_view::controls::{Prominence, example_line, pickers};
 use raftworks_view::explain::selection::selection_caption;
 use raftworks_view::panels::inspector::{InspectorField, fields};
 use raftworks_view::selection::Selection;
@@ -12,7 +12,7 @@ use raftworks_view::t;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::controls::{ButtonView, button_row, line_hint, picker};
+use super::controls::{ButtonView, PickerView, button_row, line_hint, picker};
 use crate::components::{UiContext, use_view_model};
 use crate::platform;
 use crate::player::UpdateRate;
@@ -22,7 +22,7 @@ struct InspectorView {
     headline: String,
     details: String,
     buttons: Vec<ButtonView>,
-    pickers: Vec<Picker>,
+    pickers: Vec<PickerView>,
     fields: Vec<InspectorField>,
     /// The links of a selected server, each with the server at its other end.
     links: Vec<(ServerId, Selection)>,
@@ -39,7 +39,10 @@ impl InspectorView {
             buttons: buttons
                 .map(|button| ButtonView::new(world, button))
                 .collect(),
-            pickers: pickers(world, selection),
+            pickers: pickers(world, selection)
+                .into_iter()
+                .map(|picker| PickerView::new(world, picker))
+                .collect(),
             fields: fields(world, selection),
             links: links(world, selection),
             example_line: example_line(world, selection),

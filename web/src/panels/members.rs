@@ -86,7 +86,7 @@ fn role_picker(roles: &Roles, index: usize, draft: &UseStateSetter<Roles>) -> Ht
         changed[index].1 = role;
         let draft = draft.clone();
         let onclick = Callback::from(move |_| draft.set(changed.clone()));
-        segment(member_role_name(role), role == current, onclick)
+        segment(member_role_name(role), role == current, None, onclick)
     });
     html! {
         <div class="member" data-member={server.to_string()} role="group" aria-label={t!("members-server-new-role", server)}>

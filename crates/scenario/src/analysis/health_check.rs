@@ -84,7 +84,7 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
     }
     let before = Voters::new(world);
     let mut after = before.clone();
-    for action in actions {
+    for action in without_disk_reset(actions) {
         after.subtract(action)?;
     }
     for contribution in [Contribution::Store, Contribution::Vote] {
@@ -115,6 +115,21 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
         return None;
     }
     Some(HealthNote::Behind { server, entries })
+}
+
+/// Skips the repair with which one fault of a disk is replaced by another. Repairs cannot be
+/// counted, but this one does not last.
+fn without_disk_reset(actions: &[Action]) -> &[Action] {
+    match actions {
+        [
+            Action::Fault(Fault::Disk {
+                target: repaired,
+                fault: DiskFault::Healthy,
+            }),
+            Action::Fault(Fault::Disk { target, .. }),
+        ] if repaired == target => &actions[1..],
+        _ => actions,
+    }
 }
 
 /// Returns the slowest voter that a commit quorum needs after an action.
