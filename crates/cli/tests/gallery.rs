@@ -48,6 +48,30 @@ fn lists_every_built_in_scenario_once() {
 }
 
 #[test]
+fn lists_every_figure_once() {
+    let mut listed: Vec<&str> = GALLERY
+        .lines()
+        .filter_map(|line| line.strip_prefix("| `")?.split_once(".raft` | "))
+        .map(|(name, _)| name)
+        .collect();
+    listed.sort_unstable();
+    // The figures share one folder in the package, so two of the same name must fail.
+    listed.dedup();
+
+    let mut figures = Vec::new();
+    for folder in ["../../static/article", "../../static/questions"] {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
+        for file in folder.read_dir().unwrap() {
+            let name = file.unwrap().file_name().into_string().unwrap();
+            figures.extend(name.strip_suffix(".raft").map(str::to_owned));
+        }
+    }
+    figures.sort_unstable();
+
+    assert_eq!(listed, figures);
+}
+
+#[test]
 fn links_open_the_named_scenario() {
     for Entry { name, fragment, .. } in entries() {
         let source = share_link::decode(fragment).map(|link| link.source);

@@ -196,15 +196,28 @@ impl Script {
             }
             Some(Directive::Say {
                 text,
-                about,
+                mut about,
                 reveals,
                 outlines,
                 bet,
             }) => {
                 self.details = self.details | reveals;
+                let mut outlines: Vec<_> =
+                    outlines.iter().map(|group| world.resolve(group)).collect();
+
+                // A figure shows a label together with the caption before it, which needs its marks.
+                if about.is_none()
+                    && outlines.is_empty()
+                    && self.is_between_caption_and_invitation(world)
+                    && let Some(previous) = &mut self.caption
+                {
+                    about = previous.about;
+                    outlines = std::mem::take(&mut previous.outlines);
+                }
+
                 let caption = self.show_caption(world, text);
                 caption.about = about;
-                caption.outlines = outlines.iter().map(|group| world.resolve(group)).collect();
+                caption.outlines = outlines;
                 caption.bet_choices = bet
                     .as_ref()
                     .map_or(Vec::new(), |bet| bet_choices(world, bet));
@@ -222,6 +235,10 @@ impl Script {
             Some(Directive::Name { .. }) | None => {}
         }
         world.narrate(observer);
+    }
+
+    fn is_between_caption_and_invitation(&self, world: &World) -> bool {
+        matches!(world.event().kind, EventKind::Narrated) && self.invitation(world).is_some()
     }
 
     fn perform(

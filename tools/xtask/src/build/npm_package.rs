@@ -1,6 +1,6 @@
 //! Packs and tests the `raft-playground` npm package, which embeds a simulated Raft cluster in a
 //! web page. The package contains a custom HTML element and the scripts, styles and WebAssembly
-//! that the element loads.
+//! that the element loads, as well as ready-made figures.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use crate::TaskResult;
 use crate::build::playground::{self, DIST};
+use crate::build::static_pages::FIGURES;
 use crate::build::{bundles, notices};
 use crate::install::browsers::Browser;
 use crate::install::prerequisites::{NPM, require};
@@ -54,6 +55,8 @@ pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<PathBuf> {
         let copy = staging.join(path.file_name().unwrap_or_default());
         fs::copy(&path, copy).map_err(with_path(&path))?;
     }
+    copy_folder(Path::new(DIST).join(FIGURES), &staging.join(FIGURES))?;
+
     let (built, packed) = (
         Path::new(DIST).join("embed.html"),
         staging.join("embed.html"),

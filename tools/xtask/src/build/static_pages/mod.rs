@@ -13,6 +13,7 @@ use minijinja::{Environment, UndefinedBehavior, Value, context, path_loader};
 
 use self::page::{Page, read, search_entries};
 use crate::TaskResult;
+use crate::process::files_in;
 
 /// The pages that exist once, each with its template.
 const LISTS: [(&str, &str); 5] = [
@@ -23,20 +24,36 @@ const LISTS: [(&str, &str); 5] = [
     (NOT_FOUND, "404.html"),
 ];
 const NOT_FOUND: &str = "404.html";
+const ARTICLE: &str = "static/article";
 const QUESTIONS: &str = "static/questions";
+/// The folder with the scenarios of all figures, both in the site and in the npm package.
+pub(crate) const FIGURES: &str = "figures";
 
 /// Writes the pages into the build that Trunk is assembling. A hook in `Trunk.toml` calls this, so
 /// every kind of build has them.
 pub(crate) fn write() -> TaskResult {
     let dist = std::env::var_os("TRUNK_STAGING_DIR").ok_or("only Trunk can run this task")?;
     write_article(Path::new(&dist))?;
+    write_figures(Path::new(&dist))?;
     write_pages(Path::new(&dist), None)
+}
+
+/// Collects the scenarios of the article and the questions, for other pages to embed.
+fn write_figures(dist: &Path) -> TaskResult {
+    for path in [files_in(ARTICLE)?, files_in(QUESTIONS)?].concat() {
+        if path.extension() == Some("raft".as_ref())
+            && let Some(name) = path.file_name()
+        {
+            write_file(&dist.join(FIGURES).join(name), &read(&path)?)?;
+        }
+    }
+    Ok(())
 }
 
 /// Writes the article with its figures included.
 fn write_article(dist: &Path) -> TaskResult {
     let mut templates = Environment::new();
-    templates.set_loader(path_loader("static/article"));
+    templates.set_loader(path_loader(ARTICLE));
     let html = templates
         .get_template("index.html")
         .and_then(|article| article.render(()))
