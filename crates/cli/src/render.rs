@@ -10,11 +10,15 @@ use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::markup::escape;
 
+use crate::diagnostic::with_help;
 use crate::input::io_error;
 use crate::output::{SUCCESS, print, print_data, status};
 use crate::recording_file;
 use crate::scenario_or_link::RunSourceArguments;
 use crate::time_argument::resolve_time_option;
+
+/// The size of the largest animated SVG, in kilobytes.
+const MAX_ANIMATION_KB: usize = 5_000;
 
 /// Arguments of `raftworks render`.
 #[derive(Args)]
@@ -141,12 +145,14 @@ impl RenderArguments {
 }
 
 fn render_scenario(arguments: &RenderArguments) -> Result<Animation, String> {
-    let (mut run, link_time) = arguments.played.open()?;
+    let (run, link_time) = arguments.played.open()?;
+    // Only a run with an index remembers the entries that were overwritten.
+    let mut run = run.with_event_index();
     let end = run.scenario().until.max(link_time.unwrap_or_default());
     let range = time_range(&mut run, arguments, end, link_time)?;
     run.seek_time(range.0);
     crate::run_length::check_until(&run, range.1)?;
-    Ok(record(run, &arguments.options(range)))
+    record(run, &arguments.options(range)).map_err(|error| too_large(&error.to_string()))
 }
 
 /// Renders the steps that led to a recording's failure, unless the arguments name another time.
@@ -169,7 +175,14 @@ fn render_recording(arguments: &RenderArguments, path: &Path) -> Result<Animatio
         has_captions: false,
         ..arguments.options(range)
     };
-    Ok(record(run, &options))
+    record(run, &options).map_err(|error| too_large(&error.to_string()))
+}
+
+fn too_large(reason: &str) -> String {
+    with_help(
+        reason,
+        "choose a shorter range with --from and --to, or a still image with --at",
+    )
 }
 
 pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
@@ -182,6 +195,14 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
         Theme::Light => Some("light"),
         Theme::Dark => Some("dark"),
     });
+
+    let kilobytes = svg.len().div_ceil(1_000);
+    if animation.is_animated() && kilobytes > MAX_ANIMATION_KB {
+        return Err(too_large(&format!(
+            "the animation takes {kilobytes} kB, and the limit is {MAX_ANIMATION_KB} kB"
+        )));
+    }
+
     let Some(path) = &arguments.output else {
         print_data(&svg)?;
         return Ok(SUCCESS);
@@ -193,7 +214,7 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
         escape::markdown(&animation.alt_text()),
         escape::url_path(&url)
     ))?;
-    let (name, kilobytes) = (path.display(), svg.len().div_ceil(1_000));
+    let name = path.display();
     status(&if animation.is_animated() {
         let seconds = animation.duration_ms / 1_000.0;
         format!("Wrote {name} ({kilobytes} kB, loops every {seconds:.1} s)")

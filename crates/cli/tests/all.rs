@@ -21,6 +21,7 @@ mod program_errors;
 mod program_schema;
 mod pysyncobj;
 mod python;
+mod rasterize;
 mod render;
 mod run;
 mod shrink;

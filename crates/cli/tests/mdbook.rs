@@ -65,6 +65,13 @@ fn a_block_becomes_a_player_with_a_poster() {
 }
 
 #[test]
+fn the_poster_of_a_figure_shows_its_outcome() {
+    let steps = "at 1s say \"Crash\"\nthen invite crash 1\nthen after 1ms say \"It is down.\"";
+    let content = processed(&format!("```raft play controls=button\n{steps}\n```\n"));
+    assert!(content.contains("alt=\"It is down.\""), "{content}");
+}
+
+#[test]
 fn the_poster_shows_the_first_view() {
     for (view, is_cluster) in [("logs", true), ("sequence", false)] {
         let content = processed(&format!(

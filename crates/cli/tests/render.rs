@@ -120,6 +120,19 @@ fn invalid_options_are_errors() {
     }
 }
 
+#[test]
+fn an_endless_animation_is_an_error() {
+    let path = file("endless.raft", b"servers 3\nat 0s every 1us say \"a\"\n");
+    let output = raftworks(&["render", &path, "--to", "50ms"]);
+    assert_eq!(output.status.code(), Some(2));
+
+    let error = stderr(&output);
+    assert!(
+        error.contains("too long") && error.contains("--to"),
+        "{error}"
+    );
+}
+
 const RECORDING: &str = concat!(
     env!("CARGO_MANIFEST_DIR"),
     "/../../docs/recordings/noraft-0.4.0.raftrec"
@@ -177,4 +190,13 @@ fn a_bad_recording_is_rejected_with_its_position() {
         assert_eq!(output.status.code(), Some(2));
         assert!(stderr(&output).contains(expected), "{}", stderr(&output));
     }
+}
+
+#[test]
+fn a_still_shows_an_overwritten_entry() {
+    let text = "servers 3\nat 1ms campaign 1\nat 1s isolate 1\nthen write x=2 to 1 from client 0\nat 2s heal\n";
+    let path = file("overwritten.raft", text.as_bytes());
+    let svg = stdout(&raftworks(&["render", &path, "--at", "2200ms"]));
+    let (_, drawing) = svg.rsplit_once("</style>").unwrap();
+    assert!(drawing.contains("overwritten") && drawing.contains("was lost"));
 }

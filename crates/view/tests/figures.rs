@@ -59,7 +59,7 @@ fn markup(mut run: Run, file: &str) -> String {
     let height = 150 + 60 * run.world().hosts().len().min(5);
     let now = run.world().now();
     let [narrow, wide] = WIDTHS.map(|(class, width)| {
-        let picture = record(run.fork(), &options((width, height as f64), now, now)).markup;
+        let picture = record(run.fork(), &options((width, height as f64), now, now)).unwrap().markup;
         format!(r#"<svg class="cluster {class}" viewBox="0 0 {width} {height}" height="{height}" aria-hidden="true">{picture}</svg>"#)
     });
     let captions: Vec<String> = steps

@@ -86,7 +86,7 @@ fn readme_svg() -> String {
         has_captions: true,
         ..options((800.0, 440.0), from, Time(600_000))
     };
-    record(run, &options).to_svg(None)
+    record(run, &options).unwrap().to_svg(None)
 }
 
 fn placeholder() -> (String, String) {
@@ -108,7 +108,7 @@ fn placeholder() -> (String, String) {
     for (name, (width, height)) in SIZE_CLASSES.into_iter().zip(introduction::PICTURE_SIZES) {
         let mut options = options((width, height), from, from.after_us(PLACEHOLDER_US));
         options.css_prefix = name;
-        let animation = record(run.fork(), &options);
+        let animation = record(run.fork(), &options).unwrap();
         let markup = &animation.markup;
         writeln!(
             html,

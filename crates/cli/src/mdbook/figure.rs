@@ -7,11 +7,13 @@ use std::sync::Arc;
 use raftworks_scenario::{Run, Scenario, parse_time};
 use raftworks_sim::Time;
 use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
+use raftworks_view::app::figure::Figure;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::markup::escape;
 use raftworks_view::recording::RecordedRun;
 use raftworks_view::scenarios;
+use raftworks_view::timeline::Clip;
 
 use super::block::{Block, PREPROCESSOR_OPTIONS};
 use crate::time_argument::resolve_time;
@@ -88,12 +90,29 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
         Some(file) => attribute("scenario", Some(file.key)),
         None => attribute("text", Some(text)),
     }
+
+    let poster_time = match value(options, "controls") {
+        Some("button") => outcome_time(&run, start, end)?,
+        _ => start.unwrap_or_default(),
+    };
     let poster = poster(
-        Run::new(Arc::clone(scenario), seed),
-        start.unwrap_or_default(),
+        Run::new(Arc::clone(scenario), seed).with_event_index(),
+        poster_time,
         poster_subject(value(options, "views").unwrap_or_default())?,
     );
     Ok(format!("{html}>{poster}</raft-playground>"))
+}
+
+/// Returns the time of a figure's last step, which a reader of the printed page cannot play up to.
+fn outcome_time(run: &Run, start: Option<Time>, end: Option<Time>) -> Result<Time, String> {
+    let clip = Clip {
+        start_us: start.unwrap_or_default().0,
+        end_us: end.map(|end| end.0),
+        looping: false,
+    };
+    let figure = Figure::new(run, clip)?;
+    let last = figure.steps.last().expect("a figure has steps");
+    Ok(Time(last.hold.time_us))
 }
 
 /// Returns an element that plays the recording in `file`, which mdBook copies next to the chapter.
@@ -156,7 +175,8 @@ fn poster_subject(views: &str) -> Result<ImageSubject, String> {
 /// Returns a self-contained image of the run at `time`.
 fn poster(mut run: Run, time: Time, subject: ImageSubject) -> String {
     run.seek_time(time);
-    image(&record(run, &poster_options(time, subject)))
+    let still = record(run, &poster_options(time, subject));
+    image(&still.expect("only an animation can be too long"))
 }
 
 fn poster_options(time: Time, subject: ImageSubject) -> RecordOptions {

@@ -69,6 +69,11 @@ pub(crate) const PROTOC: Prerequisite = program(
     "protobuf-compiler",
     "run `brew install protobuf`",
 );
+pub(crate) const LIBRSVG: Prerequisite = program(
+    &["rsvg-convert"],
+    "librsvg2-bin",
+    "run `brew install librsvg`",
+);
 pub(crate) const VALGRIND: Prerequisite = linux_only(&["valgrind"], "valgrind");
 pub(crate) const SHELLCHECK: Prerequisite = program(
     &["shellcheck"],

@@ -13,7 +13,7 @@ use crate::build::{playground, serve, site, size};
 use crate::ci::{adapters, layers, release, static_checks, tidy};
 use crate::install::browsers::Browser::{Chromium, Firefox};
 use crate::install::prerequisites::Prerequisite::{PythonVenv, ReferenceRust};
-use crate::install::prerequisites::{GIT, GO, NPM, PYTHON, SHELLCHECK};
+use crate::install::prerequisites::{GIT, GO, LIBRSVG, NPM, PYTHON, SHELLCHECK};
 use crate::install::tools;
 use crate::process::{cargo, run as run_command};
 
@@ -112,6 +112,10 @@ fn full_steps() -> Vec<Step> {
             ignored_tests(&["python::"])
         })
         .needs(&[PYTHON]),
+        Step::new("librsvg", "exported images in librsvg", || {
+            ignored_tests(&["in_librsvg"])
+        })
+        .needs(&[LIBRSVG]),
         Step::new(
             "docs",
             "API documentation without warnings",

@@ -87,16 +87,16 @@ impl Chart {
     /// Returns a standalone SVG document with styles for the light and dark color schemes.
     pub fn to_svg(&self, description: &str) -> String {
         let (width, height) = self.size;
-        format!(
+        let svg = format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
              width=\"{width}\" height=\"{height}\" class=\"chart\" role=\"img\">\
-             <title>{}</title><desc>{}</desc><style>{}</style>\
+             <title>{}</title><desc>{}</desc>\
              <rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>\n",
             escape::xml(&self.name),
             escape::xml(description),
-            export_style::chart_css(),
             self.drawing
-        )
+        );
+        export_style::apply(&svg, &export_style::chart_css(), "")
     }
 }
 

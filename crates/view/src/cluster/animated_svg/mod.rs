@@ -10,7 +10,7 @@ mod scene;
 mod sprite;
 mod steps;
 
-use std::fmt::Write as _;
+use std::fmt::{self, Display, Formatter};
 
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::Time;
@@ -18,13 +18,18 @@ use recorder::Recorder;
 pub use scene::ImageSubject;
 pub use steps::{AnimationStep, record_steps};
 
-use super::{DisplayOptions, Viewport};
+use super::{DisplayOptions, Viewport, export_style};
 use crate::markup::{emphasis, escape};
-use crate::t;
 use crate::timeline::{Pacer, Progress, Stop, reading_ms, split_first_sentence};
+use crate::{i18n, t};
 
 /// Caption length, in characters, above which an animation shows only the first sentence.
 const MAX_CAPTION_CHARS: usize = 100;
+/// The longest animation, in minutes. Keyframes are placed to 0.01% of the duration, which is too
+/// coarse for a longer one.
+const MAX_MINUTES: f64 = 10.0;
+/// The most frames in an animation. Each event on screen and each caption starts one.
+const MAX_FRAMES: usize = 10_000;
 
 /// Options for [`record`].
 #[derive(Clone, Copy, Debug)]
@@ -74,14 +79,34 @@ pub struct Animation {
     is_animated: bool,
 }
 
+/// The error for an animation that exceeds the limits on its length.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TooLong {
+    /// The simulated time at which it reached a limit.
+    pub at: Time,
+}
+
+impl Display for TooLong {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "the animation is too long: it reaches the limit of {MAX_MINUTES} minutes or \
+             {MAX_FRAMES} frames at {} of the run",
+            i18n::time(self.at.0)
+        )
+    }
+}
+
+impl std::error::Error for TooLong {}
+
 /// Records `run` from its current position to the end of the time range in `options`.
-pub fn record(mut run: Run, options: &RecordOptions) -> Animation {
+pub fn record(mut run: Run, options: &RecordOptions) -> Result<Animation, TooLong> {
     let mut recorder = Recorder::new(&run, options, max_small_lines(&run, options));
     let mut pacer = Pacer::at(&run, options.from);
     if !options.is_animated() {
         recorder.captions.extend(options.caption(run.world()));
         recorder.hold(&run, &pacer, DisplayOptions::default(), 0.0);
-        return recorder.finish();
+        return Ok(recorder.finish());
     }
 
     loop {
@@ -91,8 +116,13 @@ pub fn record(mut run: Run, options: &RecordOptions) -> Animation {
             }
             recorder.captions.push(caption);
         }
-        if recorder.play(&mut run, &mut pacer, Stop::End(options.until)) != Progress::Caption {
-            return recorder.finish();
+
+        let progress = recorder.play(&mut run, &mut pacer, Stop::End(options.until));
+        if recorder.is_full() {
+            return Err(TooLong { at: pacer.now() });
+        }
+        if progress != Progress::Caption {
+            return Ok(recorder.finish());
         }
     }
 }
@@ -101,8 +131,14 @@ pub fn record(mut run: Run, options: &RecordOptions) -> Animation {
 fn max_small_lines(run: &Run, options: &RecordOptions) -> usize {
     let mut ahead = run.fork();
     let mut max_lines = 0;
+    let mut measured = None;
     loop {
-        if let Some(text) = options.caption(ahead.world()) {
+        // A long run has far more events than different captions.
+        let current = ahead.world().caption().map(|caption| &caption.text);
+        if current != measured.as_ref()
+            && let Some(text) = options.caption(ahead.world())
+        {
+            measured = current.cloned();
             max_lines = max_lines.max(captions::small_lines(&text, options.viewport));
         }
         if ahead.next_event_by(options.until).is_none() {
@@ -129,22 +165,19 @@ impl Animation {
     /// Renders a standalone SVG document with an embedded style sheet. `theme` sets its
     /// `data-theme` attribute.
     pub fn to_svg(&self, theme: Option<&str>) -> String {
-        let ((width, height), mut text) = (self.size, String::new());
+        let (width, height) = self.size;
         let theme = theme.map_or(String::new(), |theme| {
             format!(" data-theme=\"{}\"", escape::xml(theme))
         });
-        let _ = write!(
-            text,
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"cluster animation\" role=\"img\"{theme}><title>"
-        );
-        text.push_str(&escape::xml(&self.alt_text()));
-        let _ = writeln!(
-            text,
-            "</title><style>{}{}</style><rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>",
-            super::export_style::cluster_css(),
-            self.css,
+
+        let svg = format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
+             width=\"{width}\" height=\"{height}\" class=\"cluster animation\" role=\"img\"{theme}>\
+             <title>{}</title>\
+             <rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>\n",
+            escape::xml(&self.alt_text()),
             self.markup
         );
-        text
+        export_style::apply(&svg, &export_style::cluster_css(), &self.css)
     }
 }

@@ -6,7 +6,7 @@ use raftworks_scenario::Run;
 
 use super::scene::Scene;
 use super::sprite::{AnimationSheet, Keyframe, Sprite};
-use super::{Animation, RecordOptions, captions};
+use super::{Animation, ImageSubject, MAX_FRAMES, MAX_MINUTES, RecordOptions, captions};
 use crate::cluster::{DisplayOptions, Pose, SvgPart};
 use crate::markup::escape;
 use crate::timeline::{Pacer, Plan, Progress, Stop};
@@ -26,6 +26,7 @@ pub(super) struct Recorder {
     options: RecordOptions,
     sprites: Vec<Sprite>,
     duration_ms: f64,
+    frames: usize,
 }
 
 impl Recorder {
@@ -48,14 +49,21 @@ impl Recorder {
             options: *options,
             sprites: Vec::new(),
             duration_ms: 0.0,
+            frames: 0,
         }
     }
 
-    /// Plays `run` until the caption changes or playback ends, and returns which it was.
+    /// Returns whether the animation has exceeded a limit on its length.
+    pub(super) fn is_full(&self) -> bool {
+        self.duration_ms > MAX_MINUTES * 60_000.0 || self.frames + self.captions.len() > MAX_FRAMES
+    }
+
+    /// Plays `run` until the caption changes or playback ends, and returns which it was. Runs out of
+    /// time once the animation is full.
     pub(super) fn play(&mut self, run: &mut Run, pacer: &mut Pacer, stop: Stop) -> Progress {
         let plan = Plan::to(stop);
         let mut parts = Vec::new();
-        loop {
+        while !self.is_full() {
             // Make all instant changes first. The states between them are never seen.
             match pacer.advance(run, &mut 0.0, plan) {
                 Progress::OutOfTime => {}
@@ -76,6 +84,7 @@ impl Recorder {
                 self.record(&parts, [&before, &after], MAX_INTERVAL_MS - left_ms);
             }
         }
+        Progress::OutOfTime
     }
 
     /// Shows the current state, with these `marks`, for `length_ms`.
@@ -89,6 +98,7 @@ impl Recorder {
     fn record(&mut self, parts: &[Rc<SvgPart>], poses: [&[Pose]; 2], length_ms: f64) {
         let shown = (self.duration_ms, self.duration_ms + length_ms);
         self.duration_ms = shown.1;
+        self.frames += 1;
 
         let mut cursor = 0;
         for (index, part) in parts.iter().enumerate() {
@@ -150,21 +160,26 @@ impl Recorder {
 
     pub(super) fn finish(self) -> Animation {
         let duration_ms = self.duration_ms;
-        let mut sheet = AnimationSheet::new(self.options.css_prefix, duration_ms);
-        let (mut svg, whole) = (String::new(), [(0.0, duration_ms)]);
-        for sprite in &self.sprites {
-            sprite.write(&whole, &mut sheet, &mut svg);
-        }
-        // Choose the frame to show under `prefers-reduced-motion`. With captions, the last frame is
-        // the most informative. Without them, use the first, where the playground takes over.
-        let still_frame_ms = if self.options.has_captions {
-            (duration_ms - 10.0).max(0.0)
-        } else {
+
+        // Choose the frame to show where nothing moves. The last one is the most informative, but a
+        // cluster without captions is a placeholder, and the playground takes over at its first.
+        let is_placeholder =
+            self.options.subject == ImageSubject::Cluster && !self.options.has_captions;
+        let still_ms = if is_placeholder {
             0.0
+        } else {
+            (duration_ms - 10.0).max(0.0)
         };
+
+        let mut sheet = AnimationSheet::new(self.options.css_prefix, duration_ms, still_ms);
+        let mut svg = String::new();
+        for sprite in &self.sprites {
+            sprite.write(&[(0.0, duration_ms)], &mut sheet, &mut svg);
+        }
+
         Animation {
             markup: svg,
-            css: sheet.into_css(still_frame_ms),
+            css: sheet.into_css(),
             duration_ms,
             captions: self.captions,
             is_animated: self.options.is_animated(),

@@ -111,20 +111,20 @@ impl Sprite {
     ) {
         let (tag, rest) = self.markup.split_once(' ').unwrap_or((&self.markup, ""));
         out.push_str(tag);
-        let is_initially_visible = self
+        let is_in_still = self
             .visible_ms
-            .first()
-            .is_some_and(|interval| interval.0 == 0.0);
+            .iter()
+            .any(|&(from, until)| (from..until).contains(&sheet.still_ms));
         let is_moving = self
             .keyframes
             .iter()
             .any(|(_, keyframe)| *keyframe != self.keyframes[0].1);
         let rest = if is_moving || self.visible_ms != parent_visible_ms {
-            if !is_initially_visible {
+            if !is_in_still {
                 out.push_str(" visibility=\"hidden\"");
             }
             let rule = sheet.rule(
-                self.frames(sheet.duration_ms, is_initially_visible, is_moving),
+                self.frames(sheet.duration_ms, is_in_still, is_moving),
                 is_moving,
             );
             rest.replacen("class=\"", &format!("class=\"{}{rule} ", sheet.name), 1)
@@ -132,12 +132,15 @@ impl Sprite {
             rest.to_owned()
         };
         // Static attributes for renderers that do not animate, and for still images.
-        match self.keyframes.first() {
-            Some((_, Keyframe::At(at, _))) => {
-                let _ = write!(out, " transform=\"{}\"", translate(*at));
+        match self.keyframe_at(sheet.still_ms) {
+            Some(Keyframe::At(at, opacity)) => {
+                let _ = write!(out, " transform=\"{}\"", translate(at));
+                if is_moving && is_in_still && opacity < 1.0 {
+                    let _ = write!(out, " opacity=\"{}\"", Fixed(opacity, 2));
+                }
             }
-            Some((_, Keyframe::DashOffset(offset))) => {
-                let offset = Fixed(*offset, 3);
+            Some(Keyframe::DashOffset(offset)) => {
+                let offset = Fixed(offset, 3);
                 let _ = write!(out, " stroke-dashoffset=\"{offset}\"");
             }
             None => {}
@@ -151,8 +154,20 @@ impl Sprite {
         }
     }
 
+    /// Interpolates between the keyframes around `at_ms`.
+    fn keyframe_at(&self, at_ms: f64) -> Option<Keyframe> {
+        let next = self.keyframes.partition_point(|(ms, _)| *ms < at_ms);
+        match self.keyframes.split_at(next) {
+            (&[.., (from_ms, from)], &[(to_ms, to), ..]) => {
+                Some(from.lerp(to, (at_ms - from_ms) / (to_ms - from_ms)))
+            }
+            (&[.., (_, nearest)], []) | ([], &[(_, nearest), ..]) => Some(nearest),
+            ([], []) => None,
+        }
+    }
+
     /// Returns the body of the `@keyframes` rule for the sprite's visibility and motion.
-    fn frames(&self, duration_ms: f64, is_initially_visible: bool, is_moving: bool) -> String {
+    fn frames(&self, duration_ms: f64, is_in_still: bool, is_moving: bool) -> String {
         let fades = self
             .keyframes
             .iter()
@@ -163,6 +178,11 @@ impl Sprite {
             last = (at_ms / duration_ms * 100.0).max(last + 0.01).min(100.0);
             let _ = write!(frames, "{}%{{{}}}", Fixed(last, 2), declaration.join(";"));
         };
+
+        // Without keyframes at its ends, the animation would take them from the still frame.
+        if is_in_still && self.visible_ms[0].0 > 0.0 {
+            frame(0.0, &[HIDDEN]);
+        }
         for &(from, until) in &self.visible_ms {
             let final_visibility = if until < duration_ms { HIDDEN } else { VISIBLE };
             let keyframes = self.keyframes.iter();
@@ -187,7 +207,7 @@ impl Sprite {
             }
             frame(until, &[final_visibility, end]);
         }
-        if is_initially_visible && self.visible_until_ms() < duration_ms {
+        if is_in_still && self.visible_until_ms() < duration_ms {
             frame(duration_ms, &[HIDDEN]);
         }
         frames
@@ -238,15 +258,18 @@ impl Keyframe {
 pub(super) struct AnimationSheet {
     name: &'static str,
     duration_ms: f64,
+    /// The time of the frame for reduced motion, and for renderers that do not animate.
+    still_ms: f64,
     /// The keyframes and timing-function declaration of each rule.
     rules: Vec<(String, &'static str)>,
 }
 
 impl AnimationSheet {
-    pub(super) fn new(name: &'static str, duration_ms: f64) -> AnimationSheet {
+    pub(super) fn new(name: &'static str, duration_ms: f64, still_ms: f64) -> AnimationSheet {
         AnimationSheet {
             name,
             duration_ms,
+            still_ms,
             rules: Vec::new(),
         }
     }
@@ -265,8 +288,8 @@ impl AnimationSheet {
     }
 
     /// Renders the style sheet. Under `prefers-reduced-motion`, the animation is paused at
-    /// `still_frame_ms`.
-    pub(super) fn into_css(self, still_frame_ms: f64) -> String {
+    /// the still frame.
+    pub(super) fn into_css(self) -> String {
         if self.rules.is_empty() {
             return String::new();
         }
@@ -281,7 +304,7 @@ impl AnimationSheet {
         let _ = writeln!(
             text,
             "@media (prefers-reduced-motion:reduce){{.animation *{{animation-play-state:paused;animation-delay:-{}s}}}}",
-            Fixed(still_frame_ms / 1_000.0, 2)
+            Fixed(self.still_ms / 1_000.0, 2)
         );
         text
     }

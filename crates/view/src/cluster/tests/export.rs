@@ -21,7 +21,7 @@ fn record_subject(subject: ImageSubject, text: &str, (from_us, until_us): (u64, 
         has_captions: true,
         css_prefix: "f",
     };
-    record(run_of(text, from_us), &options)
+    record(run_of(text, from_us), &options).unwrap()
 }
 
 /// Asserts that all tags are balanced and that every referenced animation is defined.
