@@ -50,7 +50,7 @@ pub mod world;
 
 pub use action::{
     Action, AdminRefusal, Attack, Author, ClockFault, DiskFault, DutyCycle, FailedPrecondition,
-    Fault, Forgery, InFlightPolicy, MemberChange, MessageFilter, Selector, SkipReason,
+    Fault, Forgery, InFlightPolicy, MemberChange, MessageFilter, Recipient, Selector, SkipReason,
     SurvivingWrites, Topology,
 };
 pub use client::{Client, PendingOperation};

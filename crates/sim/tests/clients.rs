@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use raftworks_scenario::{Run, Scenario, parse_action};
 use raftworks_sim::{
-    CommandResult, Effect, EventKind, FailedPrecondition, Invocation, Payload, ResponseBody,
-    SkipReason, Time,
+    Address, CommandResult, Effect, EventKind, FailedPrecondition, Invocation, Payload,
+    ResponseBody, ServerId, SkipReason, SplitMix64, Time,
 };
 
 fn run(text: &str) -> Run {
@@ -336,4 +336,115 @@ fn requests_without_retries_stay_with_an_isolated_leader() {
     // The leader cannot confirm the read, and refuses it. A retry would succeed on the other side.
     assert!(reader.current().is_none());
     assert_eq!((reader.sequence, reader.completed()), (1, 0));
+}
+
+/// Runs until `until_us`, and returns the recipient of each attempt of any client.
+fn attempts_until(run: &mut Run, until_us: u64) -> Vec<u64> {
+    let mut recipients = Vec::new();
+    run_with_effects(run, until_us, |_, effect| {
+        if let Effect::Invoked { to, .. } | Effect::Retried { to, .. } = effect {
+            recipients.push(to.0);
+        }
+    });
+    recipients
+}
+
+#[test]
+fn sixteen_submitted_requests_overlap() {
+    let mut run = run("servers 3\n");
+    run.seek_time(Time(1_000_000));
+    for value in 1..=16 {
+        assert_eq!(act(&mut run, &format!("submit write x={value}")), None);
+        assert_eq!(run.world().event().sent.len(), 1);
+    }
+    assert_eq!(act(&mut run, "submit read x"), Some(SkipReason::ClientBusy));
+
+    run.seek_time(Time(1_100_000));
+    assert_eq!(run.world().clients()[0].completed(), 16);
+    assert_eq!(value(&request(&mut run, "submit read x")), Some("16"));
+}
+
+#[test]
+fn a_submitted_request_goes_only_to_the_leaders_of_its_side() {
+    for (steps, recipients, completed) in [
+        (
+            "crash 1 2; submit write x=1; after 20ms campaign 4",
+            &[4][..],
+            1,
+        ),
+        (
+            "submit write x=1; crash 1 2; after 20ms campaign 4",
+            &[1, 4],
+            1,
+        ),
+        ("submit read x; pause 1; after 20ms campaign 4", &[1, 4], 1),
+        ("transfer 2; submit write x=1", &[1, 2], 1),
+        ("disk 1 full; submit write x=1", &[1], 0),
+        ("submit write x=1; isolate 1", &[1], 0),
+        ("submit write x=1; partition 1 2 | rest; crash 1", &[1], 0),
+        ("isolate 5; submit write x=1 to 5", &[5], 0),
+        ("isolate 5; submit write x=1 near 5", &[], 0),
+    ] {
+        let script = steps.replace("; ", "\nthen ");
+        let mut run = run(&format!("servers 5\nat 1ms campaign 1\nat 1s {script}"));
+        assert_eq!(attempts_until(&mut run, 5_000_000), recipients, "{steps}");
+        assert_eq!(run.world().clients()[0].completed(), completed, "{steps}");
+    }
+}
+
+#[test]
+fn the_steady_load_stays_on_its_side_of_a_partition() {
+    let mut run = run("servers 5\nat 1ms campaign 1\nat 500ms load on\nat 1s partition 1 2 | rest");
+    while let Some(event) = run.next_event_by(Time(4_000_000)) {
+        for message in event
+            .sent
+            .iter()
+            .filter(|message| matches!(message.from, Address::Client(_)))
+        {
+            assert_eq!(message.to, Address::Server(ServerId(1)));
+        }
+    }
+
+    let completed = run.world().clients()[2].completed();
+    act(&mut run, "heal");
+    run_with_effects(&mut run, 6_000_000, |_, _| {});
+    assert!(run.world().clients()[2].completed() > completed + 50);
+}
+
+#[test]
+fn any_mix_of_requests_ends_once_the_faults_do() {
+    let actions: Vec<&str> =
+        "submit write x=1;submit write x=2 near 5 from client 1;submit read x;\
+        submit write x=3 to 2;write x=4;cas x 1 5;crash leader;restart down;isolate leader;heal;\
+        pause leader;resume paused;snapshot all;campaign follower;load on"
+            .split(';')
+            .collect();
+    for seed in 0..200 {
+        let mut rng = SplitMix64::new(seed);
+        let mut run = run(&format!(
+            "servers 5\nseed {seed}\nloss 2%\noption trailing 0"
+        ));
+        let mut now_us = 0;
+        for _ in 0..40 {
+            act(
+                &mut run,
+                actions[rng.between(0, actions.len() as u64 - 1) as usize],
+            );
+            now_us += rng.between(0, 400).pow(2);
+            run.seek_time(Time(now_us));
+        }
+
+        for repair in ["heal", "restart down", "resume paused", "load off"] {
+            act(&mut run, repair);
+        }
+        run_with_effects(&mut run, now_us + 10_000_000, |_, _| {});
+        for record in run.world().history().records() {
+            assert!(record.ended().is_some(), "seed {seed}: {record:?}");
+            // A write would be acknowledged without effect if a later one had expired its session.
+            let is_write = matches!(record.invocation, Invocation::Command(_));
+            if is_write && record.returned().is_some() {
+                assert!(record.effect.is_some(), "seed {seed}: {record:?}");
+            }
+        }
+    }
 }

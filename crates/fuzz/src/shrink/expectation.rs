@@ -169,6 +169,7 @@ fn count_requests(scenario: &Scenario) -> usize {
                 | Action::WriteOnce { .. }
                 | Action::Read { .. }
                 | Action::ReadOnce { .. }
+                | Action::Submit { .. }
                 | Action::CompareAndSet { .. }
                 | Action::Transfer { .. }
                 | Action::Change { .. }

@@ -125,6 +125,20 @@ pub enum Action {
         /// The server to contact.
         to: Selector,
     },
+    /// Starts a write or a linearizable read at once, even if the client has others in flight.
+    ///
+    /// The request waits while its side of a partition has no leader. It is retried only at the
+    /// leader of that side, and ends when a leader serves or refuses it.
+    Submit {
+        /// The sender, which must be manual. The next unused ID creates a client.
+        client: ClientId,
+        /// The key to write or read.
+        key: String,
+        /// The new value, or `None` for a read.
+        value: Option<String>,
+        /// The recipient of the first attempt.
+        to: Recipient,
+    },
     /// Submits a compare-and-set from the user's client.
     CompareAndSet {
         /// The key to update.
@@ -146,7 +160,7 @@ pub enum Action {
     /// Makes the latest attempt at the user's pending request the last one. The requests that are
     /// queued behind it are sent once, to the same server.
     StopRetrying,
-    /// Starts or stops a client that writes at a steady rate.
+    /// Starts or stops a client that writes at a steady rate. It stays on one side of a partition.
     Load(bool),
     /// Transfers leadership (dissertation §3.10).
     Transfer {
@@ -224,6 +238,10 @@ macro_rules! selectors_of {
             | Action::Read { to, .. }
             | Action::CompareAndSet { to, .. }
             | Action::SendAgain { to } => [to.into(), None],
+            Action::Submit { to, .. } => match to {
+                Recipient::Leader => [None, None],
+                Recipient::LeaderNear(server) | Recipient::Server(server) => [Some(server), None],
+            },
             Action::Transfer { to, by } => [Some(to), by.into()],
             Action::Change { change, by } => match change {
                 MemberChange::AddVoter(target)
@@ -285,6 +303,7 @@ impl Action {
                 | Action::WriteOnce { .. }
                 | Action::Read { .. }
                 | Action::ReadOnce { .. }
+                | Action::Submit { .. }
                 | Action::CompareAndSet { .. }
                 | Action::SendAgain { .. }
                 | Action::Abandon(_)
@@ -320,6 +339,17 @@ impl Action {
             },
         }
     }
+}
+
+/// The server to which [`Action::Submit`] sends its first attempt.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Recipient {
+    /// The leader with the highest term.
+    Leader,
+    /// The leader on this server's side of a partition.
+    LeaderNear(Selector),
+    /// This server, whatever its role.
+    Server(Selector),
 }
 
 /// The fate of the messages that are in flight on a link when it is cut.
@@ -484,7 +514,7 @@ pub enum SkipReason {
     NotPossible(FailedPrecondition),
     /// The server's disk is corrupt.
     CorruptDisk(ServerId),
-    /// The user's client has too many queued requests.
+    /// The client has too many pending requests.
     ClientBusy,
     /// The server refused the request.
     Refused(AdminRefusal),

@@ -5,8 +5,10 @@
 //!
 //! - `workload`: the random choice of operations and keys.
 //! - `requests`: sending requests, following redirects, timing out and retrying.
+//! - `routing`: requests that follow the leader of one side of a partition instead.
 
 mod requests;
+mod routing;
 pub(crate) mod workload;
 
 use std::collections::VecDeque;
@@ -14,6 +16,7 @@ use std::sync::Arc;
 
 use raftworks_core::{ServerId, Time};
 pub(crate) use requests::{ClientDriver, create_clients, load_client, manual_client};
+pub(crate) use routing::Route;
 
 use crate::client::workload::key_name;
 use crate::kv::{ClientId, CommandKind, CommandResult, Invocation, Request, ResponseBody};
@@ -29,14 +32,12 @@ pub struct PendingOperation {
     pub invocation: Invocation,
     /// Position among the operations of all clients, assigned when it is first sent.
     pub(crate) number: u64,
-    /// Time of the first attempt, or `None` if the operation has not been sent yet.
-    pub first_sent_at: Option<Time>,
     /// Server that received the latest attempt.
     pub target: ServerId,
     /// Last server that the client chose itself, rather than by redirect. Retries rotate from here,
     /// so that a redirect loop cannot keep the client from trying the other servers.
     pub(crate) last_chosen: ServerId,
-    /// Number of attempts so far.
+    /// Number of attempts so far. It is 0 while the request is queued or waits for a leader.
     pub attempts: u32,
     /// Number of redirects followed since the client last waited.
     pub(crate) redirects: u32,
@@ -48,6 +49,8 @@ pub struct PendingOperation {
     pub(crate) abandon_at: Option<Time>,
     /// Whether the client sends the request only once, and never times out.
     pub is_single_attempt: bool,
+    /// Present if the request follows the leader of one side of a partition.
+    route: Option<Route>,
 }
 
 impl PendingOperation {
@@ -55,7 +58,6 @@ impl PendingOperation {
         PendingOperation {
             invocation,
             number: 0,
-            first_sent_at: None,
             target: to,
             last_chosen: to,
             attempts: 0,
@@ -64,13 +66,26 @@ impl PendingOperation {
             wakes_at: None,
             abandon_at: None,
             is_single_attempt: false,
+            route: None,
         }
+    }
+
+    /// Returns a server on whose side of a partition the request stays, if the request follows the
+    /// leader of that side.
+    pub fn home(&self) -> Option<ServerId> {
+        self.route.map(|route| route.home)
+    }
+
+    /// Returns the time at which the client next sends the request or gives it up.
+    pub fn wakes_at(&self) -> Option<Time> {
+        self.wakes_at
     }
 }
 
 /// A simulated client.
 ///
-/// It has at most one operation in flight, unless its settings allow more (dissertation §6.3).
+/// It has at most one operation in flight, unless its settings allow more or the operations come
+/// from [`Action::Submit`](crate::Action::Submit) (dissertation §6.3).
 #[derive(Clone, Debug)]
 pub struct Client {
     pub(crate) id: ClientId,
@@ -78,6 +93,9 @@ pub struct Client {
     pub(crate) automatic: bool,
     /// The sequence number of the client's latest operation.
     pub sequence: u64,
+    /// The sequence number of the operation that ended last, with or without a result.
+    pub last_ended: u64,
+    stays_on_side: bool,
     /// Number of operations skipped because too many were already in flight.
     pub(crate) skipped: u64,
     /// Operations in flight, oldest first.
@@ -111,6 +129,8 @@ impl Client {
             settings,
             automatic,
             sequence: 0,
+            last_ended: 0,
+            stays_on_side: false,
             skipped: 0,
             in_flight: Vec::new(),
             queued: VecDeque::new(),
@@ -139,6 +159,11 @@ impl Client {
     /// Returns whether the client's requests are generated load, rather than submitted by actions.
     pub fn is_generated(&self) -> bool {
         !self.keys.is_empty()
+    }
+
+    /// Returns whether a partition confines the client to the side of its [leader](Self::leader_hint).
+    pub fn stays_on_side(&self) -> bool {
+        self.stays_on_side
     }
 
     /// Returns whether the client still starts operations by itself.
@@ -195,6 +220,20 @@ impl Client {
             Some(command.sequence())
         });
         commands.min().unwrap_or(next)
+    }
+
+    /// Returns the operation in flight that queued ones wait for. Routed operations block nothing.
+    pub fn blocking_operation(&self) -> Option<&PendingOperation> {
+        self.in_flight
+            .iter()
+            .find(|operation| operation.route.is_none())
+    }
+
+    /// Removes an operation that has ended.
+    fn end_operation(&mut self, operation_index: usize) -> PendingOperation {
+        let operation = self.in_flight.remove(operation_index);
+        self.last_ended = operation.invocation.sequence();
+        operation
     }
 
     /// Updates the last known value of a key from a response.

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use raftworks_core::{ServerId, Time};
 
 use crate::action::Action;
+use crate::client::routing::Route;
 use crate::client::workload::{NextOperation, OperationSampler, unique_value};
 use crate::client::{Client, MAX_QUEUED_WRITES, PendingOperation};
 use crate::context::Context;
@@ -71,6 +72,7 @@ pub(crate) fn load_client(id: ClientId) -> Client {
     };
     Client {
         keys: Arc::new([LOAD_KEY.into()]),
+        stays_on_side: true,
         ..Client::new(id.0, settings, false)
     }
 }
@@ -109,6 +111,9 @@ impl ClientDriver<'_> {
         let timed_out =
             |operation: &PendingOperation| operation.wakes_at.is_some_and(|at| at <= now);
         match client.in_flight.iter().position(timed_out) {
+            Some(operation_index) if client.in_flight[operation_index].route.is_some() => {
+                self.send_to_leader(operation_index);
+            }
             Some(operation_index) => self.on_request_timeout(operation_index),
             None => self.begin_operation(),
         }
@@ -141,9 +146,9 @@ impl ClientDriver<'_> {
     }
 
     /// Abandons an operation, leaving its outcome unknown.
-    fn abandon_operation(&mut self, operation_index: usize) {
+    pub(super) fn abandon_operation(&mut self, operation_index: usize) {
         let client = &mut *self.client;
-        let operation = client.in_flight.remove(operation_index);
+        let operation = client.end_operation(operation_index);
         client.abandoned += 1;
         self.observer.on_abandon(operation.number);
         self.cx.event.effects.push(Effect::Abandoned {
@@ -180,8 +185,11 @@ impl ClientDriver<'_> {
         let client = &*self.client;
         let read_mode = self.supported_read_mode(client.settings.read_mode);
         let invocation = next_invocation(client, read_mode, rng);
-        let to = client.leader_hint;
-        self.start_operation(PendingOperation::new(invocation, to));
+        let mut operation = PendingOperation::new(invocation, client.leader_hint);
+        if client.stays_on_side && self.network.sides().len() > 1 {
+            operation.route = Some(Route::to_leader_near(client.leader_hint, now));
+        }
+        self.start_operation(operation);
     }
 
     /// Submits a write, read or compare-and-set from the user's client. Returns `false` if the
@@ -216,9 +224,17 @@ impl ClientDriver<'_> {
         let client = &mut *self.client;
         client.sequence += 1;
         let sequence = client.sequence;
-        let invocation = build_invocation(client.id, sequence, sequence, key.as_str().into(), op);
+        // The servers must keep the results of the routed requests that this one overlaps.
+        let first_pending = client
+            .in_flight
+            .iter()
+            .chain(&client.queued)
+            .find(|operation| operation.route.is_some())
+            .map_or(sequence, |operation| operation.invocation.sequence());
+        let invocation =
+            build_invocation(client.id, sequence, first_pending, key.as_str().into(), op);
         let operation = PendingOperation::new(invocation, to.unwrap_or(client.leader_hint));
-        if client.in_flight.is_empty() {
+        if client.blocking_operation().is_none() {
             self.start_operation(operation);
         } else {
             client.queued.push_back(operation);
@@ -253,23 +269,26 @@ impl ClientDriver<'_> {
     /// one that it contacted last. Returns `false` if no request is pending.
     pub(crate) fn stop_retrying(&mut self) -> bool {
         let client = &mut *self.client;
-        let Some(&PendingOperation {
-            target, refused, ..
-        }) = client.current()
-        else {
+        let is_unrouted = |operation: &PendingOperation| operation.route.is_none();
+        let Some(operation_index) = client.in_flight.iter().position(is_unrouted) else {
             return false;
         };
+        let PendingOperation {
+            target, refused, ..
+        } = client.in_flight[operation_index];
 
         client.leader_hint = target;
         for operation in client.in_flight.iter_mut().chain(&mut client.queued) {
-            operation.is_single_attempt = true;
-            operation.wakes_at = None;
+            if is_unrouted(operation) {
+                operation.is_single_attempt = true;
+                operation.wakes_at = None;
+            }
         }
         client.update_wake_time();
 
         // No further response will come to an attempt that has been refused.
         if refused {
-            self.abandon_operation(0);
+            self.abandon_operation(operation_index);
         }
         true
     }
@@ -302,10 +321,9 @@ impl ClientDriver<'_> {
         has_pending
     }
 
-    fn start_operation(&mut self, mut operation: PendingOperation) {
+    pub(super) fn start_operation(&mut self, mut operation: PendingOperation) {
         let (rng, now) = (self.cx.rng, self.cx.now);
         let to = operation.target;
-        operation.first_sent_at = Some(now);
         let client = &mut *self.client;
         let sequence = operation.invocation.sequence();
         operation.number = *self.operations;
@@ -317,17 +335,22 @@ impl ClientDriver<'_> {
             let after = sampler.abandon_after_us(&client.settings);
             operation.abandon_at = after.map(|us| now.after_us(us));
         }
+
+        let seeks_leader = operation.route.is_some_and(|route| route.is_due(now));
+        let operation_index = client.in_flight.len();
+        client.in_flight.push(operation);
+        if seeks_leader {
+            return self.send_to_leader(operation_index);
+        }
         self.cx.event.effects.push(Effect::Invoked {
             client: client.id,
             sequence,
             to,
         });
-        client.in_flight.push(operation);
-        let operation_index = client.in_flight.len() - 1;
         self.send_request(operation_index, to);
     }
 
-    fn send_request(&mut self, operation_index: usize, to: ServerId) {
+    pub(super) fn send_request(&mut self, operation_index: usize, to: ServerId) {
         let (rng, now) = (self.cx.rng, self.cx.now);
         let client = &mut *self.client;
         let settings = client.settings;
@@ -396,6 +419,10 @@ impl ClientDriver<'_> {
             }
             // A duplicate of the request may still succeed, so the outcome is unknown.
             _ if operation.is_single_attempt => self.abandon_operation(operation_index),
+            ResponseBody::Failed => self.fail_operation(operation_index, by),
+            refusal if operation.route.is_some() => {
+                self.on_routed_refusal(operation_index, by, refusal);
+            }
             &ResponseBody::NotLeader {
                 leader: Some(leader),
             } if operation.redirects < MAX_REDIRECTS => {
@@ -407,7 +434,6 @@ impl ClientDriver<'_> {
                 let to = client.leader_hint;
                 self.send_request(operation_index, to);
             }
-            ResponseBody::Failed => self.fail_operation(operation_index, by),
             // There is no stable leader, or the server is busy. Back off, then try another server.
             ResponseBody::NotLeader { .. } | ResponseBody::Busy => {
                 let retry_at = now.after_us(client.settings.timeout_us / 4);
@@ -421,7 +447,7 @@ impl ClientDriver<'_> {
 
     fn complete_operation(&mut self, operation_index: usize, by: ServerId, body: &ResponseBody) {
         let client = &mut *self.client;
-        let operation = client.in_flight.remove(operation_index);
+        let operation = client.end_operation(operation_index);
         let (id, sequence) = (client.id, operation.invocation.sequence());
         self.observer.on_response(operation.number, by, body);
         if matches!(&operation.invocation, Invocation::Command(_)) {
@@ -444,7 +470,7 @@ impl ClientDriver<'_> {
     /// Records an operation as definitely failed: the client assumes that it never takes effect.
     fn fail_operation(&mut self, operation_index: usize, by: ServerId) {
         let client = &mut *self.client;
-        let operation = client.in_flight.remove(operation_index);
+        let operation = client.end_operation(operation_index);
         self.observer.on_failure_response(operation.number, by);
         self.advance_client();
     }
@@ -470,12 +496,17 @@ impl ClientDriver<'_> {
     fn advance_client(&mut self) {
         let (rng, now) = (self.cx.rng, self.cx.now);
         let client = &mut *self.client;
-        if let Some(mut next) = client.queued.pop_front() {
-            next.target = client.leader_hint;
-            next.last_chosen = client.leader_hint;
-            self.start_operation(next);
-        } else if client.automatic && client.settings.open_loop_limit.is_none() {
+        if client.automatic && client.settings.open_loop_limit.is_none() {
             client.next_operation_at = Some(next_start_time(rng, client, now));
+        }
+        while self.client.blocking_operation().is_none()
+            && let Some(mut next) = self.client.queued.pop_front()
+        {
+            if next.route.is_none() {
+                next.target = self.client.leader_hint;
+                next.last_chosen = self.client.leader_hint;
+            }
+            self.start_operation(next);
         }
         self.client.update_wake_time();
     }
@@ -508,13 +539,13 @@ fn next_invocation(client: &Client, read_mode: ReadMode, rng: KeyedRng) -> Invoc
 }
 
 /// A read or write of one key, before it is assigned a sequence number.
-enum KeyOperation {
+pub(super) enum KeyOperation {
     Read(ReadMode),
     Write(CommandKind),
 }
 
 /// Builds the invocation for an operation. A read through the log becomes a command.
-fn build_invocation(
+pub(super) fn build_invocation(
     client: ClientId,
     sequence: u64,
     first_pending: u64,

@@ -281,7 +281,7 @@ pub enum Effect {
         /// The kind of result.
         reply: ReplyKind,
     },
-    /// A client timed out and retried on another server.
+    /// A client sent a request again, because its last attempt had no result.
     Retried {
         /// The client.
         client: ClientId,

@@ -3,7 +3,7 @@
 use std::fmt::{self, Display, Formatter};
 
 use crate::action::{
-    Action, FailedPrecondition, InFlightPolicy, MemberChange, Selector, SkipReason,
+    Action, FailedPrecondition, InFlightPolicy, MemberChange, Recipient, Selector, SkipReason,
 };
 use crate::kv::ClientId;
 use crate::message::{Address, MessageId};
@@ -101,6 +101,27 @@ impl Display for Action {
             } => {
                 let (key, mode) = (MaybeQuoted(key), keyword_for(&READ_MODES, mode));
                 write!(f, "read {key} {mode} to {to} from client {}", client.0)
+            }
+            Action::Submit {
+                client,
+                key,
+                value,
+                to,
+            } => {
+                let key = MaybeQuoted(key);
+                match value {
+                    Some(value) => write!(f, "submit write {key}={}", MaybeQuoted(value))?,
+                    None => write!(f, "submit read {key}")?,
+                }
+                match to {
+                    Recipient::Leader => {}
+                    Recipient::LeaderNear(server) => write!(f, " near {server}")?,
+                    Recipient::Server(server) => write!(f, " to {server}")?,
+                }
+                if *client != ClientId::USER {
+                    write!(f, " from client {}", client.0)?;
+                }
+                Ok(())
             }
             Action::StopRetrying => f.write_str("stop-retrying"),
             Action::Load(true) => f.write_str("load on"),

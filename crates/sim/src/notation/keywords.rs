@@ -27,7 +27,7 @@ pub const MESSAGE_KEYWORDS: [(&str, MessageKind); 14] = [
 pub const DROP_IN_FLIGHT: &str = "drop-in-flight";
 
 /// Keywords that start an action.
-pub const VERBS: [&str; 58] = [
+pub const VERBS: [&str; 59] = [
     "crash",
     "restart",
     "pause",
@@ -86,6 +86,7 @@ pub const VERBS: [&str; 58] = [
     "stall",
     "stop-retrying",
     "load",
+    "submit",
 ];
 
 /// Returns the index of the action's keyword in [`VERBS`].

@@ -256,7 +256,23 @@ impl World {
         if !self.operator.is_idle() {
             self.plan_operator_step();
         }
+        if self.needs_routing {
+            self.plan_routed_attempts();
+        }
         self.network.rotate_keys_on_membership_change(&self.cx);
+    }
+
+    #[cold]
+    fn plan_routed_attempts(&mut self) {
+        let sides = self.network.sides();
+        self.needs_routing = false;
+        for (index, client) in self.clients.iter_mut().enumerate() {
+            if client.needs_routing() {
+                self.needs_routing = true;
+                client.plan_routed_attempts(&sides, &self.hosts, self.cx.now);
+                self.timers.refresh_client(index, client);
+            }
+        }
     }
 
     /// Ends the run if it plays a recording that has no more events.

@@ -9,9 +9,9 @@ use raftworks_core::ServerId;
 
 use crate::action::{
     Action, Attack, Author, FailedPrecondition, Fault, InFlightPolicy, MemberChange, MessageFilter,
-    Selector, SkipReason, Topology, require_change,
+    Recipient, Selector, SkipReason, Topology, require_change,
 };
-use crate::client::{Client, load_client, manual_client};
+use crate::client::{Client, Route, load_client, manual_client};
 use crate::driver::Driver;
 use crate::event::EventKind;
 use crate::host::{Host, NodeInput, host_index};
@@ -122,6 +122,18 @@ impl World {
         }
     }
 
+    /// Returns the route of a submitted request. `servers` are those that `recipient` selects.
+    fn route_to(&self, recipient: &Recipient, servers: &[ServerId], client: ClientId) -> Route {
+        let home = match recipient {
+            Recipient::Server(_) => return Route::to_server(servers[0]),
+            Recipient::LeaderNear(_) => servers[0],
+            Recipient::Leader => self
+                .leader()
+                .unwrap_or(self.clients[client.0 as usize].leader_hint()),
+        };
+        Route::to_leader_near(home, self.cx.now)
+    }
+
     fn add_client(&mut self, create: fn(ClientId) -> Client) -> ClientId {
         let id = ClientId(self.clients.len() as u32);
         self.clients.push(create(id));
@@ -141,7 +153,16 @@ impl World {
             Some(client) => client.id(),
             None => self.add_client(load_client),
         };
+
+        // A load that starts during a partition joins the side of the leader.
+        if let Some(leader) = self.leader().filter(|_| is_on && self.sides().len() > 1) {
+            let client = &mut self.clients[id.0 as usize];
+            if client.in_flight.is_empty() {
+                client.leader_hint = leader;
+            }
+        }
         self.client_driver(id, observer).set_generating(is_on);
+        self.needs_routing = true;
         true
     }
 
@@ -328,6 +349,26 @@ impl World {
                 self.prepare_manual_client(*client)?;
                 self.client_driver(*client, observer)
                     .read_once(key, *mode, first[0]);
+                true
+            }
+            Action::Submit {
+                client,
+                key,
+                value,
+                to,
+            } => {
+                let exists = (client.0 as usize) < self.clients.len();
+                if !exists || !self.is_manual_client(*client) {
+                    self.prepare_manual_client(*client)?;
+                }
+                let route = self.route_to(to, first, *client);
+                if !self
+                    .client_driver(*client, observer)
+                    .submit(key, value.as_deref(), route)
+                {
+                    return Err(SkipReason::ClientBusy);
+                }
+                self.needs_routing = true;
                 true
             }
             Action::StopRetrying => self.client_driver(ClientId::USER, observer).stop_retrying(),

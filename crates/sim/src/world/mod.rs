@@ -88,6 +88,8 @@ pub struct World {
     digest: Digest,
     /// Whether delivery events include a copy of the message's payload.
     records_packets: bool,
+    /// Whether some client may have routed requests. Most runs have none, and skip that work.
+    needs_routing: bool,
 }
 
 /// An override of the initial settings of some links.
@@ -140,6 +142,7 @@ impl World {
             events_at_this_instant: 0,
             digest,
             records_packets: true,
+            needs_routing: false,
             cx,
         };
         for link in links {
@@ -297,7 +300,7 @@ impl World {
     }
 
     /// Returns whether client `id` sends only the requests that actions submit. These are the user's
-    /// client and those that [`Action::WriteOnce`] and [`Action::ReadOnce`] create.
+    /// client and those that an action such as [`Action::Submit`] creates.
     pub fn is_manual_client(&self, id: ClientId) -> bool {
         let client = self.clients.get(id.0 as usize);
         !client.is_some_and(Client::is_generated)
@@ -353,6 +356,8 @@ impl World {
     /// Returns whether the servers support `action`. The core supports all actions.
     pub fn supports(&self, action: &Action) -> bool {
         match &self.external {
+            // Routing relies on the roles and the pending requests of the core.
+            Some(_) if matches!(action, Action::Submit { .. }) => false,
             Some(cluster) => cluster.implementation.supports(action),
             // The core has no threads, and its state machine applies entries at once.
             None => !matches!(
