@@ -26,6 +26,7 @@ pub(crate) fn strings() -> Vec<String> {
 
 /// Returns a valid scenario that contains `text` wherever free text is allowed.
 pub(crate) fn scenario_with(text: &str) -> String {
+    let label: String = text.chars().take(16).collect();
     let mut value = text.to_owned();
     while value.len() > 64 {
         value.pop();
@@ -33,6 +34,7 @@ pub(crate) fn scenario_with(text: &str) -> String {
     fixture("hostile.raft")
         .replace("$TEXT", &quoted(text))
         .replace("$VALUE", &quoted(&value))
+        .replace("$LABEL", &quoted(&label))
         .replace("$COMMENT", &text.replace('\n', " "))
 }
 

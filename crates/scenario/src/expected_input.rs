@@ -87,6 +87,7 @@ syntax_elements! {
     Option: "an option",
     ServerOverride: "a per-server setting, such as campaign off",
     OnOrOff: "on or off",
+    WriteOrRead: "write or read",
     Lease: "drift and a percentage, or off",
     Backoff: "redraw, exponential, candidates or both",
     LimitName: "the name of a limit",

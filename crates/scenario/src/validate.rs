@@ -149,9 +149,11 @@ fn check_client(id: ClientId, scenario: &Scenario) -> Mismatch {
         .steps
         .iter()
         .map(|step| match step.directive.action() {
-            Some(Action::WriteOnce { client, .. } | Action::ReadOnce { client, .. }) => {
-                u64::from(client.0)
-            }
+            Some(
+                Action::WriteOnce { client, .. }
+                | Action::ReadOnce { client, .. }
+                | Action::Submit { client, .. },
+            ) => u64::from(client.0),
             _ => 0,
         });
     let clients = senders.fold(scenario.cluster.clients.len() as u64, u64::max);

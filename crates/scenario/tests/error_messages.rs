@@ -19,7 +19,7 @@ fn error_includes_position_and_suggestion() {
             "1500ms at the latest, found “2s”",
         ),
         ("members 1 2 2", "twice, found “1”"),
-        ("at 1s cut 1 by", "expected “->”, found “by”"),
+        ("at 1s cut 1 by", "expected “->” or “<->”, found “by”"),
     ] {
         assert!(message(text).ends_with(expected), "{}", message(text));
     }
@@ -29,4 +29,27 @@ fn error_includes_position_and_suggestion() {
 fn message_omits_the_position() {
     let error = parse_action("crash").expect_err("nobody");
     assert!(error.message().starts_with("expected servers: a number"));
+}
+
+#[test]
+fn a_label_is_short_and_belongs_to_a_server() {
+    for (line, column, expected) in [
+        (
+            "server 1 label \"Frankfurt am Main\"",
+            16,
+            "at most 16 characters",
+        ),
+        ("server 1 label Frankfurt", 16, "quoted text"),
+        ("server 4 label \"Frankfurt\"", 8, "a server from 1 to 3"),
+    ] {
+        let error = Scenario::parse(&format!("servers 3\n{line}")).expect_err(line);
+        assert_eq!((error.line, error.column), (2, column), "{error}");
+        assert!(error.message().contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn a_single_action_does_not_silently_lose_a_direction() {
+    let error = parse_action("cut 1 <-> 3").expect_err("two actions");
+    assert_eq!(error.message(), "expected “->”, found “<->”");
 }

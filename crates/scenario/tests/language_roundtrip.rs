@@ -196,3 +196,26 @@ fn tolerated_faults_are_within_the_fault_model() {
         assert!(!breaks_fault_model(&action), "{text}");
     }
 }
+
+#[test]
+fn every_action_on_a_link_can_name_both_directions() {
+    let printed = |text: String| Scenario::parse(&text).expect(&text).to_string();
+    for action in [
+        "cut {} drop-in-flight",
+        "restore {}",
+        "set {} loss 5%",
+        "clog {}",
+        "unclog {}",
+        "flap {} every 1s up 50%",
+        "tap {}",
+    ] {
+        let [both, there, back] =
+            ["1 <-> 2 3", "1 -> 2 3", "2 3 -> 1"].map(|links| action.replace("{}", links));
+        for start in ["at 1s", "when leader after 5ms invite"] {
+            assert_eq!(
+                printed(format!("{start} {both}")),
+                printed(format!("{start} {there}\nthen {back}"))
+            );
+        }
+    }
+}

@@ -41,6 +41,9 @@ pub(super) fn remove_server(best: &Scenario, _: &FailurePoint, cursor: usize) ->
         if let Some(members) = &mut cluster.members {
             renumber_members(members, removed);
         }
+        scenario
+            .server_labels
+            .retain_mut(|(id, _)| renumber(id, removed));
         scenario.links.retain_mut(|link| {
             renumber_selector(&mut link.from, removed) && renumber_selector(&mut link.to, removed)
         });

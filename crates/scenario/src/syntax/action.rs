@@ -9,8 +9,8 @@ use raftworks_sim::notation::{
 };
 use raftworks_sim::settings::MAX_SERVERS;
 use raftworks_sim::{
-    Action, Address, ClientId, InFlightPolicy, LinkChange, MemberChange, MessageId, ReadMode,
-    Selector,
+    Action, Address, Attack, ClientId, Fault, InFlightPolicy, LinkChange, MemberChange, MessageId,
+    ReadMode, Recipient, Selector,
 };
 
 use super::Parsed;
@@ -20,7 +20,7 @@ use super::option::{members, quorums, runtime_setting};
 use super::value::{
     delay_distribution, is_name, number, percentage, positive_or_off, time, value_text,
 };
-use crate::expected_input::{InputLimit, SyntaxElement};
+use crate::expected_input::{Expected, InputLimit, SyntaxElement};
 use crate::keywords::{FAULT_VERBS, LINK_CLAUSES};
 use crate::lexer::{Token, TokenCursor};
 use crate::syntax_tree::RunAction;
@@ -40,7 +40,7 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         "timeout" => Action::TimeOut(selector(line)?),
         "campaign" => Action::Campaign(selector(line)?),
         "cut" => {
-            let (from, to) = one_way(line)?;
+            let (from, to) = endpoints(line)?;
             let in_flight = in_flight_policy(line);
             Action::Cut {
                 from,
@@ -49,11 +49,11 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
             }
         }
         "restore" => {
-            let (from, to) = one_way(line)?;
+            let (from, to) = endpoints(line)?;
             Action::Restore { from, to }
         }
         "set" => {
-            let (from, to) = one_way(line)?;
+            let (from, to) = endpoints(line)?;
             let change = link_change(line)?;
             Action::SetLink { from, to, change }
         }
@@ -72,6 +72,7 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         "hold" => Action::Hold(message(line)?),
         "release" => Action::Release(message(line)?),
         "read" => read(line)?,
+        "submit" => submit(line)?,
         "cas" => compare_and_set(line)?,
         "abandon" => Action::Abandon(sender(line)?.unwrap_or(ClientId::USER)),
         "stop-retrying" => Action::StopRetrying,
@@ -181,6 +182,31 @@ fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     Ok(Action::Read { key, mode, to })
 }
 
+fn submit(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    let is_write = line.require_one_of(
+        SyntaxElement::WriteOrRead,
+        &[("write", true), ("read", false)],
+    )?;
+    let key = value_text(line, InputLimit::Key)?;
+    let mut value = None;
+    if is_write {
+        line.require_symbol("=")?;
+        value = Some(value_text(line, InputLimit::Value)?);
+    }
+
+    let to = match optional_target(line, "to")? {
+        Some(server) => Recipient::Server(server),
+        None => optional_target(line, "near")?.map_or(Recipient::Leader, Recipient::LeaderNear),
+    };
+    let client = sender(line)?.unwrap_or(ClientId::USER);
+    Ok(Action::Submit {
+        client,
+        key,
+        value,
+        to,
+    })
+}
+
 fn compare_and_set(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, InputLimit::Key)?;
     // Only the bare keyword means "no value". In quotes, it is an ordinary string.
@@ -271,20 +297,52 @@ fn address(line: &mut TokenCursor<'_>) -> Parsed<Address> {
     Ok(Address::Server(server(line)?))
 }
 
-/// Parses `a -> b` or `a <-> b`. The flag is true for the bidirectional form.
-pub(super) fn endpoints(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector, bool)> {
+/// Parses `a -> b` or `a <-> b`. For the latter, the line's parser adds the opposite direction.
+pub(super) fn endpoints(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector)> {
     let from = selector(line)?;
-    let both = line.take_symbol("<->");
-    if !both && !line.take_symbol("->") {
+    if !line.take_symbol("->") && !line.take_symbol("<->") {
         return Err(line.expected(SyntaxElement::Direction));
     }
-    Ok((from, selector(line)?, both))
+    Ok((from, selector(line)?))
 }
 
-pub(super) fn one_way(line: &mut TokenCursor<'_>) -> Parsed<(Selector, Selector)> {
-    let from = selector(line)?;
-    line.require_symbol("->")?;
-    Ok((from, selector(line)?))
+/// Returns whether `line` names both directions of its links.
+pub(super) fn is_two_way(line: &TokenCursor<'_>) -> bool {
+    line.tokens().any(|token| *token == Token::Symbol("<->"))
+}
+
+/// Returns `action` for the opposite direction of its links, if its `line` names both.
+pub(super) fn way_back(action: &Action, line: &TokenCursor<'_>) -> Option<Action> {
+    if !is_two_way(line) {
+        return None;
+    }
+
+    let mut back = action.clone();
+    if let Action::Cut { from, to, .. }
+    | Action::Restore { from, to }
+    | Action::SetLink { from, to, .. }
+    | Action::Fault(
+        Fault::Clog { from, to } | Fault::Unclog { from, to } | Fault::Flap { from, to, .. },
+    )
+    | Action::Attack(Attack::Tap { from, to }) = &mut back
+    {
+        std::mem::swap(from, to);
+    }
+    (back != *action).then_some(back)
+}
+
+/// Parses an action in a place that has no room for the second one that `<->` stands for.
+pub(super) fn single_action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
+    let mut arrow = line.clone();
+    let action = action(line)?;
+
+    while let Some(token) = arrow.peek() {
+        if *token == Token::Symbol("<->") {
+            return Err(arrow.expected(Expected::Word("->")));
+        }
+        arrow.skip();
+    }
+    Ok(action)
 }
 
 pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {

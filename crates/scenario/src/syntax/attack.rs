@@ -7,7 +7,7 @@ use raftworks_sim::notation::{MESSAGE_KEYWORDS, kind_keyword};
 use raftworks_sim::{Attack, Forgery, MessageFilter, MessageKind};
 
 use super::Parsed;
-use super::action::{member_change, one_way, selector};
+use super::action::{endpoints, member_change, selector};
 use super::value::{number, value_text};
 use crate::expected_input::{InputLimit, SyntaxElement};
 use crate::lexer::{Token, TokenCursor};
@@ -19,7 +19,7 @@ const MEMBER_CHANGE_VERBS: [&str; 5] = ["add", "remove", "reconfigure", "leave",
 pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
     Ok(match verb {
         "tap" => {
-            let (from, to) = one_way(line)?;
+            let (from, to) = endpoints(line)?;
             Attack::Tap { from, to }
         }
         "replay" => Attack::Replay(message_filter(line)?),

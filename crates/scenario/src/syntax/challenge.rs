@@ -5,7 +5,7 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_core::{Index, Position, Term};
 use raftworks_sim::notation::{DisplayMicros, Quoted, keyword_for};
 
-use super::action::action;
+use super::action::{action, single_action};
 use super::expect::{condition, property};
 use super::step::trigger;
 use super::value::{positive_time_us, quoted_text};
@@ -42,8 +42,11 @@ pub(super) fn challenge_line(
             check_limit(InputLimit::Steps, steps.len(), MAX_SOLUTION_STEPS, line)?;
             steps.push(if line.take_word("run") {
                 SolutionStep::Run
-            } else {
+            } else if matches!(line.peek_word(), Some("cut" | "restore")) {
+                // These moves apply to both directions, whichever arrow they have.
                 SolutionStep::Move(action(line)?)
+            } else {
+                SolutionStep::Move(single_action(line)?)
             });
         }
         "moves" => {

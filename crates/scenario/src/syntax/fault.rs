@@ -6,7 +6,7 @@ use raftworks_sim::external::Stall;
 use raftworks_sim::{Action, ClockFault, DiskFault, DutyCycle, Fault, SurvivingWrites, Topology};
 
 use super::Parsed;
-use super::action::{message, one_way, selector};
+use super::action::{endpoints, message, selector};
 use super::value::{delay_distribution, number, percentage, positive_time_us};
 use crate::expected_input::SyntaxElement;
 use crate::keywords::{CLOCK_FAULTS, DISK_FAULTS};
@@ -56,11 +56,11 @@ fn stall(line: &mut TokenCursor<'_>) -> Parsed<Stall> {
 pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
     Ok(match verb {
         "clog" => {
-            let (from, to) = one_way(line)?;
+            let (from, to) = endpoints(line)?;
             Fault::Clog { from, to }
         }
         "unclog" => {
-            let (from, to) = one_way(line)?;
+            let (from, to) = endpoints(line)?;
             Fault::Unclog { from, to }
         }
         "flap" => flap(line)?,
@@ -99,7 +99,7 @@ pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
 }
 
 fn flap(line: &mut TokenCursor<'_>) -> Parsed<Fault> {
-    let (from, to) = one_way(line)?;
+    let (from, to) = endpoints(line)?;
     line.require_word("every")?;
     let period_us = positive_time_us(line)?;
     line.require_word("up")?;

@@ -22,7 +22,7 @@ mod value;
 use std::borrow::Cow;
 use std::fmt::{self, Display, Formatter};
 
-use action::{action, endpoints, link_change, server};
+use action::{action, endpoints, is_two_way, link_change, server, single_action, way_back};
 use client::client;
 use expect::expectation;
 use option::{heartbeat, members, on_or_off, option, rule, server_override};
@@ -42,7 +42,7 @@ use super::expected_input::{Expected, InputLimit, SyntaxElement};
 use super::keywords::{STATEMENTS, UNIQUE_STATEMENTS};
 use super::lexer::TokenCursor;
 use super::validate::{Reference, ReferenceKind, validate};
-use crate::syntax_tree::RunAction;
+use crate::syntax_tree::{Directive, RunAction, ScenarioStep, Schedule};
 
 /// Maximum size of the input text, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64 * 1024;
@@ -163,9 +163,26 @@ pub(super) fn completions_after(text: &str) -> Vec<Cow<'static, str>> {
 pub fn parse_action(text: &str) -> Parsed<Action> {
     check_size(text)?;
     let mut line = TokenCursor::new(1, text)?;
-    let action = action(&mut line)?;
+    let action = single_action(&mut line)?;
     line.require_end()?;
     Ok(action)
+}
+
+/// Parses an action that may name both directions of a link, and is then one action for each.
+///
+/// # Errors
+///
+/// Returns an error if `text` is too long or is not an action.
+pub fn parse_actions(text: &str) -> Parsed<Vec<Action>> {
+    check_size(text)?;
+    let mut line = TokenCursor::new(1, text)?;
+    let action = action(&mut line)?;
+    line.require_end()?;
+
+    Ok(match way_back(&action, &line) {
+        Some(back) => vec![action, back],
+        None => vec![action],
+    })
 }
 
 /// Parses a recorded user action with its event index and time, such as `812 at 1204511us crash 3`.
@@ -179,7 +196,7 @@ pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
     let number = line.require(SyntaxElement::EventNumber, |word| word.parse().ok())?;
     line.require_word("at")?;
     let time = time(&mut line)?;
-    let action = action(&mut line)?;
+    let action = single_action(&mut line)?;
     line.require_end()?;
     Ok(RunAction {
         number,
@@ -223,10 +240,7 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
         return Err(line.expected_one_of(SyntaxElement::Statement, &STATEMENTS));
     }
     match word {
-        "at" | "when" | "then" => {
-            check_limit(InputLimit::Steps, scenario.steps.len(), MAX_STEPS, line)?;
-            scenario.steps.push(step(line)?);
-        }
+        "at" | "when" | "then" => add_steps(&mut scenario.steps, line)?,
         "expect" => {
             let count = scenario.expectations.len();
             check_limit(InputLimit::Expectations, count, MAX_EXPECTATIONS, line)?;
@@ -241,6 +255,30 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
             line.skip();
             self::setting(setting, scenario, line)?;
         }
+    }
+    Ok(())
+}
+
+/// Parses a step. `cut 1 <-> 3` becomes `cut 1 -> 3`, followed by `then cut 3 -> 1`.
+fn add_steps(steps: &mut Vec<ScenarioStep>, line: &mut TokenCursor<'_>) -> Parsed<()> {
+    let count = steps.len() + usize::from(is_two_way(line));
+    check_limit(InputLimit::Steps, count, MAX_STEPS, line)?;
+
+    let step = step(line)?;
+    let back = step
+        .directive
+        .action()
+        .and_then(|action| way_back(action, line));
+    steps.push(step);
+
+    if let Some(back) = back {
+        steps.push(ScenarioStep {
+            line: line.number(),
+            then: true,
+            when: Schedule::Now,
+            delay_us: 0,
+            directive: Directive::Act(back),
+        });
     }
     Ok(())
 }
@@ -299,8 +337,12 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
             cluster.set(setting);
         }
         "server" => {
-            let setting = server_override(line)?;
-            cluster.set(setting);
+            let server = server(line)?;
+            if line.take_word("label") {
+                scenario.server_labels.push((server, picture::label(line)?));
+            } else {
+                cluster.set(server_override(server, line)?);
+            }
         }
         "rule" => {
             let rule = rule(line)?;
@@ -344,9 +386,9 @@ fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Par
 }
 
 fn initial_link(links: &mut Vec<InitialLink>, line: &mut TokenCursor<'_>) -> Parsed<()> {
-    let (from, to, both) = endpoints(line)?;
+    let (from, to) = endpoints(line)?;
     let change = link_change(line)?;
-    if both {
+    if is_two_way(line) {
         links.push(InitialLink {
             from: to.clone(),
             to: from.clone(),

@@ -60,9 +60,8 @@ pub(super) fn quorums(line: &mut TokenCursor<'_>) -> Parsed<Quorums> {
     })
 }
 
-/// Parses a per-server override, such as `3 campaign off`.
-pub(super) fn server_override(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
-    let server = server(line)?;
+/// Parses an override for `server`, such as `campaign off`.
+pub(super) fn server_override(server: ServerId, line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let name = line.peek_word().unwrap_or_default();
     if !OVERRIDES.contains(&name) {
         return Err(line.expected_one_of(SyntaxElement::ServerOverride, &OVERRIDES));
@@ -112,7 +111,7 @@ pub(super) fn runtime_setting(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         return Ok(Setting::Heartbeat(time(line)?.0));
     }
     if line.take_word("server") {
-        return server_override(line);
+        return server_override(server(line)?, line);
     }
     if line.take_word("rule") {
         let rule = rule(line)?;

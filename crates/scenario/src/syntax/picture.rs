@@ -1,12 +1,24 @@
-//! Parses and prints the lines that choose the picture: `show` and `hide`.
+//! Parses and prints the lines that choose the picture: `show`, `hide` and the servers' labels.
 
 use std::fmt::{self, Formatter};
 
-use super::Parsed;
-use crate::expected_input::SyntaxElement;
+use super::{Parsed, Quoted, checked};
+use crate::expected_input::{InputLimit, SyntaxElement};
 use crate::keywords::DETAILS;
 use crate::lexer::TokenCursor;
 use crate::{Details, Scenario};
+
+/// The length of the longest label that fits on a phone.
+const MAX_LABEL_CHARS: u64 = 16;
+
+/// Parses the text of a server's label.
+pub(super) fn label(line: &mut TokenCursor<'_>) -> Parsed<String> {
+    let expected = (InputLimit::TextChars, MAX_LABEL_CHARS);
+    checked(line, expected, |line| {
+        let text = line.require_text(expected)?;
+        Ok((text.chars().count() as u64 <= MAX_LABEL_CHARS).then_some(text))
+    })
+}
 
 /// Parses the names of one or more details.
 pub(super) fn details(line: &mut TokenCursor<'_>) -> Parsed<Details> {
@@ -34,6 +46,9 @@ pub(super) fn write_details(
 }
 
 pub(super) fn write_picture(f: &mut Formatter<'_>, scenario: &Scenario) -> fmt::Result {
+    for (server, label) in &scenario.server_labels {
+        writeln!(f, "server {server} label {}", Quoted(label))?;
+    }
     write_details(f, ("show", "\n"), scenario.details - Details::default())?;
     write_details(f, ("hide", "\n"), Details::default() - scenario.details)
 }

@@ -26,6 +26,8 @@ pub struct Scenario {
     pub description: String,
     /// The parts of the cluster view that are drawn at first. Captions can add more.
     pub details: Details,
+    /// The author's labels for servers, such as "Frankfurt". The last one for a server counts.
+    pub server_labels: Vec<(ServerId, String)>,
     /// The goals that the user is asked to meet, if any, and the rules for doing so.
     pub challenge: Challenge,
     /// The default seed.
@@ -464,6 +466,7 @@ impl Default for Scenario {
             title: String::new(),
             description: String::new(),
             details: Details::default(),
+            server_labels: Vec::new(),
             challenge: Challenge::default(),
             seed: 1,
             until: Time(10_000_000),

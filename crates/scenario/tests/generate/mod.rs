@@ -18,8 +18,8 @@ use raftworks_sim::world::InitialLink;
 use raftworks_sim::{
     Action, Address, ClientId, ClientSettings, ClusterSettings, DelayDistribution, InFlightPolicy,
     InitialLog, KeyDistribution, LinkChange, LinkSettings, MESSAGE_KINDS, MemberChange,
-    MemberSettings, MessageId, MessageKind, Options, Quorums, ReadMode, ReplyKind, Rule, Selector,
-    Setting,
+    MemberSettings, MessageId, MessageKind, Options, Quorums, ReadMode, Recipient, ReplyKind, Rule,
+    Selector, Setting,
 };
 use settings::setting;
 
@@ -252,6 +252,22 @@ fn maintenance_action() -> impl Strategy<Value = Action> {
             mode,
             to: Selector::Leader,
         }),
+        (
+            0..3_u32,
+            "[a-z]{1,4}",
+            prop::option::of("[a-z0-9 ]{1,3}"),
+            prop_oneof![
+                Just(Recipient::Leader),
+                Just(Recipient::LeaderNear(Selector::Follower)),
+                Just(Recipient::Server(Selector::Leader)),
+            ]
+        )
+            .prop_map(|(id, key, value, to)| Action::Submit {
+                client: ClientId(id),
+                key,
+                value,
+                to
+            }),
         Just(Action::StopRetrying),
         any::<bool>().prop_map(Action::Load),
         (selector(), by()).prop_map(|(to, by)| Action::Transfer { to, by }),
@@ -526,6 +542,7 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
         prop::collection::vec(step(), 0..8),
         prop::collection::vec(expect::expectation(), 0..5),
         (presentation::details(), presentation::challenge()),
+        prop::collection::vec(((1..=MIN_SERVERS).prop_map(ServerId), "(?s).{0,16}"), 0..3),
     )
         .prop_map(
             |(
@@ -535,12 +552,14 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
                 steps,
                 expectations,
                 (details, challenge),
+                server_labels,
             )| {
                 let ends = expectations.iter().map(|e| e.timing.end());
                 Scenario {
                     title,
                     description: about,
                     details,
+                    server_labels,
                     challenge,
                     seed,
                     until: ends.fold(end, Time::max),

@@ -3,7 +3,7 @@
 //! An action is performed as written. A setting becomes the action that changes it in a running
 //! cluster: `loss 5%` is `set all -> all loss 5%`.
 
-use raftworks_scenario::{ParseError, ScenarioWorld, complete, parse_action};
+use raftworks_scenario::{ParseError, ScenarioWorld, complete, parse_actions};
 use raftworks_sim::Action;
 
 use super::target::Target;
@@ -40,11 +40,11 @@ pub fn parse_line(line: &str) -> Result<Vec<Action>, LineError> {
         "latency" | "loss" => format!("set all -> all {line}"),
         "duplicate" if is_amount => format!("set all -> all {line}"),
         "disk" if is_amount => format!("disk all latency {rest}"),
-        "link" => return parse_link(rest),
+        "link" => format!("set {rest}"),
         _ => line.to_owned(),
     };
-    match parse_action(&action) {
-        Ok(action) => Ok(vec![action]),
+    match parse_actions(&action) {
+        Ok(actions) => Ok(actions),
         Err(error) if error.column > 1 => Err(LineError::Syntax(error)),
         Err(_) if is_statement(keyword) => Err(LineError::NeedsEditor),
         Err(error) if error.suggestion.is_some() => Err(LineError::Syntax(error)),
@@ -63,20 +63,6 @@ pub fn example_line(world: &ScenarioWorld, selection: Selection) -> Option<Strin
     };
     let target = Target::new(world, selection)?;
     target.actions(line).map(|_| target.fill(line))
-}
-
-/// Parses the arguments of `link`. Unlike `set`, it can name both directions with `<->`.
-fn parse_link(arguments: &str) -> Result<Vec<Action>, LineError> {
-    let one_way = arguments.replacen("<->", "->", 1);
-    let there = parse_action(&format!("set {one_way}")).map_err(LineError::Syntax)?;
-    if one_way == arguments {
-        return Ok(vec![there]);
-    }
-    let mut back = there.clone();
-    if let Action::SetLink { from, to, .. } = &mut back {
-        std::mem::swap(from, to);
-    }
-    Ok(vec![there, back])
 }
 
 /// Returns whether a line of a scenario can start with `keyword`.

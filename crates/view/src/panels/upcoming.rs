@@ -1,7 +1,7 @@
 //! Builds the rows of the panel that lists a simulation's next events. A row can be an in-flight
 //! message, a pending disk write, a timer or a scheduled action.
 
-use raftworks_scenario::{Run, ScenarioWorld, UpcomingStep};
+use raftworks_scenario::{Run, ScenarioWorld, Schedule, UpcomingStep};
 use raftworks_sim::{
     Action, Address, Body, DeliveryOutcome, Fault, Host, InFlightMessage, MessageId, Packet,
     Selector, ServerId, Time, UpcomingEvent, UpcomingKind,
@@ -108,7 +108,12 @@ fn empty_row(key: String, class: &'static str) -> UpcomingRow {
 }
 
 fn step_row(now_us: u64, upcoming: &UpcomingStep) -> UpcomingRow {
-    let mut row = empty_row(format!("step-{}", upcoming.step.line), "plan");
+    // A repeating line with `<->` can have two pending steps, the second of which is immediate.
+    let is_immediate = upcoming.step.when == Schedule::Now;
+    let mut row = empty_row(
+        format!("step-{}-{is_immediate}", upcoming.step.line),
+        "plan",
+    );
     row.text = describe::planned_step(&upcoming.step);
     with_time(row, now_us, upcoming.at)
 }

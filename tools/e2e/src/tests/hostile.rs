@@ -76,6 +76,7 @@ fn cases() -> TestResult<Vec<(String, String)>> {
         format!("\"{}\"", text.replace('\n', "\\n").replace('\r', "\\r"))
     };
     let case = |text: String| {
+        let label: String = text.chars().take(16).collect();
         let mut value = text.clone();
         while value.len() > 64 {
             value.pop();
@@ -83,6 +84,7 @@ fn cases() -> TestResult<Vec<(String, String)>> {
         let scenario = include_str!("../../../../crates/view/tests/hostile.raft")
             .replace("$TEXT", &quoted(&text))
             .replace("$VALUE", &quoted(&value))
+            .replace("$LABEL", &quoted(&label))
             .replace("$COMMENT", &text.replace(['\n', '\r'], " "));
         (text, scenario)
     };
