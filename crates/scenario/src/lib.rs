@@ -15,7 +15,7 @@
 //! - `format` and `completion`: the formatter and autocompletion.
 //! - `scheduler` and `script`: decide when each step is due, and perform it.
 //! - `scenario_world`: a cluster together with its script and its checks.
-//! - [`significant`]: the latest events that are worth reporting, such as a deposed leader.
+//! - [`significant`]: the events that are worth reporting, such as a deposed leader.
 //! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
 //! - [`replay`]: seekable runs, and their export as a scenario.
 //! - [`recording`]: saved runs of other Raft implementations.
@@ -75,8 +75,8 @@ pub use scenario_world::{ChallengeProgress, ScenarioWorld};
 pub(crate) use scheduler::StepScheduler;
 pub use scheduler::UpcomingStep;
 pub use script::{Caption, Invitation, Script};
-pub use significant::{DataLoss, JoinStage, SignificantEvent};
-pub use syntax::{MAX_TEXT_BYTES, parse_action, parse_run_action, parse_time};
+pub use significant::{DataLoss, JoinStage, RequestStage, SignificantEvent};
+pub use syntax::{MAX_TEXT_BYTES, parse_action, parse_actions, parse_run_action, parse_time};
 pub use syntax_tree::{
     Bet, CaptionTopic, Challenge, Condition, CountBound, Directive, Expectation, Goal,
     GoalCondition, MoveKind, QuizQuestion, RunAction, Scenario, ScenarioStep, Schedule,

@@ -16,6 +16,14 @@ pub fn acting_leader(world: &World) -> Option<&Host> {
         .max_by_key(|host| (analysis.can_commit(host), host.node().term()))
 }
 
+/// Returns whether the voters that are [available](is_available) to `leader` are a commit quorum.
+pub fn has_quorum(world: &World, leader: &Host) -> bool {
+    let configuration = leader.node().configuration();
+    configuration
+        .missing(|id| is_available(world, leader, id))
+        .is_empty()
+}
+
 /// Returns whether server `id` can store and acknowledge the entries of `leader`.
 pub fn is_available(world: &World, leader: &Host, id: ServerId) -> bool {
     QuorumAnalysis::new(world).can_contribute(leader.id(), id, Contribution::Store)

@@ -6,7 +6,6 @@
 //! - [`action_impact`]: the downtime and other costs of one action.
 //! - [`replicas`]: the differences between the members' logs and state machines.
 //! - [`faults`]: the faults that are active, and the actions that undo them.
-//! - [`pending_request`]: where a client's unanswered request is.
 //! - [`report`]: a serializable snapshot of a cluster.
 
 pub mod action_impact;
@@ -14,6 +13,5 @@ pub mod causes;
 pub mod faults;
 pub mod health_check;
 pub mod leadership;
-pub mod pending_request;
 pub mod replicas;
 pub mod report;

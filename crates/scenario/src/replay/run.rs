@@ -32,6 +32,7 @@ use raftworks_sim::chunked_vec::ChunkedVec;
 use raftworks_sim::{Action, Effect, Event, EventKind, Fault};
 
 use crate::replay::event_index::EventIndex;
+use crate::significant::Journal;
 use crate::{RunAction, Scenario, ScenarioWorld};
 
 /// Number of events between checkpoints of a small cluster. Replaying this many takes a few milliseconds.
@@ -99,6 +100,7 @@ pub struct Run {
     frontier: u64,
     frontier_time: Time,
     marks: ChunkedVec<RunMark>,
+    journal: Journal,
     /// Present only if requested with `with_event_index`.
     event_index: Option<EventIndex>,
 }
@@ -139,6 +141,7 @@ impl Run {
             frontier: 0,
             frontier_time: Time(0),
             marks: ChunkedVec::default(),
+            journal: Journal::default(),
             event_index: None,
         }
     }
@@ -152,7 +155,7 @@ impl Run {
         self.clone()
     }
 
-    /// Enables the [`EventIndex`] and [`ScenarioWorld::significant_events`]. Call this before
+    /// Enables the [`EventIndex`] and the [`Journal`]. Call this before
     /// simulating any event.
     #[must_use]
     pub fn with_event_index(mut self) -> Run {
@@ -166,6 +169,11 @@ impl Run {
     /// Returns the index of all events simulated so far, if it is enabled.
     pub fn event_index(&self) -> Option<&EventIndex> {
         self.event_index.as_ref()
+    }
+
+    /// Returns the significant events up to the frontier. It is empty without an event index.
+    pub fn journal(&self) -> &Journal {
+        &self.journal
     }
 
     /// Returns the scenario.
@@ -271,6 +279,8 @@ impl Run {
             self.frontier = self.world.events();
             self.frontier_time = self.world.now();
             self.record_marks(violations, caption);
+            self.journal
+                .record(self.world.event(), self.world.significant_events());
             if let Some(index) = &mut self.event_index {
                 index.observe(&self.world, violations);
             }
@@ -381,6 +391,7 @@ impl Run {
         while self.marks.last().is_some_and(|mark| mark.number >= moment) {
             self.marks.truncate(self.marks.len() - 1);
         }
+        self.journal.truncate(moment);
         if let Some(index) = &mut self.event_index {
             index.truncate(&self.world);
         }

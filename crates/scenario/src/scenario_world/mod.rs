@@ -2,6 +2,7 @@
 
 mod challenge_progress;
 pub(crate) mod conditions;
+mod reveal;
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -40,7 +41,7 @@ pub struct ScenarioWorld {
     checks: Checks,
     /// The outages so far, if they are recorded.
     downtime: Option<Box<Downtime>>,
-    /// The latest events that are worth reporting, if they are recorded.
+    /// The recognizer of events that are worth reporting, if they are recorded.
     significant: Option<Box<SignificantEvents>>,
     /// The user's progress, if the scenario is a challenge.
     progress: Option<Box<ChallengeProgress>>,
@@ -145,6 +146,9 @@ impl ScenarioWorld {
         if let Some(significant) = &mut self.significant {
             significant.observe(&self.world, self.checks.history());
         }
+        if !self.details().contains(Details::LOGS | Details::INDEXES) {
+            self.script.details = reveal::needed_details(self);
+        }
         if self.progress.is_some() {
             self.check_goals();
         }
@@ -217,7 +221,8 @@ impl ScenarioWorld {
         self.script.caption()
     }
 
-    /// Returns the parts of the cluster view that the scenario and its captions so far have chosen.
+    /// Returns the parts of the cluster view that the scenario and its captions so far have chosen,
+    /// and the hidden ones that a decision has depended on.
     pub fn details(&self) -> Details {
         self.script.details
     }
@@ -314,10 +319,12 @@ impl ScenarioWorld {
         self.downtime.as_deref()
     }
 
-    /// Returns up to two significant events since the last fault or administrative action, newest
-    /// first. Only a run [with an event index](crate::Run::with_event_index) records them.
-    pub fn significant_events(&self) -> impl Iterator<Item = &SignificantEvent> {
-        self.significant.iter().flat_map(|tracker| tracker.recent())
+    /// Returns whatever is significant about the last event. Only a run
+    /// [with an event index](crate::Run::with_event_index) records this.
+    pub fn significant_events(&self) -> &[SignificantEvent] {
+        self.significant
+            .as_ref()
+            .map_or(&[], |tracker| &tracker.latest)
     }
 
     /// Returns the entries that have been overwritten since the last action. Only a run

@@ -1,8 +1,7 @@
 //! Recognizes the events that a person watching a run should not miss, such as a deposed leader.
 //!
-//! The tracker is part of the cluster's state, so rewinding a run rewinds it too. It keeps the last
-//! two significant events. A fault or an administrative action discards them, because that action
-//! is then the latest news.
+//! The tracker is part of the cluster's state, and knows only what is significant about the last
+//! event. The run collects all of that in its [`Journal`].
 //!
 //! ```
 //! use std::sync::Arc;
@@ -12,34 +11,50 @@
 //! let scenario = Scenario::parse("servers 3\nat 1s crash leader\n").unwrap();
 //! let mut run = Run::new(Arc::new(scenario), 1).with_event_index();
 //! run.seek_time(Time(3_000_000));
-//! let latest = run.world().significant_events().next();
-//! assert!(matches!(latest, Some(SignificantEvent::Elected { .. })));
+//! let latest = run.journal().lines().last().unwrap();
+//! assert!(matches!(latest.event, SignificantEvent::Elected { .. }));
 //! ```
 
+mod journal;
 mod overwritten;
 mod side_clients;
 mod user_requests;
 
 use raftworks_check::History;
 use raftworks_core::{
-    Body, Entry, Index, Note, Position, Role, ServerId, StepDownReason, Term, TransferEnd,
+    Configuration, Index, Note, Position, Role, ServerId, StepDownReason, Term, TransferEnd,
     VoteRefusal,
 };
 use raftworks_sim::host::host_index;
 use raftworks_sim::{
-    Action, Address, Author, ClientId, DiskFault, Effect, Event, EventKind, Fault, Host,
-    Invocation, MemberChange, MessageId, MessageKind, Packet, ResponseBody, SkipReason, World,
+    Action, Address, Author, ClientId, DiskFault, Event, EventKind, Fault, Host, Invocation,
+    MessageKind, SimNode, SkipReason, World,
 };
 
+pub use self::journal::{Journal, JournalLine};
 use self::overwritten::OverwrittenEntries;
 pub use self::overwritten::OverwrittenEntry;
 pub use self::side_clients::{Refusal, SideClients, SingleWrite, WriteFate};
-use self::user_requests::{UserRequests, stale_read};
+pub use self::user_requests::RequestStage;
+use self::user_requests::UserRequests;
 
 /// Something that has happened in a run and is worth reporting.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SignificantEvent {
-    /// A server won an election other than the first one of the run.
+    /// These servers went down.
+    Crashed(Vec<ServerId>),
+    /// These servers came back up.
+    Restarted(Vec<ServerId>),
+    /// The user or the scenario performed any other fault, repair or administrative action.
+    Acted {
+        /// The action.
+        action: Action,
+        /// The servers that each of its selectors matched.
+        groups: Vec<Vec<ServerId>>,
+    },
+    /// This server started an election.
+    Campaigned(ServerId),
+    /// A server won an election.
     Elected {
         /// The winner.
         leader: ServerId,
@@ -62,72 +77,34 @@ pub enum SignificantEvent {
         /// The term of both.
         term: Term,
     },
-    /// Followers replaced the end of their logs with a leader's entries.
+    /// A follower replaced the end of its log with a leader's entries.
     Overwritten {
-        /// The followers, sorted by ID.
-        servers: Vec<ServerId>,
-        /// The first index that they removed.
+        /// The follower.
+        server: ServerId,
+        /// The first index that it removed.
         first: Index,
-        /// The last entry that they removed.
+        /// The last entry that it removed.
         last: Position,
-        /// The sender of the new entries.
-        leader: ServerId,
     },
+    /// This server took a snapshot of its own state machine.
+    SnapshotTaken(ServerId),
     /// A leader started to send a snapshot, or its follower installed it.
     SnapshotSent {
         /// The sender.
         leader: ServerId,
         /// The receiver.
         follower: ServerId,
-        /// The last entry that the snapshot covers.
-        last: Position,
         /// Whether the follower has installed the snapshot.
         is_installed: bool,
     },
-    /// An action dropped a message.
-    Dropped {
-        /// The message.
-        message: MessageId,
-        /// The first entry that it carried, if any.
-        entry: Option<Position>,
-        /// Whether the loss has been made up for: the receiver has appended a resent `entry`, the
-        /// client has retried or, for any other message, a later one of its kind has arrived.
-        is_retried: bool,
-    },
-    /// A request of the user's client reached a leader again, which appended it again.
-    AppendedAgain {
-        /// The leader and the previous entry.
-        earlier: (ServerId, Position),
-        /// The leader and the new entry.
-        later: (ServerId, Position),
-    },
-    /// The user's client followed a redirect for its latest request.
-    Redirected {
-        /// The server that refused the request.
-        from: ServerId,
-        /// The server that it named as the leader.
-        to: ServerId,
-    },
-    /// A write that the user had abandoned was applied.
-    AbandonedWriteApplied {
-        /// The write.
-        write: Invocation,
-    },
-    /// The last copy of a write that the user had abandoned was overwritten before it was applied.
-    AbandonedWriteOverwritten {
-        /// The write.
-        write: Invocation,
-        /// The entry that contained it.
-        entry: Position,
-    },
-    /// A read of the user missed a write that had been acknowledged before the read began.
-    StaleRead {
-        /// The read.
-        read: Invocation,
-        /// The server that responded.
-        server: ServerId,
-        /// The first write that it missed.
-        missed: Invocation,
+    /// A request of a manual client has reached a new stage.
+    Request {
+        /// The sender.
+        client: ClientId,
+        /// The request.
+        request: Invocation,
+        /// The stage.
+        stage: RequestStage,
     },
     /// A leader gave up a leadership transfer that took too long.
     TransferTimedOut {
@@ -136,11 +113,9 @@ pub enum SignificantEvent {
         /// The intended successor.
         target: ServerId,
     },
-    /// An action erased persistent state of these servers.
-    DataErased(Vec<ServerId>, DataLoss),
     /// A configuration without these former members was committed.
     Removed(Vec<ServerId>),
-    /// A server that [`Action::AddServer`] started has reached this stage.
+    /// A server has reached this stage.
     Joining(ServerId, JoinStage),
 }
 
@@ -189,176 +164,125 @@ impl DataLoss {
 pub enum JoinStage {
     /// The machine was started.
     Started,
-    /// The leader appended a configuration in which the server is a learner.
+    /// A configuration in which the server is a learner was committed.
     Learner,
     /// The learner caught up with the leader's log.
     CaughtUp,
-    /// The leader committed a configuration in which the server votes.
-    Voter {
-        /// The size of a commit quorum in that configuration.
-        quorum: usize,
-        /// The number of voters in that configuration.
-        voters: usize,
-    },
+    /// A configuration in which the server votes was committed.
+    Voter,
     /// The leader refused the change, and the operator gave up.
     Refused(SkipReason),
 }
 
 impl SignificantEvent {
-    /// Returns whether `self` is a later state of the same development as `earlier`.
-    fn supersedes(&self, earlier: &SignificantEvent) -> bool {
-        use SignificantEvent::{Joining, SnapshotSent};
-        match (self, earlier) {
-            (Joining(a, _), Joining(b, _))
-            | (SnapshotSent { follower: a, .. }, SnapshotSent { follower: b, .. }) => a == b,
-            _ => self == earlier,
-        }
-    }
-
-    /// Returns whether the user's next request makes this event irrelevant.
-    fn concerns_one_request(&self) -> bool {
+    /// Returns whether the event changes the situation, so that what follows is news again.
+    fn is_turning_point(&self) -> bool {
+        use SignificantEvent::{Acted, Crashed, Elected, Restarted};
         matches!(
             self,
-            SignificantEvent::Redirected { .. }
-                | SignificantEvent::AbandonedWriteApplied { .. }
-                | SignificantEvent::AbandonedWriteOverwritten { .. }
-                | SignificantEvent::StaleRead { .. }
+            Crashed(_) | Restarted(_) | Acted { .. } | Elected { .. }
         )
     }
 }
 
-/// The latest significant events of a run, and the state needed to recognize the next one.
+/// The state needed to recognize significant events.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SignificantEvents {
-    /// The last two events, newest first.
-    recent: [Option<SignificantEvent>; 2],
-    has_had_leader: bool,
-    /// The index of the event in which an action last dropped a message.
-    dropped_in: u64,
+    /// Whatever is significant about the last event.
+    pub(crate) latest: Vec<SignificantEvent>,
     /// The pre-candidates that were refused in their current round because there is a leader.
     refused: Vec<ServerId>,
     requests: UserRequests,
     pub(crate) overwritten: OverwrittenEntries,
     pub(crate) side_clients: SideClients,
-    /// The last entry of each server's log before the latest event.
-    log_ends: Vec<Position>,
+    /// The state of each server before the latest event.
+    servers: Vec<ServerState>,
     /// The leader and the target of the leadership transfer that was in progress before the latest event.
     transfer: Option<(ServerId, ServerId)>,
-    /// The index and the members of the latest configuration to be committed or forced.
-    members: (Index, Vec<ServerId>),
+    /// The latest configuration to be committed or forced.
+    configuration: Option<Configuration>,
+    /// The index of that configuration.
+    configuration_index: Index,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct ServerState {
+    is_up: bool,
+    log_end: Position,
 }
 
 impl SignificantEvents {
     /// Creates the tracker for a run that has no events yet.
     pub(crate) fn new(world: &World) -> SignificantEvents {
         let mut tracker = SignificantEvents::default();
-        tracker.remember_log_ends(world);
+        tracker.remember_servers(world);
         tracker.overwritten.remember_tails(world);
         let nodes = world.hosts().iter().map(Host::node);
         if let Some(node) = nodes.max_by_key(|node| node.configuration().all().len()) {
-            tracker.members = (node.configuration_index(), node.configuration().all());
+            tracker.remember_configuration(node);
         }
         tracker
     }
 
-    /// Returns the last two events, newest first.
-    pub(crate) fn recent(&self) -> impl Iterator<Item = &SignificantEvent> {
-        self.recent.iter().flatten()
-    }
-
-    fn observe_drop(&mut self, event: &Event) {
-        let EventKind::Acted {
-            action: Action::Drop(message),
-            skipped: None,
-            ..
-        } = event.kind
-        else {
-            return;
-        };
-        let entry = match event.dropped.as_deref() {
-            Some(Packet::Raft(message)) => match &message.body {
-                Body::AppendEntries { entries, .. } => entries.first().map(Entry::position),
-                _ => None,
-            },
-            _ => None,
-        };
-        let dropped = SignificantEvent::Dropped {
-            message,
-            entry,
-            is_retried: false,
-        };
-        self.recent = [Some(dropped), None];
-        self.dropped_in = event.number;
-    }
-
-    fn observe_redirect(&mut self, event: &Event) {
-        let EventKind::Delivered {
-            message,
-            packet: Some(Packet::Response(response)),
-        } = &event.kind
-        else {
-            return;
-        };
-        // The client has followed the redirect if it has sent its request again at once.
-        if let ResponseBody::NotLeader { leader: Some(to) } = response.body
-            && let (Address::Server(from), Address::Client(ClientId::USER)) =
-                (message.from, message.to)
-            && !event.sent.is_empty()
-        {
-            self.forget(|event| matches!(event, SignificantEvent::Redirected { .. }));
-            self.push(SignificantEvent::Redirected { from, to });
-        }
-    }
-
-    fn forget(&mut self, is_obsolete: impl Fn(&SignificantEvent) -> bool) {
-        let recent = std::mem::take(&mut self.recent).into_iter().flatten();
-        let mut kept = recent.filter(|event| !is_obsolete(event));
-        self.recent = [kept.next(), kept.next()];
-    }
-
     /// Records the latest event of `world`.
     pub(crate) fn observe(&mut self, world: &World, history: &History) {
-        let event = world.event();
+        self.latest.clear();
         self.overwritten.observe(world);
         self.side_clients.observe(world);
-        self.observe_drop(event);
-        self.observe_redirect(event);
+
+        self.observe_processes(world);
         self.observe_action(world);
         self.observe_forced_members(world);
-        if let Some((servers, loss)) = DataLoss::in_last_event(world) {
-            self.push(SignificantEvent::DataErased(servers, loss));
-        }
-        self.observe_retry(event);
-        self.observe_user(world, history);
-        for &(server, note) in &event.notes {
+        for &(server, note) in &world.event().notes {
             self.observe_election(world, server, note);
             self.observe_replication(world, server, note);
         }
-        for fate in self.requests.decided_writes(world, history) {
-            self.push(fate);
-        }
-        for &server in world.promoted_servers() {
-            self.record_promotion(world, server);
-        }
+        self.requests.observe(world, history, &mut self.latest);
+
         // A round can also end without a leader's message, for example in a crash.
         self.refused.retain(|&id| is_pre_candidate(world, id));
         let transfer_of = |host: &Host| Some((host.id(), host.node().transfer_target()?));
         self.transfer = world.hosts().iter().find_map(transfer_of);
-        self.remember_log_ends(world);
+        self.remember_servers(world);
     }
 
-    fn remember_log_ends(&mut self, world: &World) {
-        let hosts = world.hosts().iter();
-        self.log_ends.clear();
-        self.log_ends
-            .extend(hosts.map(|host| host.node().log().last()));
+    fn remember_servers(&mut self, world: &World) {
+        self.servers.clear();
+        self.servers
+            .extend(world.hosts().iter().map(|host| ServerState {
+                is_up: host.is_up(),
+                log_end: host.node().log().last(),
+            }));
+    }
+
+    fn remember_configuration(&mut self, node: &SimNode) {
+        self.configuration = Some(node.configuration().clone());
+        self.configuration_index = node.configuration_index();
     }
 
     fn push(&mut self, event: SignificantEvent) {
-        let [latest, previous] = std::mem::take(&mut self.recent);
-        let mut older = latest.into_iter().chain(previous);
-        let kept = older.find(|earlier| !event.supersedes(earlier));
-        self.recent = [Some(event), kept];
+        self.latest.push(event);
+    }
+
+    /// Compares states, because an action may not affect all its targets, and because a failing disk
+    /// stops a server without any action.
+    fn observe_processes(&mut self, world: &World) {
+        let mut crashed = Vec::new();
+        let mut restarted = Vec::new();
+        for (before, host) in self.servers.iter().zip(world.hosts()) {
+            match (before.is_up, host.is_up()) {
+                (true, false) => crashed.push(host.id()),
+                (false, true) => restarted.push(host.id()),
+                _ => {}
+            }
+        }
+
+        if !crashed.is_empty() {
+            self.push(SignificantEvent::Crashed(crashed));
+        }
+        if !restarted.is_empty() {
+            self.push(SignificantEvent::Restarted(restarted));
+        }
     }
 
     fn observe_action(&mut self, world: &World) {
@@ -371,31 +295,42 @@ impl SignificantEvents {
         else {
             return;
         };
-        // A fault or an administrative action is now the latest news, unless the operator took it
-        // while adding a server.
-        let is_silent = action.is_request() || matches!(action, Action::TakeOver | Action::Drop(_));
-        if *author != Author::Operator && skipped.is_none() && !is_silent {
-            self.recent = [None, None];
-        }
-        let stage = match (action, author, skipped) {
-            (Action::AddServer, _, None) => JoinStage::Started,
-            (_, Author::Operator, Some(reason)) => JoinStage::Refused(reason.clone()),
-            (
-                Action::Change {
-                    change: MemberChange::AddLearner(_),
-                    ..
-                },
-                Author::Operator,
-                None,
-            ) => JoinStage::Learner,
-            _ => return,
-        };
-        let Some(&server) = groups.first().and_then(|group| group.first()) else {
+        let target = groups.first().and_then(|group| group.first()).copied();
+
+        // The operator's changes are reported once they are committed, or once it gives up.
+        if *author == Author::Operator {
+            if let (Some(server), Some(reason)) = (target, skipped)
+                && world.joining_servers().all(|id| id != server)
+            {
+                self.push(SignificantEvent::Joining(
+                    server,
+                    JoinStage::Refused(reason.clone()),
+                ));
+            }
             return;
-        };
-        let will_retry = skipped.is_some() && world.joining_servers().any(|id| id == server);
-        if !will_retry {
-            self.push(SignificantEvent::Joining(server, stage));
+        }
+        if skipped.is_some() || action.is_request() {
+            return;
+        }
+
+        match (action, target) {
+            (Action::AddServer, Some(server)) => {
+                self.push(SignificantEvent::Joining(server, JoinStage::Started));
+            }
+            // These either change nothing in the cluster, or are reported by their effects.
+            (
+                Action::TakeOver
+                | Action::Crash(_)
+                | Action::Fault(Fault::Crash { .. })
+                | Action::Restart(_)
+                | Action::Campaign(_)
+                | Action::Snapshot(_),
+                _,
+            ) => {}
+            _ => self.push(SignificantEvent::Acted {
+                action: action.clone(),
+                groups: groups.clone(),
+            }),
         }
     }
 
@@ -409,50 +344,19 @@ impl SignificantEvents {
         } = &world.event().kind
             && let Some(host) = groups.iter().flatten().find_map(|&id| world.host(id))
         {
-            let node = host.node();
-            self.members = (node.configuration_index(), node.configuration().all());
-        }
-    }
-
-    fn observe_user(&mut self, world: &World, history: &History) {
-        let effects = world.event().effects.iter();
-        let effects = effects.filter(|effect| effect.client() == Some(ClientId::USER));
-        for effect in effects {
-            match *effect {
-                Effect::Invoked { .. } => self.forget(SignificantEvent::concerns_one_request),
-                Effect::Completed { sequence, .. } => {
-                    if let Some(read) = stale_read(history, sequence) {
-                        self.push(read);
-                    }
-                }
-                _ => {}
-            }
-        }
-    }
-
-    fn observe_retry(&mut self, event: &Event) {
-        for recent in self.recent.iter_mut().flatten() {
-            if let SignificantEvent::Dropped {
-                message,
-                entry,
-                is_retried: is_retried @ false,
-            } = recent
-            {
-                *is_retried = is_retry(event, *message, *entry, self.dropped_in);
-            }
+            self.remember_configuration(host.node());
         }
     }
 
     fn observe_election(&mut self, world: &World, server: ServerId, note: Note) {
         match note {
+            Note::ElectionStarted { .. } => self.push(SignificantEvent::Campaigned(server)),
             Note::LeaderElected { term, .. } => {
                 self.refused.clear();
-                // The election at startup is no news.
-                if self.has_had_leader {
-                    let leader = server;
-                    self.push(SignificantEvent::Elected { leader, term });
-                }
-                self.has_had_leader = true;
+                self.push(SignificantEvent::Elected {
+                    leader: server,
+                    term,
+                });
             }
             // A leader that has not heard of its successor times out although the transfer worked.
             Note::TransferEnded {
@@ -463,8 +367,6 @@ impl SignificantEvents {
                 self.push(SignificantEvent::TransferTimedOut { leader, target });
             }
             Note::SteppedDown { was, reason } => match (was, reason) {
-                // The removal says it all, and should still be known after the next election.
-                (Role::Leader, StepDownReason::Removed { .. }) if self.was_removed(server) => {}
                 // A leader that hands over is not deposed. The target's election is the news.
                 (Role::Leader, StepDownReason::HigherTerm { from, .. })
                     if self.transfer == Some((server, from)) => {}
@@ -493,10 +395,9 @@ impl SignificantEvents {
     }
 
     fn observe_replication(&mut self, world: &World, server: ServerId, note: Note) {
-        let snapshot = |leader, follower, last, is_installed| SignificantEvent::SnapshotSent {
+        let snapshot = |leader, follower, is_installed| SignificantEvent::SnapshotSent {
             leader,
             follower,
-            last,
             is_installed,
         };
         let sender = match &world.event().kind {
@@ -504,28 +405,28 @@ impl SignificantEvents {
             _ => None,
         };
         match (note, sender) {
-            (Note::EntriesRemoved { first, last }, Some(Address::Server(leader)))
+            (Note::EntriesRemoved { first, last }, Some(Address::Server(_)))
                 if appends(world.event(), first) =>
             {
-                let log_end = self.log_ends[host_index(server)];
+                let log_end = self.servers[host_index(server)].log_end;
                 // With a rule disabled, a server may remove entries from the middle of its log.
                 if log_end.index == last {
-                    self.record_overwrite(server, (first, log_end), leader);
+                    self.push(SignificantEvent::Overwritten {
+                        server,
+                        first,
+                        last: log_end,
+                    });
                 }
             }
-            (Note::EntriesAppended { last, .. }, Some(Address::Client(ClientId::USER))) => {
-                if let Some(again) = self.requests.on_appended(world, server, last) {
-                    self.push(again);
-                }
-            }
+            (Note::SnapshotTaken { .. }, _) => self.push(SignificantEvent::SnapshotTaken(server)),
             // The leader may have nothing to send yet, or step down before it does.
-            (Note::SnapshotStarted { follower, last }, _)
+            (Note::SnapshotStarted { follower, .. }, _)
                 if sends_snapshot(world.event(), follower) =>
             {
-                self.push(snapshot(server, follower, last, false));
+                self.push(snapshot(server, follower, false));
             }
-            (Note::SnapshotInstalled { last, .. }, Some(Address::Server(leader))) => {
-                self.push(snapshot(leader, server, last, true));
+            (Note::SnapshotInstalled { .. }, Some(Address::Server(leader))) => {
+                self.push(snapshot(leader, server, true));
             }
             (Note::CaughtUp { follower, .. }, _)
                 if world.joining_servers().any(|id| id == follower)
@@ -559,59 +460,36 @@ impl SignificantEvents {
         }
     }
 
-    /// Records an overwrite, together with those of the same entries on other servers.
-    fn record_overwrite(&mut self, server: ServerId, range: (Index, Position), sender: ServerId) {
-        // A deposed leader may step down between its follower's overwrite and its own.
-        let same = self.recent.iter_mut().find(|event| {
-            matches!(event, Some(SignificantEvent::Overwritten { first, last, leader, .. })
-                if ((*first, *last), *leader) == (range, sender))
-        });
-        let mut servers = match same.and_then(Option::take) {
-            Some(SignificantEvent::Overwritten { servers, .. }) => servers,
-            _ => Vec::new(),
-        };
-        if let Err(position) = servers.binary_search(&server) {
-            servers.insert(position, server);
-        }
-        self.push(SignificantEvent::Overwritten {
-            servers,
-            first: range.0,
-            last: range.1,
-            leader: sender,
-        });
-    }
-
     /// Records that `server` has learned that the configuration in entry `index` is committed.
     fn record_configuration(&mut self, world: &World, server: ServerId, index: Index) {
         let Some(node) = world.host(server).map(Host::node) else {
             return;
         };
         // Every server reports the commit, and may have appended the next configuration already.
-        if index <= self.members.0 || index != node.configuration_index() {
+        if index <= self.configuration_index || index != node.configuration_index() {
             return;
         }
-        let members = node.configuration().all();
-        let (_, mut removed) = std::mem::replace(&mut self.members, (index, members));
+
+        let Some(old) = self.configuration.take() else {
+            return;
+        };
+        self.remember_configuration(node);
+        for id in node.configuration().all() {
+            let is_voter = node.configuration().is_voter(id);
+            if !old.contains(id) || old.is_voter(id) != is_voter {
+                let stage = if is_voter {
+                    JoinStage::Voter
+                } else {
+                    JoinStage::Learner
+                };
+                self.push(SignificantEvent::Joining(id, stage));
+            }
+        }
+
+        let mut removed = old.all();
         removed.retain(|&id| !node.configuration().contains(id));
         if !removed.is_empty() {
             self.push(SignificantEvent::Removed(removed));
-        }
-    }
-
-    fn was_removed(&self, server: ServerId) -> bool {
-        self.recent.iter().flatten().any(
-            |event| matches!(event, SignificantEvent::Removed(servers) if servers.contains(&server)),
-        )
-    }
-
-    fn record_promotion(&mut self, world: &World, server: ServerId) {
-        let leader = world.leader().and_then(|id| world.host(id));
-        if let Some(members) = leader.and_then(|leader| leader.node().configuration().members()) {
-            let stage = JoinStage::Voter {
-                quorum: members.quorums().commit,
-                voters: members.voters().len(),
-            };
-            self.push(SignificantEvent::Joining(server, stage));
         }
     }
 }
@@ -650,25 +528,4 @@ fn appends(event: &Event, index: Index) -> bool {
     event.notes.iter().any(|(_, note)| {
         matches!(*note, Note::EntriesAppended { first, last } if (first..=last).contains(&index))
     })
-}
-
-/// Returns whether `event` makes up for a message that was dropped in the event `dropped_in`.
-fn is_retry(event: &Event, dropped: MessageId, entry: Option<Position>, dropped_in: u64) -> bool {
-    if matches!(dropped.kind, MessageKind::Request | MessageKind::Response) {
-        let is_end = |id| [dropped.from, dropped.to].contains(&Address::Client(id));
-        let mut effects = event.effects.iter();
-        return effects
-            .any(|effect| matches!(effect, Effect::Retried { client, .. } if is_end(*client)));
-    }
-    let EventKind::Delivered { message, .. } = &event.kind else {
-        return false;
-    };
-    let is_alike =
-        (message.from, message.to, message.kind) == (dropped.from, dropped.to, dropped.kind);
-    // A message that was already in flight at the time of the drop is not a retry.
-    if !is_alike || event.cause <= Some(dropped_in) {
-        return false;
-    }
-    // A heartbeat is of the same kind, but does not make up for a lost entry.
-    entry.is_none_or(|entry| message.term == dropped.term && appends(event, entry.index))
 }

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use raftworks_core::{Index, Note, Position, ServerId};
 use raftworks_sim::{
     Action, Address, Client, ClientId, Command, CommandKind, Effect, EventKind, Host, Invocation,
-    Packet, ResponseBody, World,
+    Packet, PendingOperation, ResponseBody, World,
 };
 
 use super::logs_with;
@@ -19,6 +19,8 @@ pub struct SideClients {
     /// The servers on the sides of clients 0 and 1. Client 0 stays with the leader. `None` if there
     /// is no partition, or if the scenario has clients of its own.
     pub sides: Option<[Vec<ServerId>; 2]>,
+    /// The index of the event that began the partition, while it lasts.
+    pub partitioned_in: Option<u64>,
     /// The last write of each client that has sent one, sorted by client.
     pub writes: Vec<SingleWrite>,
     /// Whether nothing but a heal has been done to the cluster since one of these writes was sent,
@@ -135,9 +137,19 @@ impl SideClients {
                 self.are_latest_news = false;
             }
         }
-        // A new leader must not make the clients change sides.
-        let current = self.sides.as_ref().map(|[first, _]| first[0]);
-        self.update_sides(world, current.or(world.leader()));
+        // The user stays with their pending request, and a new leader makes no client change sides.
+        let pending = world.clients()[0]
+            .in_flight()
+            .iter()
+            .rev()
+            .find_map(PendingOperation::home);
+        let keeps_side = self.partitioned_in.is_some() || !self.writes.is_empty();
+        let current = self
+            .sides
+            .as_ref()
+            .filter(|_| keeps_side)
+            .map(|[first, _]| first[0]);
+        self.update_sides(world, pending.or(current).or(world.leader()));
     }
 
     /// Starts following the pending request of `client`, if it is a write.
@@ -155,12 +167,28 @@ impl SideClients {
     fn update_sides(&mut self, world: &World, anchor: Option<ServerId>) {
         let mut sides = world.sides();
         if sides.len() < 2 || !world.settings().clients.is_empty() {
-            let mut pending = world.clients().iter().filter_map(Client::current);
-            if self.writes.is_empty() && !pending.any(|request| request.is_single_attempt) {
+            self.partitioned_in = None;
+            let is_waiting = world
+                .clients()
+                .iter()
+                .filter(|client| !client.is_generated())
+                .filter_map(Client::current)
+                .any(|request| request.is_single_attempt || request.home().is_some());
+            // A request that is submitted after the partition does not prolong it.
+            let is_new_request = matches!(
+                world.event().kind,
+                EventKind::Acted {
+                    action: Action::Submit { .. },
+                    ..
+                }
+            );
+            if is_new_request || (self.writes.is_empty() && !is_waiting) {
                 self.sides = None;
             }
             return;
         }
+
+        self.partitioned_in.get_or_insert(world.event().number);
         let has_anchor = |side: &[ServerId]| anchor.is_some_and(|id| side.contains(&id));
         sides.sort_by_key(|side| Reverse((has_anchor(side), side.len())));
         sides.truncate(2);
@@ -170,7 +198,7 @@ impl SideClients {
 
 impl SingleWrite {
     fn pending(world: &World, client: &Client) -> Option<SingleWrite> {
-        let request = client.current()?;
+        let request = client.blocking_operation()?;
         let Invocation::Command(command) = &request.invocation else {
             return None;
         };

@@ -1,151 +1,251 @@
-//! Follows the user's requests, to report what their responses do not reveal: a second entry, the
-//! fate of an abandoned write, and a stale value.
+//! Follows the requests of the clients that the user operates.
 
 use raftworks_check::history::OperationStatus;
 use raftworks_check::{History, OperationRecord};
-use raftworks_core::{Index, Note, Position, ServerId};
-use raftworks_sim::{ClientId, CommandKind, CommandResult, Invocation, World};
+use raftworks_core::{Index, ServerId};
+use raftworks_sim::{
+    Action, Address, ClientId, CommandResult, Effect, EventKind, Invocation, Packet, ResponseBody,
+    World,
+};
 
-use super::{SignificantEvent, logs_with};
+use super::SignificantEvent;
+use crate::analysis::leadership::has_quorum;
 
-/// Maximum number of unacknowledged writes to follow.
-const MAX_WRITES: usize = 8;
-/// Maximum number of entries to follow for one write. Each retry can add one.
-const MAX_ENTRIES: usize = 64;
+/// Maximum number of abandoned commands to follow.
+const MAX_ABANDONED: usize = 16;
 
-/// The user's requests that a leader has appended.
-#[derive(Clone, Debug, Default)]
-pub(super) struct UserRequests {
-    /// The sequence number, leader and entry of the last request to be appended.
-    last_appended: Option<(u64, ServerId, Position)>,
-    /// The writes that have not been acknowledged, oldest first.
-    writes: Vec<AppendedWrite>,
+/// A step in the life of a request.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum RequestStage {
+    /// The client could not send it, because its side had no running leader.
+    Waiting,
+    /// The client sent it to this server for the first time.
+    Sent(ServerId),
+    /// The client sent it again, to this server.
+    Retried(ServerId),
+    /// This leader has accepted it, but the voters available to that leader are not a quorum.
+    NoQuorum(ServerId),
+    /// This server responded that it is not the leader.
+    NotLeader(ServerId),
+    /// This server responded that it cannot serve the request now.
+    Refused(ServerId),
+    /// This server responded that another entry has replaced that of the request.
+    Overwritten(ServerId),
+    /// This server responded that the request has failed, which only a disabled rule allows.
+    Failed(ServerId),
+    /// The client received this result.
+    Completed(CommandResult),
+    /// The client received this result for a read. It misses a write that had been acknowledged
+    /// before the read began.
+    Stale(CommandResult),
+    /// The client stopped waiting, although no server had refused the request.
+    Abandoned,
+    /// A server has applied the command, but the client no longer waits for it.
+    AppliedUnacknowledged,
 }
 
-#[derive(Clone, Debug)]
-struct AppendedWrite {
-    sequence: u64,
-    /// The entries that contain the write and are still in some log.
-    entries: Vec<Position>,
+/// The state needed to recognize each [`RequestStage`].
+#[derive(Clone, Debug, Default)]
+pub(super) struct UserRequests {
+    /// The operation numbers of the abandoned commands that may still be applied, oldest first.
+    abandoned: Vec<u64>,
+    /// The operation numbers of the requests that are waiting at a leader without a quorum.
+    stalled: Vec<u64>,
 }
 
 impl UserRequests {
-    /// Records that `leader` has appended a request of the user at `index`. Returns an event if the
-    /// same request was also the last one to be appended.
-    pub(super) fn on_appended(
-        &mut self,
-        world: &World,
-        leader: ServerId,
-        index: Index,
-    ) -> Option<SignificantEvent> {
-        let entry = world.host(leader)?.node().log().get(index)?;
-        let command = entry.command()?;
-        let sequence = command.sequence();
-        let position = Position {
-            term: entry.term,
-            index,
-        };
-        if !matches!(command.kind(), CommandKind::Get) {
-            self.follow(sequence, position);
-        }
-
-        let last = self.last_appended.replace((sequence, leader, position));
-        let (last_sequence, last_leader, last_position) = last?;
-        if last_sequence != sequence {
-            return None;
-        }
-        Some(SignificantEvent::AppendedAgain {
-            earlier: (last_leader, last_position),
-            later: (leader, position),
-        })
-    }
-
-    fn follow(&mut self, sequence: u64, entry: Position) {
-        let mut writes = self.writes.iter_mut();
-        if let Some(write) = writes.find(|write| write.sequence == sequence) {
-            write.entries.push(entry);
-        } else {
-            let entries = vec![entry];
-            self.writes.push(AppendedWrite { sequence, entries });
-        }
-        // Forget a write entirely, or it would seem lost while one of its entries survives.
-        self.writes
-            .retain(|write| write.entries.len() <= MAX_ENTRIES);
-        if self.writes.len() > MAX_WRITES {
-            self.writes.remove(0);
-        }
-    }
-
-    /// Returns the fate of each abandoned write that the latest event has decided.
-    pub(super) fn decided_writes(
+    /// Appends the stages that requests have reached in the last event of `world`.
+    pub(super) fn observe(
         &mut self,
         world: &World,
         history: &History,
-    ) -> Vec<SignificantEvent> {
-        let mut fates = Vec::new();
-        self.writes.retain_mut(|write| {
-            let Some(record) = history.get_by_sequence(ClientId::USER, write.sequence) else {
-                return false;
+        events: &mut Vec<SignificantEvent>,
+    ) {
+        let mut reporter = Reporter {
+            world,
+            history,
+            events,
+        };
+        reporter.observe_submission();
+        reporter.observe_response();
+        self.observe_effects(&mut reporter);
+        self.observe_stalls(&mut reporter);
+
+        self.abandoned.retain(|&number| match history.get(number) {
+            Some(record) if record.effect.is_some() => {
+                reporter.report(record, RequestStage::AppliedUnacknowledged);
+                false
+            }
+            record => record.is_some(),
+        });
+    }
+
+    fn observe_effects(&mut self, reporter: &mut Reporter<'_>) {
+        let event = reporter.world.event();
+        for effect in &event.effects {
+            let (sequence, stage) = match *effect {
+                Effect::Invoked { sequence, to, .. } => (sequence, RequestStage::Sent(to)),
+                Effect::Retried { sequence, to, .. } | Effect::Resent { sequence, to, .. } => {
+                    (sequence, RequestStage::Retried(to))
+                }
+                Effect::Abandoned { sequence, .. } => (sequence, RequestStage::Abandoned),
+                _ => continue,
             };
-            let fate = write.update(world, record);
-            match record.status {
-                // The client retries a pending write, so nothing is decided yet.
-                OperationStatus::Pending => true,
-                OperationStatus::Completed { .. } | OperationStatus::Failed { .. } => false,
-                OperationStatus::Abandoned { .. } => {
-                    let is_open = fate.is_none() && !write.entries.is_empty();
-                    fates.extend(fate);
-                    is_open
+            let Some(record) = effect
+                .client()
+                .and_then(|client| reporter.find(client, sequence))
+            else {
+                continue;
+            };
+
+            if stage == RequestStage::Abandoned {
+                self.follow(record);
+                // The refusal that made the client give up has a line already.
+                if matches!(event.kind, EventKind::Delivered { .. }) {
+                    continue;
                 }
             }
-        });
-        fates
+            reporter.report(record, stage);
+        }
+    }
+
+    fn observe_stalls(&mut self, reporter: &mut Reporter<'_>) {
+        let world = reporter.world;
+        let known = std::mem::take(&mut self.stalled);
+        for client in world
+            .clients()
+            .iter()
+            .filter(|client| !client.is_generated())
+        {
+            for request in client.in_flight() {
+                let sequence = request.invocation.sequence();
+                if let Some(host) = world.host(request.target)
+                    && host.is_running()
+                    && host.is_leader()
+                    && host.is_serving(client.id(), sequence)
+                    && !has_quorum(world, host)
+                    && let Some(record) = reporter.find(client.id(), sequence)
+                {
+                    self.stalled.push(record.number);
+                    if !known.contains(&record.number) {
+                        reporter.report(record, RequestStage::NoQuorum(host.id()));
+                    }
+                }
+            }
+        }
+    }
+
+    fn follow(&mut self, abandoned: &OperationRecord) {
+        if matches!(abandoned.invocation, Invocation::Command(_)) {
+            self.abandoned.push(abandoned.number);
+        }
+        if self.abandoned.len() > MAX_ABANDONED {
+            self.abandoned.remove(0);
+        }
     }
 }
 
-impl AppendedWrite {
-    /// Forgets the entries that are in no log any more. Returns an event if the write has been
-    /// applied, or if the latest event has overwritten its last entry.
-    fn update(&mut self, world: &World, record: &OperationRecord) -> Option<SignificantEvent> {
-        if record.effect.is_some() {
-            let write = record.invocation.clone();
-            return Some(SignificantEvent::AbandonedWriteApplied { write });
-        }
-        let entry = *self.entries.last()?;
-        self.entries.retain(|&entry| logs_with(world, entry) > 0);
-        // A crash or a snapshot also removes entries, but does not overwrite them.
-        let mut notes = world.event().notes.iter();
-        let is_overwrite = notes.any(|(_, note)| matches!(note, Note::EntriesRemoved { .. }));
-        if !self.entries.is_empty() || !is_overwrite {
+/// The last event of a world, and the list to which its stages are added.
+struct Reporter<'a> {
+    world: &'a World,
+    history: &'a History,
+    events: &'a mut Vec<SignificantEvent>,
+}
+
+impl<'a> Reporter<'a> {
+    /// Returns the record of a request, unless it is generated load.
+    fn find(&self, client: ClientId, sequence: u64) -> Option<&'a OperationRecord> {
+        if !self.world.is_manual_client(client) {
             return None;
         }
-        let write = record.invocation.clone();
-        Some(SignificantEvent::AbandonedWriteOverwritten { write, entry })
+        self.history.get_by_sequence(client, sequence)
+    }
+
+    fn report(&mut self, record: &OperationRecord, stage: RequestStage) {
+        self.events.push(SignificantEvent::Request {
+            client: record.client,
+            request: record.invocation.clone(),
+            stage,
+        });
+    }
+
+    fn observe_submission(&mut self) {
+        if let EventKind::Acted {
+            action: Action::Submit { client, .. },
+            skipped: None,
+            ..
+        } = self.world.event().kind
+            && let Some(record) =
+                self.find(client, self.world.clients()[client.0 as usize].sequence)
+            && record.contacted.count() == 0
+        {
+            self.report(record, RequestStage::Waiting);
+        }
+    }
+
+    fn observe_response(&mut self) {
+        let event = self.world.event();
+        if let EventKind::Delivered {
+            message,
+            packet: Some(Packet::Response(response)),
+        } = &event.kind
+            && let (Address::Server(server), Address::Client(client)) = (message.from, message.to)
+            && let Some(record) = self.find(client, response.sequence)
+            && record.ended().is_none_or(|end| end.event == event.number)
+        {
+            self.report(
+                record,
+                response_stage(self.history, record, server, &response.body),
+            );
+
+            // A retry that a response triggers at once has no `Effect` of its own.
+            if record.ended().is_none()
+                && let Some(Address::Server(to)) = event.sent.first().map(|sent| sent.to)
+            {
+                self.report(record, RequestStage::Retried(to));
+            }
+        }
     }
 }
 
-/// Returns an event if the user's request `sequence` is a completed read that missed a write which
-/// had been acknowledged before the read began.
-pub(super) fn stale_read(history: &History, sequence: u64) -> Option<SignificantEvent> {
-    let read = history.get_by_sequence(ClientId::USER, sequence)?;
+fn response_stage(
+    history: &History,
+    record: &OperationRecord,
+    server: ServerId,
+    body: &ResponseBody,
+) -> RequestStage {
+    match body {
+        ResponseBody::Done { outcome, .. } => RequestStage::Completed(outcome.clone()),
+        ResponseBody::Value { value, applied } => {
+            let result = CommandResult::Value {
+                value: value.clone(),
+            };
+            if misses_a_write(history, record, *applied) {
+                RequestStage::Stale(result)
+            } else {
+                RequestStage::Completed(result)
+            }
+        }
+        ResponseBody::NotLeader { .. } => RequestStage::NotLeader(server),
+        ResponseBody::Busy => RequestStage::Refused(server),
+        ResponseBody::Overwritten => RequestStage::Overwritten(server),
+        ResponseBody::Failed => RequestStage::Failed(server),
+    }
+}
+
+/// Returns whether `read`, which saw the log up to `applied`, missed a write that had been
+/// acknowledged before the read began.
+fn misses_a_write(history: &History, read: &OperationRecord, applied: Index) -> bool {
     let Invocation::Read { key, .. } = &read.invocation else {
-        return None;
+        return false;
     };
-    let OperationStatus::Completed { by, index, .. } = read.status else {
-        return None;
-    };
-    let missed = history.records().find(|write| {
+    history.records().any(|write| {
         let is_missed = write
             .effect
             .as_ref()
-            .is_some_and(|effect| effect.outcome == CommandResult::Done && effect.index > index);
+            .is_some_and(|effect| effect.outcome == CommandResult::Done && effect.index > applied);
         let is_earlier =
             matches!(write.status, OperationStatus::Completed { at, .. } if at < read.invoked);
         is_missed && is_earlier && write.invocation.key() == &**key
-    })?;
-    Some(SignificantEvent::StaleRead {
-        read: read.invocation.clone(),
-        server: by,
-        missed: missed.invocation.clone(),
     })
 }

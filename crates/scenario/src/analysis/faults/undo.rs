@@ -1,53 +1,26 @@
-//! Finds the actions that undo a fault, unless undoing it could violate safety.
+//! Finds the actions that undo a fault.
 
 use crate::ScenarioWorld;
 use raftworks_core::ServerId;
-use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{
-    Action, ClockFault, DelayDistribution, DiskFault, DiskState, Fault, Host, LinkChange, Rule,
-    Selector, ServerOverride, Setting,
+    Action, ClockFault, DelayDistribution, DiskFault, Fault, LinkChange, Rule, Selector,
+    ServerOverride, Setting,
 };
 
 use super::{ActiveFault, LinkFault, ServerFault};
 
 /// Returns the actions that undo `fault`, to be performed together. They remove the fault, and
-/// promise nothing else.
+/// promise nothing else: bringing back a server that has lost its data can violate safety.
 ///
-/// Returns `None` if the fault cannot be undone, or if undoing it could violate safety.
+/// Returns `None` for a past attack, a full log, and servers whose disks must be repaired before
+/// they can restart.
 pub fn undo(world: &ScenarioWorld, fault: &ActiveFault) -> Option<Vec<Action>> {
     match fault {
         ActiveFault::RulesDisabled(rules) => Some(enable_rules(world, rules)),
-        // Even reconnecting a server could expose the damage.
-        _ if !assumptions_hold(world) => None,
         ActiveFault::Servers(fault, ids) => Some(vec![undo_server_fault(world, *fault, ids)?]),
         ActiveFault::Links(fault, links) => Some(vec![undo_link_fault(world, *fault, links)]),
         ActiveFault::Attack => None,
     }
-}
-
-/// Returns whether everything that Raft's safety rests on has held so far.
-fn assumptions_hold(world: &ScenarioWorld) -> bool {
-    if !world.violations().is_empty()
-        || !world.settings().options.rules.never_disabled()
-        || world.is_attacked()
-    {
-        return false;
-    }
-    // The servers that a forced reconfiguration left behind can form a second cluster, and the
-    // forced log can lack committed entries.
-    if world.has_forced_reconfiguration() {
-        return false;
-    }
-    let timeout_us = world.settings().election_timeout.min_us;
-    world.hosts().iter().all(|host| {
-        let config = host.node().config();
-        let has_run_without_data = host
-            .lost_data_in()
-            .is_some_and(|incarnation| incarnation < host.incarnation());
-        let could_outlive_lease = config.lease_reads
-            && (!host.clock().is_accurate() || config.election_timeout_min_us != timeout_us);
-        !has_run_without_data && !host.disk().is_lying() && !could_outlive_lease
-    })
 }
 
 fn undo_server_fault(
@@ -58,8 +31,9 @@ fn undo_server_fault(
     let target = selector(ids.iter().copied());
     Some(match fault {
         ServerFault::Down => {
-            let mut hosts = ids.iter().filter_map(|&id| world.host(id));
-            if !hosts.all(can_restart) {
+            let is_corrupt =
+                |&id: &ServerId| world.host(id).is_some_and(|host| host.disk().is_corrupt());
+            if ids.iter().all(is_corrupt) {
                 return None;
             }
             Action::Restart(target)
@@ -68,6 +42,7 @@ fn undo_server_fault(
         ServerFault::DiskStuck
         | ServerFault::DiskFull
         | ServerFault::DiskFailed
+        | ServerFault::DiskLying
         | ServerFault::DiskSlow => {
             let fault = DiskFault::Healthy;
             Action::Fault(Fault::Disk { target, fault })
@@ -77,17 +52,11 @@ fn undo_server_fault(
             let fault = ClockFault::Reset;
             Action::Fault(Fault::Clock { target, fault })
         }
-        ServerFault::DiskLying
-        | ServerFault::LogFull
-        | ServerFault::Regressed
-        | ServerFault::Removed => return None,
+        ServerFault::Regressed => Action::Readmit(target),
+        // It never learns of its removal, so the operator has to stop it.
+        ServerFault::Removed => Action::Crash(target),
+        ServerFault::LogFull => return None,
     })
-}
-
-/// Returns whether `host` has a working disk that still holds its votes and entries (§5.2, §5.3).
-fn can_restart(host: &Host) -> bool {
-    let disk = host.disk();
-    host.lost_data_in().is_none() && !disk.is_corrupt() && disk.state() != DiskState::Failing
 }
 
 fn undo_link_fault(
@@ -99,14 +68,7 @@ fn undo_link_fault(
     let to = selector(links.iter().map(|&(_, to)| to));
     let mut change = LinkChange::default();
     match fault {
-        LinkFault::Cut | LinkFault::Flapping => {
-            // Healing would also reconnect former members.
-            let members = QuorumAnalysis::new(world).members();
-            if members.len() < world.hosts().len() {
-                return Action::Restore { from, to };
-            }
-            return Action::Heal;
-        }
+        LinkFault::Cut | LinkFault::Flapping => return Action::Heal,
         LinkFault::Clogged => return Action::Fault(Fault::Unclog { from, to }),
         LinkFault::Dropping | LinkFault::Lossy => {
             change.loss_ppm = Some(0);

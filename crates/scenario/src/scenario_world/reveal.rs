@@ -1,0 +1,83 @@
+//! Reveals hidden log entries once a decision depends on them.
+//!
+//! A scenario hides the parts that its own story does not need, but the user can leave that story.
+//! For example, two logs that differ only in a hidden no-op look equal, and yet one server refuses
+//! the other because its "log is behind".
+
+use raftworks_sim::{AppendRefusal, Host, Index, Note, Payload, ServerId, VoteRefusal};
+
+use super::ScenarioWorld;
+use crate::Details;
+
+/// Returns the parts that are drawn already, and those that the latest event depends on.
+pub(super) fn needed_details(world: &ScenarioWorld) -> Details {
+    let mut details = world.details();
+    let mut needs_noops = !world.overwritten_entries().is_empty();
+    needs_noops |= world.hosts().iter().any(has_inherited_write);
+
+    for &(server, note) in &world.event().notes {
+        if let Some((peer, peer_index, index)) = compared_entries(note) {
+            details = details | Details::LOGS;
+            needs_noops |= is_noop(world, peer, peer_index) || is_noop(world, server, index);
+        } else if let Note::CommitWithheld { .. } = note {
+            details = details | Details::LOGS;
+            needs_noops = true;
+        }
+    }
+
+    if needs_noops && details.contains(Details::LOGS) {
+        details = details | Details::INDEXES;
+    }
+    details
+}
+
+/// If `note` is a refusal that compares two logs, returns the peer, the index in the peer's log and
+/// the index in the server's own.
+fn compared_entries(note: Note) -> Option<(ServerId, Index, Index)> {
+    match note {
+        Note::VoteRefused {
+            candidate: peer,
+            reason,
+            ..
+        }
+        | Note::PreVoteRefused {
+            candidate: peer,
+            reason,
+            ..
+        } => match reason {
+            VoteRefusal::LogBehind { candidate, voter } => {
+                Some((peer, candidate.index, voter.index))
+            }
+            _ => None,
+        },
+        Note::AppendRefused {
+            leader: peer,
+            reason,
+        } => match reason {
+            AppendRefusal::TooShort { probed, .. } => Some((peer, probed, probed)),
+            AppendRefusal::TermMismatch { leader, .. } => Some((peer, leader.index, leader.index)),
+            AppendRefusal::StaleTerm { .. } => None,
+        },
+        _ => None,
+    }
+}
+
+/// Returns whether `host` leads and has yet to commit a visible entry of an earlier term. Without
+/// its no-op, it would seem to do so by counting replicas, which Figure 8 forbids (§5.4.2).
+fn has_inherited_write(host: &Host) -> bool {
+    if !host.is_leader() {
+        return false;
+    }
+
+    let log = host.node().log();
+    log.range(host.committed().next(), log.last().index)
+        .find(|entry| !matches!(entry.payload, Payload::Noop))
+        .is_some_and(|entry| entry.term < host.node().term())
+}
+
+fn is_noop(world: &ScenarioWorld, server: ServerId, index: Index) -> bool {
+    world
+        .host(server)
+        .and_then(|host| host.node().log().get(index))
+        .is_some_and(|entry| matches!(entry.payload, Payload::Noop))
+}
