@@ -5,13 +5,17 @@
 
 use raftworks_sim::Term;
 
-use super::classes;
 use super::geometry::RoundedBox;
 use super::layout::TWO_LINE_HEIGHT;
 use super::text::{self, MIN_FONT, TextBox};
+use super::{classes, translate};
 use crate::markup::svg::{Drawing, Point};
 use crate::markup::term_colours::term_class;
 use crate::t;
+
+/// The paths of the marks for a leader's `matchIndex` (●) and `nextIndex` (▼).
+pub(super) const MATCH_MARK: &str = "M-4 0a4 4 0 0 1 8 0a4 4 0 0 1-8 0";
+pub(super) const NEXT_MARK: &str = "M-5-3H5L0 6z";
 
 /// Width below which a truncated command would say nothing.
 const MIN_TRUNCATED_WIDTH: f64 = 32.0;
@@ -105,6 +109,12 @@ impl CellStyle {
             let size = (0.44 * self.height).min(0.48 * self.width);
             line(0.0, size).draw(drawing, &class("cell-n"), &term);
         }
+    }
+
+    /// Draws the path `mark` on the upper edge of the cell at `at`, beside its term.
+    pub(super) fn draw_mark(self, drawing: &mut Drawing, at: Point, mark: &str) {
+        let at = at.offset(-0.28 * self.width, 2.0 - self.height / 2.0);
+        drawing.transformed_path("remark", mark, &translate(at));
     }
 
     /// Draws an entry that has been overwritten, struck out, in the `room` below the cell at `at`.

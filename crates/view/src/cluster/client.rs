@@ -3,8 +3,8 @@
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
 use raftworks_scenario::{Details, Directive, ScenarioWorld};
 use raftworks_sim::{
-    Action, Address, Client, ClientId, CommandKind, CommandResult, Invocation, ResponseBody,
-    ServerId,
+    Action, Address, Client, ClientId, CommandKind, CommandResult, Invocation, PendingOperation,
+    ResponseBody, ServerId,
 };
 
 use super::context::Context;
@@ -51,12 +51,20 @@ pub(super) fn add_cards(layout: &mut Layout, world: &ScenarioWorld, has_user: bo
         }
         let id = client.id().0;
         let rows = rows_of(layout, id);
-        match layout.cards[first_shared..]
-            .iter_mut()
-            .find(|card| rows.contains(&card.row))
+        if !layout.cards[first_shared..]
+            .iter()
+            .any(|card| rows.contains(&card.row))
         {
-            Some(card) => card.clients.push(id),
-            None => layout.add_card(vec![id], rows),
+            layout.add_card(vec![id], rows.clone());
+        }
+
+        // A side of one server may have room for only one card, which is then the user's.
+        let shared = layout
+            .cards
+            .iter_mut()
+            .rfind(|card| rows.contains(&card.row) && !card.clients.is_empty());
+        if let Some(card) = shared.filter(|card| !card.clients.contains(&id)) {
+            card.clients.push(id);
         }
     }
 }
@@ -86,7 +94,13 @@ fn is_request(directive: &Directive) -> bool {
     };
     matches!(
         action,
-        Action::Write { .. } | Action::Read { .. } | Action::CompareAndSet { .. }
+        Action::Write { .. }
+            | Action::Read { .. }
+            | Action::CompareAndSet { .. }
+            | Action::Submit {
+                client: ClientId::USER,
+                ..
+            }
     )
 }
 
@@ -95,6 +109,20 @@ fn home_server(world: &ScenarioWorld, id: u32) -> Option<ServerId> {
     let client = world.clients().get(id as usize);
     if let Some(server) = client.and_then(|client| client.settings().colocated_with) {
         return Some(server);
+    }
+    if let Some(client) = client {
+        // After healing, a card stays in place although its request moves on to another leader.
+        let has_healed = world
+            .side_clients()
+            .is_some_and(|clients| clients.sides.is_some() && clients.partitioned_in.is_none());
+        if !has_healed
+            && let Some(home) = client.in_flight().last().and_then(PendingOperation::home)
+        {
+            return Some(home);
+        }
+        if client.stays_on_side() {
+            return Some(client.leader_hint());
+        }
     }
     if let Some(request) = client
         .and_then(Client::current)
@@ -165,13 +193,14 @@ impl CardView {
             [t!("drawing-steady"), t!("drawing-load")].map(str::to_owned)
         } else {
             client
+                .filter(|client| is_waiting || has_relevant_result(cx, client))
                 .and_then(|client| request_and_result(cx.world, client))
                 .unwrap_or_default()
         };
-        if is_waiting && is_retrying {
+        if is_retrying && client.is_some_and(|client| client.in_flight().len() == 1) {
             t!("drawing-retries").clone_into(&mut lines[1]);
         }
-        let name = client_name(cx, id);
+        let name = client_name(id);
         if lines[0].is_empty() {
             lines[0].clone_from(&name);
         } else if !is_load {
@@ -240,38 +269,57 @@ fn fit_key(line: TextBox, text: &str) -> String {
     }
 }
 
-fn client_name(cx: &Context<'_>, client: u32) -> String {
-    // The user operates the clients on both sides of a partition, so neither is "you".
-    let is_one_of_two = has_own_card(cx.world, 1, cx.options.has_user_client);
-    if client == ClientId::USER.0 && !is_one_of_two {
+fn client_name(client: u32) -> String {
+    if client == ClientId::USER.0 {
         t!("drawing-you").to_owned()
     } else {
         t!("drawing-client", client)
     }
 }
 
+/// Returns whether the last result of an idle `client` belongs on its card.
+fn has_relevant_result(cx: &Context<'_>, client: &Client) -> bool {
+    if client.id() == ClientId::USER {
+        return client.sequence > cx.options.setup_requests;
+    }
+
+    // The other side's card returns with each partition. An old result would seem to be a new one.
+    let partitioned_in = cx
+        .world
+        .side_clients()
+        .and_then(|clients| clients.partitioned_in);
+    let record = cx
+        .world
+        .history()
+        .get_by_sequence(client.id(), client.last_ended);
+    let ended_in = record.and_then(|record| Some(record.ended()?.event));
+    !cx.options.has_user_client || ended_in >= partitioned_in
+}
+
 /// Describes the latest request of `client`, and what has become of it.
 fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String; 2]> {
-    if let Some(operation) = client.current() {
-        return Some([
-            request_text(&operation.invocation),
-            t!("drawing-waiting").to_owned(),
-        ]);
+    if let Some(newest) = client.in_flight().last() {
+        let state = match client.in_flight().len() {
+            1 if newest.attempts == 0 => t!("drawing-no-leader").to_owned(),
+            1 => t!("drawing-waiting").to_owned(),
+            count => t!("drawing-several-waiting", count),
+        };
+        return Some([request_text(&newest.invocation), state]);
     }
-    if client.sequence == 0 || has_only_set_up(world, client) {
+    if client.sequence == 0 {
         return None;
     }
 
     let side_clients = world.side_clients();
     let write = side_clients.and_then(|clients| clients.write_of(client.id()));
-    if let Some(write) = write.filter(|write| write.sequence == client.sequence) {
+    if let Some(write) = write.filter(|write| write.sequence == client.last_ended) {
         return Some([
             [&write.key, "=", &write.value].concat(),
             fate_text(write).to_owned(),
         ]);
     }
     if let Some((invocation, response)) = client.last_completed()
-        && invocation.sequence() == client.sequence
+        && invocation.sequence() == client.last_ended
     {
         return Some([
             request_text(invocation),
@@ -283,7 +331,7 @@ fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String;
     let is_refused = side_clients
         .and_then(|clients| clients.refusal)
         .is_some_and(|refusal| {
-            (refusal.client, refusal.sequence) == (client.id(), client.sequence)
+            (refusal.client, refusal.sequence) == (client.id(), client.last_ended)
         });
     let result = if is_refused {
         t!("drawing-refused")
@@ -291,18 +339,6 @@ fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String;
         t!("drawing-no-result")
     };
     Some([String::new(), result.to_owned()])
-}
-
-/// Returns whether `client` has only performed the writes of a scenario that does nothing else, like
-/// that of a new cluster. The user did not ask for those.
-fn has_only_set_up(world: &ScenarioWorld, client: &Client) -> bool {
-    let steps = &world.scenario().steps;
-    client.id() == ClientId::USER
-        && client.sequence <= steps.len() as u64
-        && !world.has_script()
-        && steps
-            .iter()
-            .all(|step| matches!(step.directive, Directive::Act(Action::Write { .. })))
 }
 
 fn request_text(invocation: &Invocation) -> String {

@@ -2,13 +2,14 @@
 
 use raftworks_check::ViolationDetail;
 use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
-use raftworks_sim::{Address, ServerId, Term};
+use raftworks_sim::{Address, Host, Index, ServerId, Term};
 
 use super::cells::CellDetails;
 use super::layout::Layout;
 use super::{DisplayOptions, Viewport};
 use crate::describe::Tone;
 use crate::mentions::Mentions;
+use crate::selection::Selection;
 use crate::timeline::{Pacer, ShownLabel};
 
 /// The state that is being drawn, and its layout.
@@ -52,6 +53,19 @@ impl Context<'_> {
             .is_some_and(|caption| caption.about == Some(topic))
     }
 
+    /// Returns the selected server if it is a leader, whose progress is then marked on the logs.
+    pub(super) fn selected_leader(&self) -> Option<&Host> {
+        let Selection::Server(id) = self.options.selection else {
+            return None;
+        };
+        if !self.shows(Details::LOGS | Details::INDEXES) {
+            return None;
+        }
+        self.world
+            .host(id)
+            .filter(|host| host.is_up() && host.node().is_leader())
+    }
+
     /// Returns the term whose colour stands for `term`. Elections that only repeat are grey.
     pub(super) fn colour(&self, term: Term) -> Term {
         if self.pacer.is_grey(term) {
@@ -92,6 +106,15 @@ impl Context<'_> {
             _ => None,
         })
     }
+}
+
+/// Returns the `matchIndex` and the `nextIndex` that `leader` has for a follower, if both are known.
+pub(super) fn match_and_next(leader: &Host, follower: ServerId) -> Option<(Index, Index)> {
+    let node = leader.node();
+    Some((
+        node.follower(follower)?.match_index,
+        node.next_index(follower)?,
+    ))
 }
 
 /// Returns the CSS class that gives a plate and its words the look of `tone`.

@@ -294,6 +294,28 @@ impl Layout {
         self.disc(self.seats[self.seating.row(id)])
     }
 
+    /// Returns how far the free part of a server's row extends to either side of the server.
+    pub(super) fn room_around(&self, id: ServerId) -> Range<f64> {
+        let row = self.seating.row(id);
+        let x = self.seats[row].x;
+        let mut room = self.margin - x..self.status_left - 8.0 - x;
+
+        // In a ring, the cards are above and below the servers.
+        for card in &self.cards {
+            if card.row != row || self.ring.is_some() {
+                continue;
+            }
+            let offset = card.area.centre.x - x;
+            let reach = card.area.width / 2.0 + 1.0;
+            if offset < 0.0 {
+                room.start = offset + reach;
+            } else {
+                room.end = offset - reach;
+            }
+        }
+        room
+    }
+
     fn disc(&self, seat: Point) -> RoundedBox {
         RoundedBox::disc(seat, 1.22 * self.radius)
     }

@@ -6,7 +6,7 @@ use raftworks_sim::{Role, ServerId, Term};
 
 use super::SvgPart;
 use super::annotations::wall_path;
-use super::cells::{Cell, CellDetails, CellState, CellStyle};
+use super::cells::{Cell, CellDetails, CellState, CellStyle, MATCH_MARK, NEXT_MARK};
 use super::geometry::{ORIGIN, RoundedBox, Route, point};
 use super::links::{Emphasis, Faults, LinkView};
 use super::message::{Contents, MessageShape};
@@ -57,7 +57,7 @@ fn sample(class: &str, draw: &dyn Fn(&mut Drawing)) -> SvgPart {
 
 fn servers() -> Vec<LegendEntry> {
     let id = ServerId(1);
-    let server = |class: &str, role, badges: &[Badge], tag| {
+    let server = |class: &str, role, badges: &[Badge], tag: Option<&str>| {
         let class = ["server t2 ", class].concat();
         ServerView {
             id,
@@ -65,7 +65,8 @@ fn servers() -> Vec<LegendEntry> {
             term: None,
             role,
             badges: badges.to_vec(),
-            tag,
+            tag: tag.unwrap_or_default().to_owned(),
+            tag_room: ENDS[0].x..ENDS[1].x,
             accessible_name: String::new(),
         }
         .draw(RADIUS)
@@ -129,6 +130,12 @@ fn logs() -> Vec<LegendEntry> {
     let snapshot = sample("log", &|drawing| {
         style.draw_snapshot(drawing, point(-22.0, 0.0), point(22.0, 0.0), 6);
     });
+    let marked = |mark| {
+        sample("log", &|drawing| {
+            style.area(ORIGIN).draw(drawing, "cell gap");
+            style.draw_mark(drawing, ORIGIN, mark);
+        })
+    };
     vec![
         entry(&plain(CellState::Committed), t!("legend-committed")),
         entry(&plain(CellState::Open), t!("legend-uncommitted")),
@@ -136,6 +143,8 @@ fn logs() -> Vec<LegendEntry> {
         entry(&compared, t!("legend-compared")),
         entry(&overwritten, t!("legend-overwritten")),
         entry(&snapshot, t!("legend-snapshot")),
+        entry(&marked(MATCH_MARK), t!("legend-match-index")),
+        entry(&marked(NEXT_MARK), t!("legend-next-index")),
     ]
 }
 

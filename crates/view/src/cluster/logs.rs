@@ -3,14 +3,14 @@
 use raftworks_core::Entry;
 use raftworks_sim::{Command, CommandKind, DiskState, Host, Index, Payload, ServerId, Term};
 
-use super::cells::{Cell, CellState, CellStyle};
-use super::context::Context;
+use super::cells::{Cell, CellState, CellStyle, MATCH_MARK, NEXT_MARK};
+use super::context::{Context, match_and_next};
 use super::geometry::{RoundedBox, point};
 use super::layout::Layout;
 use super::text::{self, TextBox};
 use super::window::LogWindow;
 use super::{Control, SvgPart, classes};
-use crate::describe::cell_text;
+use crate::describe::{cell_text, is_filler};
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::markup::term_colours::term_class;
 use crate::t;
@@ -57,6 +57,8 @@ struct Slot {
     overwritten: Option<Cell>,
     /// Whether a decision has compared or counted the entry.
     is_outlined: bool,
+    /// The symbol for the selected leader's `matchIndex` or `nextIndex`, if either is here.
+    mark: Option<&'static str>,
 }
 
 /// The visible part of one server's log.
@@ -72,6 +74,8 @@ pub(super) struct LogView {
     last_index: u64,
     /// The terms of the nearest entries that are out of view, on the left and on the right.
     hidden: [Option<Term>; 2],
+    /// The words that stand in for a log that ends before the window.
+    early_end: Option<String>,
 }
 
 impl LogView {
@@ -83,16 +87,12 @@ impl LogView {
             .map(|index| slot(cx, host, Index(index)))
             .collect();
 
-        // Where no-op entries have no column, an entry that one has replaced goes below the next.
         for removed in cx.world.overwritten_entries() {
             let entry = &removed.entry;
-            let is_shown = window.has_indexes || !matches!(entry.payload, Payload::Noop);
+            // With a rule disabled, a follower removes entries and appends them again.
             if removed.server == host.id()
-                && is_shown
-                && entry.index.0 >= window.first
-                && let Some(slot) = slots
-                    .iter_mut()
-                    .find(|slot| slot.index >= entry.index.0 && slot.overwritten.is_none())
+                && log.get(entry.index) != Some(entry)
+                && let Some(slot) = slots.iter_mut().find(|slot| slot.index == entry.index.0)
             {
                 slot.overwritten = Some(cell(cx, entry, CellState::Open));
             }
@@ -126,6 +126,7 @@ impl LogView {
             ),
             last_index,
             hidden: [term_at(before), term_at(after)],
+            early_end: early_end(window, last_index),
         }
     }
 
@@ -153,10 +154,29 @@ impl LogView {
             }
         }
 
+        if layout.has_row_text() {
+            self.draw_annotations(&mut drawing, layout, y);
+        }
+
         let class = classes(&["log"], &[(self.is_down, "is-down")]);
         let mut part = SvgPart::decorative(format!("log-{}", self.id), class, drawing);
         part.accessible_name = self.accessible_name();
         part
+    }
+
+    fn draw_annotations(&self, drawing: &mut Drawing, layout: &Layout, y: f64) {
+        for (column, slot) in self.slots.iter().enumerate() {
+            if let Some(mark) = slot.mark {
+                let at = self.columns.centre(column, y);
+                self.columns.cell.draw_mark(drawing, at, mark);
+            }
+        }
+
+        if let Some(words) = &self.early_end {
+            let at = point(layout.logs_left + 5.0, y);
+            let line = TextBox::new(Anchor::Start, at, layout.font, layout.logs_width() - 5.0);
+            line.draw(drawing, "value", words);
+        }
     }
 
     fn draw_slot(&self, drawing: &mut Drawing, at: Point, slot: &Slot) {
@@ -201,6 +221,9 @@ impl LogView {
 
     fn accessible_name(&self) -> String {
         let mut name = t!("cluster-log", server = self.id);
+        if let Some(words) = &self.early_end {
+            name.extend([", ", words]);
+        }
         for slot in &self.slots {
             let Some(cell) = &slot.entry else { continue };
             let state = match cell.state {
@@ -249,17 +272,39 @@ fn slot(cx: &Context<'_>, host: &Host, index: Index) -> Slot {
             .get(index)
             .map(|entry| cell(cx, entry, state)),
         overwritten: None,
+        mark: progress_mark(cx, host.id(), index),
         is_outlined: labels.any(|shown| shown.label.outlined.contains(&(host.id(), index))),
     }
+}
+
+fn progress_mark(cx: &Context<'_>, id: ServerId, index: Index) -> Option<&'static str> {
+    let (matched, next) = match_and_next(cx.selected_leader()?, id)?;
+    if index == next {
+        return Some(NEXT_MARK);
+    }
+    (index == matched).then_some(MATCH_MARK)
+}
+
+/// Says where a log ends if that is before the window, in which it would look empty.
+fn early_end(window: LogWindow, last_index: u64) -> Option<String> {
+    if !(1..window.first).contains(&last_index) {
+        return None;
+    }
+    if !window.has_indexes {
+        return Some(t!("drawing-log-ends-earlier").to_owned());
+    }
+    Some(t!("drawing-log-ends", index = last_index))
 }
 
 fn cell(cx: &Context<'_>, entry: &Entry<Command>, state: CellState) -> Cell {
     let mut text = cell_text(cx.world, entry);
 
-    // Even a generated value matters once the servers disagree about it.
+    // Even a generated value matters once the servers disagree about it. The entries of initial logs
+    // differ in their terms, and no client wrote their values.
     if text.is_empty()
         && cx.disputed_index() == Some(entry.index.0)
         && let Some(command) = entry.command()
+        && !is_filler(entry, command)
         && let CommandKind::Set { value } = command.kind()
     {
         text = [command.key(), "=", value].concat();

@@ -268,12 +268,18 @@ impl Painter {
         for host in cx.world.hosts() {
             let id = host.id();
             let status = Status::new(cx, host, &faults);
+            let line = cx
+                .layout
+                .has_row_text()
+                .then(|| StatusView::new(cx, host, &status));
+            let is_term_displaced = line.as_ref().is_some_and(|line| line.displaces_term);
+
             if let Some(class) = server::timer_class(cx, host).filter(|_| self.reseating.is_none())
             {
                 self.add(View::Timer(id, class), Motion::Timer(id));
             }
             self.add(
-                View::Server(ServerView::new(cx, host, &status)),
+                View::Server(ServerView::new(cx, host, &status, is_term_displaced)),
                 Motion::Seat(id),
             );
             if cx.shows_logs() {
@@ -282,11 +288,8 @@ impl Painter {
                     Motion::Row(id),
                 );
             }
-            if cx.layout.has_row_text() {
-                self.add(
-                    View::Status(StatusView::new(cx, host, &status)),
-                    Motion::Row(id),
-                );
+            if let Some(line) = line {
+                self.add(View::Status(line), Motion::Row(id));
             }
         }
         for card in &cx.layout.cards {

@@ -1,9 +1,10 @@
 //! Draws a server, its election timer and its lane.
 //!
 //! The shape shows the role, and the colour and the number show the term. Badges mark faults, and
-//! during a joint configuration a tag says in which of its halves the server votes.
+//! a tag has the author's label for the server, and its part in a joint configuration.
 
 use std::f64::consts::TAU;
+use std::ops::Range;
 
 use raftworks_scenario::{CaptionTopic, Details};
 use raftworks_sim::{Address, Host, Role, ServerId, Term};
@@ -11,7 +12,7 @@ use raftworks_sim::{Address, Host, Role, ServerId, Term};
 use super::context::Context;
 use super::geometry::{ORIGIN, RoundedBox, point};
 use super::layout::{Layout, TIMER_RADIUS};
-use super::status::Status;
+use super::status::{Status, list};
 use super::text::{self, MIN_FONT, TextBox};
 use super::{SvgPart, classes, translate};
 use crate::markup::number::{Fixed, tenths};
@@ -23,6 +24,8 @@ use crate::t;
 
 /// The least radius of a server that has its term written on it.
 pub(super) const MIN_RADIUS_FOR_TERM: f64 = 24.0;
+/// The least radius into which the term is squeezed while a label displaces it from the lane.
+const MIN_RADIUS_FOR_DISPLACED_TERM: f64 = 18.0;
 /// The radius for which the icons of badges are drawn.
 const ICON_RADIUS: f64 = 13.0;
 
@@ -51,17 +54,25 @@ impl Badge {
 pub(super) struct ServerView {
     pub(super) id: ServerId,
     pub(super) class: String,
-    /// The term, unless it is hidden or unknown.
+    /// The term, unless it is hidden or unknown, or has no room.
     pub(super) term: Option<Term>,
     /// The role, or `None` if the server is down.
     pub(super) role: Option<Role>,
     pub(super) badges: Vec<Badge>,
-    pub(super) tag: Option<&'static str>,
+    /// The text on the plate below the server. Empty if there is no plate.
+    pub(super) tag: String,
+    /// The horizontal space for that plate, relative to the server.
+    pub(super) tag_room: Range<f64>,
     pub(super) accessible_name: String,
 }
 
 impl ServerView {
-    pub(super) fn new(cx: &Context<'_>, host: &Host, status: &Status) -> ServerView {
+    pub(super) fn new(
+        cx: &Context<'_>,
+        host: &Host,
+        status: &Status,
+        is_term_displaced: bool,
+    ) -> ServerView {
         let (id, node) = (host.id(), host.node());
         let role_class = match status.role {
             None => "down",
@@ -84,16 +95,25 @@ impl ServerView {
             (is_invited && !cx.options.is_figure, "invited"),
             (cx.layout.ring.is_some(), "in-ring"),
         ];
+
+        // On a small server, the tag of a joint configuration would cover the term.
+        let min_radius = if is_term_displaced && status.joint.is_none() {
+            MIN_RADIUS_FOR_DISPLACED_TERM
+        } else {
+            MIN_RADIUS_FOR_TERM
+        };
+
         ServerView {
             id,
             class: classes(
                 &["server", &term_class(cx.colour(node.term())), role_class],
                 &states,
             ),
-            term: status.term,
+            term: status.term.filter(|_| cx.layout.radius >= min_radius),
             role: status.role,
             badges: status.faults.iter().map(|(badge, _)| *badge).collect(),
-            tag: status.joint.map(|(tag, _)| tag),
+            tag: tag(cx, id, status),
+            tag_room: cx.layout.room_around(id),
             accessible_name: status.accessible_name(cx, host),
         }
     }
@@ -117,6 +137,7 @@ impl ServerView {
             Some(Role::Follower) | None => drawing.circle("body", ORIGIN, radius, None),
         }
         self.draw_name(&mut drawing, radius);
+        self.draw_tag(&mut drawing, radius);
         self.draw_badges(&mut drawing, radius);
 
         let key = format!("server-{}", self.id);
@@ -134,9 +155,9 @@ impl ServerView {
             TextBox::centred(point(0.0, y * radius), size * radius, 1.55 * radius)
         };
         let name = format!("S{}", self.id);
-        if let Some(term) = self.term.filter(|_| radius >= MIN_RADIUS_FOR_TERM) {
+        if let Some(term) = self.term {
             line(-0.29, 0.56).draw(drawing, "name", &name);
-            line(0.24, 0.35).draw_first(
+            line(0.24_f64.max(MIN_FONT / radius - 0.29), 0.35).draw_first(
                 drawing,
                 "term",
                 &[&t!("drawing-term", term), &term.to_string()],
@@ -164,19 +185,35 @@ impl ServerView {
             let transform = format!("{} scale({})", translate(at), Fixed(size / ICON_RADIUS, 2));
             drawing.transformed_path("badge-icon", badge.icon(), &transform);
         }
-
-        if let Some(tag) = self.tag {
-            let size = (0.36 * radius).max(MIN_FONT);
-            let plate = RoundedBox::new(
-                point(0.0, 1.08 * radius),
-                text::width(tag, size) + 0.8 * size,
-                1.3 * size,
-                size,
-            );
-            plate.draw(drawing, "plate");
-            TextBox::centred(plate.centre, size, plate.width - 4.0).draw(drawing, "words", tag);
-        }
     }
+
+    fn draw_tag(&self, drawing: &mut Drawing, radius: f64) {
+        if self.tag.is_empty() {
+            return;
+        }
+
+        // A long tag moves aside, to stay in the picture and off the logs and the clients.
+        let Range { start, end } = self.tag_room;
+        let size = (0.36 * radius).max(MIN_FONT);
+        let width = (text::width(&self.tag, size) + 0.8 * size).min(end - start);
+        let x = (start + width / 2.0).max(0.0).min(end - width / 2.0);
+
+        let plate = RoundedBox::new(point(x, 1.08 * radius), width, 1.3 * size, size);
+        plate.draw(drawing, "plate");
+        TextBox::centred(plate.centre, size, width - 4.0).draw(drawing, "words", &self.tag);
+    }
+}
+
+/// Returns the text of a server's tag. The label comes last, because the end may be truncated.
+fn tag(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
+    let labels = &cx.world.scenario().server_labels;
+    // In a ring, neighbors would cover each other's labels.
+    let has_room = cx.layout.ring.is_none() || cx.options.selection == Selection::Server(id);
+    let label = labels.iter().rfind(|(server, _)| has_room && *server == id);
+    list(vec![
+        status.joint.map_or("", |(tag, _)| tag),
+        label.map_or("", |(_, text)| text),
+    ])
 }
 
 /// Returns the path of a circle that starts at the top and runs clockwise.

@@ -7,7 +7,7 @@ use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault};
 use raftworks_scenario::{CaptionTopic, Details, ScenarioWorld};
 use raftworks_sim::{Address, Configuration, DiskState, Host, Role, ServerId, Term};
 
-use super::context::Context;
+use super::context::{Context, match_and_next};
 use super::geometry::{RoundedBox, point};
 use super::layout::Layout;
 use super::server::{Badge, MIN_RADIUS_FOR_TERM};
@@ -46,7 +46,7 @@ pub(super) struct Status {
 impl Status {
     pub(super) fn new(cx: &Context<'_>, host: &Host, faults: &[ActiveFault]) -> Status {
         let (id, node) = (host.id(), host.node());
-        let configuration = effective_configuration(cx.world);
+        let configuration = configuration_for(cx.world, host);
         let membership =
             configuration.map_or(MemberRole::Voter, |members| member_role(members, id));
         let has_role = cx.shows(Details::ROLES) && node.reports_status();
@@ -102,8 +102,20 @@ impl Status {
     }
 }
 
+/// Returns the configuration that decides how `host` is drawn. Rival leaders can disagree about the
+/// members, so the leader of the server's own term takes precedence.
+fn configuration_for<'a>(world: &'a ScenarioWorld, host: &Host) -> Option<&'a Configuration> {
+    world
+        .hosts()
+        .iter()
+        .filter(|other| other.is_leader() && other.node().term() == host.node().term())
+        .map(|leader| leader.node().configuration())
+        .find(|configuration| configuration.contains(host.id()))
+        .or_else(|| effective_configuration(world))
+}
+
 /// Joins the phrases that are not empty with commas.
-fn list(mut phrases: Vec<&str>) -> String {
+pub(super) fn list(mut phrases: Vec<&str>) -> String {
     phrases.retain(|phrase| !phrase.is_empty());
     phrases.join(", ")
 }
@@ -223,6 +235,8 @@ enum Line {
 pub(super) struct StatusView {
     id: ServerId,
     line: Line,
+    /// Whether a label or a leader's progress has taken the place of the role and the term.
+    pub(super) displaces_term: bool,
     /// The state machine's value, if it takes the place of the log.
     value: Option<String>,
     has_log: bool,
@@ -243,12 +257,16 @@ impl StatusView {
             fact = None;
         }
 
-        let progress = progress(cx, host.id());
-        let is_topic = is_about_term || progress.is_some() || (is_about_values && fact.is_some());
+        let progress = progress(cx, host);
+        let has_marks = progress.is_some() && cx.selected_leader().is_some();
+        let is_topic = is_about_term
+            || (progress.is_some() && cx.is_about(CaptionTopic::Progress))
+            || (is_about_values && fact.is_some());
         let line = label_line(cx, host, is_topic)
             .unwrap_or_else(|| role_line(cx.layout, status, progress.or(fact).as_deref()));
         StatusView {
             id: host.id(),
+            displaces_term: has_marks || matches!(line, Line::Label { .. }),
             line,
             value,
             has_log,
@@ -467,14 +485,28 @@ fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
     }
 }
 
-/// Formats the leader's `nextIndex` and `matchIndex` for a server, if the caption is about them.
-fn progress(cx: &Context<'_>, id: ServerId) -> Option<String> {
+/// Formats a leader's `nextIndex` and `matchIndex` for a server, if that leader is selected or the
+/// caption is about them.
+fn progress(cx: &Context<'_>, host: &Host) -> Option<String> {
+    let id = host.id();
+
+    // This wording doubles as the key to the marks on the log.
+    if let Some(leader) = cx.selected_leader() {
+        // A narrow lane has room for one fact, and "down" or a rival's role matters more.
+        if cx.layout.is_narrow() && (!host.is_up() || host.is_leader()) {
+            return None;
+        }
+        let (matched, next) = match_and_next(leader, id)?;
+        if cx.layout.is_narrow() || cx.layout.ring.is_some() {
+            return Some(t!("drawing-marks-short", matched, next));
+        }
+        return Some(t!("drawing-marks", matched, next));
+    }
+
     if !cx.is_about(CaptionTopic::Progress) {
         return None;
     }
-    let leader = cx.world.host(cx.world.leader()?)?.node();
-    let next = leader.next_index(id)?;
-    let matched = leader.follower(id)?.match_index;
+    let (matched, next) = match_and_next(cx.world.host(cx.world.leader()?)?, id)?;
     if cx.layout.is_narrow() {
         return Some(t!("drawing-progress-short", next, matched));
     }

@@ -53,6 +53,12 @@ impl LogWindow {
             .map(|host| self.first_at_end_of(host));
         self.max_first = ends.max().unwrap_or(1);
 
+        // The mark for nextIndex needs the column after the leader's last entry.
+        if let Some(leader) = cx.selected_leader() {
+            let next = leader.node().log().last().index.0.saturating_add(1);
+            self.max_first = self.max_first.max(next.saturating_sub(self.columns - 1));
+        }
+
         self.is_pinned &= self.max_first > 1;
         if !self.is_pinned {
             // During a repair, the window must not jump to the end between two messages.

@@ -6,6 +6,7 @@ use raftworks_sim::ServerId;
 
 use super::{LAPTOP, PHONE, Screen, WRITES, viewport};
 use crate::cluster::Control;
+use crate::cluster::cells::{MATCH_MARK, NEXT_MARK};
 use crate::cluster::legend::legend;
 use crate::selection::Selection;
 
@@ -239,6 +240,10 @@ fn a_card_shows_the_last_request_and_its_result() {
 #[test]
 fn initial_writes_are_not_attributed_to_the_user() {
     let mut screen = Screen::new(PHONE, "servers 3; when leader write x=1 to leader", 1_000);
+    assert_eq!(screen.text("client-0"), "you: x=1 succeeded");
+
+    screen.options.setup_requests = 1;
+    screen.seek(1_100);
     assert_eq!(screen.text("client-0"), "you");
     screen.act("write x=2");
     screen.seek(2_000);
@@ -421,4 +426,81 @@ fn a_new_leader_commits_its_no_op_and_sends_a_missed_write_on_top_of_the_stack()
             .iter()
             .any(|part| screen.text(&part.key) == "1 x=1 +1")
     });
+}
+
+#[test]
+fn a_server_keeps_its_label_in_every_state() {
+    let scenario = format!("{WRITES}; server 2 label \"<b>Frankfurt</b>\"; at 400ms crash 2");
+    for viewport in [PHONE, LAPTOP] {
+        for at_ms in [0, 15, 500] {
+            let screen = Screen::new(viewport, &scenario, at_ms);
+            assert!(
+                screen
+                    .text("server-2")
+                    .ends_with("&lt;b&gt;Frankfurt&lt;/b&gt;")
+            );
+            assert!(
+                screen
+                    .part("server-2")
+                    .accessible_name
+                    .contains("Frankfurt")
+            );
+            assert!(!screen.text("server-1").contains("Frankfurt"));
+        }
+    }
+}
+
+/// Returns the index in the heading that is nearest to `mark` in a log.
+fn marked_index(screen: &Screen, log: &str, mark: &str) -> Option<u64> {
+    let (_, transform) = screen.part(log).markup.split_once(mark)?;
+    let (_, position) = transform.split_once('(')?;
+    let x: f64 = position.split(' ').next()?.parse().ok()?;
+
+    let heading = &screen.part("log-head").markup;
+    let distance = |index: u64| {
+        let (before, _) = heading.split_once(&format!(">{index}<"))?;
+        let (_, position) = before.rsplit_once(" x=\"")?;
+        let column: f64 = position.split('"').next()?.parse().ok()?;
+        Some((column - x).abs() as u64)
+    };
+    (1..20).min_by_key(|&index| distance(index).unwrap_or(u64::MAX))
+}
+
+#[test]
+fn a_selected_leader_marks_its_progress_on_the_logs_of_its_followers() {
+    // S3 stores entry 4, but its acknowledgment is lost. On a phone, that is the last column.
+    let scenario = format!("{WRITES}; at 300ms cut 3 -> 1; then write z=1 to 1");
+    for (viewport, key) in [
+        (PHONE, "● match 4 ▼ next 5"),
+        (LAPTOP, "● matchIndex 4 ▼ nextIndex 5"),
+    ] {
+        let mut screen = Screen::new(viewport, &scenario, 350);
+        let marks = |screen: &Screen, log| {
+            [MATCH_MARK, NEXT_MARK].map(|mark| marked_index(screen, log, mark))
+        };
+        assert_eq!(marks(&screen, "log-2"), [None, None]);
+
+        screen.options.selection = Selection::Server(ServerId(1));
+        screen.paint();
+        assert_eq!(marks(&screen, "log-1"), [None, None]);
+        assert_eq!(marks(&screen, "log-2"), [Some(4), Some(5)]);
+        assert_eq!(marks(&screen, "log-3"), [Some(3), Some(5)]);
+        assert!(screen.text("status-2").ends_with(key));
+
+        screen.act("crash 1");
+        assert_eq!(marks(&screen, "log-2"), [None, None]);
+    }
+}
+
+#[test]
+fn a_log_that_ends_before_the_window_says_where() {
+    let scenario = "servers 5; at 0s crash 5; at 1ms timeout 1; at 90ms crash 4; \
+                    at 100ms every 100ms write x=1 to 1";
+    for viewport in [PHONE, LAPTOP] {
+        let screen = Screen::new(viewport, scenario, 2_000);
+        assert_eq!(screen.text("log-4"), "log ends at 1");
+        assert!(screen.part("log-4").accessible_name.contains("ends at 1"));
+        assert_eq!(screen.text("log-5"), "", "this log is empty");
+        assert!(!screen.text("log-2").contains("ends"));
+    }
 }

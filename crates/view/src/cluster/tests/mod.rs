@@ -3,6 +3,7 @@
 mod elements;
 mod export;
 mod geometry;
+mod hidden_entries;
 mod motion;
 
 use std::rc::Rc;

@@ -1,0 +1,134 @@
+//! Checks that no picture hides an entry that its labels depend on, whatever the user does.
+
+use std::path::Path;
+
+use raftworks_scenario::{Details, Scenario, ScenarioWorld};
+use raftworks_sim::{Host, Index, Payload};
+
+use super::{LAPTOP, Screen};
+use crate::describe::Tone;
+use crate::{run_of, scenarios};
+
+/// The user's moves. A digit taps that server, which crashes or restarts it. `w` writes, `.` waits
+/// for a second, and `,` waits until a write is stored but not committed.
+const EXPERIMENTS: [&str; 5] = ["1.231.3.", "w,1.1.", "23w,123.1.", "3w.13.", "123123."];
+
+/// Returns the figures, the built-in scenarios and the first screen, if they hide any entries.
+fn scenarios_that_hide_entries() -> Vec<String> {
+    let mut texts = vec![scenarios::introduction::TEXT.to_owned()];
+    texts.extend(scenarios::all().map(|file| file.text().to_owned()));
+    for folder in ["../../static/article", "../../static/questions"] {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
+        for file in folder.read_dir().unwrap() {
+            let path = file.unwrap().path();
+            if path.extension() == Some("raft".as_ref()) {
+                texts.push(std::fs::read_to_string(path).unwrap());
+            }
+        }
+    }
+
+    let entries = Details::LOGS | Details::INDEXES;
+    texts.retain(|text| !Scenario::parse(text).unwrap().details.contains(entries));
+    texts
+}
+
+/// Otherwise, entries would appear that the text has not introduced.
+#[test]
+fn no_script_depends_on_the_entries_that_it_hides() {
+    let mut offenders = Vec::new();
+    for text in scenarios_that_hide_entries() {
+        let scenario = Scenario::parse(&text).unwrap();
+        let details = run_of(&text, scenario.until.0).world().details();
+        let has_logs = scenario.details.contains(Details::LOGS) || text.contains("show logs");
+        if details.contains(Details::INDEXES) || details.contains(Details::LOGS) != has_logs {
+            offenders.push(scenario.title);
+        }
+    }
+    assert!(offenders.is_empty(), "{offenders:?}");
+}
+
+#[test]
+fn entries_appear_once_a_decision_depends_on_them() {
+    let mut revealed = 0;
+    for text in scenarios_that_hide_entries() {
+        for moves in EXPERIMENTS {
+            let mut screen = Screen::new(LAPTOP, &text, 600);
+            for symbol in moves.chars() {
+                perform(&mut screen, symbol);
+            }
+            revealed += usize::from(screen.painter.window.has_indexes);
+        }
+    }
+    assert!(revealed >= 20, "only {revealed} experiments needed a no-op");
+}
+
+fn perform(screen: &mut Screen, symbol: char) {
+    match symbol {
+        '.' => watch(screen, 1_000_000),
+        ',' => watch(screen, 25_000),
+        'w' => screen.act("write y=1 to leader"),
+        id => {
+            let position = id.to_digit(10).unwrap() as usize - 1;
+            match screen.run.world().hosts().get(position).map(Host::is_up) {
+                Some(true) => screen.act(&format!("crash {id}")),
+                Some(false) => screen.act(&format!("restart {id}")),
+                None => {}
+            }
+        }
+    }
+}
+
+/// Checks the picture after every event of the next `duration_us`.
+fn watch(screen: &mut Screen, duration_us: u64) {
+    let end = screen.run.world().now().after_us(duration_us);
+    let mut commits = commit_indexes(screen.run.world());
+    while screen.run.next_event_by(end).is_some() {
+        screen.pacer.observe(&screen.run);
+        screen.paint();
+        check_labels(screen);
+        check_commits(screen, &commits);
+        commits = commit_indexes(screen.run.world());
+    }
+}
+
+fn commit_indexes(world: &ScenarioWorld) -> Vec<Index> {
+    world.hosts().iter().map(Host::committed).collect()
+}
+
+fn check_labels(screen: &Screen) {
+    let world = screen.run.world();
+    for shown in screen.pacer.labels() {
+        // A commit also makes sense in a picture of values, without any logs.
+        if shown.label.tone != Tone::Refusal && screen.all("log").is_empty() {
+            continue;
+        }
+        for &(id, index) in &shown.label.outlined {
+            let host = world.host(id).unwrap();
+            let title = &world.scenario().title;
+            assert!(
+                has_column(screen, host, index),
+                "{title}: {}",
+                shown.label.text
+            );
+        }
+    }
+}
+
+/// Checks that the last cell that a leader fills is of its own term (§5.4.2).
+fn check_commits(screen: &Screen, before: &[Index]) {
+    let world = screen.run.world();
+    for (host, before) in world.hosts().iter().zip(before) {
+        let mut filled = host.node().log().range(before.next(), host.committed());
+        if host.is_leader()
+            && let Some(last) = filled.rfind(|entry| has_column(screen, host, entry.index))
+        {
+            assert_eq!(last.term, host.node().term(), "{}", world.scenario().title);
+        }
+    }
+}
+
+fn has_column(screen: &Screen, host: &Host, index: Index) -> bool {
+    let entry = host.node().log().get(index);
+    let is_noop = entry.is_some_and(|entry| matches!(entry.payload, Payload::Noop));
+    !screen.all("log").is_empty() && (screen.painter.window.has_indexes || !is_noop)
+}
