@@ -9,7 +9,8 @@ use std::rc::Rc;
 
 use raftworks_scenario::Run;
 use raftworks_view::app::state::Tab;
-use raftworks_view::explain::counterexample::{Counterexample, find_counterexample};
+use raftworks_view::explain::counterexample::Counterexample;
+use raftworks_view::explain::rule_story::counterexample_with_story;
 use raftworks_view::timeline::track_svg::StepMarker;
 use yew::prelude::*;
 
@@ -182,6 +183,6 @@ pub(crate) fn analyze(player: &Player, run: &Run) -> Option<Counterexample> {
     match (player.recording(), player.live()) {
         (Some(recorded), _) => recorded.counterexample().cloned(),
         (None, Some(live)) => live.counterexample(run),
-        (None, None) => find_counterexample(run),
+        (None, None) => counterexample_with_story(run),
     }
 }

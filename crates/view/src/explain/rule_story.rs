@@ -5,7 +5,9 @@ use std::sync::Arc;
 use raftworks_scenario::{Directive, Run, Scenario};
 use raftworks_sim::{Action, EventKind, Rule, Rules, Setting, Time};
 
-use super::counterexample::{CounterexampleStep, failure_event, find_counterexample};
+use super::counterexample::{
+    Counterexample, CounterexampleStep, failure_event, find_counterexample, story,
+};
 use crate::scenarios::rule_examples::example;
 use crate::timeline::{Pacer, Plan, Progress, Stop};
 
@@ -81,18 +83,35 @@ impl RuleStory {
 
 /// Returns the step that breaks the disabled rule, if `run` plays that rule's example unchanged.
 pub fn forbidden_step(run: &Run) -> Option<CounterexampleStep> {
-    let shown = run.scenario();
-    let rule = *shown.cluster.options.rules.disabled().first()?;
-    let example = Arc::new(Scenario::parse(example(rule)).ok()?);
-    let is_same = example.cluster == shown.cluster && example.steps == shown.steps;
-    if !is_same || example.seed != run.seed() || !run.actions().is_empty() {
-        return None;
-    }
-
+    let example = Arc::new(unchanged_example(run)?.1);
     let mut whole = Run::new(Arc::clone(&example), example.seed).with_event_index();
     whole.seek_time(example.until);
     let steps = find_counterexample(&whole)?.steps;
     steps.into_iter().find(|step| step.objection.is_some())
+}
+
+/// Builds the counterexample for `run`, if it has failed. A rule's unchanged example keeps its own
+/// title and story, which explain the failure better than the checker can.
+pub fn counterexample_with_story(run: &Run) -> Option<Counterexample> {
+    let mut counterexample = find_counterexample(run)?;
+    if let Some((rule, example)) = unchanged_example(run) {
+        (counterexample.headline, counterexample.details) = story(&example, rule);
+    }
+    Some(counterexample)
+}
+
+/// Returns the disabled rule and its example, if `run` plays that example unchanged.
+fn unchanged_example(run: &Run) -> Option<(Rule, Scenario)> {
+    let shown = run.scenario();
+    let rule = *shown.cluster.options.rules.disabled().first()?;
+    let example = Scenario::parse(example(rule)).ok()?;
+
+    let is_same = example.cluster == shown.cluster
+        && example.links == shown.links
+        && example.steps == shown.steps
+        && example.seed == run.seed()
+        && run.actions().is_empty();
+    is_same.then_some((rule, example))
 }
 
 /// Returns the earliest start from which `run` reaches `stop` in time: the beginning, or else the

@@ -5,7 +5,7 @@ const ON_EVERY_PAGE = [
   "h1",
   ...["title", "description", "image"].map((name) => `[property='og:${name}']:not([content=''])`),
 ];
-const ON_AN_ANSWER = [".answer p", "raft-playground svg", "noscript", ".links a"];
+const ON_AN_ANSWER = [".answer p", "raft-playground svg", "noscript", "#legend a", ".links a"];
 
 return (async () => {
   const findings = [];

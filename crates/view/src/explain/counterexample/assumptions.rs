@@ -7,7 +7,6 @@ use raftworks_scenario::{DataLoss, MarkKind, Run, ScenarioWorld};
 use raftworks_sim::{Action, ClockFault, DiskFault, EventKind, Fault, Host, Rule, ServerId};
 
 use super::text::disabled_rule_text;
-use crate::explain::news::describe_data_loss;
 use crate::{about_servers, describe, i18n, t};
 
 /// Something that happened in a run although Raft assumes that it cannot.
@@ -163,4 +162,12 @@ fn exceeds_drift_bound(world: &ScenarioWorld, error: u64, period: u64) -> bool {
         return false;
     };
     u128::from(error) * 1_000_000 > u128::from(period) * u128::from(bound_ppm)
+}
+
+fn describe_data_loss(servers: &[ServerId], loss: DataLoss) -> String {
+    match loss {
+        DataLoss::Wiped => about_servers!(servers, "assumption-wiped"),
+        DataLoss::RolledBack => about_servers!(servers, "assumption-rolled-back"),
+        DataLoss::Truncated => about_servers!(servers, "assumption-truncated"),
+    }
 }

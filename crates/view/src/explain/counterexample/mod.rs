@@ -20,7 +20,7 @@ use assumptions::broken_assumptions;
 pub(crate) use failure::most_serious;
 pub use failure::worst_violation;
 use raftworks_check::{Violation, ViolationDetail};
-use raftworks_scenario::Run;
+use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::{Event, EventKind, MessageKind, Note, Rule, ServerId, Term};
 pub(crate) use recorded::explain_reported;
 pub use recorded::{RecordedFailure, explain_recording};
@@ -246,16 +246,25 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
     if let Some(last) = steps.last_mut().filter(|last| last.objection.is_none()) {
         t!("counterexample-stall-persists").clone_into(&mut last.sentence);
     }
-    let scenario = run.scenario();
-    let description = emphasis::plain(&scenario.description);
+    let (headline, details) = story(run.scenario(), rule);
     Some(Counterexample {
-        headline: format!("{}.", emphasis::plain(&scenario.title)),
-        details: format!("{description} {}", disabled_rule_text(rule)),
+        headline,
+        details,
         property: t!("counterexample-no-progress").to_owned(),
         assumptions: broken_assumptions(run, last_scenario_event(run)?),
         steps,
         highlights: highlights(&events, decisive_event, Some(&(server, label)), &[]),
     })
+}
+
+/// Returns the headline and the details with which the example of `rule` describes its failure.
+pub(super) fn story(example: &Scenario, rule: Rule) -> (String, String) {
+    let title = emphasis::plain(&example.title);
+    let description = emphasis::plain(&example.description);
+    (
+        format!("{title}."),
+        format!("{description} {}", disabled_rule_text(rule)),
+    )
 }
 
 /// Returns the number of the last event before the scenario's end time.

@@ -60,7 +60,10 @@ fn disagreement(run: &Run, second: ServerId, index: Index) -> Option<String> {
 /// Names an entry by its value and term. Two no-op entries differ only in the latter.
 fn entry_text(world: &ScenarioWorld, server: ServerId, index: Index) -> Option<String> {
     let entry = world.host(server)?.node().log().get(index)?;
-    let value = describe::payload(&entry.payload);
+    let value = match entry.command() {
+        Some(command) if describe::is_filler(entry, command) => t!("says-entry", index),
+        _ => describe::payload(&entry.payload),
+    };
     Some(t!("counterexample-entry", value, term = entry.term))
 }
 

@@ -373,7 +373,11 @@ fn a_disagreement_names_both_servers_and_what_each_applied() {
                     && let Some(entry) = host.node().log().get(index)
                 {
                     let (id, term) = (host.id(), entry.term);
-                    let value = describe::payload(&entry.payload);
+                    let mut value = describe::payload(&entry.payload);
+                    // No client wrote the values of an initial log.
+                    if value == format!("x = {index}.{term}") {
+                        value = format!("entry {index}");
+                    }
                     facts.push(format!("S{id} applied {value} (term {term})"));
                 }
             }

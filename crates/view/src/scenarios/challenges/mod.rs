@@ -47,11 +47,6 @@ pub fn of_chapter(chapter: usize) -> Option<&'static ScenarioFile> {
     LIST.get(CHAPTERS.iter().position(|number| *number == chapter)?)
 }
 
-/// Returns the static page of a built-in challenge, relative to the playground.
-pub fn page_path(key: &str) -> Option<String> {
-    Some(format!("challenge/{}/", key.strip_prefix("challenge-")?))
-}
-
 /// The state of a challenge at the playhead.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ChallengeView {

@@ -1,0 +1,43 @@
+//! Checks the text and the picture with which a rule's example ends.
+
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::support::{Device, Page};
+
+async fn ending(rule: &str) -> Page {
+    let page = Page::open_on(Device::REDUCED_MOTION, "#tab=break-it").await;
+    page.click_on(".more-rules > summary").await;
+    page.click_on(&format!("[data-rule={rule}]")).await;
+    page.advance_until(|| page.count(".broken") == 1).await;
+    page
+}
+
+#[wasm_bindgen_test]
+async fn an_example_ends_with_its_own_story() {
+    let page = ending("refuse-old-terms").await;
+    assert_eq!(
+        page.text(".headline"),
+        "A deposed leader overwrites a committed entry."
+    );
+    assert!(page.shows("accepts the stale message and deletes x = 2"));
+}
+
+#[wasm_bindgen_test]
+async fn the_voters_of_both_leaders_are_members() {
+    let page = ending("one-change").await;
+    assert_eq!(page.count(".server.leader"), 2);
+    assert_eq!(page.count(".server.outside"), 0);
+}
+
+#[wasm_bindgen_test]
+async fn kept_entries_are_not_struck_through() {
+    let page = ending("remove-tail").await;
+    assert_eq!(page.count(".log .strike"), 2);
+}
+
+#[wasm_bindgen_test]
+async fn an_ending_quotes_no_value_that_no_client_wrote() {
+    let page = ending("commit-own-term").await;
+    assert!(!page.shows("x = 2.2"));
+    assert!(!page.texts(".log text").concat().contains("x="));
+}
