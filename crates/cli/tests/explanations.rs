@@ -85,7 +85,7 @@ fn learner_is_told_apart_from_the_voters() {
         &output,
         &[
             "None of the three voters is running.",
-            "lock = mine if unset",
+            "none answered; 1 pending.",
         ],
     );
 }

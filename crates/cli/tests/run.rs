@@ -309,7 +309,7 @@ fn explain_prints_an_outage_in_progress() {
         "1.000 s to the end (2.000 s so far): S1, S3 and S4 are down. Two of five voters are \
          running. An election needs three.\n",
         "Requests: none answered; 1 pending.\n",
-        "Your write x = 9 has been waiting since 1.000 s.\n",
+        "There is no leader. S1, S3 and S4 are down.",
     ] {
         assert!(output.contains(part), "{part:?} in {output}");
     }

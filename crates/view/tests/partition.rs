@@ -1,12 +1,12 @@
-//! Tests the clients on the two sides of a partition, and what the caption says about their writes.
+//! Tests the clients on the two sides of a partition, and what the history says about their writes.
 
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
 use raftworks_scenario::{Run, parse_action};
 use raftworks_sim::{Action, ClientId, Command, Host, Index, Time};
 use raftworks_view::app::commands::{UiCommand, client_buttons, confine_user, next_write, search};
 use raftworks_view::app::sandbox::new_cluster;
-use raftworks_view::explain::narration::{Audience, narration};
-use raftworks_view::timeline::Playhead;
+
+use crate::journal::{assert_never, assert_story};
 
 fn act(run: &mut Run, text: &str) {
     run.act(run.world().now(), parse_action(text).unwrap());
@@ -29,44 +29,39 @@ fn wait(run: &mut Run, duration_ms: u64) {
     run.seek_time(run.world().now().after_us(1_000 * duration_ms));
 }
 
-fn headline(run: &Run) -> String {
-    let playhead = Playhead {
-        time_us: run.world().now().0,
-        playing: true,
-    };
-    narration(run, playhead, Audience::Explorer).headline
-}
-
 #[test]
-fn the_minority_write_waits_and_is_then_lost() {
+fn the_minority_write_waits_and_is_retried_after_healing() {
     let mut run = new_cluster(5).run;
     act(&mut run, "partition leader follower | rest drop-in-flight");
     wait(&mut run, 1_000);
     press(&mut run, 0);
     press(&mut run, 1);
-    // Far longer than the timeout after which the user's client otherwise retries.
+    // Far longer than the client's timeout.
     wait(&mut run, 5_000);
-    assert_eq!(
-        headline(&run),
-        "x = 5 is committed. x = 4 is not committed."
+    assert_story(
+        &run,
+        &[
+            "Your write x = 4 is sent to S1",
+            "Your write x = 4 waits: S1 has no quorum",
+            "Client 1’s write x = 5 succeeds",
+        ],
     );
+    assert_never(&run, "tries again");
     assert_eq!(next_write(run.world()).1, "6");
 
     act(&mut run, "heal");
     wait(&mut run, 2_000);
-    assert_eq!(headline(&run), "x = 5 is committed. x = 4 is lost.");
-    assert_eq!(run.world().overwritten_entries().len(), 2);
-    assert!(
-        run.world()
-            .hosts()
-            .iter()
-            .all(|host| host.store().get("x") == Some("5"))
+    assert_story(
+        &run,
+        &[
+            "S1 reports your write x = 4 as overwritten",
+            "Your write x = 4 tries again",
+            "Your write x = 4 succeeds",
+        ],
     );
+    assert_eq!(run.world().overwritten_entries().len(), 2);
 
-    // The next fault is the news, and the write is not mentioned again.
     act(&mut run, "crash follower");
-    wait(&mut run, 100);
-    assert!(!headline(&run).contains("x ="), "{}", headline(&run));
     assert_eq!(run.world().overwritten_entries(), []);
     assert_eq!(client_buttons(run.world()).len(), 1);
 }
@@ -75,7 +70,7 @@ fn the_minority_write_waits_and_is_then_lost() {
 fn a_typed_write_does_not_wait_behind_an_unanswered_one() {
     let mut run = new_cluster(5).run;
     act(&mut run, "isolate leader");
-    press(&mut run, 0);
+    act(&mut run, "write x=4 to 1 from client 0");
     act(&mut run, "crash leader");
     act(&mut run, "heal");
 
@@ -144,9 +139,15 @@ fn reported_fates_are_true() {
         };
         let mut lost: Vec<(ClientId, u64)> = Vec::new();
         for _ in 0..30 {
-            match random(2) {
-                0 => act(&mut run, FAULTS[random(FAULTS.len())]),
-                _ => press(&mut run, random(2)),
+            if random(2) == 0 {
+                act(&mut run, FAULTS[random(FAULTS.len())]);
+            } else {
+                let sender = format!("from client {}", random(2));
+                act(&mut run, &format!("abandon {sender}"));
+                act(
+                    &mut run,
+                    &format!("write x=1 to {} {sender}", 1 + random(5)),
+                );
             }
             let until = Time(run.world().now().0 + [3_000, 30_000, 400_000][random(3)]);
             while run.next_event_by(until).is_some() {
@@ -189,75 +190,29 @@ fn reported_fates_are_true() {
 }
 
 #[test]
-fn the_fate_of_a_write_is_reported_even_after_another_fault() {
-    let mut run = new_cluster(5).run;
-    act(&mut run, "partition 1 2 | rest drop-in-flight");
-    wait(&mut run, 1_000);
-    press(&mut run, 0);
-    wait(&mut run, 100);
-    act(&mut run, "pause 2");
-    assert!(!headline(&run).contains("x = 4 is"), "{}", headline(&run));
-    act(&mut run, "resume 2");
-    act(&mut run, "heal");
-    wait(&mut run, 2_000);
-    assert_eq!(headline(&run), "x = 4 is lost.");
-}
-
-#[test]
 fn a_write_from_before_the_partition_is_not_retried_on_the_other_side() {
-    for delay_ms in [0, 5, 12] {
-        let mut run = new_cluster(5).run;
-        press(&mut run, 0);
-        wait(&mut run, delay_ms);
-        act(&mut run, "isolate leader drop-in-flight");
-        wait(&mut run, 3_000);
-        assert_eq!(headline(&run), "x = 4 is not committed.");
-        act(&mut run, "heal");
-        wait(&mut run, 2_000);
-        assert_eq!(headline(&run), "x = 4 is lost.");
+    for request in ["write x=4", "submit write x=4"] {
+        for delay_ms in [0, 5, 12] {
+            let mut run = new_cluster(5).run;
+            act(&mut run, request);
+            wait(&mut run, delay_ms);
+            act(&mut run, "isolate leader drop-in-flight");
+            wait(&mut run, 3_000);
+            assert_never(&run, "tries again");
+
+            act(&mut run, "heal");
+            wait(&mut run, 2_000);
+            assert_story(&run, &["S1 reports your write x = 4 as overwritten"]);
+        }
     }
 }
 
 #[test]
-fn the_headline_states_the_result_of_each_kind_of_request() {
+fn an_isolated_leader_refuses_a_read() {
     let mut run = new_cluster(5).run;
-    assert_eq!(headline(&run), "S1 is the leader.");
-    act(&mut run, "write x=4");
-    assert_eq!(headline(&run), "Your write x = 4 is waiting.");
-
-    for (action, expected) in [
-        ("write x=5", "Your write x = 5 succeeded."),
-        ("read x", "You read x = 5."),
-        ("read y", "You read y, which had no value."),
-        (
-            "cas x 1 2",
-            "Your compare-and-set did not match the value of x.",
-        ),
-        ("read x to 1 from client 1", "Client 1 read x = 5."),
-        ("crash 5", "S5 is down. S1 is the leader."),
-        ("disk 1 stuck", "Writes are not completing."),
-        ("write x=6", "Writes are not completing."),
-    ] {
-        act(&mut run, action);
-        wait(&mut run, 2_000);
-        assert_eq!(headline(&run), expected, "{action}");
-    }
-}
-
-#[test]
-fn an_isolated_server_refuses_a_read() {
-    for (server, client, expected) in [
-        (1, 0, "Client 0’s read of x was refused."),
-        (5, 1, "Client 1’s read of x was refused."),
-    ] {
-        let mut run = new_cluster(5).run;
-        act(&mut run, &format!("isolate {server}"));
-        wait(&mut run, 1_000);
-        act(
-            &mut run,
-            &format!("read x to {server} from client {client}"),
-        );
-        wait(&mut run, 1_000);
-        assert_eq!(headline(&run), expected);
-    }
+    act(&mut run, "isolate 1");
+    act(&mut run, "submit read x");
+    wait(&mut run, 2_000);
+    assert_story(&run, &["S1 refuses your read of x"]);
+    assert!(run.world().clients()[0].current().is_none());
 }

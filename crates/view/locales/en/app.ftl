@@ -84,6 +84,7 @@ player-cut = Partition
 player-cancel = Cancel
 player-panels = Panels
 player-logs = Logs
+player-history = History
 player-events = Events
 player-values = State
 player-requests = Requests
@@ -171,6 +172,7 @@ figure-hint = Tap or click a server to crash or restart it
 figure-next = Next
 figure-reset = Reset
 figure-heal = Heal the network
+figure-several-servers = In a figure, an “invite” must name one server. Add a “then” step for the others.
 figure-invalid = A figure needs a “say” that labels its button, then an “invite”, and a final “say” that states the outcome. It can have up to 30 captions, and the run must reach them all.
 
 ## Challenges
@@ -237,9 +239,6 @@ challenge-goal-met = Done:
 challenge-hint = Hint
 challenge-next = Next challenge
 challenge-chapter = Read chapter { $chapter }
-challenge-copy-link = Copy challenge link
-challenge-link-copied = Link copied
-challenge-link-not-copied = The browser refused to copy the link: { $link }
 
 ## Commands; .also lists extra search terms
 

@@ -116,3 +116,22 @@ members-no-leader = There is currently no leader.
 members-quorums = The election quorum is { $election } and the commit quorum is { $commit }. { $leader }
 members-custom-quorums = Applying a change here resets both quorums to a majority.
 members-joint = The cluster is in a joint configuration, so elections and commits also need a quorum among the old voters, { $servers }. { $leader }
+
+## The faults and repairs that Explore always shows
+
+command-crash-leader = Crash the leader
+    .also = { "" }
+command-isolate-leader = Isolate the leader
+    .also = { "" }
+command-lossy-network = Lossy network
+    .also = { "" }
+faults-title = Faults and repairs
+faults-hint = Select any server, link or message to break it.
+repair-any = Repair
+repair-all = all faults
+repair-readmit = readmit S{ $server }
+repair-stop = stop S{ $server }
+repair-servers = { $count } servers
+repair-network = network
+journal-earlier = Show earlier lines
+journal-replay = Replay from here

@@ -114,6 +114,7 @@ event-your-client = Your client
 event-client = Client { $client }
 event-no-server = no server
 event-one-server = S{ $server }
+event-user-client = your client
 event-one-client = client { $client }
 event-many-servers = { $others } and S{ $last }
 
@@ -316,6 +317,8 @@ action-write-queued = You queue the write { $key } = { $value } behind your pend
 action-write-to = You write { $key } = { $value } via { $servers }.
 action-compare-and-set = You set { $key } to { $value } if its current value is { $expected }.
 action-client-writes = Client { $client } writes { $key } = { $value } via { $servers }.
+action-client-submits-write = Client { $client } writes { $key } = { $value }.
+action-client-submits-read = Client { $client } reads { $key }.
 action-client-abandons = Client { $client } abandons its request; its outcome is unknown.
 action-send-again = You resend your last request.
 action-abandon = You abandon your request; its outcome is unknown.
@@ -434,6 +437,19 @@ happened-partition = The network splits: { $sides }.
 happened-heal = The network heals.
 happened-cut = Messages from { $from } to { $to } are now lost.
 happened-cut-both = The link between { $from } and { $to } is cut.
+happened-restore-both = The link between { $from } and { $to } is restored.
+happened-set-links = The connection { $route } changes: { $change }.
+happened-set-all-links = All links change: { $change }.
+happened-drop = The { $message } is dropped.
+happened-hold = The { $message } is held.
+happened-release = The { $message } is released.
+happened-duplicate = The { $message } is duplicated.
+happened-delay = The { $message } is delayed.
+happened-other = Action: { $action }
+happened-readmit = The leader readmits { $servers }.
+happened-remove = The removal of { $servers } begins.
+happened-transfer = A leadership transfer to { $servers } begins.
+happened-switch = A setting changes: { $setting }.
 happened-restore = The connection from { $from } to { $to } is restored.
 
 ## Scheduled actions

@@ -97,6 +97,7 @@ status-links-flapping = Connectivity { $route } is intermittent.
 status-links-lossy = Some messages { $route } are lost.
 status-links-slow = Links { $route } are slow.
 status-links-throttled = Traffic { $route } is throttled.
+status-many-faults = { $fault } There are { $others } more kinds of fault.
 status-attack = An attacker has interfered with messages.
 status-rule-disabled = A Raft rule is disabled.
 status-rules-disabled = { $rules } Raft rules are disabled.
@@ -152,104 +153,64 @@ status-learners =
        *[other] { $servers } are learners and do not vote.
     }
 
-## Status: pending requests
+## The history of a run
 
-status-write = write { $write }
-status-read = read of { $key }
-status-your-request-waits = Your { $request } has been waiting since { $since }.
-status-uncommitted = S{ $server } has appended it as entry { $index } of term { $term }, and has not committed it.
-status-unapplied = S{ $server } has committed it as entry { $index } of term { $term }, and has not applied it.
-status-read-held = S{ $server } is holding the read.
-status-in-flight = A message to or from your client is in flight.
-status-at-stopped-server = The request was sent to S{ $server }, which is not running.
-status-leases-disabled = The request is a lease read, but leases are disabled.
+journal-newest = Latest: { $line }.
+journal-crash =
+    { $count ->
+        [one] { $servers } crashes
+       *[other] { $servers } crash
+    }
+journal-restart =
+    { $count ->
+        [one] { $servers } restarts
+       *[other] { $servers } restart
+    }
+journal-elected = S{ $leader } wins the election for term { $term }
+journal-deposed = S{ $leader } sees S{ $from }’s higher term, steps down
+journal-pre-vote = S{ $server } wins no pre-vote: S{ $leader } keeps term { $term }
+journal-snapshot-installed = S{ $follower } installs a snapshot from S{ $leader }
+journal-transfer-timed-out = S{ $leader }’s leadership transfer to S{ $target } times out
+journal-removed =
+    { $count ->
+        [one] { $servers } is removed from the cluster
+       *[other] { $servers } are removed from the cluster
+    }
+journal-started = S{ $server } starts with an empty log
+journal-learner = S{ $server } becomes a learner
+journal-caught-up = S{ $server } catches up with the leader
+journal-voter = S{ $server } becomes a voter
+journal-not-added = S{ $server } cannot be added: { $reason }
 
-## Status: buttons that undo a fault
+## The history of a request
 
-repair-restart = Restart { $servers }
-repair-resume = Resume { $servers }
-repair-disk =
-    { $count ->
-        [one] Repair the disk of { $servers }
-       *[other] Repair the disks of { $servers }
-    }
-repair-speed-up = Speed up { $servers }
-repair-clock =
-    { $count ->
-        [one] Repair the clock of { $servers }
-       *[other] Repair the clocks of { $servers }
-    }
-repair-heal = Heal the network
-repair-unclog = Release the messages
-repair-stop-loss = Stop dropping messages
-repair-latency = Reduce link latency
-repair-throttling = Stop throttling links
-repair-enable-rules =
-    { $count ->
-        [one] Enable the rule
-       *[other] Enable the rules
-    }
+request-write = write { $key } = { $value }
+request-read = read of { $key }
+request-compare-and-set = compare-and-set of { $key } to { $value }
+request-yours = your { $request }
+request-of-client = client { $client }’s { $request }
+request-waiting = { $request } waits for a leader
+request-sent = { $request } is sent to S{ $server }
+request-no-quorum = { $request } waits: S{ $server } has no quorum
+request-retried = { $request } tries again at S{ $server }
+request-not-leader = S{ $server } refuses { $request }: not the leader
+request-refused = S{ $server } refuses { $request }
+request-overwritten = S{ $server } reports { $request } as overwritten
+request-failed = S{ $server } reports { $request } as failed
+request-succeeded = { $request } succeeds
+request-value = { $request } returns { $value }
+request-stale = { $result }, which is stale
+request-mismatch = { $request } does not match
+request-expired = { $request } gets a response without a result
+request-abandoned = { $request } is abandoned
+request-unacknowledged = { $request } is applied, but not acknowledged
 
-## Significant events
+## The end of a leadership
 
-news-earlier = Earlier: { $event }
-news-elected = S{ $leader } won the election for term { $term }.
-news-deposed = S{ $leader } was deposed by a higher term from S{ $from }.
-news-no-quorum = S{ $leader } stepped down: it did not hear from a quorum.
-news-no-longer-voter = S{ $leader } stepped down: it was no longer a voter.
-news-transfer-timed-out = S{ $leader }'s leadership transfer to S{ $target } timed out.
-news-stepped-down = S{ $leader } stepped down as leader.
-news-pre-vote = S{ $server } timed out and asked for pre-votes.
-news-pre-vote-details = S{ $server } stayed in term { $term }, and S{ $leader } remained the leader.
-news-overwritten-entry = { $entries } on { $servers } was overwritten.
-news-overwritten-entries = { $entries } on { $servers } were overwritten.
-news-overwritten-details = The new entries came from S{ $leader }.
-news-snapshot-started = S{ $leader } started sending a snapshot to S{ $follower }.
-news-snapshot-installed = S{ $follower } installed a snapshot from S{ $leader }.
-news-snapshot-details = The snapshot covers the log up to { $entry }.
-news-dropped = { $message } was dropped.
-news-dropped-entry = It carried { $entry }.
-news-entry-resent = The leader resent { $entry }, and it was delivered.
-news-client-retried = The client has since retried.
-news-later-message = A later message has since arrived.
-news-appended-again = Your request was resent and appended to the log again.
-news-appended-again-details = It was last appended as { $first } on S{ $first_leader }, then as { $entry } on S{ $leader }.
-news-redirected = S{ $from } redirected your request to S{ $to }.
-news-redirected-details = Only the leader can serve this request.
-news-abandoned-applied = Your { $request } was applied, but never acknowledged.
-news-write-overwritten = Your { $request } was overwritten. It was never acknowledged.
-news-write-overwritten-details = It was { $entry }.
-news-stale-read = Your { $request } returned a stale value.
-news-stale-read-details = S{ $server } had not applied the { $write }, which was acknowledged before the read began.
-news-wiped =
-    { $count ->
-        [one] The disk of { $servers } was wiped.
-       *[other] The disks of { $servers } were wiped.
-    }
-news-rolled-back =
-    { $count ->
-        [one] The disk of { $servers } was restored from a backup.
-       *[other] The disks of { $servers } were restored from backups.
-    }
-news-truncated =
-    { $count ->
-        [one] The log on the disk of { $servers } was truncated.
-       *[other] The logs on the disks of { $servers } were truncated.
-    }
-news-removed =
-    { $count ->
-        [one] { $servers } was removed from the cluster.
-       *[other] { $servers } were removed from the cluster.
-    }
-news-started = S{ $server } started with an empty log.
-news-started-details = A new server joins as a learner before it becomes a voter.
-news-learner = S{ $server } was added as a learner.
-news-learner-details = A learner receives log entries, but does not vote.
-news-caught-up = S{ $server } caught up with the leader.
-news-caught-up-details = A learner is promoted only after it has caught up.
-news-voter = S{ $server } became a voter.
-news-voter-details = The quorum size changed to { $quorum } of { $voters } voters.
-news-refused = The leader refused to add S{ $server }.
+tenure-deposed = S{ $leader } was deposed by a higher term from S{ $from }.
+tenure-no-quorum = S{ $leader } stepped down: it did not hear from a quorum.
+tenure-no-longer-voter = S{ $leader } stepped down: it was no longer a voter.
+tenure-stepped-down = S{ $leader } stepped down as leader.
 
 ## Health check before an action
 
@@ -267,28 +228,6 @@ health-behind =
 
 ## Report on the last action
 
-latest-you = You
-latest-your = Your
-latest-client = Client { $client }
-latest-clients = Client { $client }’s
-latest-waiting = { $whose } { $request } is waiting.
-latest-refused = { $whose } { $request } was refused.
-latest-succeeded = { $whose } { $request } succeeded.
-latest-unknown = { $whose } { $request } got a response without a result.
-latest-mismatch = { $whose } compare-and-set did not match the value of { $key }.
-latest-value = { $who } read { $key } = { $value }.
-latest-no-value = { $who } read { $key }, which had no value.
-latest-not-served = S{ $server } responded that it could not serve the request.
-latest-sent = It was sent to S{ $server }.
-latest-latency = The response from S{ $server } arrived after { $duration }.
-fate-sent = { $write } was sent to S{ $server }.
-fate-refused = { $write } was refused.
-fate-refused-details = S{ $server } was not the leader.
-fate-uncommitted = { $write } is not committed.
-fate-committed = { $write } is committed.
-fate-copies = { $write } is { $entry }, on { $copies } of { $servers } servers.
-fate-lost = { $write } is lost.
-fate-lost-details = A different entry is committed at index { $index }. { $write } was never committed or acknowledged.
 report-line-downtime =
     { $count ->
         [one] Writes were unavailable for { $duration }.
@@ -338,6 +277,21 @@ why-timer-reset = S{ $server } resets its election timer for the last time befor
 ## Broken assumptions
 
 assumption-broken = Broken assumption: { $happened }
+assumption-wiped =
+    { $count ->
+        [one] The disk of { $servers } was wiped.
+       *[other] The disks of { $servers } were wiped.
+    }
+assumption-rolled-back =
+    { $count ->
+        [one] The disk of { $servers } was restored from a backup.
+       *[other] The disks of { $servers } were restored from backups.
+    }
+assumption-truncated =
+    { $count ->
+        [one] The log on the disk of { $servers } was truncated.
+       *[other] The logs on the disks of { $servers } were truncated.
+    }
 assumption-lying =
     { $count ->
         [one] The disk of { $servers } ignored fsync.

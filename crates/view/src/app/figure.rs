@@ -67,7 +67,7 @@ impl Figure {
         let mut steps: Vec<FigureStep> = Vec::new();
         while let Some(hold) = holds.next(run.moment()) {
             run.seek(hold.moment);
-            let mut step = FigureStep::new(&run, hold);
+            let mut step = FigureStep::new(&run, hold)?;
             // A label and the caption directly before it are shown together.
             if step.caption.is_empty()
                 && let Some(previous) = steps.pop_if(|last| last.hold.moment + 1 == hold.moment)
@@ -103,7 +103,7 @@ impl Figure {
 }
 
 impl FigureStep {
-    fn new(run: &Run, hold: Hold) -> FigureStep {
+    fn new(run: &Run, hold: Hold) -> Result<FigureStep, &'static str> {
         let text = run.world().caption().map_or("", |caption| &caption.text);
         let mut step = FigureStep {
             hold,
@@ -115,11 +115,14 @@ impl FigureStep {
         if let Some(invitation) = run.world().invitation() {
             step.label = emphasis::plain(text);
             step.caption.clear();
-            if let [server] = invitation.servers[..] {
-                step.invited = Some(invitation.action.with_target(server));
-            }
+            step.invited = match invitation.servers[..] {
+                [] => None,
+                [server] => Some(invitation.action.with_target(server)),
+                // The button would act only on the first, whatever its label promises.
+                _ => return Err(t!("figure-several-servers")),
+            };
         }
-        step
+        Ok(step)
     }
 }
 

@@ -1,6 +1,6 @@
 //! The steps that Undo and Redo move through.
 
-use raftworks_sim::{Action, DiskFault, Fault, MemberChange, Selector};
+use raftworks_sim::{Action, DiskFault, Fault, MemberChange, Recipient, Selector};
 
 use crate::describe::action_label;
 use crate::t;
@@ -61,6 +61,17 @@ pub fn actions_label(mut actions: &[Action]) -> String {
         return action_label(action);
     };
     match action.selectors() {
+        // This selector names a side of a partition, not the recipient.
+        _ if matches!(
+            action,
+            Action::Submit {
+                to: Recipient::LeaderNear(_),
+                ..
+            }
+        ) =>
+        {
+            command
+        }
         [Some(Selector::Server(from)), Some(Selector::Server(to))] => {
             t!("history-on-link", command, from, to)
         }
@@ -102,6 +113,7 @@ fn command_label(action: &Action, is_two_way: bool) -> Option<String> {
         | Action::Write { .. }
         | Action::WriteOnce { .. }
         | Action::ReadOnce { .. }
+        | Action::Submit { .. }
         | Action::Transfer { by: None, .. } => return Some(action_label(action)),
         _ => return None,
     };

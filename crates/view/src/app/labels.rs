@@ -21,6 +21,7 @@ pub fn tab(tab: Tab) -> &'static str {
 pub fn panel(panel: Panel, selection: Selection) -> String {
     let name = match panel {
         Panel::More => t!("player-more"),
+        Panel::History => t!("player-history"),
         Panel::Events => t!("player-events"),
         Panel::Values => t!("player-values"),
         Panel::Requests => t!("player-requests"),

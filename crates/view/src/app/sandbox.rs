@@ -15,6 +15,10 @@ use crate::app::share_link::ScenarioSource;
 pub const DEFAULT_SERVERS: u64 = 5;
 /// The cluster sizes that the "New cluster" menu offers.
 pub const CLUSTER_SIZES: [u64; 6] = [1, 3, 4, 5, 7, 9];
+/// The steps that give a new cluster some entries. Each is one request.
+const SETUP: &str = "when leader write x=1 to leader\n\
+                     then when reply write x=2\n\
+                     then when reply write x=3\n";
 /// Time at which a new cluster is handed to the user. Every server has applied the writes by then.
 const READY: Time = Time(600_000);
 
@@ -22,17 +26,27 @@ const READY: Time = Time(600_000);
 ///
 /// It runs Raft as the paper and the course describe it, without PreVote.
 pub fn new_cluster(servers: u64) -> SavedRun {
-    let text = format!(
-        "title \"My cluster\"\nservers {servers}\nseed 3\n\n\
-         when leader write x=1 to leader\n\
-         then when reply write x=2\n\
-         then when reply write x=3\n"
-    );
+    let text = format!("title \"My cluster\"\nservers {servers}\nseed 3\n\n{SETUP}");
     let scenario = Scenario::parse(&text).unwrap_or_default();
     let seed = scenario.seed;
     let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
     run.seek_time(READY);
     SavedRun::new(run, ScenarioSource::Text(text))
+}
+
+/// Returns the number of requests that only prepare a [new cluster](new_cluster), which is 0 for any
+/// other scenario. The user did not send them, so they are not shown as theirs.
+pub fn setup_requests(scenario: &Scenario) -> u64 {
+    let is_new_cluster = scenario
+        .steps
+        .iter()
+        .map(ToString::to_string)
+        .eq(SETUP.lines());
+    if is_new_cluster {
+        scenario.steps.len() as u64
+    } else {
+        0
+    }
 }
 
 /// Copies `run` up to the playhead, without its script.

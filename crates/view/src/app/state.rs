@@ -81,6 +81,8 @@ impl Tab {
 pub enum Panel {
     /// The controls of *Explore* that a narrow screen has no room for.
     More,
+    /// The whole history, of which a narrow screen otherwise shows only the newest lines.
+    History,
     /// A searchable list of all events.
     Events,
     /// Each server's state machine and indexes.
@@ -115,6 +117,7 @@ impl Panel {
     pub fn key(self) -> &'static str {
         match self {
             Panel::More => "more",
+            Panel::History => "history",
             Panel::Events => "events",
             Panel::Values => "values",
             Panel::Requests => "requests",
@@ -273,7 +276,7 @@ impl AppState {
 
     /// Returns whether the selection's context menu should be shown.
     pub fn shows_context_menu(&self) -> bool {
-        self.allows_actions() && !self.is_presenting && !self.is_menu_dismissed
+        self.allows_actions() && !self.is_menu_dismissed
     }
 
     /// Returns whether the user may act on the cluster. An embed's author can forbid that.

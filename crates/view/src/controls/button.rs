@@ -3,7 +3,7 @@
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, ClientId};
 
-use super::table::{CLIENT_BUTTONS, LINK_BUTTONS, MESSAGE_BUTTONS, SERVER_BUTTONS};
+use super::table::{CLIENT_BUTTONS, COMMON_FAULTS, LINK_BUTTONS, MESSAGE_BUTTONS, SERVER_BUTTONS};
 use super::target::Target;
 use crate::describe::CommandName;
 use crate::selection::Selection;
@@ -22,6 +22,8 @@ pub struct Button {
     pub shortcut: &'static str,
     /// The places that show the button.
     pub prominence: Prominence,
+    /// The state of a switch, or `None` for any other button.
+    pub is_on: Option<bool>,
     /// The actions that it performs.
     pub actions: Vec<Action>,
 }
@@ -52,6 +54,17 @@ pub fn buttons(world: &ScenarioWorld, selection: Selection) -> Vec<Button> {
     rows.iter().filter_map(|row| row.button(target)).collect()
 }
 
+/// Returns the buttons for the most common faults, including those that would be refused now.
+pub fn common_faults(world: &ScenarioWorld) -> Vec<Button> {
+    let Some(cluster) = Target::new(world, Selection::Cluster) else {
+        return Vec::new();
+    };
+    COMMON_FAULTS
+        .iter()
+        .filter_map(|row| row.button(cluster))
+        .collect()
+}
+
 /// Returns each shortcut of a button with its effect, such as `C` and "Server: Crash or Restart".
 pub fn button_shortcuts() -> Vec<(&'static str, String)> {
     let mut shortcuts = Vec::new();
@@ -78,6 +91,7 @@ pub(super) struct ButtonRow {
     suffix: &'static str,
     shortcut: &'static str,
     prominence: Prominence,
+    is_on: Option<bool>,
     is_shown: fn(Target<'_>) -> bool,
 }
 
@@ -94,6 +108,7 @@ impl ButtonRow {
             suffix: "",
             shortcut: "",
             prominence: Prominence::Major,
+            is_on: None,
             is_shown: |_| true,
         }
     }
@@ -112,6 +127,12 @@ impl ButtonRow {
         self
     }
 
+    /// Makes the button one state of a switch.
+    pub(super) const fn switch(mut self, is_on: bool) -> ButtonRow {
+        self.is_on = Some(is_on);
+        self
+    }
+
     pub(super) const fn when(self, is_shown: fn(Target<'_>) -> bool) -> ButtonRow {
         ButtonRow { is_shown, ..self }
     }
@@ -127,6 +148,7 @@ impl ButtonRow {
             keywords: name.keywords,
             shortcut: self.shortcut,
             prominence: self.prominence,
+            is_on: self.is_on,
             actions: target.actions(self.lines)?,
         })
     }

@@ -5,6 +5,7 @@
 //!
 //! - `table`: every control, with its lines.
 //! - `button`, `picker`: the two kinds of control.
+//! - `repair`: the buttons that undo the active faults.
 //! - `target`: the selection, which fills the gaps in a line.
 //! - `values`: the current value of each picker.
 //! - `typed_line`: the lines that the user types.
@@ -12,6 +13,7 @@
 
 mod button;
 mod picker;
+mod repair;
 pub mod rule_switches;
 mod table;
 mod target;
@@ -20,10 +22,11 @@ mod tests;
 mod typed_line;
 mod values;
 
-pub use button::{Button, Prominence, button_shortcuts, buttons};
+pub use button::{Button, Prominence, button_shortcuts, buttons, common_faults};
 pub use picker::{Choice, Picker, pickers};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Action, EventKind, FailedPrecondition, Selector, SkipReason};
+pub use repair::{Repair, repairs};
 pub(crate) use target::{is_cut, is_isolated};
 pub use typed_line::{LineError, example_line, parse_line};
 

@@ -40,6 +40,18 @@ macro_rules! picker {
     };
 }
 
+/// The faults that Explore shows while nothing is selected.
+pub(super) const COMMON_FAULTS: &[ButtonRow] = &[
+    button!("command-crash-leader", "crash leader"),
+    button!("command-isolate-leader", "isolate leader drop-in-flight"),
+    button!("command-lossy-network", "set all -> all loss 30%")
+        .when(|cluster| !cluster.is_lossy())
+        .switch(false),
+    button!("command-lossy-network", "set all -> all loss 0%")
+        .when(|cluster| cluster.is_lossy())
+        .switch(true),
+];
+
 pub(super) const SERVER_BUTTONS: &[ButtonRow] = &[
     button!("command-crash", "crash {server}")
         .shortcut("C")

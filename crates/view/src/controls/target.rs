@@ -109,6 +109,10 @@ impl<'a> Target<'a> {
             .any(|link| link.cut || link.flaps.is_some())
     }
 
+    pub(super) fn is_lossy(self) -> bool {
+        self.links().iter().any(|link| link.settings.loss_ppm > 0)
+    }
+
     pub(super) fn is_held(self) -> bool {
         let Selection::Message(id) = self.selection else {
             return false;

@@ -52,6 +52,7 @@ fn every_button_has_an_effect_in_some_situation() {
         "at 1s crash 2",
         "at 1s pause 2;at 1s isolate 2",
         "members 1 3 4",
+        "loss 1%",
         "members 1 3 4 learners 2",
         "at 500ms wipe 2;then restart 2",
     ]
@@ -63,6 +64,7 @@ fn every_button_has_an_effect_in_some_situation() {
         (SERVER_BUTTONS, Some(SERVER)),
         (LINK_BUTTONS, Some(LINK)),
         (CLIENT_BUTTONS, Some(Selection::Client(0))),
+        (COMMON_FAULTS, Some(Selection::Cluster)),
         (MESSAGE_BUTTONS, None),
     ] {
         for (index, row) in rows.iter().enumerate() {
@@ -187,7 +189,7 @@ const TYPED: &[&str] = &[
     "remove 2;force members 1 2 on 1",
     "reconfigure 1 2 3 stay",
     "quorums 3 2",
-    "load on;load off;write x=1;stop-retrying",
+    "load on;load off;write x=1;stop-retrying;submit read x",
     "election-timeout 300ms..600ms;heartbeat 75ms;rule one-vote off;switch rule one-vote on",
     "server 2 campaign off;server 2 election-timeout 1s..2s;option stickiness on",
     "option backoff exponential;option batch 1;option window 1;option catch-up off",
@@ -229,6 +231,7 @@ fn every_action_and_setting_can_be_typed() {
 
 #[test]
 fn a_link_line_can_name_both_directions() {
+    assert_eq!(parse_line("cut 1 <-> 2").unwrap().len(), 2);
     let actions = parse_line("link 1 <-> 2 loss 5%").unwrap();
     assert_eq!(
         crate::i18n::join(actions, ";"),

@@ -11,7 +11,9 @@ use raftworks_sim::{
 use super::faults::{fault_targets, link_action_text, link_change, server_fault_text};
 use super::names::{message, value_or_nothing};
 use super::sentence::sentence;
+use super::words::fault_label;
 use super::{Sentence, servers};
+use crate::i18n::join;
 use crate::{about_servers, t};
 
 pub(crate) fn action_sentence(
@@ -64,6 +66,77 @@ pub(super) fn happened(action: &Action, groups: &[Vec<ServerId>]) -> Option<Sent
         _ => return None,
     };
     Some(sentence!("action-from-outside", text))
+}
+
+/// Reports an action that has had an effect, for the history. `is_two_way` says that it concerns
+/// links, and that the opposite direction has changed too.
+pub(crate) fn performed_action(
+    action: &Action,
+    groups: &[Vec<ServerId>],
+    is_two_way: bool,
+) -> String {
+    let is_all = action
+        .selectors()
+        .map(|selector| selector == Some(&Selector::All));
+    let [first, second] = [0, 1].map(|index| match groups.get(index) {
+        _ if is_all[index] => t!("action-all-servers").to_owned(),
+        group => servers(group.map_or(&[], Vec::as_slice)),
+    });
+    let is_one_server = groups.first().is_some_and(|group| group.len() == 1) && !is_all[0];
+    if is_one_server && let Some((_, label)) = fault_label(action) {
+        return format!("{first} {label}");
+    }
+
+    let is_every_link_of_one = is_two_way && is_one_server && is_all[1];
+    match action {
+        Action::Cut { .. } if is_every_link_of_one => {
+            about_servers!(&groups[0], "happened-isolate")
+        }
+        Action::Cut { .. } if is_two_way => t!("happened-cut-both", from = first, to = second),
+        Action::Restore { .. } if is_every_link_of_one => {
+            format!("{first} {}", t!("does-reconnect"))
+        }
+        Action::Restore { .. } if is_two_way => {
+            t!("happened-restore-both", from = first, to = second)
+        }
+        Action::SetLink { change, .. } if is_all == [true; 2] => {
+            t!("happened-set-all-links", change = link_change(change))
+        }
+        Action::SetLink { change, .. } => {
+            let route = if is_two_way {
+                t!("action-route-between", one = first, other = second)
+            } else {
+                t!("action-route-from", from = first, to = second)
+            };
+            t!("happened-set-links", route, change = link_change(change))
+        }
+        Action::Drop(id) => t!("happened-drop", message = message(*id)),
+        Action::Hold(id) => t!("happened-hold", message = message(*id)),
+        Action::Release(id) => t!("happened-release", message = message(*id)),
+        Action::Duplicate(id) => t!("happened-duplicate", message = message(*id)),
+        Action::Fault(Fault::Delay(id, _)) => t!("happened-delay", message = message(*id)),
+        Action::Readmit(_) if is_one_server => t!("happened-readmit", servers = first),
+        Action::Change {
+            change: MemberChange::Remove(_),
+            ..
+        } => t!("happened-remove", servers = first),
+        Action::Transfer { .. } if is_one_server => t!("happened-transfer", servers = first),
+        Action::Switch(setting) => t!("happened-switch", setting),
+        Action::Partition(..) if groups.len() > 1 => {
+            let side = |group: &Vec<ServerId>| join(group.iter().map(|id| format!("S{id}")), " ");
+            t!(
+                "happened-partition",
+                sides = join(groups.iter().map(side), " | ")
+            )
+        }
+        _ => match happened(action, groups) {
+            Some(sentence) => sentence.text,
+            None => t!(
+                "happened-other",
+                action = action_sentence(action, groups, None).text
+            ),
+        },
+    }
 }
 
 /// Reports a cut between two `groups` together with the opposite direction, if that is cut too.
@@ -151,6 +224,14 @@ pub(super) fn action_text(
         } => match client.0 {
             0 => t!("action-write-to", key, value, servers = first),
             client => t!("action-client-writes", client, key, value, servers = first),
+        },
+        Action::Submit {
+            client, key, value, ..
+        } => match (client.0, value) {
+            (0, Some(value)) => t!("action-write", key, value),
+            (0, None) => t!("action-read", key),
+            (client, Some(value)) => t!("action-client-submits-write", client, key, value),
+            (client, None) => t!("action-client-submits-read", client, key),
         },
         Action::Abandon(client) => match client.0 {
             0 => t!("action-abandon").to_owned(),

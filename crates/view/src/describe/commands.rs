@@ -80,10 +80,20 @@ pub fn action_label(action: &Action) -> String {
         Action::Snapshot(_) => command_name!("command-snapshot"),
         Action::AddServer => command_name!("command-add-server"),
         Action::Heal => command_name!("command-reconnect"),
-        Action::Write { key, value, .. } | Action::WriteOnce { key, value, .. } => {
+        Action::Write { key, value, .. }
+        | Action::WriteOnce { key, value, .. }
+        | Action::Submit {
+            key,
+            value: Some(value),
+            ..
+        } => {
             return describe::write_label(key, value);
         }
-        Action::Read { key, .. } | Action::ReadOnce { key, .. } => {
+        Action::Read { key, .. }
+        | Action::ReadOnce { key, .. }
+        | Action::Submit {
+            key, value: None, ..
+        } => {
             return describe::read_label(key);
         }
         _ => return describe::action_title(std::slice::from_ref(action)),

@@ -3,8 +3,8 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Address, Body, CommandResult, Effect, Event, EventKind, Invocation, LossReason,
-    MessageId, Note, Packet, ResponseBody, ServerId,
+    Action, Address, Body, ClientId, CommandResult, Effect, Event, EventKind, Invocation,
+    LossReason, MessageId, Note, Packet, ResponseBody, ServerId,
 };
 
 use super::Sentence;
@@ -337,6 +337,7 @@ fn subject(address: Address) -> String {
 pub fn address(address: Address) -> String {
     match address {
         Address::Server(id) => t!("event-one-server", server = id),
+        Address::Client(ClientId::USER) => t!("event-user-client").to_owned(),
         Address::Client(id) => t!("event-one-client", client = id.0),
     }
 }

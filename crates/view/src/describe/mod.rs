@@ -28,7 +28,7 @@ mod rules;
 mod sentence;
 mod words;
 
-pub(crate) use actions::action_sentence;
+pub(crate) use actions::{action_sentence, performed_action};
 pub use commands::{CommandName, action_label, invitation_label, read_label, write_label};
 pub use decisions::{entries, entry};
 pub use events::{
@@ -50,7 +50,7 @@ pub use words::{
     EntryCell, Label, LabelKind, MAX_LABEL_CHARS, MessageWords, Narrator, Tone, WordsKind,
     cell_text,
 };
-pub(crate) use words::{SHORT_KEY_CHARS, cut_peers, one_way_cuts};
+pub(crate) use words::{SHORT_KEY_CHARS, cut_peers, is_filler, one_way_cuts};
 
 #[cfg(test)]
 mod tests {

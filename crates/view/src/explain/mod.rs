@@ -1,8 +1,7 @@
 //! Explanations of what is happening in a run, and why.
 //!
 //! - `status`: the cluster's state in a few sentences, such as who leads and which servers are down.
-//! - `news`: the latest significant event, such as a deposed leader, combined with the status.
-//! - `request_result`: the outcome of the user's latest read or write.
+//! - `journal`: the lines of a run's history, such as a crash or the result of a write.
 //! - `narration`: the caption next to the cluster view.
 //! - `selection`: the caption about a selected server, link, message or client.
 //! - `answer_feedback`: feedback on answers to questions and bets.
@@ -18,13 +17,11 @@ pub mod action_report;
 pub mod answer_feedback;
 pub mod counterexample;
 pub mod health_check;
+pub mod journal;
 pub mod narration;
-pub mod news;
-pub mod request_result;
 pub mod rule_story;
 pub mod run_history;
 pub mod safety;
 pub mod selection;
 pub mod status;
 pub mod why;
-mod write_fates;

@@ -1,7 +1,7 @@
 //! Chooses the caption, a short text next to the drawing of the cluster that tells the user what is
 //! happening.
 //!
-//! This is the scenario's own caption or, failing that, the latest [`news`] about the cluster.
+//! This is the scenario's own caption or, failing that, the cluster's status.
 //! While the user steps through single events, it is usually a description of the last one, with the
 //! Raft paper's terms for it. The [`Audience`] determines when the scenario's caption takes
 //! precedence.
@@ -9,9 +9,8 @@
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{EventKind, Term};
 
-use crate::explain::status::{ClusterStatus, Repair, cluster_status, observed_status};
-use crate::explain::write_fates::write_fates;
-use crate::explain::{news, request_result};
+use crate::explain::journal::newest_line;
+use crate::explain::status::{cluster_status, observed_status};
 use crate::markup::emphasis;
 use crate::markup::term_colours::term_class;
 use crate::timeline::Playhead;
@@ -27,25 +26,9 @@ pub enum CaptionPiece {
     Icon(CaptionIcon),
 }
 
-/// Words that name a log entry, and are drawn like its cell.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct InlineCell {
-    /// The words, such as `x = 4`.
-    pub text: String,
-    /// The CSS classes for the entry's term and state.
-    pub class: String,
-}
-
-/// Splits `text` into pieces, each with its CSS classes if it is drawn as a cell. These are the
-/// texts of `cells`, and words such as `term-2`.
-pub fn split_at_cells<'a>(text: &'a str, cells: &[InlineCell]) -> Vec<(&'a str, Option<String>)> {
+/// Splits `text` into pieces, each with its CSS class if it is drawn as a cell, as `term-2` is.
+pub fn split_at_cells(text: &str) -> Vec<(&str, Option<String>)> {
     let cell_at = |rest: &str| {
-        let ends_word = |length: usize| !rest[length..].starts_with(char::is_alphanumeric);
-        let is_next =
-            |cell: &&InlineCell| rest.starts_with(&cell.text) && ends_word(cell.text.len());
-        if let Some(cell) = cells.iter().find(is_next) {
-            return Some((cell.text.len(), cell.class.clone()));
-        }
         let after = rest.strip_prefix("term-")?;
         let digits = after
             .split(|letter: char| !letter.is_ascii_digit())
@@ -92,7 +75,7 @@ pub enum CaptionSource {
     Scenario,
     /// A description of the last event.
     Event,
-    /// The cluster's status and its latest significant event.
+    /// The cluster's status.
     Status,
 }
 
@@ -107,12 +90,10 @@ pub struct Narration {
     pub details: Vec<CaptionPiece>,
     /// The [cue](split_cue) of a scenario's caption, which is not part of the details.
     pub cue: String,
-    /// The words in the headline that are drawn as cells.
-    pub cells: Vec<InlineCell>,
     /// Footnote with the paper's terms for the last event, the section number and the event number.
     pub paper: String,
-    /// A button that undoes an active fault.
-    pub repair: Option<Repair>,
+    /// The newest line of the history, which accompanies a status.
+    pub newest_line: Option<String>,
     /// CSS class for the color of the leader's term, used for inline icons.
     pub term_class: String,
 }
@@ -129,19 +110,24 @@ pub enum Audience {
     Guest,
 }
 
-/// Returns the headline and the details of the status that Explore shows while it plays.
+/// Returns the status's headline, and its reason followed by the newest line of the history.
 pub fn status_text(run: &Run) -> (String, String) {
-    status_caption(run, &cluster_status(run.world())).0
+    let status = cluster_status(run.world());
+    let details = [status.reason, newest_line(run).unwrap_or_default()].join(" ");
+    (status.headline, details.trim().to_owned())
 }
 
-/// Returns the headline and the details of `status`, and the words that are drawn as cells.
-fn status_caption(run: &Run, status: &ClusterStatus) -> ((String, String), Vec<InlineCell>) {
+/// Returns whether the scenario's captions are telling the story at the playhead, or are about to.
+pub fn is_narrated(run: &Run) -> bool {
     let world = run.world();
-    if let Some(fates) = write_fates(world, status) {
-        return ((fates.headline, fates.details), fates.cells);
+    if world.has_script() {
+        return run
+            .scenario()
+            .steps
+            .iter()
+            .any(|step| !step.directive.texts().is_empty());
     }
-    let text = request_result::caption(run, status).unwrap_or_else(|| news::caption(world, status));
-    (text, Vec::new())
+    world.caption().is_some() && !user_has_acted(run)
 }
 
 /// Returns the caption for the current playhead position.
@@ -159,9 +145,8 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
         headline: event.text,
         details: Vec::new(),
         cue: String::new(),
-        cells: Vec::new(),
         paper: paper.join(" \u{b7} "),
-        repair: None,
+        newest_line: None,
         term_class: term_class(term),
     };
     let is_new_caption = last.is_some_and(|event| matches!(event.kind, EventKind::Narrated));
@@ -207,13 +192,11 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
         _ if world.capabilities().is_none() && (!is_stepping || is_user_action) => {
             let status = cluster_status(world);
             narration.source = CaptionSource::Status;
-            let ((headline, details), cells) = status_caption(run, &status);
-            narration.cells = cells;
-            narration.headline = headline;
-            if !details.is_empty() {
-                narration.details = vec![CaptionPiece::Text(details)];
+            narration.headline = status.headline;
+            if !status.reason.is_empty() {
+                narration.details = vec![CaptionPiece::Text(status.reason)];
             }
-            narration.repair = status.repair;
+            narration.newest_line = newest_line(run);
         }
         _ => {}
     }
@@ -358,7 +341,7 @@ mod tests {
         assert_eq!(paused(&run), "Somebody leads.");
         let crash = raftworks_scenario::parse_action("crash leader").unwrap();
         run.act(raftworks_sim::Time(1_000_000), crash);
-        assert!(paused(&run).contains(" is down."), "{}", paused(&run));
+        assert_eq!(paused(&run), "There is no leader.");
     }
 
     #[test]

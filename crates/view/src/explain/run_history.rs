@@ -11,6 +11,7 @@ use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault, active_faul
 use raftworks_sim::{Note, Role, ServerId, StepDownReason, Term, Time};
 
 use super::status::{Claim, fault_claim, obstacles};
+use crate::t;
 
 /// The faults, leaders and elections of a run so far.
 #[derive(Debug, Default)]
@@ -59,6 +60,16 @@ pub enum TenureEnd {
     Crashed,
     /// The server stepped down. Another implementation gives no reason.
     SteppedDown(Option<StepDownReason>),
+}
+
+/// Returns a sentence that reports that `leader` stepped down, with the `reason` if it is known.
+pub fn describe_step_down(leader: ServerId, reason: Option<StepDownReason>) -> String {
+    match reason {
+        Some(StepDownReason::HigherTerm { from, .. }) => t!("tenure-deposed", leader, from),
+        Some(StepDownReason::NoQuorum) => t!("tenure-no-quorum", leader),
+        Some(StepDownReason::Removed { .. }) => t!("tenure-no-longer-voter", leader),
+        _ => t!("tenure-stepped-down", leader),
+    }
 }
 
 /// The elections and pre-votes that started between one new leader and the next.

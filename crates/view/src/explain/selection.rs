@@ -6,7 +6,8 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault, active_faults};
 use raftworks_sim::{ClientId, DeliveryOutcome, Host, MessageId, Role, ServerId, Time};
 
-use super::status::{Claim, cluster_status, describe_request};
+use super::journal::describe_request;
+use super::status::{Claim, cluster_status};
 use crate::controls::is_isolated;
 use crate::panels::members::{MemberRole, effective_configuration, member_role};
 use crate::panels::upcoming::is_receiver_down;

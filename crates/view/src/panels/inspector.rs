@@ -132,7 +132,7 @@ fn client(client: &Client) -> Vec<InspectorField> {
         let result = format!("{invocation}: {}", describe::response_name(response));
         fields.push(field(t!("inspector-last"), &result));
     }
-    if let Some(operation) = client.current() {
+    if let Some(operation) = client.current().filter(|operation| operation.attempts > 0) {
         let target = t!("panel-server", server = operation.target);
         fields.push(field(t!("inspector-sent-to"), &target));
         fields.push(field(t!("inspector-attempts"), &operation.attempts));

@@ -29,22 +29,6 @@ pub(crate) fn after(world: &ScenarioWorld, actions: &[Action]) -> ScenarioWorld 
     fork
 }
 
-/// Returns whether `holds` is true at some point within this many election timeouts.
-pub(crate) fn eventually(
-    world: &ScenarioWorld,
-    timeouts: u64,
-    holds: impl Fn(&ScenarioWorld) -> bool,
-) -> bool {
-    let mut fork = after(world, &[]);
-    let deadline = world.now().after_us(timeouts * timeout_us(world));
-    while !holds(&fork) {
-        if fork.next_event_by(deadline).is_none() {
-            return false;
-        }
-    }
-    true
-}
-
 /// Writes to a copy of `world`, and waits for up to this many election timeouts.
 pub(crate) fn probe(world: &ScenarioWorld, timeouts: u64) -> Probe {
     let mut fork = after(world, &[]);

@@ -1,6 +1,6 @@
 //! Fuzzes the statements that Raftworks makes about a run.
 //!
-//! At random moments of random runs, the test checks every claim of the status, its button,
+//! At random moments of random runs, the test checks every claim of the status, its repairs,
 //! the note beside a random action, the comparison of the replicas and the downtime. The oracles
 //! use only the simulator's public state and forks of the run, never its analysis.
 //!
@@ -9,8 +9,8 @@
 //! - `runs`: generates the scenarios.
 //! - `fork`: experiments on copies of a cluster.
 //! - `status`: the oracles for the status.
-//! - `news`: the oracles for significant events.
-//! - `requests`: the oracle for the result of a request.
+//! - `journal`: the oracles for the lines of the history.
+//! - `requests`: the oracle for the lines about requests.
 //! - `why`: the oracles for the causes of an event.
 //! - `violations`: the oracles for the steps of a violation.
 //! - `health_check`: the oracles for the note beside an action.
@@ -21,7 +21,7 @@
 mod fork;
 mod health_check;
 mod history;
-mod news;
+mod journal;
 mod reports;
 mod requests;
 pub(crate) mod runs;
@@ -35,10 +35,9 @@ use std::fmt::Write as _;
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault};
 use raftworks_scenario::{Run, Scenario, ScenarioWorld};
-use raftworks_sim::{Action, Host, Selector, Time};
-use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, cluster_status};
+use raftworks_sim::{Host, Time};
+use raftworks_view::explain::status::{Claim, ClusterStatus, cluster_status};
 
 /// Number of moments to check in each run.
 const MOMENTS: usize = 2;
@@ -110,7 +109,7 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
         let rng = &mut runs::Rng::new(seed);
         let (scenario, until) = generate(seed, rng);
         let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
-        let mut news = news::Reports::default();
+        let mut journal = journal::Reports::default();
         let mut times: Vec<u64> = (0..MOMENTS).map(|_| rng.between(0, until.0)).collect();
         times.sort_unstable();
         let mut commits = reports::Commits::default();
@@ -118,7 +117,7 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
         for time in times {
             while run.next_event_by(Time(time)).is_some() {
                 commits.observe(run.world());
-                news.observe(run.world());
+                journal.observe(run.world());
                 history.observe(run.world());
             }
             let world = run.world();
@@ -132,7 +131,7 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
             reports::check(world, &commits, &mut tally);
             history.check(&run, &commits, &mut tally);
             health_check::check(world, &runs::action(rng, world), &mut tally);
-            news.check(&run, &mut runs::Rng::new(time), &mut tally);
+            journal.check(&run, &mut runs::Rng::new(time), &mut tally);
             requests::check(world, &mut runs::Rng::new(time), &mut tally);
             why::check(&run, &mut runs::Rng::new(time), &mut tally);
             violations::check(&run, &mut tally);
@@ -140,7 +139,7 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
                 let at = world.now().0;
                 let _ = write!(failure, "\n  seed {seed} at {at}us:");
                 *failure = failure.replace("ServerId", "");
-                let _ = write!(failure, "\n  {} {}", status.headline, status.details);
+                let _ = write!(failure, "\n  {} {}", status.headline, status.reason);
             }
         }
     }
@@ -191,7 +190,14 @@ fn every_statement_about_a_random_run_is_true() {
         "SteppedDown",
         "Overwritten",
         "SnapshotSent",
-        "Dropped",
+        "Acted",
+        "Crashed",
+        "Restarted",
+        "Campaigned",
+        "SnapshotTaken",
+        "Waiting",
+        "NoQuorum",
+        "Retried",
         "Joining",
         "Trigger",
         "TimerReset",
@@ -241,17 +247,5 @@ fn detects_a_cut_link_that_is_called_isolation() {
         status
             .claims
             .extend(found.map(|id| Claim::Isolated(vec![id])));
-    });
-}
-
-#[test]
-fn detects_a_button_that_restarts_servers_that_must_stay_down() {
-    assert_detects("Harmless", |world, status| {
-        let down = world.resolve(&Selector::Down);
-        status.repair = Some(Repair {
-            label: String::new(),
-            fault: ActiveFault::Servers(ServerFault::Down, down),
-            actions: vec![Action::Restart(Selector::Down)],
-        });
     });
 }

@@ -1,74 +1,164 @@
-//! The oracle for the result of the user's latest request: the packets that its client exchanged.
+//! The oracle for the history's lines about requests: the packets that their clients exchanged.
 
-use raftworks_scenario::{ScenarioWorld, parse_action};
-use raftworks_sim::{Address, CommandResult, EventKind, Packet, ResponseBody, Time};
-use raftworks_view::explain::request_result::{Outcome, RequestResult};
+use raftworks_check::history::OperationStatus;
+use raftworks_scenario::{RequestStage, ScenarioWorld, SignificantEvent, parse_action};
+use raftworks_sim::{
+    Address, ClientId, CommandResult, EventKind, Index, Invocation, Packet, ResponseBody, ServerId,
+};
+use raftworks_view::explain::status::Claim;
 
-use super::Tally;
+use super::reports::Commits;
 use super::runs::Rng;
+use super::{Tally, status};
 
-/// Number of events for which a request is followed.
+/// Number of events for which the requests are followed.
 const MAX_EVENTS: usize = 150;
+/// The requests, in which `A` stands for a server.
+const REQUESTS: &str = "write x=9 to A; read x stale to A; read x log; cas x 1 2; abandon; \
+    read x to A from client 0; write x=9 to A from client 0; submit write x=7; submit read x; \
+    submit write x=8 near A; submit write x=6 to A; submit read x to A from client 1";
 
-/// Sends a random request in a fork of `world`, and checks each new statement about it.
+/// Sends random requests in a fork of `world`, and checks each line about them.
 pub(crate) fn check(world: &ScenarioWorld, rng: &mut Rng, tally: &mut Tally) {
     let mut fork = world.clone();
-    let server = rng.between(1, world.hosts().len() as u64);
-    let request = rng.pick("write x=9 to A; read x to A; read x log; cas x 1 2; read x to A from client 0; write x=9 to A from client 0");
-    let request = parse_action(&request.replace('A', &server.to_string())).unwrap();
-
-    let mut stated = RequestResult::latest(&fork);
-    let mut sent_at = first_attempt(&fork);
-    fork.act(world.now(), request);
-    for _ in 0..MAX_EVENTS {
-        let result = RequestResult::latest(&fork);
-        if result != stated
-            && let Some(result) = &result
-        {
-            tally.check(&result.outcome, holds(&fork, result, sent_at));
-        }
-        stated = result;
-        sent_at = first_attempt(&fork);
-        if sent_at.is_none() || fork.step().is_none() {
+    for event in 0..MAX_EVENTS {
+        let pending = pending_sequences(&fork);
+        if event < 3 {
+            let server = rng.between(1, world.hosts().len() as u64).to_string();
+            let request = parse_action(&rng.pick(REQUESTS).replace('A', &server)).unwrap();
+            fork.act(world.now(), request);
+        } else if fork.step().is_none() {
             break;
         }
+
+        let mut reported = Vec::new();
+        for line in fork.significant_events() {
+            if let SignificantEvent::Request {
+                client,
+                request,
+                stage,
+            } = line
+            {
+                tally.check(stage, holds(&fork, *client, request, stage));
+                reported.push((*client, request.sequence()));
+            }
+        }
+        for sequence in pending {
+            if !pending_sequences(&fork).contains(&sequence) {
+                tally.check(
+                    &"Ends with a line",
+                    reported.contains(&(ClientId::USER, sequence)),
+                );
+            }
+        }
     }
 }
 
-fn first_attempt(world: &ScenarioWorld) -> Option<Time> {
-    world.clients()[0].current()?.first_sent_at
+fn pending_sequences(world: &ScenarioWorld) -> Vec<u64> {
+    world.clients()[0]
+        .in_flight()
+        .iter()
+        .map(|request| request.invocation.sequence())
+        .collect()
 }
 
-/// Returns whether the last event confirms `result`.
-fn holds(world: &ScenarioWorld, result: &RequestResult, sent_at: Option<Time>) -> bool {
-    let client = Address::Client(result.client);
-    let server = Address::Server(result.server);
-    let event = world.last_event().unwrap();
-    if result.outcome == Outcome::Waiting {
-        return event
-            .sent
-            .iter()
-            .any(|message| (message.from, message.to) == (client, server));
-    }
+/// Returns whether the last event confirms that `request` has reached `stage`.
+pub(crate) fn holds(
+    world: &ScenarioWorld,
+    client: ClientId,
+    request: &Invocation,
+    stage: &RequestStage,
+) -> bool {
+    let record = world
+        .history()
+        .get_by_sequence(client, request.sequence())
+        .unwrap();
+    let pending = world.clients()[client.0 as usize]
+        .in_flight()
+        .iter()
+        .find(|pending| pending.invocation == *request);
+    let is_sent_to = |server| {
+        world.event().sent.iter().any(|message| {
+            message.from == Address::Client(client) && message.to == Address::Server(server)
+        })
+    };
 
-    let EventKind::Delivered {
+    match (stage, response_to(world, client, request)) {
+        (RequestStage::Waiting, _) => {
+            let home = pending.unwrap().home().unwrap();
+            let side = world
+                .sides()
+                .into_iter()
+                .find(|side| side.contains(&home))
+                .unwrap();
+            let has_leader = side
+                .iter()
+                .filter_map(|&id| world.host(id))
+                .any(|host| host.is_running() && host.is_leader());
+            world.event().sent.is_empty() && !has_leader
+        }
+        (RequestStage::NoQuorum(server), _) => {
+            pending.is_some_and(|pending| pending.target == *server)
+                && status::holds(
+                    world,
+                    &Commits::default(),
+                    &Claim::LeadsWithoutQuorum(*server),
+                )
+        }
+        (RequestStage::Sent(server), _) => is_sent_to(*server) && record.contacted.count() == 1,
+        (RequestStage::Retried(server), _) => {
+            is_sent_to(*server) && record.invoked.event < world.event().number
+        }
+        (RequestStage::NotLeader(server), Some((from, ResponseBody::NotLeader { .. })))
+        | (RequestStage::Refused(server), Some((from, ResponseBody::Busy)))
+        | (RequestStage::Overwritten(server), Some((from, ResponseBody::Overwritten)))
+        | (RequestStage::Failed(server), Some((from, ResponseBody::Failed))) => from == *server,
+        (RequestStage::Completed(result), Some((_, ResponseBody::Done { outcome, .. }))) => {
+            *result == outcome && pending.is_none()
+        }
+        (RequestStage::Completed(result), Some((_, ResponseBody::Value { value, .. }))) => {
+            *result == CommandResult::Value { value } && pending.is_none()
+        }
+        (RequestStage::Stale(result), Some((_, ResponseBody::Value { value, applied }))) => {
+            *result == CommandResult::Value { value }
+                && was_acknowledged_beyond(world, request.key(), applied, record.invoked.event)
+        }
+        (RequestStage::Abandoned, _) => pending.is_none() && record.returned().is_none(),
+        (RequestStage::AppliedUnacknowledged, _) => {
+            pending.is_none() && record.returned().is_none() && record.effect.is_some()
+        }
+        _ => false,
+    }
+}
+
+/// Returns the sender and the body of the response to `request` that the last event delivered.
+fn response_to(
+    world: &ScenarioWorld,
+    client: ClientId,
+    request: &Invocation,
+) -> Option<(ServerId, ResponseBody)> {
+    if let EventKind::Delivered {
         message,
         packet: Some(Packet::Response(response)),
-    } = &event.kind
-    else {
-        return false;
-    };
-    let latency_us = world.now().0 - sent_at.unwrap().0;
-    let outcome = match response.body.clone() {
-        ResponseBody::NotLeader { .. } => Outcome::Redirected,
-        ResponseBody::Busy => Outcome::Refused,
-        ResponseBody::Done { outcome, .. } => Outcome::Completed(outcome, latency_us),
-        ResponseBody::Value { value, .. } => {
-            Outcome::Completed(CommandResult::Value { value }, latency_us)
-        }
-        _ => return false,
-    };
-    (message.from, message.to) == (server, client)
-        && response.sequence == result.request.sequence()
-        && outcome == result.outcome
+    } = &world.event().kind
+        && let Address::Server(server) = message.from
+        && message.to == Address::Client(client)
+        && response.sequence == request.sequence()
+    {
+        return Some((server, response.body.clone()));
+    }
+    None
+}
+
+/// Returns whether a write of `key` at an index beyond `applied` was acknowledged before `event`.
+fn was_acknowledged_beyond(world: &ScenarioWorld, key: &str, applied: Index, event: u64) -> bool {
+    world.history().records().any(|write| match write.status {
+        OperationStatus::Completed {
+            at,
+            index,
+            outcome: CommandResult::Done,
+            ..
+        } => write.invocation.key() == key && at.event < event && index > applied,
+        _ => false,
+    })
 }

@@ -1,15 +1,17 @@
 //! The oracles for the claims of a cluster's status, and for its button that undoes a fault.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault};
-use raftworks_sim::{
-    Address, ClientId, Configuration, DiskState, Host, Invocation, Link, Mode, Payload, Position,
-    ReadMode, Role, Rule, ServerId, ServerOverride,
+use raftworks_scenario::analysis::faults::{
+    ActiveFault, LinkFault, ServerFault, active_faults, undo,
 };
-use raftworks_view::explain::status::{Claim, ClusterStatus, Repair, RequestState, Route};
+use raftworks_sim::{
+    Configuration, DiskState, Host, Link, Mode, Payload, Role, Rule, ServerId, ServerOverride,
+};
+use raftworks_view::controls::refusal;
+use raftworks_view::explain::status::{Claim, ClusterStatus, Route};
 
 use super::Tally;
-use super::fork::{after, eventually, leaders, probe};
+use super::fork::{after, leaders};
 use super::reports::Commits;
 
 pub(crate) fn check(
@@ -34,8 +36,8 @@ pub(crate) fn check(
             .any(|claim| claim.names_leader() && status.headline.contains(&claim.text()));
         tally.check(&"Headline of an outage", !looks_healthy);
     }
-    if let Some(repair) = &status.repair {
-        check_repair(world, repair, tally);
+    for fault in active_faults(world) {
+        check_repair(world, &fault, tally);
     }
 }
 
@@ -44,20 +46,20 @@ pub(crate) fn holds(world: &ScenarioWorld, commits: &Commits, claim: &Claim) -> 
     Oracle { world, commits }.holds(claim)
 }
 
-fn check_repair(world: &ScenarioWorld, Repair { fault, actions, .. }: &Repair, tally: &mut Tally) {
-    let fork = after(world, actions);
-    let is_undone = is_gone(&fork, fault);
-    tally.check(&format_args!("Undoes {fault:?} by {actions:?}"), is_undone);
-    // Damage from a disabled rule can surface at any time, even after the rule is enabled again.
-    if matches!(fault, ActiveFault::RulesDisabled(_)) {
+fn check_repair(world: &ScenarioWorld, fault: &ActiveFault, tally: &mut Tally) {
+    let Some(actions) = undo(world, fault).filter(|actions| refusal(world, actions).is_none())
+    else {
         return;
-    }
-    let violates = |fork: &ScenarioWorld| {
-        let is_worse = |later: &ScenarioWorld| later.violations().len() > world.violations().len();
-        eventually(&probe(fork, 3).world, 5, is_worse)
     };
-    let is_harmless = !violates(&fork) || violates(world);
-    tally.check(&format_args!("Harmless {actions:?}"), is_harmless);
+    let fork = after(world, &actions);
+    let is_undone = match fault {
+        // Some of these servers may need another repair first, or a second press.
+        ActiveFault::Servers(kind @ (ServerFault::Down | ServerFault::Regressed), ids) => ids
+            .iter()
+            .any(|&id| is_gone(&fork, &ActiveFault::Servers(*kind, vec![id]))),
+        _ => is_gone(&fork, fault),
+    };
+    tally.check(&format_args!("Undoes {fault:?} by {actions:?}"), is_undone);
 }
 
 struct Oracle<'a> {
@@ -226,58 +228,6 @@ impl Oracle<'_> {
                 ids.iter()
                     .all(|&id| configuration.contains(id) && !configuration.is_voter(id))
             }),
-
-            Claim::Waiting(request, since) => {
-                let history = world.history();
-                let record = history.get_by_sequence(ClientId::USER, request.sequence());
-                record
-                    .is_none_or(|record| record.ended().is_none() && record.invoked.time == *since)
-                    && world.clients()[0].current().is_some()
-            }
-            Claim::Request(state) => request_has_state(world, *state),
-        }
-    }
-}
-
-fn request_has_state(world: &ScenarioWorld, state: RequestState) -> bool {
-    let Some(request) = world.clients()[0].current() else {
-        return false;
-    };
-    let node = |id| host(world, id).node();
-    let is_at = |server, position: Position| {
-        node(server).log().get(position.index).is_some_and(|entry| {
-            entry.term == position.term
-                && matches!(&entry.payload, Payload::Command(command)
-                    if command.client() == ClientId::USER
-                        && command.sequence() == request.invocation.sequence())
-        })
-    };
-    match state {
-        RequestState::Uncommitted(id, entry) => {
-            is_at(id, entry) && node(id).commit_index() < entry.index
-        }
-        RequestState::Unapplied(id, entry) => {
-            let unapplied = node(id).last_applied().next()..=node(id).commit_index();
-            is_at(id, entry) && unapplied.contains(&entry.index)
-        }
-        RequestState::ReadHeld(id) => {
-            matches!(request.invocation, Invocation::Read { .. }) && host(world, id).is_up()
-        }
-        RequestState::InFlight => {
-            let user = Address::Client(ClientId::USER);
-            let mut messages = world.in_flight_messages();
-            messages.any(|message| message.id.from == user || message.id.to == user)
-        }
-        RequestState::AtStoppedServer(id) => request.target == id && !host(world, id).is_running(),
-        RequestState::LeasesDisabled => {
-            let is_lease_read = matches!(
-                request.invocation,
-                Invocation::Read {
-                    mode: ReadMode::Lease,
-                    ..
-                }
-            );
-            is_lease_read && world.settings().options.lease_drift_ppm.is_none()
         }
     }
 }

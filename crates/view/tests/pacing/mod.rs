@@ -3,5 +3,6 @@
 mod bounds;
 mod film;
 mod playback;
+mod requests;
 mod rules;
 mod stories;

@@ -4,7 +4,7 @@ use std::fmt;
 
 use raftworks_sim::ServerId;
 use raftworks_view::describe::servers;
-use raftworks_view::explain::news::describe_step_down;
+use raftworks_view::explain::run_history::describe_step_down;
 use raftworks_view::explain::run_history::{ElectionSeries, Tenure, TenureEnd};
 use raftworks_view::i18n::{duration, time};
 

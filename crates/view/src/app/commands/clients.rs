@@ -1,10 +1,12 @@
 //! The commands that send writes and reads.
 //!
-//! During a partition, each side has a client of its own. It sends a request only once, so that it
-//! never reaches the other side through a retry or a redirect.
+//! A button [submits](Action::Submit) its request, which goes to the leader at once and may overlap
+//! others. During a partition, each side has a client of its own.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, Client, ClientId, CommandKind, Host, Invocation, ReadMode, ServerId};
+use raftworks_sim::{
+    Action, Client, ClientId, CommandKind, Invocation, ReadMode, Recipient, Selector, ServerId,
+};
 
 use super::UiCommand;
 use crate::i18n;
@@ -29,104 +31,101 @@ pub struct ClientButtons {
 
 /// Returns the buttons of the user's client or, during a partition, of the client on each side.
 pub fn client_buttons(world: &ScenarioWorld) -> Vec<ClientButtons> {
-    let Some(sides) = sides(world) else {
-        return vec![user_buttons(world)];
+    let buttons = |to: Recipient, side: Option<String>| ClientButtons {
+        client: sender(world, &to),
+        side,
+        write: UiCommand::Act(write(world, to.clone())),
+        read: UiCommand::Act(read(world, to)),
     };
-    sides.iter().map(|side| side_buttons(world, side)).collect()
-}
-
-fn user_buttons(world: &ScenarioWorld) -> ClientButtons {
-    let (key, value) = next_write(world);
-    let read = Action::Read {
-        key: key.clone(),
-        mode: ReadMode::Index,
-        to: None,
-    };
-    let write = Action::Write {
-        key,
-        value,
-        to: None,
-    };
-    ClientButtons {
-        client: ClientId::USER,
-        side: None,
-        write: UiCommand::Act(enqueue(world, write)),
-        read: UiCommand::Act(enqueue(world, read)),
+    match sides(world) {
+        None => vec![buttons(Recipient::Leader, None)],
+        Some(sides) => sides
+            .iter()
+            .map(|side| buttons(Recipient::LeaderNear(side[0].into()), Some(side_name(side))))
+            .collect(),
     }
 }
 
-fn side_buttons(world: &ScenarioWorld, side: &[ServerId]) -> ClientButtons {
-    let server = contact(world, side);
-    let name = if side.len() <= MAX_NAMED_SERVERS {
+fn side_name(side: &[ServerId]) -> String {
+    if side.len() <= MAX_NAMED_SERVERS {
         i18n::join(side.iter().map(|id| format!("S{id}")), " ")
     } else {
         format!("S{} +{}", side[0], side.len() - 1)
-    };
-    ClientButtons {
-        client: client_beside(world, server).unwrap_or(ClientId::USER),
-        side: Some(name),
-        write: UiCommand::Act(write_to(world, server)),
-        read: UiCommand::Act(read_from(world, server)),
     }
 }
 
-/// Returns the actions that send the next write to `server`. A client has one request in flight at a
-/// time, so it first stops waiting for any other.
-pub(crate) fn write_to(world: &ScenarioWorld, server: ServerId) -> Vec<Action> {
+/// Returns the actions that send the [next write](next_write).
+pub(super) fn write(world: &ScenarioWorld, to: Recipient) -> Vec<Action> {
     let (key, value) = next_write(world);
-    let to = server.into();
-    let client = match client_beside(world, server) {
-        Some(client) => client,
-        // A retry would be a move that the player has not made.
-        None if world.scenario().is_challenge() => ClientId::USER,
-        None => {
-            let write = Action::Write {
-                key,
-                value,
-                to: Some(to),
-            };
-            return after_abandoning(world, ClientId::USER, write);
-        }
-    };
-    after_abandoning(
-        world,
-        client,
-        Action::WriteOnce {
-            client,
-            key,
-            value,
-            to,
-        },
-    )
+    request(world, key, Some(value), to)
 }
 
-/// Returns the actions that send a read to `server`, as [`write_to`] does for a write.
-pub(crate) fn read_from(world: &ScenarioWorld, server: ServerId) -> Vec<Action> {
-    let (key, _) = next_write(world);
-    let mode = ReadMode::Index;
-    let to = server.into();
-    let Some(client) = client_beside(world, server) else {
-        let read = Action::Read {
-            key,
-            mode,
-            to: Some(to),
+/// Returns the actions that read the key of the next write.
+pub(super) fn read(world: &ScenarioWorld, to: Recipient) -> Vec<Action> {
+    request(world, next_write(world).0, None, to)
+}
+
+fn request(
+    world: &ScenarioWorld,
+    key: String,
+    value: Option<String>,
+    to: Recipient,
+) -> Vec<Action> {
+    let client = sender(world, &to);
+
+    // Challenges, invitations and a learner's own servers are written for one request at a time.
+    let single = single_request(world, key.clone(), value.clone(), &to);
+    if world.scenario().is_challenge()
+        || world.is_live_external()
+        || world.fulfills_invitation(&single)
+    {
+        return match to {
+            Recipient::Leader => enqueue(world, single),
+            _ => after_abandoning(world, client, single),
         };
-        return after_abandoning(world, ClientId::USER, read);
-    };
-    after_abandoning(
-        world,
+    }
+    vec![Action::Submit {
         client,
-        Action::ReadOnce {
+        key,
+        value,
+        to,
+    }]
+}
+
+/// Returns a request that does not overlap others.
+fn single_request(
+    world: &ScenarioWorld,
+    key: String,
+    value: Option<String>,
+    recipient: &Recipient,
+) -> Action {
+    let client = sender(world, recipient);
+    let mode = ReadMode::Index;
+
+    // A retry could cross the partition, and would be a move that a challenge's player has not made.
+    let is_partitioned = sides(world).is_some();
+    match (value, named_server(recipient).cloned()) {
+        (Some(value), Some(to)) if is_partitioned || world.scenario().is_challenge() => {
+            Action::WriteOnce {
+                client,
+                key,
+                value,
+                to,
+            }
+        }
+        (None, Some(to)) if is_partitioned => Action::ReadOnce {
             client,
             key,
             mode,
             to,
         },
-    )
+        (Some(value), to) => Action::Write { key, value, to },
+        (None, to) => Action::Read { key, mode, to },
+    }
 }
 
 /// Returns the action that keeps the user's pending request on one side of a partition, if it could
-/// otherwise cross. Such a request was sent before the partition, or was typed.
+/// otherwise cross. A submitted request cannot, but a typed one can.
 pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
     // A script may count on the retry.
     if world.has_script() {
@@ -134,11 +133,11 @@ pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
     }
     let [own_side, _] = sides(world)?;
     let user = &world.clients()[0];
-    let request = user.current()?;
+    let request = user.blocking_operation()?;
     let may_retry = user
         .queued()
         .chain([request])
-        .any(|request| !request.is_single_attempt);
+        .any(|request| !request.is_single_attempt && request.home().is_none());
     if may_retry || !own_side.contains(&request.target) {
         return Some(Action::StopRetrying);
     }
@@ -177,17 +176,21 @@ fn sides(world: &ScenarioWorld) -> Option<&[Vec<ServerId>; 2]> {
     Some(sides)
 }
 
-/// Returns the client that sends requests to `server` during a partition.
-fn client_beside(world: &ScenarioWorld, server: ServerId) -> Option<ClientId> {
-    let [_, second] = sides(world)?;
-    Some(ClientId(second.contains(&server).into()))
+/// Returns the client on the side of `recipient`.
+fn sender(world: &ScenarioWorld, recipient: &Recipient) -> ClientId {
+    match (sides(world), named_server(recipient)) {
+        (Some([_, second]), Some(Selector::Server(server))) if second.contains(server) => {
+            ClientId(1)
+        }
+        _ => ClientId::USER,
+    }
 }
 
-/// Returns the server that the client of `side` contacts: its latest leader, or else a running server.
-fn contact(world: &ScenarioWorld, side: &[ServerId]) -> ServerId {
-    let hosts = side.iter().filter_map(|id| world.host(*id));
-    let rank = |host: &&Host| (host.is_leader(), host.is_running(), host.node().term());
-    hosts.rev().max_by_key(rank).map_or(side[0], Host::id)
+fn named_server(recipient: &Recipient) -> Option<&Selector> {
+    match recipient {
+        Recipient::Leader => None,
+        Recipient::LeaderNear(server) | Recipient::Server(server) => Some(server),
+    }
 }
 
 /// Returns the key and value for a one-click write.

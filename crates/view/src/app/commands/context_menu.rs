@@ -1,9 +1,9 @@
 //! The commands for a selected server, link, message or client.
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::Host;
+use raftworks_sim::{Host, Recipient};
 
-use super::clients::{read_from, write_to};
+use super::clients::{read, write};
 use super::{CommandCategory, CommandItem, UiCommand};
 use crate::command_name;
 use crate::controls::{Button, Prominence, buttons, refusal};
@@ -33,13 +33,13 @@ pub fn selection_buttons(world: &ScenarioWorld, selection: Selection) -> Vec<But
             "write-here",
             command_name!("command-write-here"),
             "W",
-            write_to(world, id),
+            write(world, Recipient::Server(id.into())),
         ),
         (
             "read-here",
             command_name!("command-read-here"),
             "",
-            read_from(world, id),
+            read(world, Recipient::Server(id.into())),
         ),
     ] {
         if UiCommand::Act(actions.clone()).is_supported(world) {
@@ -49,6 +49,7 @@ pub fn selection_buttons(world: &ScenarioWorld, selection: Selection) -> Vec<But
                 keywords: name.keywords,
                 shortcut,
                 prominence: Prominence::Request,
+                is_on: None,
                 actions,
             });
         }

@@ -146,9 +146,7 @@ impl UiCommand {
                 challenge.permits(&Action::Partition(Vec::new(), InFlightPolicy::Drop))
             }
             UiCommand::Write
-            | UiCommand::Ui(
-                UiChange::ShowControls(_) | UiChange::ShowPanel(_) | UiChange::TogglePresentation,
-            ) => false,
+            | UiCommand::Ui(UiChange::ShowControls(_) | UiChange::ShowPanel(_)) => false,
             _ => true,
         }
     }

@@ -73,7 +73,7 @@ fn command_text(command: &Command) -> String {
 
 /// Returns whether the simulator made up `command` for an initial log. A forged command has no
 /// sequence number either, but another value.
-fn is_filler(entry: &Entry<Command>, command: &Command) -> bool {
+pub(crate) fn is_filler(entry: &Entry<Command>, command: &Command) -> bool {
     command.sequence() == 0 && command_text(command) == format!("x={}.{}", entry.index, entry.term)
 }
 

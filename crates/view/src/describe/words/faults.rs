@@ -63,17 +63,25 @@ fn process_words(step: &Step<'_>) -> Option<Words> {
 }
 
 fn action_words(step: &Step<'_>, action: &Action) -> Option<Words> {
+    // An action on several servers may leave some of them unaffected.
+    match action {
+        Action::Fault(Fault::RollBack(_)) if !step.host.has_backup() => None,
+        Action::Fault(Fault::PauseApply(_) | Fault::ResumeApply(_)) if !step.host.is_up() => None,
+        _ => fault_label(action),
+    }
+}
+
+/// Returns the label of a server on which `action` has had an effect.
+pub(crate) fn fault_label(action: &Action) -> Option<Words> {
     Some(match action {
         Action::Wipe(_) => fault(t!("does-lose-disk")),
         Action::ForceMembers { .. } => fault(t!("does-force-members")),
         Action::Attack(Attack::StealKeys(_)) => fault(t!("does-lose-keys")),
-        Action::Fault(Fault::RollBack(_)) if step.host.has_backup() => fault(t!("does-roll-back")),
+        Action::Fault(Fault::RollBack(_)) => fault(t!("does-roll-back")),
         Action::Fault(Fault::Slow { us: 0, .. }) => (Recovery, t!("does-speed-up")),
         Action::Fault(Fault::Slow { .. }) => fault(t!("does-slow-down")),
-        Action::Fault(Fault::PauseApply(_)) if step.host.is_up() => fault(t!("does-pause-apply")),
-        Action::Fault(Fault::ResumeApply(_)) if step.host.is_up() => {
-            (Recovery, t!("does-resume-apply"))
-        }
+        Action::Fault(Fault::PauseApply(_)) => fault(t!("does-pause-apply")),
+        Action::Fault(Fault::ResumeApply(_)) => (Recovery, t!("does-resume-apply")),
         Action::Fault(Fault::Disk { fault, .. }) => disk_words(fault),
         Action::Fault(Fault::Clock { fault, .. }) => clock_words(*fault),
         _ => return None,

@@ -23,10 +23,10 @@ use raftworks_scenario::{Details, ScenarioWorld};
 use raftworks_sim::host::host_index;
 use raftworks_sim::{Address, Host, InFlightMessage, Index, Note, Role, Round, ServerId, Term};
 
-pub(crate) use entries::SHORT_KEY_CHARS;
 pub use entries::{EntryCell, cell_text};
+pub(crate) use entries::{SHORT_KEY_CHARS, is_filler};
 use faults::Cuts;
-pub(crate) use faults::{cut_peers, one_way_cuts};
+pub(crate) use faults::{cut_peers, fault_label, one_way_cuts};
 pub use kinds::{LabelKind, Tone, WordsKind};
 pub use messages::MessageWords;
 use refusals::{Refusal, Refusals};

@@ -2,9 +2,9 @@
 
 use raftworks_check::history::OperationStatus;
 use raftworks_core::Rule as CoreRule;
-use raftworks_scenario::{ScenarioWorld, SignificantEvent};
+use raftworks_scenario::{RequestStage, ScenarioWorld, SignificantEvent};
 use raftworks_sim::{
-    Address, ClientId, CommandResult, Effect, EventKind, Invocation, MessageKind, Packet,
+    Address, Client, ClientId, CommandResult, Effect, EventKind, Invocation, MessageKind, Packet,
     ProposeRefusal, ReadMode, ReadRefusal, RequestRefusal, Response, ResponseBody, Rule, Term,
 };
 
@@ -46,12 +46,10 @@ pub(super) fn has_manual_read(world: &ScenarioWorld, server: Address) -> bool {
         .clients()
         .iter()
         .filter(|client| world.is_manual_client(client.id()));
-    manual
-        .filter_map(|client| client.current())
-        .any(|operation| {
-            Address::Server(operation.target) == server
-                && matches!(operation.invocation, Invocation::Read { .. })
-        })
+    manual.flat_map(Client::in_flight).any(|operation| {
+        Address::Server(operation.target) == server
+            && matches!(operation.invocation, Invocation::Read { .. })
+    })
 }
 
 /// Returns the label of a server that answers a read, or refuses a request.
@@ -142,6 +140,11 @@ pub(super) fn client_label(world: &ScenarioWorld) -> Option<Label> {
     if let EventKind::Delivered { message, packet } = &event.kind
         && let (Address::Client(client), Some(Packet::Response(response))) = (message.to, packet)
     {
+        // While requests overlap, the card counts them, and only the last result gets a label.
+        let pending = world.clients().get(client.0 as usize)?.in_flight();
+        if pending.iter().any(|request| request.home().is_some()) {
+            return None;
+        }
         let (tone, text) = result_words(world, client, response)?;
         return Some(label_at(client, LabelKind::ClientResult, tone, text));
     }
@@ -213,7 +216,7 @@ fn result_words(
         }
         ResponseBody::Value { value, .. } => {
             let value = shorten(value_or_nothing(value.as_deref()), MAX_VALUE_CHARS);
-            if client != ClientId::USER || !is_stale(world, &record.invocation) {
+            if !delivers_stale_value(world) {
                 return Some((Tone::Agreement, t!("result-value", request, value)));
             }
             t!("result-stale", request, value)
@@ -225,11 +228,16 @@ fn result_words(
     Some((Tone::Refusal, text))
 }
 
-fn is_stale(world: &ScenarioWorld, invocation: &Invocation) -> bool {
-    let mut events = world.significant_events();
-    events.any(
-        |event| matches!(event, SignificantEvent::StaleRead { read, .. } if read == invocation),
-    )
+fn delivers_stale_value(world: &ScenarioWorld) -> bool {
+    world.significant_events().iter().any(|event| {
+        matches!(
+            event,
+            SignificantEvent::Request {
+                stage: RequestStage::Stale(_),
+                ..
+            }
+        )
+    })
 }
 
 fn label_at(client: ClientId, kind: LabelKind, tone: Tone, text: String) -> Label {

@@ -1,12 +1,11 @@
 //! The statements that a cluster's status consists of, and their text.
 
 use raftworks_scenario::analysis::faults::{LinkFault, ServerFault};
-use raftworks_sim::{Index, Invocation, Position, Rule, ServerId, Term, Time};
+use raftworks_sim::{Index, Rule, ServerId, Term};
 
 use super::faults::{Route, link_fault_text, server_fault_text};
-use super::request::describe_request;
 use crate::describe::{capitalize, number_word, rule_text, servers, servers_or_count};
-use crate::{about_servers, i18n, t};
+use crate::{about_servers, t};
 
 /// A statement about a cluster at one moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -87,28 +86,6 @@ pub enum Claim {
     ChangeUncommitted(ServerId, Index),
     /// These servers are learners.
     Learners(Vec<ServerId>),
-
-    /// The user has had no response to this request, which was first sent at this time.
-    Waiting(Invocation, Time),
-    /// The state of the user's oldest pending request.
-    Request(RequestState),
-}
-
-/// The state of a request that has no response yet.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum RequestState {
-    /// The server has appended the request as this entry, and has not committed it.
-    Uncommitted(ServerId, Position),
-    /// The server has committed the request as this entry, but has not applied it.
-    Unapplied(ServerId, Position),
-    /// The server is holding the read.
-    ReadHeld(ServerId),
-    /// A message to or from the client is in flight.
-    InFlight,
-    /// The request went to this server, which is down or paused.
-    AtStoppedServer(ServerId),
-    /// The request is a lease read, and the leader has leases disabled.
-    LeasesDisabled,
 }
 
 impl Claim {
@@ -196,44 +173,12 @@ impl Claim {
                 t!("status-change-uncommitted", leader, index)
             }
             Claim::Learners(ids) => about_servers!(ids, "status-learners"),
-            Claim::Waiting(request, since) => t!(
-                "status-your-request-waits",
-                request = describe_request(request),
-                since = i18n::time(since.0)
-            ),
-            Claim::Request(state) => state.text(),
         })
     }
 
     /// Returns whether the claim only names the leader.
     pub fn names_leader(&self) -> bool {
         matches!(self, Claim::Leads(_) | Claim::SingleVoter(_))
-    }
-
-    /// Returns whether the claim reports something abnormal, which a caption must not leave out.
-    pub fn is_warning(&self) -> bool {
-        let is_background = matches!(
-            self,
-            Claim::Available { .. } | Claim::Running { .. } | Claim::Joint(..) | Claim::Learners(_)
-        );
-        !is_background && !self.names_leader()
-    }
-}
-
-impl RequestState {
-    fn text(self) -> String {
-        match self {
-            RequestState::Uncommitted(server, Position { index, term }) => {
-                t!("status-uncommitted", server, index, term)
-            }
-            RequestState::Unapplied(server, Position { index, term }) => {
-                t!("status-unapplied", server, index, term)
-            }
-            RequestState::ReadHeld(server) => t!("status-read-held", server),
-            RequestState::InFlight => t!("status-in-flight").to_owned(),
-            RequestState::AtStoppedServer(server) => t!("status-at-stopped-server", server),
-            RequestState::LeasesDisabled => t!("status-leases-disabled").to_owned(),
-        }
     }
 }
 

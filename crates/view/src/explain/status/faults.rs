@@ -1,5 +1,4 @@
-//! States a cluster's faults as precisely as a sentence allows, and labels the buttons that undo
-//! them.
+//! States a cluster's faults as precisely as a sentence allows.
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault};
@@ -147,42 +146,4 @@ pub(super) fn server_fault_text(fault: ServerFault, ids: &[ServerId]) -> String 
         ServerFault::Clock => about_servers!(ids, "status-clock"),
         ServerFault::Removed => about_servers!(ids, "status-removed"),
     }
-}
-
-/// Returns the label of the button that undoes `fault`, if there is such a button.
-pub(super) fn repair_label(fault: &ActiveFault) -> Option<String> {
-    match fault {
-        ActiveFault::Servers(fault, ids) => server_repair_label(*fault, ids),
-        ActiveFault::Links(fault, _) => {
-            let label = match fault {
-                LinkFault::Cut | LinkFault::Flapping => t!("repair-heal"),
-                LinkFault::Clogged => t!("repair-unclog"),
-                LinkFault::Dropping | LinkFault::Lossy => t!("repair-stop-loss"),
-                LinkFault::Slow => t!("repair-latency"),
-                LinkFault::Throttled => t!("repair-throttling"),
-            };
-            Some(label.to_owned())
-        }
-        ActiveFault::RulesDisabled(rules) => Some(t!("repair-enable-rules", count = rules.len())),
-        ActiveFault::Attack => None,
-    }
-}
-
-fn server_repair_label(fault: ServerFault, ids: &[ServerId]) -> Option<String> {
-    let count = ids.len();
-    let servers = servers_or_count(ids);
-    Some(match fault {
-        ServerFault::Down => t!("repair-restart", servers),
-        ServerFault::Paused => t!("repair-resume", servers),
-        ServerFault::DiskStuck
-        | ServerFault::DiskFull
-        | ServerFault::DiskFailed
-        | ServerFault::DiskSlow => t!("repair-disk", count, servers),
-        ServerFault::Slow => t!("repair-speed-up", servers),
-        ServerFault::Clock => t!("repair-clock", count, servers),
-        ServerFault::DiskLying
-        | ServerFault::LogFull
-        | ServerFault::Regressed
-        | ServerFault::Removed => return None,
-    })
 }

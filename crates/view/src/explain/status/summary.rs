@@ -3,33 +3,106 @@
 
 use raftworks_check::downtime::Downtime;
 use raftworks_scenario::ScenarioWorld;
-use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault};
-use raftworks_scenario::analysis::leadership::{acting_leader, is_available};
+use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault, active_faults};
+use raftworks_scenario::analysis::leadership::{acting_leader, has_quorum, is_available};
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Role, ServerId, Time};
 
 use super::Claim;
 use super::faults::fault_claim;
-use super::request::{overdue_request, waiting_claim};
+use crate::describe::number_word;
+use crate::{i18n, t};
 
 /// Number of election timeouts after which the status states how long an outage has lasted.
 const LONG_OUTAGE_TIMEOUTS: u64 = 2;
 
-/// The claims of a status, in the order in which they are shown.
-pub(super) struct Summary {
-    pub(super) headline: Vec<Claim>,
-    pub(super) details: Vec<Claim>,
-    pub(super) is_serving: bool,
+/// A plain-language summary of the cluster's status.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ClusterStatus {
+    /// One sentence on a violation, on an outage, or else on who leads.
+    pub headline: String,
+    /// The missing quorum, or else the active faults, or else the number of working voters.
+    pub reason: String,
+    /// All that can be said about the cluster, including the above.
+    pub claims: Vec<Claim>,
 }
 
-pub(super) fn summarize(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summary {
-    let mut summary = summarize_service(world, faults);
+/// Returns the status of `world`.
+pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
+    let faults = active_faults(world);
+    let cluster = Cluster::new(world, &faults);
+    let fault_claims: Vec<Claim> = faults
+        .iter()
+        .map(|fault| fault_claim(world, fault))
+        .collect();
+    let arithmetic = cluster.quorum_arithmetic();
+
     // A cluster that has lost an acknowledged write can look healthy, so a violation comes first.
+    let mut claims = Vec::new();
     if let Some(violation) = world.violations().first() {
-        summary.details.splice(..0, summary.headline);
-        summary.headline = vec![Claim::Violated(violation.property.name())];
+        claims.push(Claim::Violated(violation.property.name()));
     }
-    summary
+
+    // Naming the leader alone would make a stalled cluster look healthy.
+    let leadership = cluster.leadership();
+    if leadership.names_leader() && !cluster.is_serving() && !cluster.is_completing_failover() {
+        claims.push(Claim::WritesStalled);
+    }
+    claims.push(leadership);
+
+    let headline = claims[0].text();
+    let reason = reason(&cluster, &fault_claims, arithmetic.as_ref());
+
+    claims.extend(fault_claims);
+    if let Some(ActiveFault::RulesDisabled(rules)) = faults.last() {
+        claims.extend(rules.first().copied().map(Claim::RuleNotEnforced));
+    }
+    claims.extend(cluster.outage_length());
+    claims.extend(arithmetic);
+    claims.extend(cluster.uncommitted_change());
+    claims.extend(cluster.other_leaders());
+    if cluster.leader.is_none() {
+        claims.extend(cluster.unnoticed_failure());
+        claims.extend(cluster.rivals());
+        claims.extend(cluster.voters_that_may_not_campaign());
+    }
+    if cluster.is_serving() {
+        claims.extend(cluster.learners());
+    }
+    ClusterStatus {
+        headline,
+        reason,
+        claims,
+    }
+}
+
+/// Returns at most two sentences, because a phone has no room for more.
+fn reason(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Claim>) -> String {
+    if let Some(arithmetic) = arithmetic
+        && (faults.is_empty() || is_obstacle(arithmetic))
+    {
+        return arithmetic.text();
+    }
+    if faults.len() <= 2 {
+        let mut rivals = cluster.other_leaders();
+        rivals.retain(|claim| matches!(claim, Claim::OtherLeader(..)));
+        return i18n::join(faults.iter().chain(&rivals).take(2).map(Claim::text), " ");
+    }
+
+    let strikes_leader = |fault: &&Claim| match (fault, cluster.leader) {
+        (Claim::Servers(_, servers), Some(leader)) => servers.contains(&leader.id()),
+        _ => false,
+    };
+    let fault = faults
+        .iter()
+        .find(strikes_leader)
+        .unwrap_or(&faults[0])
+        .text();
+    t!(
+        "status-many-faults",
+        fault,
+        others = number_word(faults.len() - 1)
+    )
 }
 
 /// Returns the claims of the status that say that a quorum is missing, or that a leadership
@@ -43,7 +116,12 @@ pub(crate) fn obstacles(world: &ScenarioWorld, faults: &[ActiveFault]) -> Vec<Cl
 
     let mut claims = vec![cluster.leadership()];
     claims.extend(cluster.quorum_arithmetic());
-    claims.retain(|claim| match claim {
+    claims.retain(is_obstacle);
+    claims
+}
+
+fn is_obstacle(claim: &Claim) -> bool {
+    match claim {
         Claim::LeadsWithoutQuorum(_) | Claim::Transferring(..) => true,
         Claim::Available {
             available, needed, ..
@@ -52,65 +130,7 @@ pub(crate) fn obstacles(world: &ScenarioWorld, faults: &[ActiveFault]) -> Vec<Cl
             running, needed, ..
         } => running < needed,
         _ => false,
-    });
-    claims
-}
-
-fn summarize_service(world: &ScenarioWorld, faults: &[ActiveFault]) -> Summary {
-    let cluster = Cluster::new(world, faults);
-    let serving = cluster.serving_leader();
-    let overdue = serving.and_then(|leader| overdue_request(world, leader));
-    let mut summary = Summary {
-        headline: Vec::new(),
-        details: Vec::new(),
-        is_serving: serving.is_some() && overdue.is_none(),
-    };
-
-    let fault_claims = faults.iter().map(|fault| fault_claim(world, fault));
-    if let Some(overdue) = overdue {
-        summary.headline.push(overdue.waiting);
-        summary.details.extend(overdue.state.map(Claim::Request));
-        summary.details.extend(fault_claims);
-        summary.details.push(cluster.leadership());
-        summary.details.extend(cluster.other_leaders());
-        return summary;
     }
-
-    // Putting one of several faults in the headline would suggest that it is the cause.
-    if faults.len() == 1 {
-        summary.headline.extend(fault_claims);
-    } else {
-        summary.details.extend(fault_claims);
-    }
-
-    // Naming the leader alone would make a stalled cluster look healthy.
-    let leadership = cluster.leadership();
-    if leadership.names_leader() && serving.is_none() && !cluster.is_completing_failover() {
-        summary.headline.push(Claim::WritesStalled);
-        summary.details.push(leadership);
-    } else {
-        summary.headline.push(leadership);
-    }
-
-    let details = &mut summary.details;
-    if let Some(ActiveFault::RulesDisabled(rules)) = faults.last() {
-        details.extend(rules.first().copied().map(Claim::RuleNotEnforced));
-    }
-    details.extend(cluster.outage_length());
-    details.extend(cluster.quorum_arithmetic());
-    details.extend(cluster.uncommitted_change());
-    details.extend(cluster.other_leaders());
-    if cluster.leader.is_none() {
-        details.extend(cluster.unnoticed_failure());
-        details.extend(cluster.rivals());
-        details.extend(cluster.voters_that_may_not_campaign());
-    }
-    if serving.is_some() {
-        details.extend(cluster.learners());
-    } else {
-        details.extend(waiting_claim(world));
-    }
-    summary
 }
 
 struct Cluster<'a> {
@@ -134,12 +154,9 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// Returns the leader, unless an outage is in progress.
-    fn serving_leader(&self) -> Option<&'a Host> {
-        if self.outage_start().is_some() {
-            return None;
-        }
-        self.leader
+    /// Returns whether there is a leader, and no outage is in progress.
+    fn is_serving(&self) -> bool {
+        self.leader.is_some() && self.outage_start().is_none()
     }
 
     fn outage_start(&self) -> Option<Time> {
@@ -183,10 +200,7 @@ impl<'a> Cluster<'a> {
         if self.voters() == [leader.id()] {
             return Claim::SingleVoter(leader.id());
         }
-        let missing = self
-            .configuration
-            .missing(|id| is_available(self.world, leader, id));
-        if missing.is_empty() {
+        if has_quorum(self.world, leader) {
             Claim::Leads(leader.id())
         } else {
             Claim::LeadsWithoutQuorum(leader.id())

@@ -7,7 +7,7 @@ use super::clock::{Claim, Instant};
 use super::flights::Flights;
 use super::labels::Labels;
 use super::repetition::{ScriptedActions, Topic, Waves, performed_action};
-use super::wait::Timers;
+use super::wait::{Timers, next_retry_us};
 use super::{BEAT_MS, BEAT_SPAN, FLIGHT_MS, IDLE_MS};
 use crate::describe::{Label, LabelKind, Narrator, WordsKind};
 
@@ -207,13 +207,23 @@ impl Scene {
         )
     }
 
-    /// Returns the deadline of the election timer that the viewer is waiting for (rule 5).
+    /// Returns the deadline of the timer that the viewer is waiting for (rule 5).
     pub(super) fn awaited_timer_us(
         &self,
         world: &ScenarioWorld,
         now: Instant,
         stop_us: f64,
     ) -> f64 {
+        let election_us = self.awaited_election_us(world, now, stop_us);
+
+        // The wait for a stop is short already, whatever times out on the way.
+        if stop_us.is_finite() {
+            return election_us;
+        }
+        election_us.min(next_retry_us(world))
+    }
+
+    fn awaited_election_us(&self, world: &ScenarioWorld, now: Instant, stop_us: f64) -> f64 {
         let mut running = world.hosts().iter().filter(|host| host.is_running());
         let has_leader = running.any(Host::is_leader);
 

@@ -1,7 +1,8 @@
 //! Shortens the periods in which nothing new happens (rule 5).
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Host, Time};
+use raftworks_sim::world::availability::QuorumAnalysis;
+use raftworks_sim::{Address, ClientId, Host, PendingOperation, Time};
 
 use super::WAIT_MS;
 use super::clock::{Claim, Instant};
@@ -115,4 +116,37 @@ fn election_deadline(host: &Host) -> Option<Time> {
     }
     let deadline = host.clock().virtual_time(node.timer()?)?;
     Some(deadline.after_us(host.slow_us()))
+}
+
+/// Returns the time at which a manual client next retries a stuck request, or else infinity.
+pub(super) fn next_retry_us(world: &ScenarioWorld) -> f64 {
+    let mut next_us = f64::INFINITY;
+    for client in world
+        .clients()
+        .iter()
+        .filter(|client| !client.is_generated())
+    {
+        for request in client.in_flight() {
+            if let Some(retry_at) = request.wakes_at()
+                && is_stuck(world, client.id(), request)
+            {
+                next_us = next_us.min(retry_at.0 as f64);
+            }
+        }
+    }
+    next_us
+}
+
+/// Returns whether no message of `client` is moving, and no working server has its `request`.
+fn is_stuck(world: &ScenarioWorld, client: ClientId, request: &PendingOperation) -> bool {
+    let is_moving = world.in_flight_messages().any(|message| {
+        [message.id.from, message.id.to].contains(&Address::Client(client))
+            && message.held_at.is_none()
+            && message.arrives_at > world.now()
+    });
+    let is_served = world.host(request.target).is_some_and(|host| {
+        let lacks_quorum = host.is_leader() && !QuorumAnalysis::new(world).can_commit(host);
+        host.is_running() && host.is_serving(client, request.invocation.sequence()) && !lacks_quorum
+    });
+    !is_moving && !is_served
 }

@@ -1,0 +1,225 @@
+//! Words the lines of a run's [`Journal`], which the playground calls its history.
+//!
+//! Each line stands alone: it names its server or its request, and refers to no other line. Like
+//! the labels of the cluster view, it is in the present tense.
+
+use raftworks_scenario::significant::{Journal, JournalLine};
+use raftworks_scenario::{JoinStage, RequestStage, Run, SignificantEvent};
+use raftworks_sim::{
+    Action, ClientId, CommandKind, CommandResult, Invocation, ServerId, StepDownReason, Time,
+};
+
+use crate::describe::{self, capitalize, is_reverse};
+use crate::markup::shorten;
+use crate::{about_servers, t};
+
+/// Maximum number of characters of a key or value to quote.
+const MAX_QUOTED_CHARS: usize = 10;
+
+/// A line of the history, as it is shown.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Line {
+    /// The position in the [`Journal`].
+    pub index: usize,
+    /// The sentence, without a period.
+    pub text: String,
+    /// The time of the first occurrence.
+    pub time: Time,
+    /// The number of occurrences.
+    pub count: u32,
+    /// Whether the line gives the outcome of a request.
+    pub is_outcome: bool,
+}
+
+/// Returns the first `end` lines of `journal`, newest first.
+///
+/// It omits the first `setup_requests` requests of the user's client, which the user did not send.
+pub fn lines(journal: &Journal, end: usize, setup_requests: u64) -> impl Iterator<Item = Line> {
+    (0..end)
+        .rev()
+        .filter_map(move |index| line(journal, index, setup_requests))
+}
+
+/// Returns the last line before the playhead, for views that have no room for the list.
+pub fn newest_line(run: &Run) -> Option<String> {
+    let journal = run.journal();
+    let newest = lines(journal, journal.lines_before(run.moment()), 0).next()?;
+    Some(t!("journal-newest", line = newest.text))
+}
+
+fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
+    use RequestStage::{NoQuorum, NotLeader, Retried, Sent, Waiting};
+
+    let all = journal.lines();
+    let line = all.get(index)?;
+
+    // A fault in both directions of a link takes two actions, and gets one line.
+    if index > 0 && is_way_back(all.get(index - 1)?, line) {
+        return None;
+    }
+    let is_two_way = all
+        .get(index + 1)
+        .is_some_and(|next| is_way_back(line, next));
+
+    let mut is_outcome = false;
+    if let SignificantEvent::Request {
+        client,
+        request,
+        stage,
+    } = &line.event
+    {
+        if *client == ClientId::USER && request.sequence() <= setup_requests {
+            return None;
+        }
+        is_outcome = !matches!(
+            stage,
+            Waiting | Sent(_) | Retried(_) | NoQuorum(_) | NotLeader(_)
+        );
+    }
+
+    Some(Line {
+        index,
+        text: capitalize(event_text(&line.event, is_two_way).trim_end_matches('.')),
+        time: line.time,
+        count: line.count,
+        is_outcome,
+    })
+}
+
+fn is_way_back(first: &JournalLine, second: &JournalLine) -> bool {
+    match (&first.event, &second.event) {
+        (
+            SignificantEvent::Acted { action: there, .. },
+            SignificantEvent::Acted { action: back, .. },
+        ) => {
+            let has_two_way_wording = matches!(
+                there,
+                Action::Cut { .. } | Action::Restore { .. } | Action::SetLink { .. }
+            );
+            has_two_way_wording && first.time == second.time && is_reverse(there, back)
+        }
+        _ => false,
+    }
+}
+
+fn event_text(event: &SignificantEvent, is_two_way: bool) -> String {
+    match event {
+        SignificantEvent::Crashed(servers) => about_servers!(servers, "journal-crash"),
+        SignificantEvent::Restarted(servers) => about_servers!(servers, "journal-restart"),
+        SignificantEvent::Acted { action, groups } => {
+            describe::performed_action(action, groups, is_two_way)
+        }
+        SignificantEvent::Campaigned(server) => does(*server, t!("does-become-candidate")),
+        SignificantEvent::Elected { leader, term } => t!("journal-elected", leader, term),
+        SignificantEvent::SteppedDown { leader, reason } => match reason {
+            StepDownReason::HigherTerm { from, .. } => t!("journal-deposed", leader, from),
+            StepDownReason::NoQuorum => does(*leader, t!("does-step-down.quorum")),
+            _ => does(*leader, t!("does-step-down")),
+        },
+        SignificantEvent::DisruptionPrevented {
+            server,
+            leader,
+            term,
+        } => t!("journal-pre-vote", server, leader, term),
+        SignificantEvent::Overwritten {
+            server,
+            first,
+            last,
+        } => does(
+            *server,
+            &t!("does-overwrite", what = describe::entries(*first, *last)),
+        ),
+        SignificantEvent::SnapshotTaken(server) => does(*server, t!("does-take-snapshot")),
+        SignificantEvent::SnapshotSent {
+            leader,
+            follower,
+            is_installed,
+        } => {
+            if *is_installed {
+                t!("journal-snapshot-installed", leader, follower)
+            } else {
+                does(*leader, &t!("does-send-snapshot", follower))
+            }
+        }
+        SignificantEvent::Request {
+            client,
+            request,
+            stage,
+        } => request_text(*client, request, stage),
+        SignificantEvent::TransferTimedOut { leader, target } => {
+            t!("journal-transfer-timed-out", leader, target)
+        }
+        SignificantEvent::Removed(servers) => about_servers!(servers, "journal-removed"),
+        SignificantEvent::Joining(server, stage) => match stage {
+            JoinStage::Started => t!("journal-started", server),
+            JoinStage::Learner => t!("journal-learner", server),
+            JoinStage::CaughtUp => t!("journal-caught-up", server),
+            JoinStage::Voter => t!("journal-voter", server),
+            JoinStage::Refused(reason) => t!("journal-not-added", server, reason),
+        },
+    }
+}
+
+fn does(server: ServerId, label: &str) -> String {
+    format!("S{server} {label}")
+}
+
+fn request_text(client: ClientId, invocation: &Invocation, stage: &RequestStage) -> String {
+    let request = describe_request(invocation);
+    let request = match client {
+        ClientId::USER => t!("request-yours", request),
+        ClientId(client) => t!("request-of-client", client, request),
+    };
+    match stage {
+        RequestStage::Waiting => t!("request-waiting", request),
+        RequestStage::Sent(server) => t!("request-sent", request, server),
+        RequestStage::NoQuorum(server) => t!("request-no-quorum", request, server),
+        RequestStage::Retried(server) => t!("request-retried", request, server),
+        RequestStage::NotLeader(server) => t!("request-not-leader", request, server),
+        RequestStage::Refused(server) => t!("request-refused", request, server),
+        RequestStage::Overwritten(server) => t!("request-overwritten", request, server),
+        RequestStage::Failed(server) => t!("request-failed", request, server),
+        RequestStage::Completed(result) => result_text(&request, result),
+        RequestStage::Stale(result) => t!("request-stale", result = result_text(&request, result)),
+        RequestStage::Abandoned => t!("request-abandoned", request),
+        RequestStage::AppliedUnacknowledged => t!("request-unacknowledged", request),
+    }
+}
+
+fn result_text(request: &str, result: &CommandResult) -> String {
+    match result {
+        CommandResult::Done => t!("request-succeeded", request),
+        CommandResult::Value { value } => {
+            let value = shorten(
+                describe::value_or_nothing(value.as_deref()),
+                MAX_QUOTED_CHARS,
+            );
+            t!("request-value", request, value)
+        }
+        CommandResult::Mismatch { .. } => t!("request-mismatch", request),
+        CommandResult::Expired => t!("request-expired", request),
+    }
+}
+
+/// Describes a request as a noun phrase that can follow "your". Long keys and values are shortened.
+pub(super) fn describe_request(invocation: &Invocation) -> String {
+    let key = shorten(invocation.key(), MAX_QUOTED_CHARS);
+    let Invocation::Command(command) = invocation else {
+        return t!("request-read", key);
+    };
+    match command.kind() {
+        CommandKind::Get => t!("request-read", key),
+        CommandKind::Set { value } => t!(
+            "request-write",
+            key,
+            value = shorten(value, MAX_QUOTED_CHARS)
+        ),
+        CommandKind::CompareAndSet { value, .. } => {
+            t!(
+                "request-compare-and-set",
+                key,
+                value = shorten(value, MAX_QUOTED_CHARS)
+            )
+        }
+    }
+}
