@@ -2,6 +2,8 @@
 //! natively.
 
 #[cfg(target_arch = "wasm32")]
+mod break_it;
+#[cfg(target_arch = "wasm32")]
 mod challenges;
 #[cfg(target_arch = "wasm32")]
 mod controls;
@@ -11,6 +13,8 @@ mod digests;
 #[cfg(target_arch = "wasm32")]
 mod embed;
 #[cfg(target_arch = "wasm32")]
+mod explore;
+#[cfg(target_arch = "wasm32")]
 mod figures;
 #[cfg(target_arch = "wasm32")]
 mod js_api;
@@ -18,6 +22,8 @@ mod js_api;
 mod picture;
 #[cfg(target_arch = "wasm32")]
 mod playback;
+#[cfg(target_arch = "wasm32")]
+mod presentation;
 #[cfg(target_arch = "wasm32")]
 mod rewind;
 #[cfg(target_arch = "wasm32")]

@@ -2,7 +2,7 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::support::Page;
+use crate::support::{Device, Page};
 
 const MOVES: &str = "[data-part=moves]";
 /// The most moves and presses of Run that a solution may take.
@@ -117,6 +117,62 @@ async fn an_embedded_challenge_takes_clicks_and_keys() {
     run_until(&page, || page.shows("Solved")).await;
 }
 
+#[wasm_bindgen_test]
+async fn the_result_of_an_embedded_challenge_takes_the_focus_from_its_button() {
+    let page = Page::embed("scenario=challenge-split-vote").await;
+    for server in 2..=4 {
+        choose(&page, server, "Start election").await;
+    }
+
+    page.eval("document.querySelector('.challenge-bar .pill').focus()");
+    page.eval("document.activeElement.click()");
+    page.wait_for_text("Solved").await;
+    assert_eq!(
+        page.eval("document.activeElement.className"),
+        "narration-text"
+    );
+}
+
+#[wasm_bindgen_test]
+async fn undo_returns_to_the_cluster_after_several_challenges_and_a_solution() {
+    let page = Page::scenario("servers 3").await;
+    page.act("crash 2").await;
+    let own_cluster = page.digest();
+
+    page.navigate("#v=2&scenario=challenge-split-vote").await;
+    page.type_text("2t").await;
+    page.click("Start over").await;
+    page.navigate("#v=2&scenario=challenge-stale-read").await;
+    page.click("Hint").await;
+    page.click("Watch the solution").await;
+
+    page.press("u").await;
+    assert_eq!(page.digest(), own_cluster);
+}
+
+#[wasm_bindgen_test]
+async fn crashing_a_leader_that_has_sent_the_write_is_a_near_miss() {
+    let page = Page::open("#v=2&scenario=challenge-lost-write").await;
+    page.act("write x=1 to 1 from client 0").await;
+    run_until(&page, || page.count(".goals .is-met") == 1).await;
+    choose(&page, 1, "Crash").await;
+    run_until(&page, || page.shows("does not stop messages in flight")).await;
+    assert!(page.has_control("Go back"));
+}
+
+#[wasm_bindgen_test]
+async fn a_phone_shows_the_terms_of_both_leaders() {
+    let page = Page::open_on(Device::PHONE, "#v=2&scenario=challenge-two-leaders").await;
+    choose(&page, 1, "Isolate").await;
+    choose(&page, 2, "Start election").await;
+    run_until(&page, || page.shows("different terms")).await;
+
+    let picture = page.texts(".cluster text").concat();
+    for words in ["wins", "term 1", "term 2"] {
+        assert!(picture.contains(words), "{picture}");
+    }
+}
+
 async fn choose(page: &Page, server: u64, command: &str) {
     page.click_server(server).await;
     page.click(command).await;
@@ -132,5 +188,5 @@ async fn run_until(page: &Page, condition: impl Fn() -> bool) -> usize {
         page.advance_until(|| page.state()["playing"] == false)
             .await;
     }
-    panic!("the goal was not reached: {}", page.text("main"));
+    panic!("the goal was not reached: {}", page.text(".player"));
 }

@@ -112,12 +112,46 @@ async fn a_message_shows_its_fields_and_can_be_delayed_or_dropped() {
         ("Release", "due at 0.112 s"),
         ("Duplicate", "due at 0.112 s"),
         ("Deliver now", "due at 0.007 s"),
-        ("Drop", "not in flight"),
     ] {
         page.click(button).await;
         assert!(page.shows(text), "{}", page.text("[data-part=inspector]"));
     }
+    page.click("Drop").await;
     assert_eq!(page.state()["messages"].as_array().unwrap().len(), 1);
+}
+
+#[wasm_bindgen_test]
+async fn drop_closes_the_panel_and_resumes_only_what_the_selection_paused() {
+    for (call, resumes) in [("play()", true), ("pause()", false)] {
+        let page = Page::scenario("servers 2\nlatency 10ms\ndisk 1ms\nat 1ms campaign 1").await;
+        page.api("seekTime(7000)").await;
+        page.api(call).await;
+        page.click_on(".message[role=button]").await;
+
+        page.click("Drop").await;
+        assert_eq!(page.count("[data-part=inspector]"), 0);
+        assert_eq!(page.state()["playing"], resumes);
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_dangerous_choice_has_a_health_note_that_moves_nothing() {
+    // A choice first repairs a disk that is already slow.
+    for disk in ["", "at 300ms disk 2 latency 100ms"] {
+        let page = cluster(disk).await;
+        page.click_server(2).await;
+        let position = "document.querySelector('[data-choice=stuck]').getBoundingClientRect().y";
+        let before = page.eval(position);
+        assert!(!page.shows("Leaves no majority"));
+
+        page.act("crash 4 5").await;
+        assert_eq!(page.text("#disk-notes"), "Stuck, Full: Leaves no majority.");
+        assert_eq!(
+            page.texts("[aria-describedby=disk-notes]"),
+            ["Stuck", "Full"]
+        );
+        assert_eq!(page.eval(position), before);
+    }
 }
 
 #[wasm_bindgen_test]

@@ -39,7 +39,9 @@ async fn another_tap_shows_the_status_until_a_reset() {
         let opening = page.text(text);
         page.click_server(2).await;
         page.click_server(1).await;
-        assert!(page.text(text).contains("S1 and S2 are down"));
+        let status = page.text(text);
+        assert!(status.starts_with("There is no leader."), "{status}");
+        assert!(status.ends_with("Latest: S1 crashes."), "{status}");
 
         page.eval("document.querySelector('[data-key=server-2]').focus()");
         page.press("Enter").await;
@@ -58,4 +60,40 @@ async fn a_figure_without_an_outcome_says_what_it_needs() {
     for text in ["servers 3", label, &unreached] {
         assert!(figure(text).await.shows("A figure needs"), "{text}");
     }
+}
+
+#[wasm_bindgen_test]
+async fn a_caption_before_a_label_keeps_its_outline() {
+    let page = figure(
+        "at 1s say \"One region.\" outline 3 4\nthen say \"Lose it\"\n\
+         then invite crash 3\nthen crash 4\nthen say \"It is down.\"",
+    )
+    .await;
+    page.advance(1_000).await;
+    assert_eq!(page.count(".group-outline"), 1);
+
+    page.click("Lose it").await;
+    page.advance_until(|| page.has_control("Replay")).await;
+    assert_eq!(page.count(".group-outline"), 0);
+    assert_eq!(page.count(".server.down"), 2);
+}
+
+#[wasm_bindgen_test]
+async fn a_figure_refuses_an_invitation_with_a_choice_of_servers() {
+    let page = figure("at 1s say \"Crash\"\nthen invite crash 3 4\nthen say \"Down.\"").await;
+    assert!(page.shows("must name one server"));
+}
+
+#[wasm_bindgen_test]
+async fn an_embed_adds_no_main_landmark_to_its_page() {
+    assert_eq!(figure(ELECTION).await.count("main"), 0);
+}
+
+#[wasm_bindgen_test]
+async fn the_first_screen_keeps_the_focus_when_its_button_is_replaced() {
+    let page = Page::open("").await;
+    page.eval("document.querySelector('.first-steps .pill').focus()");
+    page.eval("document.activeElement.click()");
+    page.advance_until(|| page.count("a.pill") == 1).await;
+    assert_eq!(page.eval("document.activeElement.className"), "pill");
 }

@@ -111,6 +111,8 @@ async fn a_bet_offers_possible_answers_and_explains_a_wrong_one() {
     // The cue comes last, even after a step that had neither details nor a cue.
     step_to(&page, "committed entry 4").await;
     assert_eq!(page.count(".sentence > .cue:last-child"), 1);
+    let prefix = "getComputedStyle(document.querySelector('.cue'), '::before').content";
+    assert_eq!(page.eval(prefix), "\"Next: \"");
     page.click("Replay").await;
     assert!(!page.shows("Watch"), "the cue is about the next events");
 }

@@ -11,12 +11,11 @@ const HEADLINE: &str = ".headline";
 async fn a_phone_shows_the_results_of_a_write_and_a_read() {
     let page = Page::open_on(Device::PHONE, "#tab=explore").await;
     page.click("Write x = 4").await;
-    page.wait_for_text("Your write x = 4 is waiting.").await;
-    page.wait_for_text("Your write x = 4 succeeded.").await;
+    page.wait_for_text("Your write x = 4 is sent to S1").await;
+    page.wait_for_text("Your write x = 4 succeeds").await;
 
     page.click("Read x").await;
-    page.wait_for_text("You read x = 4.").await;
-    assert!(page.shows("The response from S1 arrived after"));
+    page.wait_for_text("Your read of x returns 4").await;
 }
 
 #[wasm_bindgen_test]
@@ -26,26 +25,24 @@ async fn writes_get_distinct_values_while_paused() {
         page.click(&format!("Write x = {value}")).await;
     }
     skip_a_second(&page).await;
-    assert_eq!(page.text(HEADLINE), "Your write x = 7 succeeded.");
+    assert!(page.shows("Your write x = 7 succeeds"));
     assert_eq!(commit_index(&page), 8);
 }
 
 #[wasm_bindgen_test]
-async fn only_the_majority_side_of_a_partition_keeps_its_write() {
+async fn only_the_majority_side_of_a_partition_commits_its_write() {
     let page = paused_explore().await;
     partition(&page, &[1, 3]).await;
     for side in ["Write S1 S3", "Write S2 S4 S5"] {
         page.click(side).await;
         skip_a_second(&page).await;
     }
-    assert_eq!(
-        page.text(HEADLINE),
-        "x = 5 is committed. x = 4 is not committed."
-    );
+    assert!(page.shows("Client 1’s write x = 5 succeeds"));
+    assert!(!page.shows("x = 4 succeeds"));
 
     page.click("Heal").await;
     skip_a_second(&page).await;
-    assert_eq!(page.text(HEADLINE), "x = 5 is committed. x = 4 is lost.");
+    assert!(page.shows("S1 reports your write x = 4 as overwritten"));
     assert_eq!(page.count(".cluster rect.overwritten"), 2);
     assert!(page.has_control("Write x = 6") && page.has_control("Partition"));
 }
@@ -58,25 +55,27 @@ async fn a_read_stays_on_its_side_of_a_partition() {
         page.click(request).await;
         skip_a_second(&page).await;
     }
-    assert_eq!(page.text(HEADLINE), "Client 0’s read of x was refused.");
-    assert!(page.shows("S1 responded that it could not serve the request."));
+    assert!(page.shows("S1 refuses your read of x"));
 
     page.click("Read S2 +3").await;
     skip_a_second(&page).await;
-    assert_eq!(page.text(HEADLINE), "Client 1 read x = 4.");
-    assert!(page.text("[data-key=client-0]").starts_with("client 0"));
+    assert!(page.shows("Client 1’s read of x returns 4"));
+    assert!(page.text("[data-key=client-0]").starts_with("you"));
 }
 
 #[wasm_bindgen_test]
 async fn a_pending_write_is_not_retried_across_a_new_partition() {
-    let page = paused_explore().await;
-    page.click("Write x = 4").await;
-    partition(&page, &[1]).await;
-    assert_eq!(page.text(HEADLINE), "x = 4 is not committed.");
+    for write in ["submit write x=4", "write x=4"] {
+        let page = paused_explore().await;
+        page.act(write).await;
+        partition(&page, &[1]).await;
+        assert!(page.text("[data-key=client-0]").contains("is waiting"));
+        assert!(!page.shows("tries again"));
 
-    // The partition and the end of the retries are one step of the history.
-    page.click("Undo").await;
-    assert_eq!(page.state()["last_action"], "write x=4");
+        // The partition and any end of the retries are undone together.
+        page.click("Undo").await;
+        assert_eq!(page.state()["last_action"], write);
+    }
 }
 
 #[wasm_bindgen_test]
@@ -105,7 +104,7 @@ async fn the_steady_load_runs_until_it_is_switched_off() {
     let last_index = commit_index(&page);
     page.click("Read x").await;
     skip_a_second(&page).await;
-    assert_eq!(page.text(HEADLINE), "You read x = 3.");
+    assert!(page.shows("Your read of x returns 3"));
     assert_eq!(commit_index(&page), last_index);
 }
 

@@ -126,6 +126,16 @@ pub(crate) const VIEWS: &[PageView] = &[
         EXPLORE,
         "await partition(); await write(0, 100000); await write(1, 100000); await press('[data-command=heal]'); await advance(300000); await there('.cluster .overwritten')",
     ),
+    view(
+        "explore-opened",
+        EXPLORE,
+        "raftworks.pause(); await there('.faults'); await advance(1)",
+    ),
+    view(
+        "history",
+        EXPLORE,
+        "await partition(); await write(1, 100000); await press('[data-command=history]'); await there('[data-panel=history] li')",
+    ),
     view("step", "index.html", "await onTo('[data-part=step]')"),
     view(
         "between-steps",

@@ -79,7 +79,8 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     );
     html! {
         <div class="viewport">
-            <main {class}>
+            // The page around the embed has the `main` landmark.
+            <div {class}>
                 if let Some(labs) = labs.filter(|_| is_crdt) {
                     { (labs.crdt_embed)(ui) }
                 } else if ui.state.is_recording {
@@ -124,7 +125,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                         </a>
                     }
                 }
-            </main>
+            </div>
         </div>
     }
 }

@@ -1,5 +1,6 @@
 //! Executes the commands that buttons, menus, keyboard shortcuts and the command palette emit.
 
+use raftworks_sim::Action;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand, client_buttons};
 use raftworks_view::app::state::{AppState, Dialog, Tab, UiChange};
 use raftworks_view::selection::Selection;
@@ -25,14 +26,21 @@ pub(super) fn execute_command(
     }
     match command {
         UiCommand::Act(actions) => {
-            // Acting never resumes a paused simulation. The action that a chapter waits for is its
-            // Next button, though.
+            // Acting never resumes what the user has paused. The action that a chapter waits for is
+            // its Next button, though.
             let continues_chapter = player.read(|playback| playback.waits_for(&actions));
+            let drops_selection = matches!(actions[..], [Action::Drop(id)] if state.selection == Selection::Message(id));
             player.act_all(actions);
             if continues_chapter {
                 player.play();
             }
             dispatcher.dispatch(UiChange::ActionApplied);
+
+            // The panel has nothing left to show, unless a challenge has refused the move.
+            if drops_selection && !player.with(|run, _| state.selection.exists_in(run.world())) {
+                dispatcher.dispatch(UiChange::Select(Selection::Nothing));
+                player.update(Playback::resume_after_selection);
+            }
         }
         UiCommand::Playback(PlaybackCommand::Forward | PlaybackCommand::NextStep)
             if state.tab == Tab::Learn =>
@@ -55,7 +63,7 @@ pub(super) fn execute_command(
             if let UiChange::Select(Selection::Message(_))
             | UiChange::ShowControls(Selection::Message(_)) = change
             {
-                player.pause();
+                player.update(Playback::pause_for_selection);
             }
             let next = state.with_change(&change);
             if state.dialog.is_some() && next.dialog.is_none() {
@@ -123,6 +131,11 @@ pub(super) fn execute_command(
 fn execute_playback_command(playback: &mut Playback, state: &AppState, command: PlaybackCommand) {
     match command {
         PlaybackCommand::Toggle => playback.toggle(),
+        PlaybackCommand::Forward
+            if state.is_presenting && playback.run().scenario().is_challenge() =>
+        {
+            playback.run_to_next_change();
+        }
         PlaybackCommand::Forward => {
             if !(state.is_presenting && playback.next_step()) {
                 playback.step_by(1);

@@ -113,7 +113,8 @@ struct RunLayout<'a> {
 impl RunLayout<'_> {
     fn render(&self) -> Html {
         // In Explore, the cluster comes first for the keyboard. Elsewhere, the text does.
-        let is_picture_first = self.ui.is_sandbox() || self.kind == RunKind::Challenge;
+        let is_explore = self.ui.state.tab == Tab::Explore && !self.ui.player.shows_recording();
+        let is_picture_first = is_explore || self.kind == RunKind::Challenge;
         html! {
             <>
                 if is_picture_first {

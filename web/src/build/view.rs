@@ -7,7 +7,6 @@ use raftworks_stages::explain::{RunLabel, event_caption};
 use raftworks_stages::{Stage, t};
 use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Playhead;
-use web_sys::Element;
 use yew::prelude::*;
 
 use super::commands::run_key;
@@ -21,7 +20,7 @@ use super::text::rich;
 use super::{brief, call_panel, play, stage_menu};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::playback_controls::PlaybackControls;
-use crate::components::{UiContext, use_player};
+use crate::components::{UiContext, use_focus_rescue, use_player};
 use crate::platform;
 use crate::player::{Playback, Player};
 
@@ -73,7 +72,7 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
     );
     let (jump, on_jump) = use_jump();
     let on_run = use_callback(player.clone(), |(), player| controller::run_tests(player));
-    let work = use_focus_rescue();
+    use_focus_rescue(".work", &[".brief-text", ".code-text", "[data-pane=code]"]);
     let is_styled = super::use_style_sheet(player);
     if !is_styled {
         return Html::default();
@@ -85,7 +84,7 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
     );
     html! {
         <>
-            <div ref={work} {class} data-part="build">
+            <div {class} data-part="build">
                 { stage_menu::render(&frame) }
                 { brief::render(&frame, &on_jump) }
                 { code_pane(&frame, jump, &on_run) }
@@ -348,34 +347,4 @@ fn use_selection_reset(ui: &UiContext, position: (u64, u64)) {
             ui.select_callback().emit(Selection::Nothing);
         }
     });
-}
-
-/// Moves the focus to the brief or the editor if a rendering removes or hides the focused element.
-/// Returns the reference for the element that contains them.
-#[hook]
-fn use_focus_rescue() -> NodeRef {
-    let work = use_node_ref();
-    let container = work.cast::<Element>();
-    let focused = platform::document().and_then(|document| document.active_element());
-    let inside = container
-        .zip(focused)
-        .filter(|(container, focused)| container.contains(Some(focused)));
-    // Of several renderings in a row, only the last runs its effect, and by then the focus is lost.
-    let had_focus = use_mut_ref(|| None);
-    if inside.is_some() {
-        had_focus.replace(inside);
-    }
-    use_effect(move || {
-        let inside = had_focus.take();
-        let is_shown = |element: &Element| element.get_bounding_client_rect().width() > 0.0;
-        let Some((container, _)) = inside.filter(|(_, focused)| !is_shown(focused)) else {
-            return;
-        };
-        let find = |selector| container.query_selector(selector).ok().flatten();
-        let places = [":focus", ".brief-text", ".code-text", "[data-pane=code]"];
-        if let Some(place) = places.into_iter().filter_map(find).find(is_shown) {
-            platform::focus(&place);
-        }
-    });
-    work
 }

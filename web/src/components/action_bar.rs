@@ -19,7 +19,8 @@ use crate::player::UpdateRate;
 /// Renders the bar, if one is needed. Until the page `has_panels`, which are a separate download,
 /// the bar stands in for the selection's panel.
 pub fn render(ui: &UiContext, has_panels: bool) -> Html {
-    let is_in_panel = has_panels && (ui.is_sandbox() || ui.state.panel.is_some());
+    let shows_panel = ui.state.panel.is_some() && !ui.state.is_presenting;
+    let is_in_panel = has_panels && (ui.is_sandbox() || shows_panel);
     html! {
         if ui.state.partition_side.is_some() {
             <PartitionBar ..ui.clone() />

@@ -2,15 +2,13 @@
 //! caption that explains what is happening, and any quiz question or notice for the user.
 
 use raftworks_scenario::Run;
-use raftworks_sim::Action;
-use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
+use raftworks_view::app::commands::{CommandItem, select_global_commands};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header;
 use raftworks_view::app::header::HeaderView;
 use raftworks_view::app::state::Tab;
 use raftworks_view::explain::narration::{
-    Audience, CaptionIcon, CaptionPiece, CaptionSource, InlineCell, Narration, narration,
-    split_at_cells,
+    Audience, CaptionIcon, CaptionPiece, CaptionSource, Narration, narration, split_at_cells,
 };
 use raftworks_view::markup::emphasis;
 use raftworks_view::markup::line_breaks::split_at_phrases;
@@ -21,7 +19,7 @@ use super::cluster_menu::cluster_menu;
 use super::icons::{Icon, icon};
 use super::menu::menu;
 use super::step_controls::StepControls;
-use super::{UiContext, use_view_model};
+use super::{UiContext, use_free_play, use_view_model};
 use crate::components::quiz_question::use_question;
 use crate::platform;
 use crate::player::{Playback, Player, Playhead, UpdateRate};
@@ -90,6 +88,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
         },
     );
     let question = use_question(player);
+    let has_history = use_free_play(ui);
     let (narration, header, key, (notice, abort_reason), timing) = &*view;
     let is_self_paced = ui.state.is_self_paced() && props.replacement.is_none();
     use_effect_with(
@@ -132,6 +131,9 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                     // The live region stays in place, so that each caption is announced once.
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { caption(narration) }
+                        if let Some(line) = narration.newest_line.as_ref().filter(|_| !has_history) {
+                            <p class="citation" data-part="newest-line">{ line }</p>
+                        }
                         // Beside a component that renders nothing, Yew inserts new siblings out of order.
                         <div>{ props.after.clone() }</div>
                         { cue_line(&narration.cue) }
@@ -141,25 +143,13 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                             { t!("player-earlier-caption", time = i18n::time(time_us)) }
                         </p>
                     }
-                    if let Some(repair) = narration.repair.clone().filter(|repair| is_sandbox && repair.actions != [Action::Heal]) {
-                        <p class="repair">
-                            <button
-                                type="button"
-                                class="pill is-line"
-                                data-command="help-it"
-                                onclick={ui.run_on_click(UiCommand::Act(repair.actions))}
-                            >
-                                { repair.label }
-                            </button>
-                        </p>
-                    }
                     { question }
                 }
                 { notices(player, notice.as_deref(), abort_reason.as_deref()) }
                 { props.children.clone() }
             </div>
             { props.footer.clone() }
-            if has_controls && props.replacement.is_none() {
+            if has_controls && !has_history && props.replacement.is_none() {
                 <StepControls ui={ui.clone()} {is_self_paced} {is_chapter} />
             }
         </section>
@@ -291,14 +281,10 @@ fn caption(narration: &Narration) -> Html {
         if is_marked {
             emphasized(text)
         } else {
-            with_cells(text, &[])
+            with_cells(text)
         }
     };
-    let headline = if narration.cells.is_empty() {
-        text(&narration.headline)
-    } else {
-        with_cells(&narration.headline, &narration.cells)
-    };
+    let headline = text(&narration.headline);
     let piece = |piece: &CaptionPiece| match piece {
         CaptionPiece::Text(piece) => text(piece),
         CaptionPiece::Icon(shape) => inline_icon(*shape, &narration.term_class),
@@ -332,19 +318,19 @@ pub fn emphasized(text: &str) -> Html {
         if is_bold {
             html! { <strong>{ span }</strong> }
         } else {
-            with_cells(span, &[])
+            with_cells(span)
         }
     };
     emphasis::spans(text).into_iter().map(span).collect()
 }
 
 /// Renders `text`, with the words that name a log entry drawn like its cell.
-pub fn with_cells(text: &str, cells: &[InlineCell]) -> Html {
+pub fn with_cells(text: &str) -> Html {
     let piece = |(text, class): (&str, Option<String>)| match class {
         Some(class) => html! { <span class={classes!("inline-cell", class)}>{ text }</span> },
         None => prose(text),
     };
-    split_at_cells(text, cells).into_iter().map(piece).collect()
+    split_at_cells(text).into_iter().map(piece).collect()
 }
 
 /// Renders `text` so that no line break separates a number from its unit or its noun.

@@ -1,13 +1,15 @@
 //! Yew hooks that re-render a component when the simulation or its playback state changes, or a
-//! DOM element is resized.
+//! DOM element is resized, and one that keeps the focus from getting lost.
 
 use std::rc::Rc;
 
 use raftworks_scenario::Run;
+use raftworks_view::explain::narration::is_narrated;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::platform::SizeWatcher;
+use super::UiContext;
+use crate::platform::{self, SizeWatcher};
 use crate::player::{Player, Playhead, UpdateRate};
 
 /// Derives a view model from the run by calling `make`.
@@ -47,6 +49,16 @@ where
     use_view_model(player, UpdateRate::Throttled, player.clone(), make)
 }
 
+/// Returns whether Explore's column has the faults, the repairs and the history. A scenario's
+/// captions and a learner's own cluster need that room for their text.
+#[hook]
+pub fn use_free_play(ui: &UiContext) -> bool {
+    let is_free = use_player(&ui.player, |player, run, _| {
+        player.live().is_none() && !is_narrated(run)
+    });
+    *is_free && ui.is_sandbox()
+}
+
 /// Returns the width and height of an element in CSS pixels, and re-renders when they change.
 #[hook]
 pub fn use_size(node: &NodeRef) -> (f64, f64) {
@@ -81,4 +93,38 @@ fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>
         refresh.emit(());
         move || drop(subscription)
     });
+}
+
+/// Moves the focus to the first visible of `fallbacks` if a rendering removes or hides the focused
+/// element inside `container`. All of them are CSS selectors.
+#[hook]
+pub fn use_focus_rescue(container: &'static str, fallbacks: &'static [&'static str]) {
+    // Of several renderings in a row, only the last runs its effect, and by then the focus is lost.
+    let had_focus = use_mut_ref(|| None);
+    if let Some(focused) = platform::document().and_then(|document| document.active_element())
+        && let Ok(Some(_)) = focused.closest(container)
+    {
+        had_focus.replace(Some(focused));
+    }
+
+    use_effect(move || {
+        let is_lost = had_focus.take().is_some_and(|focused| !is_shown(&focused));
+        if is_lost
+            && find_shown(":focus").is_none()
+            && let Some(fallback) = fallbacks.iter().copied().find_map(find_shown)
+        {
+            platform::focus(&fallback);
+        }
+    });
+}
+
+fn find_shown(selector: &str) -> Option<Element> {
+    platform::document()?
+        .query_selector(selector)
+        .ok()?
+        .filter(is_shown)
+}
+
+fn is_shown(element: &Element) -> bool {
+    element.get_bounding_client_rect().width() > 0.0
 }

@@ -5,12 +5,13 @@ use raftworks_view::app::commands::{
     ClientButtons, UiCommand, client_buttons, has_cut_links, next_write,
 };
 use raftworks_view::app::state::{MainView, Panel, UiChange};
+use raftworks_view::selection::Selection;
 use raftworks_view::{describe, t};
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
 use super::playback_controls::UndoButtons;
-use super::{UiContext, use_view_model};
+use super::{UiContext, use_free_play, use_view_model};
 use crate::player::UpdateRate;
 
 /// The toolbar of Explore or of a challenge.
@@ -27,6 +28,10 @@ pub fn Toolbar(ui: &UiContext) -> Html {
         )
     });
     let (clients, (key, value), has_cut_links, servers) = &*view;
+
+    // Heal is among the repairs in the column, unless a caption or a panel has taken their place.
+    let has_panel = ui.state.panel.is_some() || ui.state.selection != Selection::Nothing;
+    let has_repairs = use_free_play(ui) && !has_panel;
 
     let heal = tool(
         ui,
@@ -49,7 +54,7 @@ pub fn Toolbar(ui: &UiContext) -> Html {
                 { tool(ui, "start-over", t!("player-start-over"), UiCommand::Restart { new_seed: false }) }
             } else {
                 { for clients.iter().map(|buttons| request_buttons(ui, buttons, key, value)) }
-                if *has_cut_links {
+                if *has_cut_links && !has_repairs {
                     { heal }
                 } else if *servers > 1 {
                     { partition }

@@ -9,6 +9,8 @@ mod canvas;
 mod controls;
 mod diagram;
 pub(crate) mod events;
+mod faults;
+mod history;
 mod inspector;
 mod members;
 mod operations;
@@ -21,6 +23,8 @@ pub(crate) mod virtual_list;
 
 pub(crate) use branch_menu::BranchMenu;
 use events::EventList;
+pub(crate) use faults::Faults;
+pub(crate) use history::History;
 pub(crate) use inspector::Inspector;
 use members::MembersForm;
 use operations::OperationsPanel;
@@ -43,6 +47,7 @@ pub(crate) fn panel(ui: &UiContext) -> Html {
         Panel::Controls => html! { <Inspector ..ui.clone() /> },
         Panel::Members => html! { <MembersForm ..ui.clone() /> },
         Panel::Properties => html! { <properties::PropertiesPanel ..ui.clone() /> },
+        Panel::History => html! { <History ..ui.clone() /> },
         // A recording and Explore render these themselves.
         Panel::Steps | Panel::More => Html::default(),
     }

@@ -61,6 +61,7 @@ impl Player {
     /// Opens a healthy, idle cluster in the current tab.
     pub fn open_new_cluster(&self, servers: u64) {
         self.open(sandbox::new_cluster(servers), HistoryStep::NewCluster);
+        self.update(Playback::leave_last_event);
     }
 
     /// Switches to Explore, and opens a copy of the current run there, up to the playhead and

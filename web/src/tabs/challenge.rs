@@ -11,13 +11,13 @@ use yew::prelude::*;
 use crate::components::caption::{notices, with_cells};
 use crate::components::cluster_menu::cluster_menu;
 use crate::components::icons::{Icon, icon};
-use crate::components::{UiContext, text_button, use_player};
+use crate::components::{UiContext, text_button, use_focus_rescue, use_player};
 use crate::platform;
 use crate::player::Playback;
 
 /// Renders the challenge that the player shows.
 pub(crate) fn render(ui: &UiContext) -> Html {
-    // The key resets the hint and the copied link for the next challenge. It needs a list around it.
+    // The key resets the hint for the next challenge. It needs a list around it.
     let key = ui.player.scenario_key().unwrap_or_default();
     html! { <>{ for [html! { <Challenge {key} ..ui.clone() /> }] }</> }
 }
@@ -31,7 +31,7 @@ fn Challenge(ui: &UiContext) -> Html {
             player.notice(),
         )
     });
-    let (shows_hint, is_copied) = (use_state_eq(|| false), use_state_eq(|| false));
+    let shows_hint = use_state_eq(|| false);
     let key = player.scenario_key().filter(|_| !ui.state.is_embed());
     let outcome = state.0.as_ref().map(|view| view.outcome);
     use_effect_with(outcome, move |outcome| {
@@ -47,6 +47,8 @@ fn Challenge(ui: &UiContext) -> Html {
     use_effect_with(setback_text, |_| {
         platform::scroll_into_view("[data-part=setback]");
     });
+    // A solved challenge in an embed has no button left, so the text takes the focus.
+    use_focus_rescue(".challenge-bar, .narration", &[".narration-text"]);
     let (Some(view), notice) = &*state else {
         return Html::default();
     };
@@ -64,7 +66,7 @@ fn Challenge(ui: &UiContext) -> Html {
                         <ol class="goals">{ for view.goals.iter().enumerate().map(goal) }</ol>
                         { setback(ui, view) }
                         <p class="more quiet" data-part="status">
-                            { with_cells(&view.status, &[]) }{ " " }{ chapter.and_then(|number| chapter_link(ui, number)) }
+                            { with_cells(&view.status) }{ " " }{ chapter.and_then(|number| chapter_link(ui, number)) }
                             if view.outcome == Outcome::Solved {
                                 { solution_link(ui) }
                             }
@@ -78,7 +80,7 @@ fn Challenge(ui: &UiContext) -> Html {
             </section>
             <div class="challenge-bar">
                 if view.outcome == Outcome::Solved {
-                    { after_solving(ui, key, &is_copied) }
+                    { after_solving(ui, key) }
                 } else {
                     { while_playing(ui, view, &shows_hint) }
                 }
@@ -111,7 +113,7 @@ fn goal((position, (text, is_met)): (usize, &(String, bool))) -> Html {
                     { position + 1 }
                 }
             </span>
-            <span>{ with_cells(text, &[]) }</span>
+            <span>{ with_cells(text) }</span>
         </li>
     }
 }
@@ -123,7 +125,7 @@ fn chapter_link(ui: &UiContext, chapter: usize) -> Option<Html> {
 
 /// Renders the reason why the attempt has failed. After a loss, the main button leads back.
 fn setback(ui: &UiContext, view: &ChallengeView) -> Option<Html> {
-    let text = with_cells(view.setback.as_ref()?, &[]);
+    let text = with_cells(view.setback.as_ref()?);
     Some(html! {
         <p class="more setback" data-part="setback">
             if let Outcome::Missed(moment) = view.outcome {
@@ -182,36 +184,16 @@ fn while_playing(ui: &UiContext, view: &ChallengeView, shows_hint: &UseStateHand
     }
 }
 
-/// Renders the buttons that open the next built-in challenge and copy a link to this one.
-fn after_solving(ui: &UiContext, key: Option<&str>, is_copied: &UseStateHandle<bool>) -> Html {
+/// Renders the button that opens the next built-in challenge.
+fn after_solving(ui: &UiContext, key: Option<&str>) -> Html {
     let next = key
         .and_then(challenges::position)
         .and_then(|position| challenges::LIST.get(position + 1));
-    let copy = key.and_then(challenges::page_path).map(|path| {
-        let (player, is_copied) = (ui.player.clone(), is_copied.setter());
-        Callback::from(move |_: MouseEvent| {
-            let (player, is_copied, link) =
-                (player.clone(), is_copied.clone(), platform::site_url(&path));
-            platform::copy_to_clipboard(&link.clone(), move |has_worked| {
-                is_copied.set(has_worked);
-                if !has_worked {
-                    player.notify(t!("challenge-link-not-copied", link));
-                }
-            });
-        })
-    });
     html! {
-        <>
-            if let Some(onclick) = copy {
-                <button type="button" class="plain" data-command="copy-challenge" aria-live="polite" {onclick}>
-                    { if **is_copied { t!("challenge-link-copied") } else { t!("challenge-copy-link") } }
-                </button>
-            }
-            if let Some(next) = next {
-                { text_button("pill", "next-challenge", t!("challenge-next"), ui.run_on_click(UiCommand::OpenScenario(next.key))) }
-            } else if key.is_some() {
-                <a class="pill" href={platform::site_url(platform::CONTENTS_URL)}>{ t!("challenge-more") }</a>
-            }
-        </>
+        if let Some(next) = next {
+            { text_button("pill", "next-challenge", t!("challenge-next"), ui.run_on_click(UiCommand::OpenScenario(next.key))) }
+        } else if key.is_some() {
+            <a class="pill" href={platform::site_url(platform::CONTENTS_URL)}>{ t!("challenge-more") }</a>
+        }
     }
 }

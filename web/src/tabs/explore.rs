@@ -1,7 +1,7 @@
 //! The Explore tab, a sandbox in which the user can do anything to the cluster.
 //!
-//! The column beside the cluster view shows the status, the report on the last action and links to
-//! the panels. A panel or a selection takes the whole column.
+//! The column beside the cluster view shows the status, the common faults, the history, the report
+//! on the last action and links to the panels. A panel or a selection takes the whole column.
 
 use raftworks_sim::Time;
 use raftworks_view::app::commands::UiCommand;
@@ -18,16 +18,18 @@ use yew::prelude::*;
 use crate::components::cluster_menu::cluster_menu_items;
 use crate::components::icons::{Icon, icon};
 use crate::components::toolbar::FurtherTools;
-use crate::components::{UiContext, use_player, use_view_model};
+use crate::components::{UiContext, use_free_play, use_player, use_view_model};
 use crate::player::{LivePart, UpdateRate};
 use crate::{panels, platform};
 
-/// The open panel, or else the foot of the column.
+/// The open panel, or else all of the column below the status.
 #[component]
 pub(super) fn Explore(ui: &UiContext) -> Html {
     let has_selection = ui.state.selection != Selection::Nothing;
     let panel = ui.state.panel.or(has_selection.then_some(Panel::Controls));
     let section = use_focus_after_change(panel);
+    let is_free_play = use_free_play(ui);
+    let is_untouched = *use_player(&ui.player, |_, run, _| run.actions().is_empty());
     html! {
         if let Some(panel) = panel {
             <section
@@ -42,6 +44,14 @@ pub(super) fn Explore(ui: &UiContext) -> Html {
                 { panel_body(ui, panel) }
             </section>
         } else {
+            if is_free_play {
+                <div class={classes!("free-play", is_untouched.then_some("is-untouched"))}>
+                    <panels::Faults ..ui.clone() />
+                    <p class="quiet" data-part="fault-hint">{ t!("faults-hint") }</p>
+                    <h2>{ t!("player-history") }</h2>
+                    <panels::History ..ui.clone() />
+                </div>
+            }
             <div ref={section} class="column-foot" tabindex="-1">
                 <PropertyChip ..ui.clone() />
                 <ReportLine ..ui.clone() />

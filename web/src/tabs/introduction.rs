@@ -16,7 +16,7 @@ use super::learn::{open_introduction, saved_chapter};
 use crate::components::caption::{emphasized, notices};
 use crate::components::cluster_svg::{ClusterSvg, DisplayOptions};
 use crate::components::figure_controls::{experiment, perform_experiment, play_button};
-use crate::components::{UiContext, text_button, use_player, use_view_model};
+use crate::components::{UiContext, text_button, use_focus_rescue, use_player, use_view_model};
 use crate::platform;
 use crate::player::{Player, UpdateRate};
 
@@ -71,6 +71,7 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
             player.pause();
         }
     });
+    use_focus_rescue(".first-steps", &[".first-steps .pill"]);
     let options = Rc::new(DisplayOptions {
         writes_before_crash: view.writes_before_crash,
         is_figure: true,

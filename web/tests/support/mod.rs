@@ -216,6 +216,11 @@ impl Page {
         self.texts(selector).into_iter().next().unwrap_or_default()
     }
 
+    /// Returns the visible lines of Explore's history, oldest first.
+    pub(crate) fn history(&self) -> Vec<String> {
+        self.texts("[data-part=line]")
+    }
+
     pub(crate) fn count(&self, selector: &str) -> usize {
         self.texts(selector).len()
     }

@@ -12,10 +12,9 @@ record("the first line", ".headline", (box) => round(box.left, box.top));
 record("the cluster view", ".stage", bounds);
 record("the transport", ".playback", bounds);
 record("the bar", ".bar", bounds);
-for (const { dataset } of document.querySelectorAll(".stage [data-key^=server]")) {
-  // Measure the server's name, because its bounding box changes with its timer ring and labels.
-  record(dataset.key, `.stage [data-key="${dataset.key}"] .name`, (box) =>
-    round(box.left + box.width / 2, box.bottom),
-  );
+for (const server of document.querySelectorAll(".stage [data-key^=server]")) {
+  // Measure the server's origin, because its bounding box changes with its role and its labels.
+  const { e: x, f: y } = server.getScreenCTM();
+  boxes[server.dataset.key] = round(x, y);
 }
 return boxes;

@@ -106,7 +106,7 @@ const JOBS: &[Job] = {
             max_clicks: 2,
             given: None,
             steps: &[Follower, Command("Write here", "w"), Wait],
-            result: "state.last_action === `write x=4 to ${follower.id}` && follower.state.x === '4'",
+            result: "state.last_action === `submit write x=4 to ${follower.id}` && follower.state.x === '4'",
         },
         Job {
             name: "partition the leader with one follower",
@@ -393,7 +393,10 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     browser.click("[data-command=close-panel]")?;
     browser.run("raftworks.act('crash 1'); raftworks.act('crash 1'); raftworks.act('crash all'); raftworks.play()")?;
-    holds("a suggested repair", "!!document.querySelector('.repair')")?;
+    holds(
+        "a suggested repair",
+        "!!document.querySelector('[data-command=restart]:not([aria-disabled])')",
+    )?;
     check_eq("the top of the links", browser.run(&links_top)?, top)?;
     browser.click("[data-command=partition]")?;
     holds(
@@ -405,8 +408,7 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
     browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.act('crash 2'); raftworks.seekTime(3000001)")?;
-    let is_long =
-        "return document.querySelector('.sentence').innerText.includes('x = 5 has been waiting')";
+    let is_long = "return document.querySelector('.sentence').innerText.includes('S2 is down. S1 and S2 are partitioned')";
     browser.wait("a long caption", is_long)?;
     let is_whole = "const text = document.querySelector('.narration-text'); return text.scrollHeight <= text.clientHeight + 1";
     check_eq(

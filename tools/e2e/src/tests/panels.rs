@@ -257,9 +257,9 @@ fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, "servers 5\nseed 3\nclient pause 100ms\n", 1_000)?;
     browser.click("[data-command=add-server]")?;
-    wait_for_text(browser, ".headline", "S6 started with an empty log.")?;
+    wait_for_text(browser, ".journal", "S6 starts with an empty log")?;
     browser.run("raftworks.seekTime(2000000)")?;
-    wait_for_text(browser, ".headline", "S6 became a voter.")?;
+    wait_for_text(browser, ".journal", "S6 becomes a voter")?;
     run_command(browser, "change membership")?;
     browser.wait(
         "a sixth row",

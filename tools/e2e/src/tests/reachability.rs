@@ -156,7 +156,7 @@ const ROUTES: &[Route] = &[
     route("explain an event", &["[data-part=why] > button"], &["/", ">why did event"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, EVENTS, "[data-part=why] > button"]),
     // Client requests.
     route("send a write", &["[data-command=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
-    route("send a read", &["[data-command=read]"], &["/", ">read x"], "raftworks.state().last_action?.startsWith('read')"),
+    route("send a read", &["[data-command=read]"], &["/", ">read x"], "raftworks.state().last_action?.includes('read x')"),
     route("start a steady load", &["[data-command=load]"], &["/", ">load on"], "raftworks.state().last_action === 'load on'").on_a_phone(&[PANELS, "[data-command=load]"]),
     // Server actions.
     route("crash a server", &[SERVER, "[data-command=Crash]"], &["2", "c"], "!raftworks.state().servers[1].up"),

@@ -94,6 +94,8 @@ enum Wait {
     User,
     /// A dialog covers the run. Playback continues when it closes.
     Dialog,
+    /// The user has selected a message. Playback continues if they drop it.
+    Selection,
     /// A seek needs events that take long to simulate, or that a worker has yet to deliver.
     Seek { target: Position, then_plays: bool },
 }
@@ -118,6 +120,7 @@ pub(super) struct Notice {
 impl Default for Playback {
     fn default() -> Playback {
         let mut playback = Playback::new(new_cluster(DEFAULT_SERVERS));
+        playback.leave_last_event();
         playback.origin = Origin::Unused;
         playback
     }
@@ -165,7 +168,7 @@ impl Playback {
             playing: match self.wait {
                 None => true,
                 Some(Wait::Seek { then_plays, .. }) => then_plays,
-                Some(Wait::User | Wait::Dialog) => false,
+                Some(Wait::User | Wait::Dialog | Wait::Selection) => false,
             },
         }
     }
@@ -197,8 +200,8 @@ impl Playback {
         self.clip = clip::ClipState::default();
         self.figure = None;
         self.prompts.reset();
-        // The dialog interrupted another run, so closing it must not start this one.
-        if self.wait == Some(Wait::Dialog) {
+        // It was another run that was interrupted, so this one must not resume.
+        if matches!(self.wait, Some(Wait::Dialog | Wait::Selection)) {
             self.wait = Some(Wait::User);
         }
         self.jump_to(self.run.world().now().0);

@@ -56,6 +56,21 @@ impl Playback {
         }
     }
 
+    /// Pauses playback, and remembers whether the selection is the only reason.
+    pub fn pause_for_selection(&mut self) {
+        match self.wait {
+            None | Some(Wait::Selection) => self.wait = Some(Wait::Selection),
+            Some(_) => self.pause(),
+        }
+    }
+
+    /// Continues playback if it was the selection that paused it.
+    pub fn resume_after_selection(&mut self) {
+        if self.wait == Some(Wait::Selection) {
+            self.play();
+        }
+    }
+
     /// Plays up to `stop`, and pauses there.
     pub fn play_to(&mut self, stop: Stop) {
         self.head_for(Destination::Stop(stop));

@@ -95,6 +95,12 @@ impl Playback {
         }
     }
 
+    /// Moves the playhead just past the last event. Exactly on it, the caption would describe that
+    /// event instead of the cluster.
+    pub(in crate::player) fn leave_last_event(&mut self) {
+        self.jump_to(self.run.world().now().0 + 1);
+    }
+
     /// Sets the playhead after the run has moved, as close to `time_us` as the neighboring events
     /// allow. Whatever playback was doing at the old position ends.
     pub(in crate::player) fn jump_to(&mut self, time_us: u64) {

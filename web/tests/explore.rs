@@ -1,0 +1,255 @@
+//! Presses Explore's buttons as an impatient visitor would, and measures the screen time at 1×.
+
+use raftworks_sim::SplitMix64;
+use serde_json::{Value, json};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::support::{Device, FRAME_MS, Page};
+
+const SIZES: [u64; 3] = [3, 5, 7];
+const CARD: &str = "[data-key=client-0]";
+
+#[wasm_bindgen_test]
+async fn every_press_is_answered_in_the_next_frame() {
+    let presses = "write write read crash-leader write read restart - isolate-leader write read heal \
+                   lossy-network lossy-network load add-server";
+    for servers in SIZES {
+        // While playback is paused, only a press can change anything.
+        let page = cluster(servers).await;
+        for command in presses.split(' ') {
+            if command == "-" {
+                skip(&page, 2_000).await;
+                continue;
+            }
+            let shown = || [page.text(".cluster"), page.text(".sentence")];
+            let before = shown();
+            press(&page, command).await;
+            assert_ne!(shown(), before, "{command} with {servers} servers");
+        }
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_write_takes_at_most_six_seconds_with_a_minority_down() {
+    // `crates/view/tests/pacing/requests.rs` tries every minority.
+    for servers in SIZES {
+        for victim in ["leader", "follower"] {
+            let page = cluster(servers).await;
+            for value in 4..=4 + servers / 2 {
+                page.api("play()").await;
+                press(&page, "write").await;
+                let elapsed_ms = page.advance_until(|| has_succeeded(&page, value)).await;
+                assert!(elapsed_ms <= 6_000, "{elapsed_ms} ms: {:?}", page.history());
+
+                page.act(&format!("crash {victim}")).await;
+                skip(&page, 2_000).await;
+            }
+        }
+    }
+}
+
+#[wasm_bindgen_test]
+async fn five_quick_writes_take_at_most_eight_seconds() {
+    for servers in SIZES {
+        let page = cluster(servers).await;
+        page.api("play()").await;
+        for value in 4..9 {
+            press(&page, "write").await;
+            assert!(page.text(CARD).contains(&format!("x={value}")));
+            page.advance(300).await;
+        }
+        let rest_ms = page
+            .advance_until(|| (4..9).all(|value| has_succeeded(&page, value)))
+            .await;
+        assert!(
+            5 * 300 + rest_ms <= 8_000,
+            "{rest_ms} ms more with {servers} servers"
+        );
+    }
+}
+
+#[wasm_bindgen_test]
+async fn the_wait_for_a_retry_shows_something_new_every_two_seconds() {
+    for servers in SIZES {
+        for fault in ["crash leader", "drop request 4 from client 0 to 1"] {
+            let page = cluster(servers).await;
+            press(&page, "write").await;
+            page.act(fault).await;
+            page.api("play()").await;
+
+            let mut quiet_ms = 0;
+            let mut lines = Vec::new();
+            page.advance_until(|| {
+                let has_words = !page.texts(".cluster .message").concat().is_empty();
+                let has_new_line = page.history() != lines;
+                lines = page.history();
+                quiet_ms = if has_words || has_new_line {
+                    0
+                } else {
+                    quiet_ms + FRAME_MS
+                };
+                assert!(quiet_ms <= 2_000, "{servers} servers: {:?}", page.history());
+                page.shows("Your write x = 4 tries again")
+            })
+            .await;
+        }
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_write_without_a_leader_waits_and_then_succeeds() {
+    let page = cluster(5).await;
+    page.click("Crash the leader").await;
+    page.click("Write x = 4").await;
+    assert!(page.text(CARD).contains("no leader yet"));
+    assert!(page.shows("Your write x = 4 waits for a leader"));
+
+    skip(&page, 1_000).await;
+    assert!(has_succeeded(&page, 4));
+}
+
+#[wasm_bindgen_test]
+async fn the_card_omits_only_the_writes_that_prepare_a_new_cluster() {
+    assert_eq!(cluster(5).await.text(CARD), "you");
+
+    let page = Page::scenario("servers 3\nuntil 2s\nat 1s write x=1").await;
+    skip(&page, 1_900).await;
+    assert!(page.text(CARD).contains("succeeded"));
+}
+
+#[wasm_bindgen_test]
+async fn a_wiped_server_has_a_way_back() {
+    let page = cluster(5).await;
+    page.act("wipe 3").await;
+    for repair in ["Restart S3", "Repair readmit S3"] {
+        page.click(repair).await;
+        skip(&page, 500).await;
+    }
+    assert_eq!(page.state()["servers"][2]["commit_index"], 4);
+}
+
+#[wasm_bindgen_test]
+async fn repair_undoes_every_fault_at_once() {
+    let page = cluster(5).await;
+    for fault in ["Isolate the leader", "Crash the leader", "Lossy network"] {
+        page.click(fault).await;
+    }
+    page.click("Repair all faults").await;
+    skip(&page, 2_000).await;
+    assert!(page.shows("All five voters are available."));
+    assert_eq!(
+        page.texts(".faults [aria-disabled]"),
+        ["Restart", "Heal", "Repair"]
+    );
+}
+
+#[wasm_bindgen_test]
+async fn a_paused_cluster_shows_its_status_at_first_and_after_undo() {
+    let page = Page::open_on(Device::REDUCED_MOTION, "#tab=explore").await;
+    assert_eq!(page.text(".headline"), "S1 is the leader.");
+    page.click("Crash the leader").await;
+    page.click("Undo").await;
+    assert_eq!(page.text(".headline"), "S1 is the leader.");
+}
+
+#[wasm_bindgen_test]
+async fn a_second_partition_starts_afresh() {
+    let page = cluster(5).await;
+    for button in [
+        "Isolate the leader",
+        "Write S1",
+        "Read S2",
+        "Heal",
+        "Isolate the leader",
+    ] {
+        page.click(button).await;
+        skip(&page, 1_000).await;
+    }
+    assert!(page.text("[data-client='1']").starts_with("Write S1 +3"));
+    assert_eq!(page.text("[data-key=client-1]"), "client 1");
+}
+
+#[wasm_bindgen_test]
+async fn a_line_of_the_history_replays_its_event() {
+    let page = cluster(5).await;
+    page.click("Crash the leader").await;
+    skip(&page, 1_000).await;
+    let history = page.history();
+
+    page.click("S1 crashes").await;
+    assert_eq!(page.history(), history);
+    assert!(page.text(".is-ahead").starts_with("S1 crashes"));
+    assert_eq!(page.count(".server.down"), 0);
+    assert!(page.advance_until(|| page.count(".server.down") == 1).await <= 2_000);
+}
+
+#[wasm_bindgen_test]
+async fn a_phone_shows_the_newest_lines_and_the_rest_on_request() {
+    let page = Page::open_on(Device::PHONE, "#tab=explore").await;
+    assert!(page.shows("Select any server, link or message to break it."));
+    page.click("Crash the leader").await;
+    skip(&page, 1_000).await;
+    assert!(page.shows("wins the election for term 2") && !page.shows("election for term 1"));
+
+    page.click("History").await;
+    assert!(page.shows("S1 wins the election for term 1"));
+}
+
+#[wasm_bindgen_test]
+async fn no_status_or_button_is_cut_off_or_moved_on_a_phone() {
+    let actions: Vec<&str> = "crash leader;crash A;crash A B;restart down;isolate leader;partition A B | rest;\
+        cut A -> B;heal;pause A B;resume paused;disk A B stuck;disk A lying;wipe A;clock A rate 25%;\
+        set all -> all loss 30%;set A -> all latency 60ms;transfer A;remove A;add server;load on;\
+        submit write x=9;submit read x"
+        .split(';')
+        .collect();
+    let mut rng = SplitMix64::new(1);
+    for _ in 0..20 {
+        let page = Page::open_on(Device::PHONE, "#tab=explore").await;
+        page.api("pause()").await;
+        let places = fault_places(&page);
+        for _ in 0..10 {
+            let action = actions[rng.between(0, actions.len() as u64 - 1) as usize]
+                .replace('A', &rng.between(1, 5).to_string())
+                .replace('B', &rng.between(1, 5).to_string());
+            page.api(&format!("act('{action}')")).await;
+            skip(&page, rng.between(0, 30).pow(2)).await;
+
+            let status = page.text(".column");
+            assert_eq!(
+                page.eval(include_str!("support/cut_off.js")),
+                json!([]),
+                "{status}"
+            );
+            assert_eq!(fault_places(&page), places, "{status}");
+        }
+    }
+}
+
+/// Opens a new cluster in Explore, paused.
+async fn cluster(servers: u64) -> Page {
+    let saved = raftworks_view::app::sandbox::new_cluster(servers);
+    let page = Page::scenario(&saved.run.scenario().to_string()).await;
+    skip(&page, 600).await;
+    page
+}
+
+async fn press(page: &Page, command: &str) {
+    page.click_on(&format!("[data-command={command}]")).await;
+}
+
+/// Seeks forward, to a time between two events.
+async fn skip(page: &Page, virtual_ms: u64) {
+    let now_us = page.state()["time_us"].as_u64().unwrap();
+    page.api(&format!("seekTime({})", now_us + 1_000 * virtual_ms + 1))
+        .await;
+}
+
+fn has_succeeded(page: &Page, value: u64) -> bool {
+    page.history()
+        .contains(&format!("Your write x = {value} succeeds"))
+}
+
+fn fault_places(page: &Page) -> Value {
+    page.eval("[...document.querySelectorAll('.faults button')].map((button) => button.getBoundingClientRect().toJSON())")
+}
