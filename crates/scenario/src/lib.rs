@@ -15,6 +15,7 @@
 //! - `format` and `completion`: the formatter and autocompletion.
 //! - `scheduler` and `script`: decide when each step is due, and perform it.
 //! - `scenario_world`: a cluster together with its script and its checks.
+//! - [`leadership`]: the acting leader, and the servers that are available to it.
 //! - [`significant`]: the events that are worth reporting, such as a deposed leader.
 //! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
 //! - [`replay`]: seekable runs, and their export as a scenario.
@@ -45,6 +46,7 @@ mod expectation_failure;
 mod expected_input;
 mod format;
 mod keywords;
+pub mod leadership;
 mod lexer;
 mod picture;
 pub mod recording;

@@ -27,8 +27,8 @@ use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Action, DiskFault, Fault, Host, MemberChange};
 
-use super::leadership::{acting_leader, can_follow};
 use super::replicas::{first_conflict, known_committed};
+use crate::leadership::{acting_leader, can_follow};
 
 /// The smallest lag that is worth a note. Under load, healthy followers lack a few entries too.
 const MIN_LAG_ENTRIES: u64 = 10;
@@ -38,7 +38,7 @@ const MIN_LAG_ENTRIES: u64 = 10;
 pub enum HealthNote {
     /// Such a quorum of working, connected voters exists now, and none is left after the action.
     LeavesNo(QuorumKind),
-    /// A commit quorum is [available](super::leadership::is_available) to this leader now, and none
+    /// A commit quorum is [available](crate::leadership::is_available) to this leader now, and none
     /// is after the action. The voters that no longer hear from it are too few to elect another.
     LeaderLosesQuorum(ServerId),
     /// The action relies on a server that lacks committed entries.

@@ -2,7 +2,6 @@
 //!
 //! - [`causes`]: the recorded causes of an event, such as an election.
 //! - [`health_check`]: the voters and entries that would be missing after an action.
-//! - [`leadership`]: the acting leader, and the servers that are available to it.
 //! - [`action_impact`]: the downtime and other costs of one action.
 //! - [`replicas`]: the differences between the members' logs and state machines.
 //! - [`faults`]: the faults that are active, and the actions that undo them.
@@ -12,6 +11,5 @@ pub mod action_impact;
 pub mod causes;
 pub mod faults;
 pub mod health_check;
-pub mod leadership;
 pub mod replicas;
 pub mod report;

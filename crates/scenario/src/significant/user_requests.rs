@@ -9,7 +9,7 @@ use raftworks_sim::{
 };
 
 use super::SignificantEvent;
-use crate::analysis::leadership::has_quorum;
+use crate::leadership::has_quorum;
 
 /// Maximum number of abandoned commands to follow.
 const MAX_ABANDONED: usize = 16;

@@ -4,7 +4,7 @@
 use raftworks_check::downtime::Downtime;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault, active_faults};
-use raftworks_scenario::analysis::leadership::{acting_leader, has_quorum, is_available};
+use raftworks_scenario::leadership::{acting_leader, has_quorum, is_available};
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Configuration, Host, Role, ServerId, Time};
 

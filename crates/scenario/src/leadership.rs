@@ -31,7 +31,7 @@ pub fn is_available(world: &World, leader: &Host, id: ServerId) -> bool {
 }
 
 /// Returns whether the term and the log of server `id` allow `leader` to count it.
-pub(super) fn can_follow(world: &World, leader: &Host, id: ServerId) -> bool {
+pub(crate) fn can_follow(world: &World, leader: &Host, id: ServerId) -> bool {
     let Some(node) = world.host(id).map(Host::node) else {
         return false;
     };
