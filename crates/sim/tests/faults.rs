@@ -469,3 +469,15 @@ fn every_kind_of_crash_gets_a_crash_marker() {
         assert_eq!(crashes.count(), 1, "{command}");
     }
 }
+
+#[test]
+fn a_partition_that_only_stops_a_flapping_link_is_not_skipped() {
+    for action in ["partition 1 2 | 3", "isolate 1", "chain"] {
+        let mut run = run_to("servers 3\n", 500_000);
+        act(&mut run, action);
+        assert_eq!(act(&mut run, "flap 1 -> 2 every 200ms up 10%"), None);
+
+        assert_eq!(act(&mut run, action), None, "{action}");
+        assert_eq!(act(&mut run, action), Some(SkipReason::NothingToDo));
+    }
+}

@@ -6,6 +6,7 @@ use raftworks_core::{ServerId, Time};
 
 use crate::action::{DutyCycle, Topology};
 use crate::context::Context;
+use crate::host::host_index;
 use crate::kv::ClientId;
 use crate::message::{Address, DeliveryOutcome, MessageId};
 use crate::net::Network;
@@ -42,40 +43,28 @@ impl Network {
         })
     }
 
+    /// Cuts the links between `groups`, and restores those within each. A single group is only cut
+    /// off from the other servers. Returns whether any link changed.
     pub(crate) fn partition(&mut self, groups: &[Vec<ServerId>]) -> bool {
-        if let [group] = groups {
-            return self.isolate(group);
+        let group_of = |server| groups.iter().position(|group| group.contains(&server));
+        if groups.len() == 1 {
+            return self.rewire(|from, to| (group_of(from) != group_of(to)).then_some(true));
         }
-        let group_of = |server: ServerId| groups.iter().position(|g| g.contains(&server));
-        let ids: Vec<ServerId> = self.server_ids().collect();
+        self.rewire(|from, to| Some(group_of(from)? != group_of(to)?))
+    }
+
+    /// Cuts or restores each link between servers for which `is_cut` has an answer, and stops its
+    /// flapping. Returns whether any link changed.
+    fn rewire(&mut self, is_cut: impl Fn(ServerId, ServerId) -> Option<bool>) -> bool {
         let mut changed = false;
-        for &from in &ids {
-            for &to in ids.iter().filter(|&&to| to != from) {
-                let (Some(a), Some(b)) = (group_of(from), group_of(to)) else {
+        for from in self.server_ids() {
+            for to in self.server_ids().filter(|&to| to != from) {
+                let Some(cut) = is_cut(from, to) else {
                     continue;
                 };
                 let link = self.link_mut(Address::Server(from), Address::Server(to));
-                changed |= link.cut != (a != b);
-                link.cut = a != b;
-                link.flaps = None;
-                link.refresh_fast_path();
-            }
-        }
-        changed
-    }
-
-    /// Cuts all links between `servers` and the other servers, leaving other links unchanged.
-    fn isolate(&mut self, servers: &[ServerId]) -> bool {
-        let ids = self.server_ids();
-        let others: Vec<ServerId> = ids.filter(|id| !servers.contains(id)).collect();
-        let mut changed = false;
-        for (&server, &other) in servers
-            .iter()
-            .flat_map(|a| others.iter().map(move |b| (a, b)))
-        {
-            for (from, to) in [(server, other), (other, server)] {
-                let link = self.link_mut(Address::Server(from), Address::Server(to));
-                changed |= !std::mem::replace(&mut link.cut, true);
+                changed |= link.cut != cut || link.flaps.is_some();
+                link.cut = cut;
                 link.flaps = None;
                 link.refresh_fast_path();
             }
@@ -210,18 +199,7 @@ impl Network {
             Topology::Ring => a.abs_diff(b).min(count - a.abs_diff(b)) <= reach,
             Topology::Chain => a.abs_diff(b) <= 1,
         };
-        let mut changed = false;
-        for a in 0..count {
-            for b in (0..count).filter(|&b| b != a) {
-                let cut = !connected(a, b);
-                let link = self.link_mut(Address::Server(ids[a]), Address::Server(ids[b]));
-                changed |= link.cut != cut || link.flaps.is_some();
-                link.cut = cut;
-                link.flaps = None;
-                link.refresh_fast_path();
-            }
-        }
-        changed
+        self.rewire(|from, to| Some(!connected(host_index(from), host_index(to))))
     }
 
     /// Applies link faults to a newly sent message: holds it if the link is clogged, and evicts a
