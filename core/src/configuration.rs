@@ -133,6 +133,12 @@ impl Members {
         addresses.find_map(|(other, address)| (*other == id).then_some(address))
     }
 
+    /// Returns all addresses in ascending order of ID, including those of servers that have not been
+    /// added yet.
+    pub fn addresses(&self) -> impl Iterator<Item = (ServerId, &Arc<str>)> {
+        self.addresses.iter().map(|(id, address)| (*id, address))
+    }
+
     /// Sets the locked-out servers, whose messages are rejected and which can never rejoin.
     ///
     /// Servers are normally locked out by [`Saved::force_members`](crate::Saved::force_members).

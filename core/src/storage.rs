@@ -3,7 +3,10 @@
 //! Your storage handles [`Output::Write`] and must recover the state that
 //! [`Saved::apply`] would produce. Implement [`Storage`] for it and call [`check`], which runs
 //! each kind of write, then the combinations that a real server issues, and compares the recovered
-//! state after each. Snapshot data is not checked, because only the state machine can interpret it.
+//! state after each. The log is judged by what a restarted server would make of it.
+//!
+//! The check simulates no crash during a write, so it cannot detect a missing `fsync`. Snapshot data
+//! is not checked, because only the state machine can interpret it.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -15,6 +18,8 @@ use core::fmt::{self, Debug};
 use crate::config::Config;
 use crate::configuration::{Configuration, Leave, Members, Quorums};
 use crate::entry::{Entry, Payload};
+use crate::error::ConfigurationError;
+use crate::log::Log;
 use crate::message::{Body, Message};
 use crate::output::{HardState, LogWrite, Output, Saved, Write};
 use crate::server::Server;
@@ -77,7 +82,7 @@ where
     let mut expected = Saved::default();
     let found = storage.load().map_err(CheckError::Failed)?;
     compare(WriteId(0), &expected, &found)?;
-    for (write, entries) in test_writes() {
+    for (mut write, entries) in test_writes() {
         let entries: Vec<_> = entries
             .into_iter()
             .map(|entry| with_command(entry, &mut command))
@@ -85,6 +90,9 @@ where
         storage
             .write(&write, &entries)
             .map_err(CheckError::Failed)?;
+
+        // The storage may skip compaction, so remember every entry that it could still have.
+        write.compact = None;
         expected.apply(&write, entries);
         let found = storage.load().map_err(CheckError::Failed)?;
         compare(write.id, &expected, &found)?;
@@ -131,7 +139,7 @@ impl<E: fmt::Display> fmt::Display for CheckError<E> {
 
 impl<E: fmt::Display + Debug> core::error::Error for CheckError<E> {}
 
-fn compare<C: PartialEq + Debug, E>(
+fn compare<C: Clone + PartialEq + Debug, E>(
     after: WriteId,
     expected: &Saved<C>,
     found: &Saved<C>,
@@ -164,17 +172,38 @@ fn compare<C: PartialEq + Debug, E>(
     if !found.partial.as_ref().is_none_or(is_harmless) {
         return differs("unfinished snapshot", &expected.partial, &found.partial);
     }
-    // Compacted entries may remain, as long as the log has no gaps.
-    let needed = |saved: &Saved<C>| {
-        let is_covered = |entry: &Entry<C>| Some(entry.index) <= covered;
-        saved.entries.partition_point(is_covered)
-    };
-    let follows = |pair: &[Entry<C>]| matches!(pair, [a, b] if b.index == a.index.next());
-    let same = found.entries.get(needed(found)..) == expected.entries.get(needed(expected)..);
-    if !same || !found.entries.windows(2).all(follows) {
+
+    // A server treats applied entries as committed, but only a snapshot tells the storage of any.
+    if found.applied > covered.unwrap_or_default() {
+        return differs("applied index", &expected.applied, &found.applied);
+    }
+
+    if !restores_same_log(expected, found) {
         return differs("log", &expected.entries, &found.entries);
     }
     Ok(())
+}
+
+/// Returns whether a server would restart with the same log from both states, except that `found`
+/// may be compacted further.
+fn restores_same_log<C: Clone + PartialEq>(expected: &Saved<C>, found: &Saved<C>) -> bool {
+    let Some(expected) = restore_log(expected) else {
+        return false;
+    };
+    let Some(found) = restore_log(found) else {
+        return false;
+    };
+
+    // Entries that the snapshot covers count too, because a leader sends them to lagging followers.
+    let first = found.base().index.next();
+    let last = expected.last().index;
+    found.last() == expected.last()
+        && expected.contains(found.base())
+        && found.range(first, last).eq(expected.range(first, last))
+}
+
+fn restore_log<C: Clone>(saved: &Saved<C>) -> Option<Log<C>> {
+    Log::restore(saved.snapshot.as_deref(), saved.entries.clone(), true).ok()
 }
 
 /// A compact description of a write: the hard state, the snapshot change, the compaction index, and
@@ -223,7 +252,7 @@ enum SnapshotInput {
 }
 
 /// Starts a follower from `writes`, and adds what it writes for every combination of a new term, a
-/// snapshot change and new entries.
+/// snapshot change and new entries, and then for changes of a single field.
 fn add_server_writes(writes: &mut Writes) -> Option<()> {
     use SnapshotInput::{Abandoned, BeyondLog, Matching, Nothing, Take};
 
@@ -248,7 +277,88 @@ fn add_server_writes(writes: &mut Writes) -> Option<()> {
             follower.flush(writes)?;
         }
     }
+
+    add_votes(&mut follower, writes)?;
+    add_configurations(&mut follower, writes)
+}
+
+/// Adds writes that change only the term, or only the vote.
+fn add_votes(follower: &mut Follower, writes: &mut Writes) -> Option<()> {
+    // The follower first votes in a term that it has already persisted. It then votes for the same
+    // candidate in the next term.
+    let current = follower.0.term();
+    for term in [current, Term(current.0.saturating_add(1))] {
+        let body = Body::RequestVote {
+            last: follower.0.log().last(),
+            transfer: true,
+        };
+        follower.receive(term, body)?;
+        follower.flush(writes)?;
+    }
     Some(())
+}
+
+/// Adds writes that store each of [`varied_configurations`] in an entry, and then in a snapshot.
+fn add_configurations(follower: &mut Follower, writes: &mut Writes) -> Option<()> {
+    let term = follower.0.term();
+    for configuration in varied_configurations().ok()? {
+        let previous = follower.0.log().last();
+        let index = previous.index.next();
+        let payload = Payload::Configuration(Arc::new(configuration));
+        let body = Body::AppendEntries {
+            previous,
+            entries: Vec::from([Entry {
+                index,
+                term,
+                payload,
+            }]),
+            commit: index,
+            round: Round(0),
+        };
+        follower.receive(term, body)?;
+        follower.flush(writes)?;
+
+        follower.change_snapshot(SnapshotInput::Take)?;
+        follower.flush(writes)?;
+    }
+    Some(())
+}
+
+/// Returns a sequence of configurations in which each field changes by itself, and changes back.
+fn varied_configurations() -> Result<Vec<Configuration>, ConfigurationError> {
+    let plain = Members::new([1, 2, 3, 4].map(ServerId).to_vec())?;
+    let variants = [
+        Members::new([1, 2, 3, 5].map(ServerId).to_vec())?,
+        plain.clone().with_learners(Vec::from([ServerId(5)]))?,
+        plain.clone().with_quorums(Quorums {
+            election: 4,
+            commit: 3,
+        })?,
+        plain.clone().with_quorums(Quorums {
+            election: 3,
+            commit: 2,
+        })?,
+        plain
+            .clone()
+            .with_address(ServerId(1), "10.0.0.1:7001".into()),
+        // A server's address is set before it becomes a member.
+        plain
+            .clone()
+            .with_address(ServerId(6), "10.0.0.6:7001".into()),
+        plain.clone().with_locked_out(Vec::from([ServerId(7)]))?,
+    ];
+
+    let mut configurations = Vec::new();
+    for variant in variants {
+        configurations.extend([
+            plain.clone().into(),
+            variant.clone().into(),
+            plain.clone().into(),
+            Configuration::joint(variant.clone(), plain.clone(), Leave::Automatic),
+            Configuration::joint(variant, plain.clone(), Leave::OnRequest),
+        ]);
+    }
+    Ok(configurations)
 }
 
 /// A server that follows an imaginary leader. Its methods return `None` if it refuses an input.

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use raftworks_core::storage::{self, CheckError, Storage};
 use raftworks_core::{
-    Configuration, Entry, HardState, Index, Install, Payload, Saved, Snapshot, SnapshotWrite,
-    Write, WriteId,
+    Configuration, Entry, HardState, Index, Install, Members, Payload, Saved, Snapshot,
+    SnapshotWrite, Write, WriteId,
 };
 
 use crate::common::Bytes;
@@ -140,4 +140,129 @@ fn storage_errors_are_propagated() {
     }
     let failed = storage::check(&mut Full, |_| Vec::new());
     assert_eq!(failed, Err(CheckError::Failed("no room")));
+}
+
+/// An in-memory storage whose corrupting function also has access to the stored state.
+struct StatefulStorage<F>(Saved<Bytes>, F);
+
+impl<F: Fn(&mut Saved<Bytes>, &mut Write)> Storage<Bytes> for StatefulStorage<F> {
+    type Error = &'static str;
+
+    fn write(&mut self, write: &Write, entries: &[Entry<Bytes>]) -> Result<(), &'static str> {
+        let mut write = write.clone();
+        self.1(&mut self.0, &mut write);
+        self.0.apply(&write, entries.iter().cloned());
+        Ok(())
+    }
+
+    fn load(&mut self) -> Result<Saved<Bytes>, &'static str> {
+        Ok(self.0.clone())
+    }
+}
+
+/// Returns the part of the state that differs if `corrupt` runs before each write.
+fn differing_part(corrupt: impl Fn(&mut Saved<Bytes>, &mut Write)) -> Option<&'static str> {
+    let mut storage = StatefulStorage(Saved::default(), corrupt);
+    match storage::check(&mut storage, |number| vec![number as u8]).err()? {
+        CheckError::Differs { what, .. } => Some(what),
+        other => panic!("no such fault: {other:?}"),
+    }
+}
+
+#[test]
+fn term_and_vote_must_each_be_saved_alone() {
+    let vote = differing_part(|saved, write| {
+        write
+            .hard_state
+            .take_if(|new| new.term == saved.hard_state.term);
+    });
+    assert_eq!(vote, Some("hard state"));
+
+    let term = differing_part(|saved, write| {
+        let old = saved.hard_state.voted_for;
+        write
+            .hard_state
+            .take_if(|new| old.is_some() && new.voted_for == old);
+    });
+    assert_eq!(term, Some("hard state"));
+}
+
+#[test]
+fn covered_entries_of_a_dropped_log_are_detected() {
+    let kept = differing_part(|saved, write| {
+        write.compact = None;
+        if let Some(SnapshotWrite::Part {
+            snapshot,
+            installs: Some(install @ Install::DropLog),
+            ..
+        }) = write.snapshot.as_deref_mut()
+            && saved
+                .entries
+                .iter()
+                .any(|entry| entry.index == snapshot.last.index)
+        {
+            saved
+                .entries
+                .retain(|entry| entry.index <= snapshot.last.index);
+            *install = Install::KeepLog;
+        }
+    });
+    assert_eq!(kept, Some("log"));
+}
+
+#[test]
+fn compaction_that_only_erases_payloads_is_detected() {
+    let erased = differing_part(|saved, write| {
+        let compacted = write.compact.take();
+        for entry in &mut saved.entries {
+            if Some(entry.index) <= compacted {
+                entry.payload = Payload::Noop;
+            }
+        }
+    });
+    assert_eq!(erased, Some("log"));
+}
+
+#[test]
+fn invented_applied_index_is_detected() {
+    let applied = differing_part(|saved, write| {
+        saved.applied = write.log.map_or(saved.applied, |log| log.last);
+    });
+    assert_eq!(applied, Some("applied index"));
+}
+
+/// Copies members through their accessors as a handwritten codec would, except for `omitted`.
+fn recode(members: &Members, omitted: &str) -> Members {
+    let mut copy = Members::new(members.voters().to_vec())
+        .and_then(|copy| copy.with_learners(members.learners().to_vec()))
+        .and_then(|copy| copy.with_quorums(members.quorums()))
+        .unwrap();
+    for (id, address) in members.addresses() {
+        if members.contains(id) || omitted != "early address" {
+            copy = copy.with_address(id, Arc::clone(address));
+        }
+    }
+    if omitted != "locked out" {
+        copy = copy.with_locked_out(members.locked_out().to_vec()).unwrap();
+    }
+    copy
+}
+
+#[test]
+fn handwritten_codec_must_keep_every_field_of_the_members() {
+    for (omitted, expected) in [
+        ("nothing", None),
+        ("early address", Some("snapshot")),
+        ("locked out", Some("snapshot")),
+    ] {
+        let found = differing_part(|_, write| {
+            if let Some(SnapshotWrite::Taken(snapshot)) = write.snapshot.as_deref_mut()
+                && !snapshot.configuration.is_joint()
+            {
+                let members = recode(snapshot.configuration.members().unwrap(), omitted);
+                Arc::make_mut(snapshot).configuration = Arc::new(members.into());
+            }
+        });
+        assert_eq!(found, expected, "{omitted}");
+    }
 }
