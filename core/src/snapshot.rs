@@ -72,6 +72,9 @@ pub enum Install {
     /// The log contains the snapshot's last entry. Keep the entries after it.
     KeepLog,
     /// The log ends before the snapshot or conflicts with it. Delete the entire log.
+    ///
+    /// Delete it atomically, or from the last entry backward. If a crash leaves only the later
+    /// entries, the server cannot tell that they are stale, and may refuse to start.
     DropLog,
 }
 
@@ -184,6 +187,10 @@ impl<C: Command, O: Observer> Server<C, O> {
             .partial
             .take_if(|partial| partial.last.index <= snapshot.last.index);
         self.supersede(covered, snapshot);
+
+        // The transfer of a covered snapshot can never finish.
+        self.incoming
+            .take_if(|abandoned| abandoned.snapshot.last.index <= snapshot.last.index);
     }
 
     /// Keeps `old` in use until the last queued write, which replaces it with `new`, is durable.

@@ -1,11 +1,13 @@
 //! Tests for the replication of server addresses and for a server detecting its own removal.
 
+use std::sync::Arc;
+
 use raftworks_core::{
-    Change, ChangeRefusal, Config, Configuration, Members, Quorums, Saved, ServerId,
+    Change, ChangeRefusal, Config, Configuration, Members, Payload, Quorums, Saved, ServerId,
 };
 
 use crate::common::cluster::Cluster;
-use crate::common::{Host, accepted, saved};
+use crate::common::{Host, accepted, append, at, saved, voters};
 
 const ALL: [u64; 3] = [1, 2, 3];
 
@@ -86,4 +88,19 @@ fn change_of_learners_keeps_custom_quorums() {
             assert_eq!(members.quorums(), quorums);
         }
     }
+}
+
+#[test]
+fn undone_addition_is_not_a_removal() {
+    let mut disk = saved(1, &[1, 1]);
+    disk.entries[0].payload = Payload::Configuration(Arc::new(voters(3)));
+    disk.entries[1].payload = Payload::Configuration(Arc::new(voters(4)));
+    let config = Config::new(ServerId(4));
+    let mut host = Host::with_configuration(config, Configuration::joining(), disk, 4);
+
+    // A new leader overwrites the addition.
+    host.receive(2, 2, append(at(1, 1), &[2], 2));
+    host.flush();
+    assert_eq!(host.server.configuration().voters().len(), 3);
+    assert!(!host.server.was_removed());
 }

@@ -349,3 +349,19 @@ fn forced_reconfiguration_ignores_a_log_that_the_snapshot_supersedes() {
     disk.apply(&write, [entry.clone()]);
     assert_eq!((entry.index, disk.entries), (Index(3), vec![entry]));
 }
+
+#[test]
+fn abandoned_transfer_is_released_once_a_snapshot_covers_it() {
+    let mut host = Host::start(2, 3, saved(1, &[]));
+    host.receive(1, 1, chunk_of(&snapshot(1, 2, SIZE), 0, 1));
+    host.receive(3, 2, append(at(0, 0), &[1, 1], 2));
+    host.flush();
+
+    host.server.snapshot_taken(Index(1), SIZE).unwrap();
+    assert!(host.server.incoming_snapshot().is_some());
+
+    let own = host.server.snapshot_taken(Index(2), SIZE).unwrap();
+    host.flush();
+    assert_eq!(host.server.incoming_snapshot(), None);
+    assert!(host.server.snapshots_in_use().eq([&own]));
+}
