@@ -137,7 +137,8 @@ pub struct Config {
     ///
     /// Default: 16,777,216.
     pub max_log_entries: u64,
-    /// Maximum number of pending reads.
+    /// Maximum number of pending reads. Whatever the value, a leader holds at most 4,096 reads
+    /// from its followers.
     ///
     /// Default: 4,096.
     pub max_pending_reads: u64,
@@ -355,7 +356,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// Returns an error and keeps the old settings if `config` fails [`Config::check`] or has a
     /// different server ID.
-    pub fn reconfigure(&mut self, config: Config) -> Result<(), ConfigError> {
+    pub fn set_config(&mut self, config: Config) -> Result<(), ConfigError> {
         config.check()?;
         if config.id != self.config.id {
             return Err(ConfigError::IdChanges);
@@ -403,7 +404,7 @@ pub enum ConfigError {
     LimitIsZero,
     /// `trailing_entries` is not less than `max_log_entries`, so a full log would stay full.
     TrailingFillsLog,
-    /// [`Server::reconfigure`] was called with a different server ID.
+    /// [`Server::set_config`] was called with a different server ID.
     IdChanges,
 }
 

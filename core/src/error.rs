@@ -27,6 +27,32 @@ impl fmt::Display for NewServerError {
 
 impl core::error::Error for NewServerError {}
 
+/// An error returned by [`Server::propose`](crate::Server::propose).
+#[derive(Clone, PartialEq, Eq)]
+pub struct ProposeError<C> {
+    /// The reason for the refusal.
+    pub reason: ProposeRefusal,
+    /// The refused command, returned so that the caller can retry it.
+    pub command: C,
+}
+
+// Not derived, because a command can be large and need not implement `Debug`.
+impl<C> fmt::Debug for ProposeError<C> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ProposeError")
+            .field("reason", &self.reason)
+            .finish_non_exhaustive()
+    }
+}
+
+impl<C> fmt::Display for ProposeError<C> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.reason.fmt(f)
+    }
+}
+
+impl<C> core::error::Error for ProposeError<C> {}
+
 /// The reason that a proposal was refused. Nothing was appended to the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]

@@ -8,6 +8,7 @@
 //! A [`Server`] performs no I/O, spawns no threads and never reads a clock, so it works with any
 //! runtime. It is also deterministic: the same seed and inputs always produce the same outputs. The
 //! crate is `no_std` (with `alloc`), contains no `unsafe` code and has no required dependencies.
+//! It uses `Arc`, so the target needs pointer-sized atomics, which `thumbv6m` and `riscv32imc` lack.
 //!
 //! Throughout these docs, references such as "§5.2" and "Figure 2" point to the [extended Raft
 //! paper][paper], and references such as "dissertation 6.4" point to [Ongaro's
@@ -261,6 +262,9 @@
 
 extern crate alloc;
 
+// Rustdoc lists methods in the order of their modules, and `new` and `poll` should come first.
+mod server;
+
 mod ablation;
 mod accessors;
 mod append;
@@ -286,7 +290,6 @@ mod round;
 mod rule;
 #[cfg(feature = "serde")]
 mod serialization;
-mod server;
 mod slow_disk;
 mod snapshot;
 mod snapshot_transfer;
@@ -298,7 +301,9 @@ mod types;
 pub use config::{Backoff, Config, ConfigError};
 pub use configuration::{Configuration, DisjointQuorums, Leave, Members, Quorums};
 pub use entry::{Command, Entry, Payload};
-pub use error::{ChangeRefusal, ConfigurationError, NewServerError, ProposeRefusal, RestoreError};
+pub use error::{
+    ChangeRefusal, ConfigurationError, NewServerError, ProposeError, ProposeRefusal, RestoreError,
+};
 pub use log::{Log, Range};
 pub use membership::Change;
 pub use message::{Body, Message, ReceiveError};

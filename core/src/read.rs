@@ -15,7 +15,7 @@ use crate::progress::Heartbeat;
 use crate::rng::SplitMix64;
 use crate::role::{Leader, RoleState};
 use crate::rule::Rule;
-use crate::server::Server;
+use crate::server::{MAX_OUTBOX_MESSAGES, Server};
 use crate::types::{Index, ReadId, Round, ServerId, Term, Time};
 
 /// The protocol that makes a read linearizable.
@@ -116,10 +116,31 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.last_read = ReadId(self.last_read.0.saturating_add(1));
         let read = self.last_read;
         if let (ReadStage::Forwarded, Some(leader)) = (stage, self.leader()) {
-            self.send(leader, Body::ReadIndex { read });
+            self.forward_read(leader, read)?;
         }
         self.add_read(ReadOrigin::Caller(read), stage);
         Ok(read)
+    }
+
+    /// Asks the leader for a read index. The request is never resent, so the read is refused if a
+    /// full outbox drops it.
+    fn forward_read(&mut self, leader: ServerId, read: ReadId) -> Result<(), ReadRefusal> {
+        self.send(leader, Body::ReadIndex { read });
+        match self.outbox.back().map(|(_, message)| &message.body) {
+            Some(Body::ReadIndex { read: queued }) if *queued == read => Ok(()),
+            _ => Err(ReadRefusal::TooManyReads),
+        }
+    }
+
+    /// Returns whether the replies to the followers' pending reads would fill the outbox. One round
+    /// can confirm them all at once.
+    fn read_replies_fill_outbox(&self) -> bool {
+        let replies = self
+            .reads
+            .iter()
+            .filter(|pending| matches!(pending.origin, ReadOrigin::Follower(..)))
+            .count();
+        replies >= MAX_OUTBOX_MESSAGES
     }
 
     fn add_read(&mut self, origin: ReadOrigin, stage: ReadStage) {
@@ -164,7 +185,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     pub(crate) fn on_read_index(&mut self, from: ServerId, read: ReadId) {
         let full = self.reads.len() as u64 >= self.config.max_pending_reads;
-        if !self.is_leader() || full {
+        if !self.is_leader() || full || self.read_replies_fill_outbox() {
             return self.send(from, Body::ReadIndexReply { read, index: None });
         }
         let is_duplicate = |other: &PendingRead| other.origin == ReadOrigin::Follower(from, read);
@@ -356,7 +377,8 @@ pub enum ReadRefusal {
         /// The current leader, if known. Retry there.
         leader: Option<ServerId>,
     },
-    /// The number of pending reads has reached `max_pending_reads`.
+    /// The number of pending reads has reached `max_pending_reads`, or a follower has too many
+    /// unsent messages to forward the read.
     TooManyReads,
     /// A lease read was requested, but `lease_reads` is off.
     LeaseDisabled,

@@ -10,7 +10,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::entry::{Command, Entry, Payload};
-use crate::error::ProposeRefusal;
+use crate::error::{ProposeError, ProposeRefusal};
 use crate::message::Body;
 use crate::note::{CommitReason, Note, Observer, StepDownReason};
 use crate::progress::{Heartbeat, InFlightLimits, Mode, Progress, RejectionEffect};
@@ -39,8 +39,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// # Errors
     ///
-    /// Returns a [`ProposeRefusal`] if this server is not the leader, is transferring leadership,
-    /// or would exceed a configured limit.
+    /// Returns the command in a [`ProposeError`] if this server is not the leader, is transferring
+    /// leadership, or would exceed a configured limit.
     ///
     /// # Examples
     ///
@@ -69,11 +69,11 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// assert_eq!(server.proposal_status(position), ProposalStatus::Committed);
     /// # Ok::<(), Box<dyn core::error::Error>>(())
     /// ```
-    pub fn propose(&mut self, now: Time, command: C) -> Result<Position, ProposeRefusal> {
+    pub fn propose(&mut self, now: Time, command: C) -> Result<Position, ProposeError<C>> {
         self.set_now(now);
         let size_bytes = command.size_bytes();
         match self.propose_refusal(size_bytes) {
-            Some(refusal) => Err(refusal),
+            Some(reason) => Err(ProposeError { reason, command }),
             None => Ok(self.append_as_leader(Payload::Command(command))),
         }
     }

@@ -27,7 +27,7 @@ use crate::types::{Index, ReadId, ServerId, Term, Time, WriteId};
 
 /// Capacity of the outbox. Further messages are dropped, which is safe because Raft tolerates
 /// message loss. Messages that wait for the disk never displace one that is ready.
-const MAX_OUTBOX_MESSAGES: usize = 4096;
+pub(crate) const MAX_OUTBOX_MESSAGES: usize = 4096;
 
 /// A single Raft server, implemented as a sans-IO state machine.
 ///

@@ -248,7 +248,7 @@ fn server_with_campaigning_disabled_votes_but_never_leads() {
         campaigns: true,
         ..host.server.config().clone()
     };
-    host.server.reconfigure(campaigns).expect("good settings");
+    host.server.set_config(campaigns).expect("good settings");
     host.time_out();
     assert_eq!(host.server.role(), Role::Candidate);
 }

@@ -41,7 +41,9 @@ fn command_sizes(sent: Vec<(u64, u64, Body<Bytes>)>) -> Vec<Vec<usize>> {
 fn commands_that_are_too_large_are_refused() {
     let mut host = leader(|config| config.max_command_bytes = 3);
     let refusal = ProposeRefusal::TooLarge { size_bytes: 4 };
-    assert_eq!(host.server.propose(host.now, vec![0; 4]), Err(refusal));
+    let error = host.server.propose(host.now, vec![0; 4]).unwrap_err();
+    assert_eq!(error.reason, refusal);
+    assert_eq!(error.command, [0; 4]);
     host.propose(&[0; 3]);
 }
 
@@ -50,7 +52,10 @@ fn proposals_are_refused_at_the_uncommitted_entry_limit() {
     let mut host = leader(|config| config.max_uncommitted_entries = 2);
     assert_eq!(host.propose(b"with the no-op two wait"), at(1, 2));
     let refused = host.server.propose(host.now, vec![]);
-    assert_eq!(refused, Err(ProposeRefusal::TooManyUncommitted));
+    assert_eq!(
+        refused.unwrap_err().reason,
+        ProposeRefusal::TooManyUncommitted
+    );
     host.flush();
     host.receive(2, 1, accepted(1));
     assert_eq!(host.propose(b"one is committed"), at(1, 3));
@@ -337,4 +342,64 @@ fn invalid_settings_are_refused() {
         let started = Server::<Bytes>::new(config, voters(3), Saved::default(), 1, Time(0));
         assert_eq!(started.err(), Some(NewServerError::Config(error)));
     }
+}
+
+#[test]
+fn full_outbox_never_acknowledges_an_unwritten_entry() {
+    let mut host = Host::start(2, 3, saved(1, &[]));
+    host.receive(1, 1, append(at(0, 0), &[1], 0));
+    for _ in 0..MANY {
+        host.receive(1, 1, append(at(1, 1), &[1], 0));
+    }
+
+    host.complete_write();
+    assert_eq!(host.take_sent(), [(1, 1, accepted(1))]);
+}
+
+#[test]
+fn follower_refuses_reads_that_it_cannot_forward() {
+    let config = Config {
+        max_pending_reads: MANY,
+        ..Config::new(ServerId(2))
+    };
+    let mut host = Host::new(config, 3, saved(1, &[]), 2);
+    host.receive(1, 1, append(at(0, 0), &[], 0));
+    host.flush_and_take_sent();
+
+    for _ in 0..MAX_QUEUED_MESSAGES {
+        host.server.read(host.now, ReadKind::Index).unwrap();
+    }
+    let refused = host.server.read(host.now, ReadKind::Index);
+    assert_eq!(refused, Err(ReadRefusal::TooManyReads));
+
+    assert_eq!(host.flush_and_take_sent().len(), MAX_QUEUED_MESSAGES);
+    assert!(host.server.read(host.now, ReadKind::Index).is_ok());
+}
+
+#[test]
+fn leader_replies_to_more_reads_than_its_outbox_holds() {
+    let mut host = leader(|config| config.max_pending_reads = MANY);
+    host.receive(2, 1, accepted(1));
+    for read in (1..=MANY).map(ReadId) {
+        host.receive(2, 1, Body::ReadIndex { read });
+    }
+
+    // Acknowledging the latest round confirms every pending read at once.
+    let latest = host
+        .sent
+        .iter()
+        .rev()
+        .find_map(|message| match message.body {
+            Body::AppendEntries { round, .. } => Some(round),
+            _ => None,
+        });
+    let ack = Body::AppendEntriesAccepted {
+        match_index: Index(1),
+        round: latest.unwrap(),
+    };
+    host.receive(2, 1, ack);
+
+    host.sent
+        .retain(|message| matches!(message.body, Body::ReadIndexReply { .. }));
+    assert_eq!(host.sent.len() as u64, MANY);
 }

@@ -612,7 +612,7 @@ fn old_round_starts_longer_lease() {
             election_timeout_max_us: 2_000_000,
             ..cluster.server(id).config().clone()
         };
-        let reconfigured = cluster.server(id).reconfigure(config);
+        let reconfigured = cluster.server(id).set_config(config);
         reconfigured.expect("valid settings");
     }
     cluster.release(is_acknowledgement);
@@ -686,10 +686,10 @@ impl Cluster {
         node.snapshot_files.insert(name, file);
     }
 
-    fn reconfigure(&mut self, id: u64, adjust: impl Fn(&mut Config)) {
+    fn set_config(&mut self, id: u64, adjust: impl Fn(&mut Config)) {
         let mut config = self.server(id).config().clone();
         adjust(&mut config);
-        let reconfigured = self.server(id).reconfigure(config);
+        let reconfigured = self.server(id).set_config(config);
         reconfigured.expect("valid settings");
     }
 
@@ -882,7 +882,7 @@ fn enabled_lease_uses_old_rounds() {
     cluster.elect(2, &[2, 3]);
     cluster.write(2, b"a", &[2, 3]);
     for &id in ALL {
-        cluster.reconfigure(id, with_leases);
+        cluster.set_config(id, with_leases);
     }
     cluster.read(1, ReadKind::Lease);
 }
@@ -931,7 +931,7 @@ fn overlapping_chunk_not_trimmed() {
     cluster.exchange(|message| {
         !matches!(message.body, Body::InstallSnapshotReply { received: 4, .. })
     });
-    cluster.reconfigure(1, |config| config.snapshot_chunk_bytes = 3);
+    cluster.set_config(1, |config| config.snapshot_chunk_bytes = 3);
     cluster.run(ALL);
     cluster.assert_state(3, "abcdef");
 }
@@ -939,7 +939,7 @@ fn overlapping_chunk_not_trimmed() {
 #[test]
 fn full_buffer_drops_next_chunk() {
     let mut cluster = Cluster::new(with_small_chunks);
-    cluster.reconfigure(1, |config| config.max_snapshot_parts_in_flight = 2);
+    cluster.set_config(1, |config| config.max_snapshot_parts_in_flight = 2);
     cluster.write(1, b"abcdef", &[1, 2]);
     cluster.take_snapshot(1);
     cluster.heartbeat(1);
@@ -1275,7 +1275,7 @@ fn campaigns_not_switched_back_on() {
     let mut cluster = Cluster::new(|config| config.campaigns = config.id.0 == 1);
     // Server 1 fails, and the operator lets the others campaign.
     for id in [2, 3] {
-        cluster.reconfigure(id, |config| config.campaigns = true);
+        cluster.set_config(id, |config| config.campaigns = true);
     }
     cluster.assert_available(&[2, 3]);
 }

@@ -153,12 +153,12 @@ proptest! {
         for config in configs {
             for &id in ALL {
                 let config = Config { id: ServerId(id), ..config.clone() };
-                cluster.host(id).server.reconfigure(config).unwrap();
+                cluster.host(id).server.set_config(config).unwrap();
             }
             for _ in 0..5 {
                 let leader = cluster.host(1);
                 if let Err(refusal) = leader.server.propose(leader.now, vec![0]) {
-                    prop_assert_eq!(refusal, ProposeRefusal::LogFull);
+                    prop_assert_eq!(refusal.reason, ProposeRefusal::LogFull);
                     compact(leader, 5);
                     leader.propose(&[0]);
                 }
@@ -234,7 +234,7 @@ fn lowered_read_timeout_applies_to_every_read() {
         read_timeout_us: 100,
         ..Config::new(ServerId(1))
     };
-    host.server.reconfigure(config).unwrap();
+    host.server.set_config(config).unwrap();
     let later = host.server.read(host.now, ReadKind::Index).unwrap();
     host.time_out();
     assert_eq!(host.now, Time(100));

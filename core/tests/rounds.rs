@@ -169,7 +169,7 @@ fn lease_is_dropped_on_transfer_or_when_disabled() {
     let (mut host, _) = lease();
     let mut config = host.server.config().clone();
     config.lease_reads = false;
-    host.server.reconfigure(config).expect("settings");
+    host.server.set_config(config).expect("settings");
     assert_eq!(host.server.lease_until(), None);
     let (mut host, _) = lease();
     // Server 3 has not acknowledged anything, so it is not sent TimeoutNow yet.

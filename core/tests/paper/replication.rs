@@ -195,7 +195,11 @@ fn conflicting_entries_are_replaced_and_matching_ones_kept() {
 #[test]
 fn non_leader_refuses_proposals_with_a_leader_hint() {
     let mut host = Host::start(2, 3, saved(1, &[]));
-    let propose = |host: &mut Host| host.server.propose(Time(0), vec![1]);
+    let propose = |host: &mut Host| {
+        host.server
+            .propose(Time(0), vec![1])
+            .map_err(|error| error.reason)
+    };
     let refusal = |leader| Err(ProposeRefusal::NotLeader { leader });
     assert_eq!(propose(&mut host), refusal(None));
     host.receive(1, 1, append(at(0, 0), &[], 0));

@@ -272,7 +272,7 @@ fn run_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
             let host = world.host(line.number(0));
             let mut config = host.server.config().clone();
             configure(line, &mut config);
-            let taken = host.server.reconfigure(config);
+            let taken = host.server.set_config(config);
             taken.unwrap_or_else(|error| line.fail(&error.to_string()));
         }
         "slow" | "quick" | "land" | "report" | "crash" | "restart" | "wipe" | "disk-of"

@@ -129,7 +129,7 @@ impl Store {
             }
             Request::Do(command) => {
                 let position = self.raft.propose(now, command);
-                let position = position.map_err(|refusal| match refusal {
+                let position = position.map_err(|refusal| match refusal.reason {
                     ProposeRefusal::NotLeader { leader } => self.redirect(leader),
                     ProposeRefusal::TooLarge { .. } => StoreResponse::Refused(refusal.to_string()),
                     _ => StoreResponse::Later(refusal.to_string()),

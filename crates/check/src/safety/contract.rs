@@ -38,7 +38,7 @@ const CALLS: [Check; 10] = [
     ("Server::unload", unload_visits_applied_commands),
     ("Server::written", refuses_unissued_writes),
     ("Server::snapshot_taken", refuses_invalid_snapshots),
-    ("Server::reconfigure", refuses_invalid_settings),
+    ("Server::set_config", refuses_invalid_settings),
     ("Server::receive", refuses_malformed_messages),
     ("Server::change_configuration", refuses_invalid_changes),
     ("Change::SetAddress", set_address_changes_nothing_else),
@@ -494,7 +494,7 @@ fn refuses_invalid_settings(host: &Host) -> bool {
     mistakes.into_iter().all(|make_invalid| {
         let mut config = server.config().clone();
         make_invalid(&mut config);
-        server.reconfigure(config).is_err() && server.config() == host.node().config()
+        server.set_config(config).is_err() && server.config() == host.node().config()
     })
 }
 

@@ -171,7 +171,7 @@ impl CoreNode {
             NodeInput::Propose(command) => {
                 return match server.propose(now, command) {
                     Ok(position) => NodeReply::Proposed(position),
-                    Err(refusal) => NodeReply::Denied(RequestRefusal::Write(refusal)),
+                    Err(error) => NodeReply::Denied(RequestRefusal::Write(error.reason)),
                 };
             }
             NodeInput::Read(kind) => {
@@ -219,7 +219,7 @@ impl CoreNode {
                 server.apply_up_to(limit);
                 true
             }
-            NodeInput::SetConfig(config) => server.reconfigure(config).is_ok(),
+            NodeInput::SetConfig(config) => server.set_config(config).is_ok(),
         };
         if accepted {
             NodeReply::Accepted

@@ -213,7 +213,7 @@ impl Monitor {
             .any(|follower| follower.regressed)
     }
 
-    pub(super) fn reconfigure(&mut self, config: &Config) {
+    pub(super) fn set_config(&mut self, config: &Config) {
         // The server refuses invalid settings and keeps its old ones.
         if config.check().is_err() {
             return;

@@ -189,7 +189,7 @@ impl Monitor {
     #[inline]
     pub(crate) fn before_input(&mut self, node: &CoreNode, input: &NodeInput) {
         match input {
-            NodeInput::SetConfig(config) => self.reconfigure(config),
+            NodeInput::SetConfig(config) => self.set_config(config),
             NodeInput::ApplyUpTo(limit) => self.storage.apply_limit = *limit,
             _ => {}
         }
