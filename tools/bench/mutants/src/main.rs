@@ -18,15 +18,22 @@ fn main() -> ExitCode {
         arguments.partition(|argument| argument.starts_with("--"));
     let has = |name: &str| options.iter().any(|option| option == name);
     let suite = match options.first().map(String::as_str) {
+        Some("--check") => return exit_code(root().and_then(subtle::check)),
         Some("--subtle") => Suite::Subtle,
         Some("--unseen") if has("--witnesses") => Suite::WitnessesOnly,
         Some("--unseen") => Suite::Unseen,
         _ => {
-            eprintln!("usage: mutants (--subtle | --unseen [--witnesses]) [--list] [NAME]…");
+            eprintln!(
+                "usage: mutants --check | (--subtle | --unseen [--witnesses]) [--list] [NAME]…"
+            );
             return ExitCode::from(2);
         }
     };
-    match root().and_then(|root| subtle::run(root, suite, &names, has("--list"))) {
+    exit_code(root().and_then(|root| subtle::run(root, suite, &names, has("--list"))))
+}
+
+fn exit_code(outcome: project::Outcome) -> ExitCode {
+    match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("{error}");

@@ -85,3 +85,8 @@ pub(crate) fn generated(options: &[String]) -> TaskResult {
 pub(crate) fn handwritten(arguments: &[String]) -> TaskResult {
     run_package("mutants", arguments)
 }
+
+/// Checks that the handwritten mutants still apply to the core's source.
+pub(crate) fn check() -> TaskResult {
+    handwritten(&["--check".to_owned()])
+}

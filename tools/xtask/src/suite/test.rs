@@ -15,6 +15,7 @@ use crate::install::browsers::Browser::{Chromium, Firefox};
 use crate::install::prerequisites::Prerequisite::{PythonVenv, ReferenceRust};
 use crate::install::prerequisites::{GIT, GO, LIBRSVG, NPM, PYTHON, SHELLCHECK};
 use crate::install::tools;
+use crate::measure::mutants;
 use crate::process::{cargo, run as run_command};
 
 /// Options of `cargo xtask test`.
@@ -79,6 +80,11 @@ fn static_checks() -> Vec<Step> {
         )
         .needs(&[GIT]),
         Step::new("layers", "no cycles between modules", layers::check),
+        Step::new(
+            "mutants-apply",
+            "the handwritten mutants match the core's source",
+            mutants::check,
+        ),
         Step::new(
             "packages",
             "published crates use no file outside their folder",

@@ -107,6 +107,13 @@ pub fn run(root: &Path, suite: Suite, names: &[String], list: bool) -> Outcome {
     }
 }
 
+/// Checks that every mutant's text still occurs exactly once in the core, without compiling it.
+pub fn check(root: &Path) -> Outcome {
+    mutated_sources(root, &MUTANTS)?;
+    mutated_sources(root, unseen::UNSEEN)?;
+    Ok(())
+}
+
 fn check_detection_rate(found: usize, total: usize) -> Outcome {
     println!("{found} of {total} found");
     if found * 100 < total * REQUIRED_PERCENT {
