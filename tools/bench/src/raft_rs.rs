@@ -1,5 +1,6 @@
 //! Runs a cluster of raft-rs 0.7 servers in memory, so that the benchmark can compare that library
-//! with Raftworks. The raft-rs option `batch_append` is enabled.
+//! with Raftworks. With `batch_append` and `skip_bcast_commit`, raft-rs batches entries and
+//! piggybacks the commit index, as Raftworks does.
 
 use std::collections::VecDeque;
 
@@ -79,6 +80,7 @@ impl Library for RaftRs {
                 max_size_per_msg: 1 << 24,
                 max_inflight_msgs: 4_096,
                 batch_append: true,
+                skip_bcast_commit: true,
                 ..Config::default()
             };
             RawNode::new(&config, storage, &logger).expect("the configuration is valid")
