@@ -100,6 +100,23 @@ fn plan_timeouts_simulates_the_given_cluster() {
 }
 
 #[test]
+fn plan_timeouts_never_shortens_the_timeout_of_etcd() {
+    for (arguments, verb, timeout_ms) in [
+        ("--disk 50ms --election-timeout 1000", "Keep", 1000),
+        ("--disk 14ms --election-timeout 5000", "Keep", 5000),
+        ("--disk 2ms", "Recommended", 1000),
+    ] {
+        let command = format!(
+            "plan timeouts --servers 3 --round-trip 1ms --heartbeat-interval 100 {arguments}"
+        );
+        let text = stdout(&raftworks(&command.split(' ').collect::<Vec<_>>()));
+        let advice = format!("{verb}: --heartbeat-interval 100 --election-timeout {timeout_ms}\n");
+        assert!(text.contains(&advice), "{text}");
+        assert!(text.contains("Other implementations differ"), "{text}");
+    }
+}
+
+#[test]
 fn plan_timeouts_rejects_settings_that_are_impossible() {
     for (arguments, reason) in [
         ("--election-timeout 300ms..150ms", "a range of durations"),
@@ -147,8 +164,7 @@ fn the_book_compares_the_prediction_with_measured_etcd_failovers() {
         current["election_timeout_us"],
         json!([1_000_000, 2_000_000])
     );
-    let flags = json!({ "heartbeat_interval": 100, "election_timeout": 500 });
-    assert_eq!(result["recommended"]["etcd"], flags);
+    assert_eq!(result["advice"], "keep");
 
     let predicted = |name: &str| current["failover_ms"][name].as_f64().unwrap();
     let (low, high) = measured.confidence_interval(Statistic::MEDIAN);
@@ -181,7 +197,7 @@ fn inline(text: &str) -> String {
 fn plan_timeouts_accounts_for_per_server_timers() {
     let path = inline(
         "servers 3; latency 1ms; server 1 heartbeat 60ms; server 2 election-timeout 2s..3s; \
-         server 3 election-timeout 2s..3s; at 0s disk all latency 1ms; at 1s crash 1",
+         loss 1%; server 3 election-timeout 2s..3s; at 0s disk all latency 1ms; at 1s crash 1",
     );
     let output = raftworks(&["plan", "timeouts", &path]);
     for part in [

@@ -5,6 +5,9 @@
 //! candidate with the lowest mean failover time. The winner is then compared with the current range
 //! on fresh seeds, and recommended only if it is better. Both ends of a candidate are rounded up,
 //! because the inputs are estimates.
+//!
+//! No candidate is shorter than the timeout in use, which may allow for pauses and stalls that the
+//! model does not have.
 
 use raftworks_sim::Setting;
 use raftworks_view::i18n;
@@ -41,7 +44,8 @@ pub struct TimeoutSearch {
     pub cluster: Cluster,
     /// Whether the cluster's own election timeout is in use, and is to be compared.
     pub has_current: bool,
-    /// Whether to consider only ranges that etcd's flags can express.
+    /// Whether to consider only ranges that etcd's flags can express. The cluster's timeout is then
+    /// a lower bound even if it is not compared.
     pub for_etcd: bool,
     /// The number of crashes for each reported range. Each candidate gets half as many.
     pub crashes: u64,
@@ -101,6 +105,22 @@ impl TimeoutSearch {
         cluster
     }
 
+    /// Returns the lowest minimum and maximum that shorten no voter's timeout.
+    fn lower_bounds(&self) -> TimeoutRange {
+        if !self.has_current && !self.for_etcd {
+            return (0, 0);
+        }
+
+        let mut min_us = 0;
+        let mut max_us = 0;
+        for id in self.cluster.voters() {
+            let config = self.cluster.settings.server_config(id);
+            min_us = min_us.max(config.election_timeout_min_us);
+            max_us = max_us.max(config.election_timeout_max_us);
+        }
+        (min_us, max_us)
+    }
+
     /// Returns the ranges to choose from, which is none if too many heartbeats are lost or late.
     fn candidates(&self) -> Vec<TimeoutRange> {
         let heartbeat_us = self.cluster.heartbeat_us();
@@ -110,8 +130,11 @@ impl TimeoutSearch {
         let Some(min_us) = self.shortest_safe_timeout_us(floor_us) else {
             return Vec::new();
         };
+        let (lowest_min_us, lowest_max_us) = self.lower_bounds();
+
         if self.for_etcd {
             // The width equals the minimum, so only a longer timeout reduces split votes.
+            let min_us = min_us.max(lowest_min_us).max(lowest_max_us.div_ceil(2));
             let ticks = min_us.div_ceil(heartbeat_us).max(MIN_HEARTBEATS);
             let heartbeat_ms = heartbeat_us / 1_000;
             let timers = [ticks, ticks * 3 / 2, ticks * 2, ticks * 4]
@@ -123,11 +146,11 @@ impl TimeoutSearch {
                 .collect();
         }
 
-        let min_us = round_up_us(min_us);
+        let min_us = round_up_us(min_us).max(lowest_min_us);
         let mut ranges = Vec::new();
         for width in RANGE_WIDTHS {
             let max_us = round_up_us(min_us + width * vote_us);
-            ranges.push((min_us, max_us.min(MAX_TIME_US)));
+            ranges.push((min_us, max_us.min(MAX_TIME_US).max(lowest_max_us)));
         }
         ranges.dedup();
         ranges
@@ -307,22 +330,14 @@ impl TimeoutReport {
 
     /// Returns the assessed ranges with their labels, starting with the one to use.
     pub fn assessments(&self) -> Vec<(&'static str, &TimeoutAssessment)> {
-        let current = self
-            .current
-            .iter()
-            .map(|assessment| (t!("timeouts-current"), assessment));
-        match self.recommended() {
-            Some(best) => std::iter::once((t!("timeouts-recommended"), best))
-                .chain(current)
-                .collect(),
-            None => current
-                .chain(
-                    self.best
-                        .iter()
-                        .map(|assessment| (t!("timeouts-alternative"), assessment)),
-                )
-                .collect(),
+        let mut assessments = Vec::new();
+        if let Some(recommended) = self.recommended() {
+            assessments.push((t!("timeouts-recommended"), recommended));
         }
+        if let Some(current) = &self.current {
+            assessments.push((t!("timeouts-current"), current));
+        }
+        assessments
     }
 }
 
@@ -393,11 +408,33 @@ mod tests {
     }
 
     #[test]
+    fn no_server_gets_a_shorter_timeout() {
+        for (text, current) in [
+            ("servers 3\nelection-timeout 1s", (1_000_000, 1_000_000)),
+            ("loss 5%\nelection-timeout 150ms..2s", (150_000, 2_000_000)),
+            (
+                "loss 5%\nserver 2 election-timeout 2s..3s",
+                (2_000_000, 3_000_000),
+            ),
+        ] {
+            let advised = report(text)
+                .recommended()
+                .unwrap()
+                .cluster
+                .election_timeout();
+            assert!(
+                advised.0 >= current.0 && advised.1 >= current.1,
+                "{text}: {advised:?}"
+            );
+        }
+    }
+
+    #[test]
     fn the_advice_depends_on_the_cluster() {
         for (text, advice) in [
             ("servers 5", TimeoutAdvice::Keep),
             ("loss 5%", TimeoutAdvice::FewerSpuriousTimeouts),
-            ("election-timeout 1s..2s", TimeoutAdvice::FasterFailover),
+            ("election-timeout 1s..2s", TimeoutAdvice::Keep),
             (
                 "servers 3\nelection-timeout 1s",
                 TimeoutAdvice::FasterFailover,

@@ -30,9 +30,11 @@ use crate::time_argument::parse_duration;
 /// The settings that apply unless a file or an option gives others.
 const DEFAULT_SETTINGS: &str = "loss 0.1%\n";
 /// The defaults of etcd 3.5 and later, which apply in addition if an option is in etcd's terms.
-const ETCD_SETTINGS: &str = "heartbeat 100ms\noption pre-vote on\noption check-quorum on\n\
-                             option stickiness on\n";
+const ETCD_SETTINGS: &str = "heartbeat 100ms\nelection-timeout 1s..2s\noption pre-vote on\n\
+                             option check-quorum on\noption stickiness on\n";
 const DEFAULT_DISK_US: u64 = 2_000;
+const LIBRARY_NOTE: &str =
+    "These numbers measure the Raftworks library. Other implementations differ.";
 const PAUSE_WARNING: &str =
     "Process pauses and disk stalls are not simulated. Keep the timeout above the longest one.";
 
@@ -306,7 +308,7 @@ impl PrintableReport for TimeoutPlan {
             ]));
         }
         if !rows.is_empty() {
-            let spurious = "Spurious timeouts per year (at most)";
+            let spurious = "Spurious timeouts per year (network only)";
             let headings = [
                 "Setting", "Timeout", "p50 (ms)", "p90 (ms)", "p99 (ms)", spurious,
             ];
@@ -320,6 +322,7 @@ impl PrintableReport for TimeoutPlan {
             let mut notes = vec![format!("{verb}: {setting}")];
             notes.extend(self.report.describe_overrides(&self.written));
             notes.push(self.report.advice.reason().to_owned());
+            notes.push(LIBRARY_NOTE.to_owned());
             notes.push(PAUSE_WARNING.to_owned());
             notes
         });
