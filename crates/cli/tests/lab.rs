@@ -235,7 +235,7 @@ fn plan_quorum_plans_a_membership_change() {
         let steps = result[way].as_array().unwrap().iter();
         steps.map(|step| step["action"].to_string()).collect()
     };
-    assert_eq!(actions("one_at_a_time").len(), 7);
+    assert_eq!(actions("one_at_a_time").len(), 9);
     assert_eq!(actions("joint_consensus")[1], "\"reconfigure 4 5 6\"");
     let second = &result["one_at_a_time"][1];
     assert_eq!(second["voters"], 4);

@@ -119,3 +119,17 @@ fn command_palette_finds_every_lab() {
         );
     }
 }
+
+#[test]
+fn command_palette_finds_backoff() {
+    let items = all_commands(
+        &run_of("servers 3\n", 600_000),
+        Selection::Nothing,
+        commands,
+    );
+    let command = &matching_commands(&items, "backoff")[0].command;
+    assert!(
+        format!("{command:?}").contains("narrow-timeouts"),
+        "{command:?}"
+    );
+}

@@ -18,7 +18,7 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::menu::menu;
-use super::page::LabPage;
+use super::page::{LabPage, library_note};
 use crate::components::caption::{CaptionPane, headline};
 use crate::components::{UiContext, use_player, use_size, use_view_model};
 use crate::player::UpdateRate;
@@ -52,7 +52,6 @@ fn CrdtLab(ui: &UiContext) -> Html {
             ui={ui.clone()}
             question={t!("crdt-question")}
             inputs={inputs(ui, parameters)}
-            scenario={Some(scenario.clone())}
             book_page="book/crdts.html"
         >
             <div data-part="answer" aria-live="polite">
@@ -63,6 +62,7 @@ fn CrdtLab(ui: &UiContext) -> Html {
             { time_slider(&percent, now) }
             { table(&rows(comparison)) }
             <p class="lab-method">{ t!("crdt-the-difference") }</p>
+            { library_note() }
         </LabPage>
     }
 }

@@ -7,7 +7,7 @@ use raftworks_view::app::commands::UiCommand;
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::page::{LabPage, table};
+use super::page::{LabPage, explore_button, library_note, table};
 use super::trial_scheduler::use_answer;
 use crate::components::caption::prose;
 use crate::components::{UiContext, use_size};
@@ -45,13 +45,19 @@ fn FormLab(props: &FormLabProps) -> Html {
 
     let error = (*asked).as_ref().err();
     let fields = form.fields.iter().filter(|field| field.applies(&inputs));
-    let use_preset = ui.change_on_click(inputs.with(form.preset.values).into_change(form));
     let controls = html! {
         <>
             { for fields.map(|field| control(props, &inputs, field, error)) }
-            <button type="button" class="button" data-command="preset" onclick={use_preset}>
-                { form.preset.label }
-            </button>
+            if let Some(preset) = &form.preset {
+                <button
+                    type="button"
+                    class="button"
+                    data-command="preset"
+                    onclick={ui.change_on_click(inputs.with(preset.values).into_change(form))}
+                >
+                    { preset.label }
+                </button>
+            }
         </>
     };
 
@@ -60,7 +66,7 @@ fn FormLab(props: &FormLabProps) -> Html {
             ui={ui.clone()}
             question={form.title}
             inputs={controls}
-            scenario={(*scenario).clone()}
+            action={explore_button(ui, (*scenario).clone())}
             book_page={form.book_page}
         >
             <div data-part="answer" aria-live="polite" aria-busy={percent_done.is_some().to_string()}>
@@ -175,6 +181,9 @@ fn error_message(form: &Form, error: &InputError) -> String {
 fn evidence(form: &Form, answer: &Rc<Answer>) -> Html {
     html! {
         <>
+            if form.is_simulated {
+                { library_note() }
+            }
             if answer.chart.is_some() {
                 <AnswerChart answer={Rc::clone(answer)} />
             }

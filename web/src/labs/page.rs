@@ -14,8 +14,9 @@ pub(super) struct LabPageProps {
     pub(super) question: &'static str,
     /// The fields, each as a `<label>` around its control.
     pub(super) inputs: Html,
-    /// The scenario for "Open in Explore", which is disabled without one.
-    pub(super) scenario: Option<Scenario>,
+    /// The [`explore_button`], if Explore can show the result.
+    #[prop_or_default]
+    pub(super) action: Html,
     /// The URL of the page in the book that explains the lab.
     pub(super) book_page: &'static str,
     /// The answer.
@@ -24,11 +25,6 @@ pub(super) struct LabPageProps {
 
 #[component]
 pub(super) fn LabPage(props: &LabPageProps) -> Html {
-    let onclick = props.scenario.clone().map(|scenario| {
-        let ui = props.ui.clone();
-        Callback::from(move |_: MouseEvent| open_in_explore(&ui, scenario.clone()))
-    });
-
     html! {
         <div class="lab-page" data-part="lab">
             <section class="lab-question">
@@ -36,15 +32,7 @@ pub(super) fn LabPage(props: &LabPageProps) -> Html {
                 <LabNotice ..props.ui.clone() />
                 <div class="lab-inputs">{ props.inputs.clone() }</div>
                 <div class="button-row">
-                    <button
-                        type="button"
-                        class="pill"
-                        data-command="open-in-explore"
-                        disabled={props.scenario.is_none()}
-                        {onclick}
-                    >
-                        { t!("command-open-in-explore") }
-                    </button>
+                    { props.action.clone() }
                     <a class="plain" href={props.book_page} target="_blank" rel="noopener">
                         { raftworks_labs::t!("form-how") }
                     </a>
@@ -52,6 +40,34 @@ pub(super) fn LabPage(props: &LabPageProps) -> Html {
             </section>
             <section class="lab-answer">{ props.children.clone() }</section>
         </div>
+    }
+}
+
+/// Renders "Open in Explore", which is disabled without a scenario.
+pub(super) fn explore_button(ui: &UiContext, scenario: Option<Scenario>) -> Html {
+    let disabled = scenario.is_none();
+    let onclick = scenario.map(|scenario| {
+        let ui = ui.clone();
+        Callback::from(move |_: MouseEvent| open_in_explore(&ui, scenario.clone()))
+    });
+
+    html! {
+        <button type="button" class="pill" data-command="open-in-explore" {disabled} {onclick}>
+            { t!("command-open-in-explore") }
+        </button>
+    }
+}
+
+/// Renders the note on whose Raft was measured.
+pub(super) fn library_note() -> Html {
+    html! {
+        <p class="lab-method">
+            { raftworks_labs::t!("form-library") }
+            { " " }
+            <a href="book/failover.html#where-the-simulator-differs-from-etcd" target="_blank" rel="noopener">
+                { raftworks_labs::t!("form-differences") }
+            </a>
+        </p>
     }
 }
 

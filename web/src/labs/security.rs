@@ -7,7 +7,7 @@ use raftworks_sim::{PROTECTIONS, Protection};
 use yew::prelude::*;
 
 use super::menu::menu;
-use super::page::LabPage;
+use super::page::{LabPage, explore_button, library_note};
 use crate::components::UiContext;
 
 /// Renders the Security lab.
@@ -28,7 +28,7 @@ fn SecurityLab(ui: &UiContext) -> Html {
             ui={ui.clone()}
             question={t!("security-question")}
             inputs={inputs(ui, case, &shown.scenario.description)}
-            scenario={Some(shown.scenario.clone())}
+            action={explore_button(ui, Some(shown.scenario.clone()))}
             book_page="book/threats.html"
         >
             <div class="attack-result" data-part="answer" aria-live="polite">
@@ -42,6 +42,7 @@ fn SecurityLab(ui: &UiContext) -> Html {
                 { group(ui, Attacker::Insider, t!("security-byzantine-server")) }
             </table>
             <p class="lab-method">{ t!("security-legend") }</p>
+            { library_note() }
         </LabPage>
     }
 }

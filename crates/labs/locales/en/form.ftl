@@ -1,6 +1,8 @@
 ## The page of a lab with a form
 
 form-how = How this is calculated
+form-library = This lab measures the Raftworks library. Other implementations differ.
+form-differences = Compare with etcd and Consul
 form-save-csv = Save as CSV
 form-measuring = Measuring… { $percent }%
 form-invalid = { $field }: { $problem }.

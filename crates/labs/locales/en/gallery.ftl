@@ -17,7 +17,7 @@ lab-security = Security
     .also = threat attack attacker hacker byzantine malicious tls encryption hmac replay man in the middle
 
 labs-headline = Five experiments for Raft operators
-labs-introduction = Each lab answers one question. Change its inputs, and open the result in Explore.
+labs-introduction = Each lab answers one question. Change its inputs to see how the answer changes.
 labs-command = Labs: { $lab }
 labs-all = All labs
 labs-navigation = Lab navigation

@@ -21,11 +21,13 @@ quorum-tolerates-more =
         [1] With { $servers } down, the cluster tolerates 1 more failure.
        *[other] With { $servers } down, the cluster tolerates { $count } more failures.
     }
+quorum-critical-site = { $tolerance } Losing the site of { $servers } stops it.
+quorum-critical-sites = { $tolerance } Losing any one of { $count } sites stops it.
 quorum-lost = With { $servers } down, the cluster has no quorum.
 quorum-size = A quorum is { $needed } of { $voters }.
 quorum-availability = Availability is { $percent }, which is { $downtime } of downtime per year.
 quorum-no-plan = There is no membership plan: { $reason }.
-quorum-method = Servers and sites fail independently, and failed servers stay down. A server outside the listed sites fails only by itself. Downtime is the time without a quorum, and excludes failovers.
+quorum-method = These numbers are calculated for any Raft with majority quorums. Servers and sites fail independently, and failed servers stay down. A server outside the listed sites fails only by itself. Downtime is the time without a quorum, and excludes failovers.
 
 quorum-plan = Membership plan
 quorum-sites = After the loss of a site
@@ -41,7 +43,6 @@ heading-downtime = Downtime per year
 step-remove = { $number }. Remove S{ $id }
 step-promote = { $number }. Promote S{ $id } to voter
 step-learner = { $number }. Add S{ $id } as a learner
-step-learners = { $number }. Add { $servers } as learners
 
 quorum-under-a-second = under 1 s
 quorum-in-seconds = { $value } s

@@ -1,10 +1,11 @@
 //! The page of the failover lab. It crashes the leader of the user's cluster many times, or repeats
 //! the experiment behind Figure 16 of the Raft paper.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use raftworks_scenario::Scenario;
-use raftworks_sim::ServerId;
+use raftworks_sim::{DelayDistribution, ServerId};
 use raftworks_view::app::state::Tab;
 
 use super::cluster::Cluster;
@@ -16,11 +17,16 @@ use crate::experiment::labels::number;
 use crate::experiment::metric::Metric;
 use crate::experiment::statistics::{Sample, Statistic};
 use crate::experiment::{Probe, Series, Trial};
-use crate::form::{Answer, Asked, Field, Form, Inputs, Question, Table, cluster, parse};
+use crate::form::{
+    Answer, Asked, Field, Form, InputError, Inputs, Preset, Question, Table, cluster, parse,
+};
 use crate::t;
 
 /// The lab's tab.
 pub const TAB: Tab = Tab::Lab("failover");
+
+/// The accepted timers, which bound the work that a link can ask for.
+const TIMER_RANGE_US: RangeInclusive<u64> = 5_000..=30_000_000;
 
 /// Crashes of the leader of the user's cluster.
 struct FailoverQuestion(Cluster);
@@ -31,6 +37,12 @@ struct Figure16Question(Reproduction);
 /// Describes the lab's page.
 pub fn form() -> Form {
     let mut settings = cluster::fields();
+    settings.push(Field::text(
+        "election-timeout",
+        t!("field-election-timeout"),
+        "150ms..300ms",
+    ));
+    settings.push(Field::text("heartbeat", t!("field-heartbeat"), "50ms"));
     settings.push(Field::text("loss", t!("field-loss"), "0%"));
     settings.push(Field::menu(
         "pre-vote",
@@ -58,8 +70,21 @@ pub fn form() -> Form {
         title: t!("failover-question"),
         book_page: "book/failover.html",
         fields,
-        preset: cluster::etcd_preset(),
+        preset: Some(etcd_preset()),
+        is_simulated: true,
         ask,
+    }
+}
+
+/// Returns the timing of etcd's `--heartbeat-interval 100 --election-timeout 1000`.
+fn etcd_preset() -> Preset {
+    Preset {
+        label: t!("preset-etcd"),
+        values: &[
+            ("experiment", "settings"),
+            ("election-timeout", "1s..2s"),
+            ("heartbeat", "100ms"),
+        ],
     }
 }
 
@@ -77,6 +102,8 @@ fn ask(inputs: &Inputs) -> Asked {
 
     // Fewer than three servers have no quorum without their leader.
     let mut scenario = cluster::scenario(inputs, 3)?;
+    set_timers(&mut scenario, inputs)?;
+
     let loss = inputs.parse("loss", parse::percentage)?;
     let pre_vote = inputs.parse("pre-vote", |text| parse::choice(text, &["off", "on"]))?;
     scenario.cluster.link.loss_ppm = (loss * 1e6).round() as u32;
@@ -85,6 +112,34 @@ fn ask(inputs: &Inputs) -> Asked {
     Ok(Box::new(FailoverQuestion(Cluster::at_start(Arc::new(
         scenario,
     )))))
+}
+
+fn set_timers(scenario: &mut Scenario, inputs: &Inputs) -> Result<(), InputError> {
+    let cluster = &mut scenario.cluster;
+    cluster.election_timeout = inputs.parse("election-timeout", timeout_range)?;
+    cluster.heartbeat_us = inputs.parse("heartbeat", timer_us)?;
+    if cluster.heartbeat_us >= cluster.election_timeout.min_us {
+        return Err(InputError {
+            key: "heartbeat",
+            message: t!("expected-shorter-heartbeat").to_owned(),
+        });
+    }
+
+    Ok(())
+}
+
+fn timer_us(text: &str) -> Result<u64, String> {
+    parse::duration_us(text, TIMER_RANGE_US)
+}
+
+fn timeout_range(text: &str) -> Result<DelayDistribution, String> {
+    let (min, max) = text.split_once("..").ok_or(t!("expected-range"))?;
+    let min_us = timer_us(min)?;
+    let max_us = timer_us(max)?;
+    if min_us > max_us {
+        return Err(t!("expected-range").to_owned());
+    }
+    Ok(DelayDistribution::between(min_us, max_us))
 }
 
 impl Question for FailoverQuestion {

@@ -5,13 +5,12 @@ use std::ops::RangeInclusive;
 use raftworks_scenario::{Scenario, ScenarioStep};
 use raftworks_sim::{Action, DelayDistribution, Selector, ServerId, Time};
 
-use super::{Field, InputError, Inputs, Preset, parse};
+use super::{Field, InputError, Inputs, parse};
 use crate::t;
 
 /// The largest cluster. Like the ranges below, it bounds the work that a link can ask for.
 const MAX_SERVERS: u64 = 9;
 const LATENCY_RANGE_US: RangeInclusive<u64> = 10..=1_000_000;
-const TIMER_RANGE_US: RangeInclusive<u64> = 5_000..=30_000_000;
 
 /// The share by which a latency varies to each side, in percent.
 const VARIATION_PERCENT: u64 = 20;
@@ -21,29 +20,11 @@ pub(crate) fn fields() -> Vec<Field> {
     vec![
         Field::text("servers", t!("field-servers"), "3"),
         Field::text("round-trip", t!("field-round-trip"), "2ms"),
-        Field::text(
-            "election-timeout",
-            t!("field-election-timeout"),
-            "150ms..300ms",
-        ),
-        Field::text("heartbeat", t!("field-heartbeat"), "50ms"),
         Field::text("disk", t!("field-disk"), "5ms"),
     ]
 }
 
-/// Returns the timing of etcd's `--heartbeat-interval 100 --election-timeout 1000`.
-pub(crate) fn etcd_preset() -> Preset {
-    Preset {
-        label: t!("preset-etcd"),
-        values: &[
-            ("experiment", "settings"),
-            ("election-timeout", "1s..2s"),
-            ("heartbeat", "100ms"),
-        ],
-    }
-}
-
-/// Returns a scenario with the cluster's settings, and no clients or steps.
+/// Returns a scenario with the cluster's size and latencies, and no clients or steps.
 pub(crate) fn scenario(inputs: &Inputs, min_servers: u64) -> Result<Scenario, InputError> {
     let mut scenario = Scenario::default();
     let cluster = &mut scenario.cluster;
@@ -53,15 +34,6 @@ pub(crate) fn scenario(inputs: &Inputs, min_servers: u64) -> Result<Scenario, In
     })?;
     cluster.link.latency = around(inputs.parse("round-trip", latency_us)? / 2);
     cluster.disk = around(inputs.parse("disk", latency_us)?);
-
-    cluster.election_timeout = inputs.parse("election-timeout", timeout_range)?;
-    cluster.heartbeat_us = inputs.parse("heartbeat", timer_us)?;
-    if cluster.heartbeat_us >= cluster.election_timeout.min_us {
-        return Err(InputError {
-            key: "heartbeat",
-            message: t!("expected-shorter-heartbeat").to_owned(),
-        });
-    }
 
     Ok(scenario)
 }
@@ -78,18 +50,4 @@ fn around(mean_us: u64) -> DelayDistribution {
 
 fn latency_us(text: &str) -> Result<u64, String> {
     parse::duration_us(text, LATENCY_RANGE_US)
-}
-
-fn timer_us(text: &str) -> Result<u64, String> {
-    parse::duration_us(text, TIMER_RANGE_US)
-}
-
-fn timeout_range(text: &str) -> Result<DelayDistribution, String> {
-    let (min, max) = text.split_once("..").ok_or(t!("expected-range"))?;
-    let min_us = timer_us(min)?;
-    let max_us = timer_us(max)?;
-    if min_us > max_us {
-        return Err(t!("expected-range").to_owned());
-    }
-    Ok(DelayDistribution::between(min_us, max_us))
 }

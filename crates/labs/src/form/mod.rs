@@ -26,7 +26,9 @@ pub struct Form {
     /// The inputs, in the order of the page.
     pub fields: Vec<Field>,
     /// A button that fills in some of the fields.
-    pub preset: Preset,
+    pub preset: Option<Preset>,
+    /// Whether the answer comes from running our Raft, and so may not hold for another.
+    pub is_simulated: bool,
     /// Validates the inputs.
     pub ask: fn(&Inputs) -> Asked,
 }

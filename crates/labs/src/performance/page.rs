@@ -2,7 +2,7 @@
 //! halved, and charts the latency against the load or against one setting.
 
 use raftworks_scenario::Scenario;
-use raftworks_sim::{ClientSettings, ServerId, Time};
+use raftworks_sim::{ClientSettings, DelayDistribution, ServerId, Time};
 use raftworks_view::app::state::Tab;
 
 use super::benchmark::Benchmark;
@@ -75,7 +75,8 @@ pub fn form() -> Form {
         title: t!("performance-question"),
         book_page: "book/measure.html",
         fields,
-        preset: cluster::etcd_preset(),
+        preset: None,
+        is_simulated: true,
         ask,
     }
 }
@@ -145,6 +146,10 @@ fn load_test(inputs: &Inputs) -> Result<LoadTest, InputError> {
     let write_us = 4 * settings.link.latency.max_us + settings.disk.max_us + apply_us;
     let run_us = MIN_RUN_US.max(RUN_WRITES * write_us);
     scenario.until = Time(run_us);
+
+    // A vote takes less than two writes, so even a slow cluster elects a leader and keeps it.
+    let timeout_us = settings.election_timeout.min_us.max(2 * write_us);
+    settings.election_timeout = DelayDistribution::between(timeout_us, 2 * timeout_us);
 
     // The client never times out, because retries would add to the load.
     settings.clients = vec![ClientSettings {

@@ -245,3 +245,15 @@ fn the_limit_of_the_client_is_not_blamed_on_the_cluster() {
     assert!(text.starts_with("At 1000 requests/s"), "{text}");
     assert!(text.ends_with("no knee up to that load."), "{text}");
 }
+
+#[test]
+fn a_slow_cluster_is_measured_without_entering_its_timers() {
+    for costs in ["round-trip=1s", "disk=1s"] {
+        let query = format!("{costs}&load=10&vary=servers&sizes=3");
+        let headline = super::form().answer(&query).headline;
+        assert!(
+            headline.contains("the median latency is"),
+            "{costs}: {headline}"
+        );
+    }
+}

@@ -134,8 +134,12 @@ pub fn plan(
             let (dead, running): (Vec<_>, Vec<_>) =
                 leaving.partition(|id| failures.down.contains(id));
             planner.remove_voters(&dead)?;
-            planner.add_learners(&joining)?;
-            planner.promote(&joining)?;
+
+            // By default, etcd refuses a second learner.
+            for &id in &joining {
+                planner.add_learners(&[id])?;
+                planner.promote(id)?;
+            }
             planner.remove_voters(&running)?;
         }
         ChangeStrategy::JointConsensus => {
@@ -223,14 +227,11 @@ impl Planner<'_> {
         Ok(())
     }
 
-    fn promote(&mut self, learners: &[ServerId]) -> Result<(), PlanError> {
-        for &id in learners {
-            self.change_one_voter(MemberChange::AddVoter(Selector::Server(id)), |members| {
-                members.voters.push(id);
-                members.learners.retain(|other| *other != id);
-            })?;
-        }
-        Ok(())
+    fn promote(&mut self, id: ServerId) -> Result<(), PlanError> {
+        self.change_one_voter(MemberChange::AddVoter(Selector::Server(id)), |members| {
+            members.voters.push(id);
+            members.learners.retain(|other| *other != id);
+        })
     }
 
     fn remove_voters(&mut self, voters: &[ServerId]) -> Result<(), PlanError> {
@@ -309,8 +310,9 @@ mod tests {
         assert_eq!(
             steps("1 2 3", 1..=5, ChangeStrategy::SingleServer),
             [
-                "reconfigure 1 2 3 learners 4 5: 1",
+                "add learner 4: 1",
                 "add voter 4: 1 Even",
+                "add learner 5: 1",
                 "add voter 5: 2",
             ]
         );

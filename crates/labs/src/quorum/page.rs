@@ -46,7 +46,7 @@ pub fn form() -> Form {
             Field::text("down", t!("field-down"), ""),
             Field::text("to", t!("field-to"), ""),
         ],
-        preset: Preset {
+        preset: Some(Preset {
             label: t!("preset-replace"),
             values: &[
                 ("voters", "1,2,3"),
@@ -54,7 +54,8 @@ pub fn form() -> Form {
                 ("down", "3"),
                 ("to", "1,2,4"),
             ],
-        },
+        }),
+        is_simulated: false,
         ask,
     }
 }
@@ -191,11 +192,35 @@ impl ToleranceQuestion {
     fn headline(&self) -> String {
         let down = &self.failures.down;
         let servers = describe::servers(down);
-        match self.quorums.remaining_fault_tolerance(down) {
-            None => t!("quorum-lost", servers),
+        let tolerance = match self.quorums.remaining_fault_tolerance(down) {
+            None => return t!("quorum-lost", servers),
             Some(count) if down.is_empty() => t!("quorum-tolerates", count),
             Some(count) => t!("quorum-tolerates-more", servers, count),
+        };
+
+        match &self.critical_sites()[..] {
+            [] => tolerance,
+            [site] => t!(
+                "quorum-critical-site",
+                tolerance,
+                servers = describe::servers(site)
+            ),
+            sites => t!("quorum-critical-sites", tolerance, count = sites.len()),
         }
+    }
+
+    /// Returns the voters of each site that is a single point of failure.
+    fn critical_sites(&self) -> Vec<Vec<ServerId>> {
+        let mut critical = Vec::new();
+        for (site, _) in &self.failures.sites {
+            let down = [&site[..], &self.failures.down].concat();
+            if self.quorums.remaining_fault_tolerance(&down).is_none() {
+                let mut voters = site.clone();
+                voters.retain(|id| self.members.voters().contains(id));
+                critical.push(voters);
+            }
+        }
+        critical
     }
 
     fn plan(&self) -> Result<Vec<MembershipStep>, PlanError> {
@@ -277,11 +302,6 @@ fn plan_table(steps: &[MembershipStep]) -> Table {
             Some(MemberChange::Remove(id)) => t!("step-remove", number, id),
             Some(MemberChange::AddVoter(id)) => t!("step-promote", number, id),
             Some(MemberChange::AddLearner(id)) => t!("step-learner", number, id),
-            Some(MemberChange::Replace { members, .. }) => t!(
-                "step-learners",
-                number,
-                servers = describe::servers(&members.learners)
-            ),
             // A plan of single-server changes has no other steps.
             _ => continue,
         };

@@ -26,7 +26,23 @@ fn the_headline_counts_the_failures_that_leave_a_majority() {
             "With S3, S4 and S5 down, the cluster has no quorum.",
         ),
     ] {
-        assert_eq!(form().answer(query).headline, headline);
+        assert_eq!(form().answer(&format!("sites=&{query}")).headline, headline);
+    }
+}
+
+#[test]
+fn the_headline_names_a_single_point_of_failure() {
+    for (query, ending) in [
+        ("sites=1,2|3,4|5", "2 server failures."),
+        (
+            "sites=1,2,3|4,5",
+            "2 server failures. Losing the site of S1, S2 and S3 stops it.",
+        ),
+        ("down=5", "Losing any one of 2 sites stops it."),
+        ("down=3,4,5", "has no quorum."),
+    ] {
+        let headline = form().answer(query).headline;
+        assert!(headline.ends_with(ending), "{headline}");
     }
 }
 
@@ -70,7 +86,7 @@ fn a_dead_voter_is_removed_first() {
     );
 
     let growth = form().answer("voters=1,2,3&to=1,2,3,4,5");
-    assert_eq!(growth.tables[0].rows[0][0], "1. Add S4 and S5 as learners");
+    assert_eq!(growth.tables[0].rows[2][0], "3. Add S5 as a learner");
     let stuck = form().answer("voters=1,2,3&down=3&to=2,3");
     assert_eq!(
         stuck.details[2],

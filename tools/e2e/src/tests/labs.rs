@@ -3,6 +3,7 @@
 
 use super::{BrowserTest, chromium_only, journey, test};
 use crate::browser::{Browser, TestResult, check_eq};
+use crate::device::DeviceProfile;
 use crate::server::TestServer;
 
 pub(super) const TESTS: &[BrowserTest] = &[
@@ -36,6 +37,14 @@ pub(super) const TESTS: &[BrowserTest] = &[
         "index.html",
         figure_16,
     )),
+    chromium_only(BrowserTest {
+        device: DeviceProfile::SHORT_PHONE,
+        ..test(
+            "a_lab_answers_on_the_first_screen_of_a_phone",
+            "index.html",
+            first_screen,
+        )
+    }),
     test(
         "the_crdt_lab_shows_an_overdraft_only_without_raft",
         "index.html",
@@ -138,6 +147,10 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_answer(browser, "With disks twice as fast, the median falls")?;
     check_eq("the controls", browser.run(controls)?, before)?;
 
+    // Nothing suggests that these are the limits of etcd.
+    wait_for_answer(browser, "measures the Raftworks library")?;
+    wait_for_count(browser, "[data-command=preset], [name=heartbeat]", 0)?;
+
     fill(browser, "vary", "disk")?;
     fill(browser, "disks", "1ms,fast")?;
     wait_for_answer(browser, "Values to chart: expected a duration")?;
@@ -155,6 +168,7 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_lab(browser, "failover")?;
     browser.click("[data-command=preset]")?;
     wait_for_answer(browser, median)?;
+    wait_for_answer(browser, "Other implementations differ.")?;
 
     browser.click("[data-command=share]")?;
     let link = browser.wait(
@@ -173,6 +187,14 @@ fn without_workers(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("window.Worker = undefined")?;
     open_lab(browser, "failover")?;
     wait_for_answer(browser, "Half of the failovers complete")
+}
+
+fn first_screen(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    open_lab(browser, "failover")?;
+    wait_for_answer(browser, "Half of the failovers complete")?;
+
+    let is_visible = "return document.querySelector('.lab-result').getBoundingClientRect().bottom <= innerHeight";
+    browser.wait("the whole headline", is_visible).map(drop)
 }
 
 fn figure_16(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -209,8 +231,10 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     wait_for_answer(browser, "Neither system sold a seat twice.")?;
     wait_for_answer(browser, "Requests at S2, S3")?;
 
-    // Explore shows the Raft side, and an embed of the same run shows both.
-    browser.click("[data-command=open-in-explore]")?;
+    // Explore cannot show the comparison, but an embed can.
+    wait_for_count(browser, ".lab-page [data-command=open-in-explore]", 0)?;
+    let scenario = include_str!("../../../../scenarios/crdt/seats.raft");
+    browser.run(&format!("raftworks.open({scenario:?})"))?;
     wait_for_count(browser, ".player.explore", 1)?;
     browser.run("raftworks.pause(); raftworks.seekTime(4500000)")?;
     let shared = browser.run("return 'embed.html?autoplay=0#' + raftworks.link().split('#')[1]")?;

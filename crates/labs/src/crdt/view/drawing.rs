@@ -6,6 +6,7 @@
 
 use std::f64::consts::TAU;
 
+use raftworks_sim::ServerId;
 use raftworks_view::markup::number::tenths;
 use raftworks_view::markup::svg::{Anchor, Drawing, Point};
 
@@ -18,6 +19,8 @@ const MAX_SERVERS: usize = 9;
 const REFERENCE_SIZE: (f64, f64) = (400.0, 520.0);
 /// Radius of a server at scale 1, in pixels.
 const SERVER_RADIUS: f64 = 37.0;
+/// Radius in pixels that holds a name and a value in the smallest font.
+const MIN_SERVER_RADIUS: f64 = 22.0;
 /// Height in pixels that the title and a response take between the ring and the edge.
 const TEXT_HEIGHT: f64 = 34.0;
 /// Horizontal margin in pixels.
@@ -102,7 +105,7 @@ impl Area {
 
     /// Returns the largest ring of `servers` that leaves space for the text above and below it.
     fn ring(&self, servers: usize) -> Ring {
-        let server_radius = SERVER_RADIUS * self.scale();
+        let server_radius = (SERVER_RADIUS * self.scale()).max(MIN_SERVER_RADIUS);
         let free = self.height / 2.0 - TEXT_HEIGHT - server_radius;
         let radius = (self.width * 0.34).min(self.height * 0.28).min(free);
         let radius = radius.max(20.0);
@@ -146,15 +149,19 @@ impl Area {
 
 impl Ring {
     /// Draws the servers, and returns the point at which the border before each side ends.
-    fn draw_servers(&self, sides: &[&[ComparisonCell]], drawing: &mut Drawing) -> Vec<Point> {
+    fn draw_servers(
+        &self,
+        sides: &[&[(ServerId, ComparisonCell)]],
+        drawing: &mut Drawing,
+    ) -> Vec<Point> {
         // Center the first side at the top.
         let mut angle = -self.step * sides.first().map_or(0, |side| side.len()) as f64 / 2.0;
         let mut borders = Vec::new();
         for &side in sides {
             borders.push(self.point(angle, self.radius * 1.3));
-            for server in side {
+            for (id, server) in side {
                 let at = self.point(angle + self.step / 2.0, self.radius);
-                draw_server(server, at, self.server_radius, drawing);
+                draw_server(*id, server, at, self.server_radius, drawing);
                 angle += self.step;
             }
         }
@@ -169,7 +176,7 @@ impl Ring {
 }
 
 /// Returns the servers to draw on each side: its share of [`MAX_SERVERS`], and at least one.
-fn shown_sides(system: &SystemView) -> Vec<&[ComparisonCell]> {
+fn shown_sides(system: &SystemView) -> Vec<&[(ServerId, ComparisonCell)]> {
     let total: usize = system.sides.iter().map(Vec::len).sum();
     let sides = system.sides.iter().map(|side| {
         let share = side.len() * MAX_SERVERS / total.max(1);
@@ -178,14 +185,24 @@ fn shown_sides(system: &SystemView) -> Vec<&[ComparisonCell]> {
     sides.collect()
 }
 
-/// Draws a server as a circle that contains its value.
-fn draw_server(server: &ComparisonCell, at: Point, radius: f64, drawing: &mut Drawing) {
+/// Draws a server as a circle that contains its name and its value.
+fn draw_server(
+    id: ServerId,
+    server: &ComparisonCell,
+    at: Point,
+    radius: f64,
+    drawing: &mut Drawing,
+) {
     let (circle_class, text_class) = if server.is_violation {
         ("balance is-bad", "holds is-bad")
     } else {
         ("balance", "holds")
     };
     drawing.circle(circle_class, at, radius, None);
+
+    let name_at = at.offset(0.0, -0.25 * radius);
+    drawing.text("response", name_at, 11.0, Anchor::Middle, format!("S{id}"));
+
     // Use a smaller font for long text, so that it fits in the circle.
     let font_ratio = if server.text.chars().count() > 5 {
         0.4
@@ -195,7 +212,7 @@ fn draw_server(server: &ComparisonCell, at: Point, radius: f64, drawing: &mut Dr
     let size = (radius * font_ratio).max(11.0);
     drawing.text(
         text_class,
-        at.offset(0.0, size / 3.0),
+        at.offset(0.0, 0.75 * size),
         size,
         Anchor::Middle,
         &server.text,

@@ -42,8 +42,8 @@ pub struct ComparisonView {
 pub struct SystemView {
     /// The name of the system.
     pub name: &'static str,
-    /// Each server's value, grouped by side of the partition.
-    pub sides: Vec<Vec<ComparisonCell>>,
+    /// Each server's ID and value, grouped by side of the partition.
+    pub sides: Vec<Vec<(ServerId, ComparisonCell)>>,
     /// A summary of the responses on each side of the partition, or `None` if it has no requests.
     pub responses: Vec<Option<ComparisonCell>>,
 }
@@ -159,9 +159,13 @@ fn system_view(comparison: &CrdtComparison, system: usize, now: Time) -> SystemV
     let history = &comparison.histories[system];
     let mut sides = Vec::new();
     for side in sides_of(comparison) {
-        let values = side.iter().map(|&id| history.value_at(id, now));
-        let cells = values.map(|value| value.map(|value| value_cell(comparison.app, value)));
-        sides.push(cells.map(Option::unwrap_or_default).collect());
+        let servers = side.into_iter().map(|id| {
+            let cell = history
+                .value_at(id, now)
+                .map(|value| value_cell(comparison.app, value));
+            (id, cell.unwrap_or_default())
+        });
+        sides.push(servers.collect());
     }
 
     let conflicting = conflicting_servers(comparison, system, now);

@@ -70,7 +70,7 @@ fn each_caption_agrees_with_the_drawing_while_it_is_shown() {
             assert_eq!(end.headline == app_texts(app).held, holds);
             assert_eq!(end.explanation, app_texts(app).lesson);
             for (system, value) in end.systems.iter().zip(&rows(&comparison)[1].cells) {
-                assert!(system.sides.iter().flatten().all(|cell| cell == value));
+                assert!(system.sides.iter().flatten().all(|(_, cell)| cell == value));
             }
         }
     }
@@ -84,6 +84,7 @@ fn drawing_shows_all_servers_of_both_systems() {
         let svg = draw(&view, size).drawing;
         assert_eq!(svg.matches("class=\"balance").count(), 10);
         assert_eq!(svg.matches("class=\"divides\"").count(), 2);
+        assert!((1..=5).all(|id| svg.matches(&format!(">S{id}<")).count() == 2));
         assert!(!svg.contains("NaN") && !svg.contains("inf"));
     }
     assert_eq!(draw(&view, (0.0, 0.0)).drawing, "");
