@@ -111,8 +111,10 @@ mod python {
         #[test]
         #[ignore = "slow; run by `cargo xtask test --full`"]
         fn every_example_that_names_a_scenario_runs_outside_a_checkout() {
-            // The examples call the user's program `raft.py`.
+            // The examples call the user's program `adapter.py`.
             install(&example(&[]));
+            std::fs::rename(temp_path("raft.py"), temp_path("adapter.py")).unwrap();
+
             let names = built_in_names();
             let helps = help("")
                 + &commands()
