@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"raftworks"
+	"raftworks/sim"
 	"reflect"
 	"strings"
 )
@@ -241,13 +242,18 @@ func (l *layout) readLog(s *server) {
 		}
 	}
 	// Halfway through an update, the entries may have made way for a snapshot that we cannot see yet.
-	isHalfway := !state.isCurrent && len(entries) == 0 && base <= state.SnapshotIndex
+	isHalfway := !state.isCurrent && (!s.knowsTermAt(base) || len(entries) == 0 && base <= state.SnapshotIndex)
 	if !isHalfway {
 		state.SnapshotIndex, state.entries = base, entries
 	}
 	// A solution may deliver a snapshot before it replaces its log.
 	if entry, isKnown := state.entry(s.compacted); s.compacted > state.SnapshotIndex && (!isKnown || entry.Term != s.snapshotTerms[s.compacted]) {
 		state.SnapshotIndex, state.entries = s.compacted, nil
+	}
+	// The protocol has no way to say that a term is unknown, and the checks would take 0 for a fact.
+	if !s.knowsTermAt(state.SnapshotIndex) {
+		sim.Fatal("the private fields disagree with the snapshots: the log starts after index %d, "+
+			"but no snapshot with that index was seen", state.SnapshotIndex)
 	}
 	state.SnapshotTerm = s.snapshotTerms[state.SnapshotIndex]
 	state.LastIndex = state.SnapshotIndex + uint64(len(state.entries))

@@ -147,13 +147,8 @@ func (s *server) Serve(_ uint64, request sim.Message) (sim.Message, bool) {
 	}
 	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
 	decode(request.Body, args.Interface())
-	if fields := reflect.Indirect(args.Elem()); fields.Kind() == reflect.Struct {
-		for i := range fields.NumField() {
-			if field := fields.Field(i); field.Type() == reflect.TypeFor[[]byte]() {
-				s.learnSnapshot(field.Bytes())
-			}
-		}
-	}
+	// gob copies bytes unchanged, so this finds a snapshot wherever the arguments keep it.
+	s.learnSnapshot(request.Body)
 	// The handler may change its arguments.
 	original := shallowCopy(args.Elem().Interface())
 	method.Call([]reflect.Value{args.Elem(), reply})
@@ -252,6 +247,12 @@ func (s *server) learnSnapshot(data []byte) position {
 	last := position{binary.BigEndian.Uint64(numbers), binary.BigEndian.Uint64(numbers[8:])}
 	s.snapshotTerms[last.index] = last.term
 	return last
+}
+
+// knowsTermAt returns whether base is the start of the log or the index of a snapshot that the server has seen.
+func (s *server) knowsTermAt(base uint64) bool {
+	_, isKnown := s.snapshotTerms[base]
+	return isKnown || base == 0
 }
 
 func (s *server) installSnapshot(message reflect.Value, sender sim.Sender) {

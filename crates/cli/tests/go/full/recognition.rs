@@ -388,3 +388,50 @@ fn limits_of_the_environment_are_not_failures_of_a_test() {
     lab.expect(0, &format!("{test} Temporary"));
     assert_says(&lab.expect(2, &format!("{test} Killed")), &["was killed"]);
 }
+
+#[test]
+#[ignore = "needs Go"]
+fn snapshot_in_a_nested_field_keeps_its_term() {
+    // These entries are already on disk, so the shorter log need not be stored yet.
+    let compact = "if r.base < index && index <= r.applied {
+            r.log = append([]Entry{{Term: image.LastIncludedTerm}}, r.log[index+1-r.base:]...)
+            r.base, r.snapshot = index, image.Data
+            return
+        }
+        isRepeated :=";
+    let lab = Lab::with_flaw("none")
+        .with("isRepeated :=", compact)
+        .with(
+            "Data                                      []byte",
+            "State struct{ Data []byte }",
+        )
+        .with(
+            "r.snapshot}, \"OnImage",
+            "struct{ Data []byte }{r.snapshot}}, \"OnImage",
+        )
+        .with("image.Data", "image.State.Data");
+
+    // A follower gets a snapshot of entries that it has already applied.
+    let scenario = "servers 3\nuntil 3s\nlatency 2ms\nat 1s name follower as slow\n\
+                    at 1s clog slow -> leader\nat 1010ms write x=1 to leader\n\
+                    at 1400ms snapshot leader\n";
+    std::fs::write(lab.package.join("applied.raft"), scenario).expect("a file");
+    lab.expect(
+        0,
+        "raftworks run applied.raft -- \"$(raftworks go build .)\"",
+    );
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn lost_snapshot_gets_no_invented_term() {
+    let lab = Lab::with_flaw("none").with(
+        "data, snapshot := r.host.Load()",
+        "data, _ := r.host.Load(); var snapshot []byte",
+    );
+
+    // The search continues without the log, and finds the bug through `applyCh`.
+    let search = "raftworks go fuzz . --seeds 0..40 --shrink-time-limit 1s";
+    let phrases = ["no snapshot with that index was seen", "reader of applyCh"];
+    assert_says(&lab.expect(1, search), &phrases);
+}
