@@ -5,7 +5,7 @@ use raftworks_harness::Harness;
 
 /// Returns a harness that passes over the known bug, which `findings.rs` reproduces.
 fn harness() -> Harness {
-    Harness::new::<NoRaft>().ignore("no longer counts itself as a voter")
+    Harness::new::<NoRaft>().ignore("liveness/removed-voter")
 }
 
 #[test]

@@ -7,7 +7,7 @@ use raftworks_harness::{Adapter, Capabilities, FailureKind, Harness, Input, Prop
 use raftworks_sim::external::{Implementation, Node, NodeError, Opaque, StepResult};
 
 /// openraft skips joint consensus in some changes of two voters, such as from {2, 3} to {1, 3}.
-const DIRECT_CHANGE: &str = "differs from the previous configuration by more than one step";
+const DIRECT_CHANGE: &str = "configuration-preconditions/one-voter";
 
 fn harness(options: Options) -> Harness {
     let adapter =

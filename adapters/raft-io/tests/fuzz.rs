@@ -19,13 +19,13 @@ fn search(seeds: Range<u64>) {
         ..RaftIo::CAPABILITIES
     })
     // A new leader changes the membership too early.
-    .ignore("has not committed an entry from its own term")
+    .ignore("configuration-preconditions/own-term-first")
     // The last voter is removed.
-    .set_aside("by more than one step")
+    .set_aside("configuration-preconditions/one-voter")
     // A leader that is removing itself confirms a read alone.
     .set_aside("read-and-lease-rules")
     // A restart during that removal prevents all elections.
-    .ignore("no longer counts itself as a voter")
+    .ignore("liveness/removed-voter")
     .fuzz()
     .assert_passed();
 
@@ -37,7 +37,7 @@ fn search(seeds: Range<u64>) {
             ..RaftIo::CAPABILITIES
         })
         // A leadership transfer never times out.
-        .ignore("a client received no response");
+        .ignore("liveness/no-response");
         if persistence {
             // A probe from before a restart confirms later reads.
             harness = harness.set_aside("read-and-lease-rules");

@@ -1,12 +1,12 @@
 //! Tests sailing-proto in the simulator.
 
-use raftworks_harness::{Harness, Scenario};
+use raftworks_harness::{Failure, Harness, Scenario};
 use sailing_adapter::Sailing;
 
 /// The symptoms of the known bugs, which `findings.rs` reproduces.
 const LATE_APPEND: &str = "poisoned: Some(CommittedTruncation)";
 const LATE_SNAPSHOT: &str = "poisoned: Some(OrphanedLog)";
-const REMOVED_LEADER: &str = "no longer counts itself as a voter";
+const REMOVED_LEADER: &str = "liveness/removed-voter";
 
 /// Returns a harness that passes over the known bugs.
 fn harness() -> Harness {
@@ -14,6 +14,13 @@ fn harness() -> Harness {
         .set_aside(LATE_APPEND)
         .set_aside(LATE_SNAPSHOT)
         .set_aside(REMOVED_LEADER)
+}
+
+fn has_symptom(failure: &Failure, symptom: &str) -> bool {
+    match failure.cause {
+        Some(cause) => cause.to_string() == symptom,
+        None => failure.detail.contains(symptom),
+    }
 }
 
 #[test]
@@ -27,7 +34,7 @@ fn the_search_finds_each_frequent_bug_before_any_other_failure() {
         let harness = Harness::new::<Sailing>().fail_fast(true).set_aside(other);
         let report = harness.seeds(Harness::DEFAULT_SEEDS).shrink_runs(0).fuzz();
         let failure = report.failure().expect("a failure");
-        assert!(failure.detail.contains(wanted), "{report}");
+        assert!(has_symptom(failure, wanted), "{report}");
     }
 }
 
@@ -35,7 +42,7 @@ fn the_search_finds_each_frequent_bug_before_any_other_failure() {
 fn a_removed_leader_is_named_as_such() {
     let report = Harness::new::<Sailing>().run_file("tests/removed-leader.raft");
     let failure = report.failure().expect("a failure");
-    assert!(failure.detail.contains(REMOVED_LEADER), "{report}");
+    assert!(has_symptom(failure, REMOVED_LEADER), "{report}");
 }
 
 #[test]

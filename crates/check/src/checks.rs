@@ -17,8 +17,8 @@ use raftworks_sim::{
 use crate::coverage::Coverage;
 use crate::history::History;
 use crate::safety::{
-    ApplySummary, Checker, Linearizability, ObservedProgress, ObservedState, PROPERTIES, Property,
-    Suspicion, Violation,
+    ApplySummary, Checker, CommitFault, Linearizability, ObservedProgress, ObservedState,
+    PROPERTIES, Property, Suspicion, Violation,
 };
 
 /// The checks that run during every event, and their results so far.
@@ -51,7 +51,7 @@ impl Checks {
 
     /// Explains why an external node caused the violation at `position` in
     /// [`Checks::violations`], if more is known than the violation itself says.
-    pub fn violation_cause(&self, position: usize) -> Option<&str> {
+    pub fn violation_cause(&self, position: usize) -> Option<(CommitFault, &str)> {
         self.safety.cause(position)
     }
 

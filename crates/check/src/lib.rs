@@ -27,6 +27,6 @@ pub use checks::Checks;
 pub use coverage::{Coverage, CoverageItem};
 pub use history::{History, KeyAnalysis, LinearizabilityResult, OperationRecord};
 pub use safety::{
-    ConfigurationRule, Linearizability, PROPERTIES, Promise, Property, PropertyClass, Requirement,
-    Severity, SnapshotFault, Suspicion, Violation, ViolationDetail,
+    CommitFault, ConfigurationRule, Linearizability, PROPERTIES, Promise, Property, PropertyClass,
+    Requirement, Severity, SnapshotFault, Suspicion, Violation, ViolationDetail,
 };

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use raftworks_fuzz::Verdict;
+use raftworks_harness::SeedQuota;
 
 use crate::diagnostic::with_help;
 use crate::fuzz::result_file;
@@ -42,17 +43,17 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
     };
     let range = arguments.seeds.unwrap_or(span);
     totals.warn_of_seeds_outside(range);
-    let is_incomplete = arguments.seeds.is_some() && !totals.missing(range).is_empty();
-    let verdict = match totals.verdict() {
-        // Any of the missing seeds could have failed.
-        Verdict::Passed if is_incomplete => Verdict::Inconclusive,
-        verdict => verdict,
+
+    let quota = match arguments.seeds {
+        Some(required) => totals.quota(required),
+        None => SeedQuota::default(),
     };
+    let verdict = totals.tally.verdict(quota);
     if arguments.json {
-        print_json(&totals.to_json(range, verdict, arguments.coverage))?;
+        print_json(&totals.to_json(range, quota, arguments.coverage))?;
         return Ok(success_if(verdict == Verdict::Passed));
     }
     print(&totals.to_text(range, arguments.coverage))?;
     print(&totals.checks_off_text())?;
-    output::verdict(verdict, &totals.summary(range))
+    output::verdict(verdict, &totals.tally.summary(quota))
 }

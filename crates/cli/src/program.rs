@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use clap::Args;
 use raftworks_fuzz::external::Filter;
+pub(crate) use raftworks_harness::shell_quote;
 use raftworks_harness::{Failure, FailureKind, Harness, ProgramCommand, Report, Trial};
 use raftworks_scenario::Scenario;
 use raftworks_view::i18n::time;
@@ -21,7 +22,7 @@ pub(crate) const DEFAULT_OUTPUT_DIR: &str = "raftworks-failures";
 #[derive(Args)]
 #[command(next_help_heading = "Testing another implementation")]
 pub(crate) struct ProgramArguments {
-    /// Continue past a known failure: a property, liveness or part of a message (repeatable)
+    /// Continue past a known failure: its key, a property or part of a panic (repeatable)
     #[arg(long, value_name = "PATTERN", requires = "command")]
     ignore: Vec<String>,
     /// Like --ignore, but also hide the rest of that run (repeatable)
@@ -144,14 +145,6 @@ impl ProgramArguments {
     }
 }
 
-pub(crate) fn shell_quote(word: String) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,+@".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word;
-    }
-    format!("'{}'", word.replace('\'', r"'\''"))
-}
-
 /// Returns whether a failure says nothing about Raft, because the program broke the protocol or its
 /// contract. The command then ends with an error.
 pub(crate) fn is_error(kind: &FailureKind) -> bool {
@@ -243,6 +236,7 @@ pub(crate) fn failure_json(failure: &Failure) -> Value {
     json!({
         "seed": failure.seed,
         "property": failure.kind.name(),
+        "cause": failure.cause.map(|cause| cause.to_string()),
         "detail": failure.detail,
         "nondeterminism": failure.nondeterminism,
         "broken_rules": rules.collect::<Vec<_>>(),

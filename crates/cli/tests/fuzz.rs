@@ -188,7 +188,7 @@ fn merge_fails_on_missing_seeds_and_invalid_files() {
     let output = raftworks(&["merge", &invalid]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        stderr(&output).contains("(format version 3)"),
+        stderr(&output).contains("(format version 4)"),
         "{}",
         stderr(&output)
     );

@@ -23,7 +23,9 @@ mod panics;
 mod pool;
 mod process;
 mod report;
+mod shell;
 mod sync;
+mod tally;
 mod trial;
 mod watchdog;
 
@@ -33,7 +35,7 @@ pub use node::{Io, RaftNode};
 pub use pool::{Pool, Workers};
 pub use process::{HandlerProcess, Program, ProgramCommand, StartError};
 pub use raftworks_check::{Property, PropertyClass};
-pub use raftworks_fuzz::external::{FailureKind, PanicOrigin};
+pub use raftworks_fuzz::external::{Cause, FailureKind, PanicOrigin};
 pub use raftworks_fuzz::shrink::ShrinkTarget;
 pub use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
 pub use raftworks_scenario::Scenario;
@@ -42,5 +44,8 @@ pub use raftworks_sim::external::{
     MessageInfo, NodeRole, Progress, Setup, Stall, Status, Timeouts,
 };
 pub use report::{Failure, FailureCount, Report};
+#[doc(hidden)]
+pub use shell::shell_quote;
+pub use tally::{Gaps, InconclusiveRun, SeedQuota, Tally};
 pub use trial::{SeedResult, Trial};
 pub use watchdog::{Hang, watch};

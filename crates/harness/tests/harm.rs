@@ -38,7 +38,10 @@ fn harm_leads_the_report_and_survives_shrinking_and_replay() {
         &report,
         "Rules broken earlier in this run: Up-to-Date Vote (I4) at",
     );
-    assert_contains(&report, ".set_aside(\"SN applied a different");
+    assert_contains(
+        &report,
+        ".set_aside(\"state-machine-safety/applied-differently",
+    );
     assert!(report.to_string().ends_with(failure.kind.name()));
     assert!(!report.to_string().contains("assumes"), "{report}");
 

@@ -45,7 +45,7 @@ fn a_liveness_failure_is_shrunk_explained_and_reproduced_from_its_files() {
     assert_contains(&report, "no leader within");
     assert_contains(&report, "assumes election timeouts of 150 to 300 ms");
     assert_contains(&report, "; sent nothing");
-    assert_contains(&report, r#".set_aside("no leader within")"#);
+    assert_contains(&report, r#".set_aside("liveness/no-leader")"#);
 
     let again = harness.run_file(failure.scenario_path.as_ref().unwrap());
     assert_eq!(again.failure().unwrap().detail, failure.detail);
@@ -174,14 +174,16 @@ fn narrow_timeouts_excuse_only_a_slow_election() {
     );
 
     let fixed = format!("election-timeout 200ms\n{RESTART_ALL}");
-    assert_waived(
-        &run(&harness_for::<Textbook<false>>(), &fixed),
-        "The cluster did not recover",
+    let report = run(&harness_for::<Textbook<false>>(), &fixed);
+    assert_contains(
+        &report,
+        "INCONCLUSIVE: no failures; 1 of 1 run inconclusive",
     );
+    assert_contains(&report, "The cluster did not recover");
 }
 
 #[test]
-fn a_correct_library_passes_however_narrow_its_timeouts_are() {
+fn a_correct_library_never_fails_however_narrow_its_timeouts_are() {
     for election_max_us in [150_000, 152_000, 157_500, 165_000, 180_000, 200_000] {
         let mut library = Tampered::new::<Textbook<false>>();
         library.capabilities.timeouts = Some(Timeouts {
@@ -192,7 +194,10 @@ fn a_correct_library_passes_however_narrow_its_timeouts_are() {
         for (sizes, seeds) in [(None, 100), (Some([7, 7]), 30)] {
             library.capabilities.cluster_sizes = sizes;
             let report = harness(library.clone()).seeds(0..seeds).fuzz();
-            report.assert_passed();
+            assert_eq!(report.verdict_counts().failed, 0, "{report}");
+            if election_max_us >= 157_500 {
+                report.assert_passed();
+            }
             if election_max_us == 150_000 && sizes.is_none() {
                 assert_contains(&report, "did not recover, which almost fixed timeouts");
             }
@@ -210,8 +215,8 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
         .shrink_runs(0)
         .seeds(0..200)
         .fuzz();
-    assert_contains(&report, "expected responses to clients: a write on S");
-    assert_contains(&report, r#"("a write on SN did not complete")"#);
+    assert_contains(&report, "; a write on S");
+    assert_contains(&report, r#"("liveness/write")"#);
 
     let loses_some_reads = Tampered {
         drops: |_, input| matches!(input, Input::Read(number) if number % 3 == 0),
@@ -221,6 +226,23 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
         .shrink_runs(0)
         .seeds(0..200)
         .fuzz();
-    assert_contains(&report, "expected responses to clients: a read on S");
-    assert_contains(&report, r#"("a read on SN did not complete")"#);
+    assert_contains(&report, "; a read on S");
+    assert_contains(&report, r#"("liveness/read")"#);
+}
+
+#[test]
+fn a_server_that_the_scenario_has_stopped_is_no_suspect() {
+    let mut loses_writes = Tampered {
+        drops: |_, input| matches!(input, Input::Propose(_)),
+        ..Tampered::new::<CoreNode>()
+    };
+    loses_writes.capabilities.stalls = true;
+
+    for fault in ["crash", "pause"] {
+        let text =
+            format!("servers 3\nuntil 3s\nat 2s settle all\nat 2s {fault} 2\nat 2s write y=1");
+        let report = run(&harness(loses_writes.clone()), &text);
+        assert_contains(&report, "FAILED: Liveness");
+        assert!(!report.to_string().contains("S2 has sent"), "{report}");
+    }
 }

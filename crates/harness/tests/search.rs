@@ -546,10 +546,12 @@ fn the_suggested_pattern_sets_aside_only_that_way_to_fail() {
     let report = harness.clone().shrink_runs(0).fuzz().to_string();
     let (_, rest) = report.split_once(".set_aside(\"").unwrap();
     let (pattern, _) = rest.split_once('"').unwrap();
-    assert!(
-        pattern.starts_with("SN, whose log ends with entry N of term N"),
-        "{pattern}"
-    );
+    assert_eq!(pattern, "up-to-date-vote/vote-for-outdated");
+
+    for other in ["up-to-date-vote/two-votes", "whose log ends with"] {
+        let report = harness.clone().set_aside(other).shrink_runs(0).fuzz();
+        assert!(report.failure().is_some(), "{other}");
+    }
     harness.set_aside(pattern).fuzz().assert_passed();
 }
 
@@ -588,14 +590,19 @@ fn violations_of_one_property_are_counted_by_cause() {
         .seed;
     let mut result = harness.run_seed(seed).result;
     let mut report = harness.empty_report();
-    for cause in [
-        "Entry 1 is old.",
-        "Entry 22 is old.",
-        "No majority has entry 1.",
+    let cause = result.failure.as_ref().unwrap().cause;
+    for (cause, explanation) in [
+        (cause, "Entry 1 is old."),
+        (cause, "The entry is from an earlier term."),
+        (None, "No majority has entry 1."),
     ] {
-        result.failure.as_mut().unwrap().cause = Some(cause.to_owned());
+        let failure = result.failure.as_mut().unwrap();
+        failure.cause = cause;
+        failure.explanation = Some(explanation.to_owned());
         report.add(&result);
     }
+
+    assert_contains(&report, "key: commit-justified/old-term");
     let runs = report.failure_counts().iter().map(|count| count.runs);
     assert_eq!(runs.collect::<Vec<_>>(), [2, 1]);
     assert_contains(&report, "No majority has entry 1.");

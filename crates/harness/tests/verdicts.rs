@@ -38,10 +38,7 @@ fn a_search_whose_runs_hit_the_event_limit_is_inconclusive() {
         &report,
         "1 inconclusive run, first with seed 0: the run reached the limit on the number of events",
     );
-    assert_contains(
-        &report,
-        "INCONCLUSIVE: 1 seed, no failures; 1 of 1 run inconclusive",
-    );
+    assert_contains(&report, "INCONCLUSIVE: 1 seed, no failures; 1 inconclusive");
 }
 
 #[test]
@@ -83,8 +80,13 @@ fn a_default_search_needs_both_its_minute_and_200_seeds() {
 
 #[test]
 fn a_search_that_is_cut_short_is_inconclusive() {
-    let harness = harness_for::<Textbook<false>>();
+    let harness = Harness::new::<Textbook<false>>();
     let interrupted = harness.clone().stop_flag(Arc::new(true.into()));
+    assert_contains(
+        &interrupted.clone().seeds(0..5).fuzz(),
+        "INCONCLUSIVE: 1 seed, no failures; 4 seeds missing",
+    );
+
     for harness in [interrupted, harness.time_limit(Duration::ZERO)] {
         assert_contains(
             &harness.fuzz(),

@@ -190,6 +190,7 @@ fn failure_point(failure: &Failure) -> FailurePoint {
         detail: String::new(),
         missed: None,
         forced_unsafely: false,
+        cause: None,
         kind: None,
     }
 }

@@ -37,19 +37,6 @@ pub const REQUIREMENTS: [LivenessRequirement; 6] = [
     LivenessRequirement::Operations,
 ];
 
-impl fmt::Display for LivenessRequirement {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            LivenessRequirement::Leader => "a leader acknowledged by the healed quorum",
-            LivenessRequirement::StableLeader => "a stable leader",
-            LivenessRequirement::Responses => "responses to clients",
-            LivenessRequirement::Convergence => "the same state on all healed servers",
-            LivenessRequirement::LeavesJoint => "completion of joint consensus",
-            LivenessRequirement::Operations => "successful operations after the clients stop",
-        })
-    }
-}
-
 /// Details of a requirement that was not met in time.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LivenessFailure {
@@ -128,7 +115,7 @@ impl fmt::Display for LivenessFailure {
                 roles,
                 removed_voter,
             } => {
-                write!(f, "no leader within {}", DisplayMicros(*within_us))?;
+                write!(f, "no leader within {}ms", within_us / 1000)?;
                 if let Some(times) = returns {
                     write!(
                         f,
@@ -235,19 +222,16 @@ impl LivenessVerdict {
 impl fmt::Display for LivenessVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let quorum: Vec<String> = self.quorum.iter().map(ToString::to_string).collect();
-        write!(
-            f,
-            "servers {} have been healthy since {}; ",
-            quorum.join(" "),
-            DisplayMicros(self.since.0)
-        )?;
+        match quorum.as_slice() {
+            [id] => write!(f, "server {id} has")?,
+            ids => write!(f, "servers {} have", ids.join(" "))?,
+        }
+        write!(f, " been healthy since {}; ", DisplayMicros(self.since.0))?;
+
         match self.missed() {
             None if !self.guaranteed => f.write_str("these settings do not guarantee recovery"),
-            None => f.write_str("they recovered"),
-            Some(failed) => {
-                write!(f, "expected {}: ", failed.requirement)?;
-                failed.failure.iter().try_for_each(|failure| failure.fmt(f))
-            }
+            None => f.write_str("the cluster recovered"),
+            Some(failed) => failed.failure.iter().try_for_each(|failure| failure.fmt(f)),
         }
     }
 }

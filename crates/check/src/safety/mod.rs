@@ -74,7 +74,7 @@ use results::CheckResults;
 use server_record::ServerRecord;
 pub(crate) use server_record::{ObservedProgress, ObservedState};
 use state_machines::AppliedEntry;
-pub use violation::{ConfigurationRule, SnapshotFault, Violation, ViolationDetail};
+pub use violation::{CommitFault, ConfigurationRule, SnapshotFault, Violation, ViolationDetail};
 
 /// The checker's records of the cluster, and the violations found so far.
 #[derive(Clone, Debug)]
@@ -99,7 +99,7 @@ pub(crate) struct Checker {
     /// Present if the nodes are external, and a quorum must confirm their reads.
     reads: Option<ReadRecords>,
     /// Explanations of violations by external nodes, each with the violation's position.
-    causes: Vec<(usize, String)>,
+    causes: Vec<(usize, CommitFault, String)>,
 }
 
 /// The faults that have occurred in a run and that void some promises.
@@ -165,12 +165,12 @@ impl Checker {
     }
 
     /// Returns the explanation of the violation at `position`, if it has one.
-    pub(crate) fn cause(&self, position: usize) -> Option<&str> {
-        let (_, cause) = self
+    pub(crate) fn cause(&self, position: usize) -> Option<(CommitFault, &str)> {
+        let (_, fault, explanation) = self
             .causes
             .iter()
-            .find(|(violation, _)| *violation == position)?;
-        Some(cause)
+            .find(|(violation, ..)| *violation == position)?;
+        Some((*fault, explanation))
     }
 
     /// Returns the warnings found so far: hazards that could lead to a violation.

@@ -445,6 +445,19 @@ impl ConfigurationRule {
     }
 }
 
+/// The reason why the commit index of an external node is not justified.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CommitFault {
+    /// The node's log has no entry at that index.
+    MissingEntry,
+    /// The node's log conflicts with the committed log.
+    Conflict,
+    /// A quorum has stored the entry, but it is not from the node's term (§5.4.2).
+    OldTerm,
+    /// No quorum has stored the entry.
+    NoQuorum,
+}
+
 /// The way in which a snapshot is inconsistent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SnapshotFault {

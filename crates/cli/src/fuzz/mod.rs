@@ -5,7 +5,6 @@
 //! the results. `program` has the parts for another implementation, and `shrink` minimizes a failure.
 
 mod chunks;
-mod gaps;
 mod program;
 pub(crate) mod result_file;
 pub(crate) mod run_seed;
@@ -20,7 +19,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use program::ProgramSearch;
 use raftworks_fuzz::Verdict;
-use raftworks_harness::{Harness, Pool, Report};
+use raftworks_harness::{Harness, Pool, Report, SeedQuota};
 use result_file::FuzzTotals;
 use run_seed::{FuzzFailure, FuzzSource};
 use seeds::{SeedRange, parse_seeds};
@@ -103,12 +102,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
         let directory = arguments.shrink.as_deref();
         let directory = directory.unwrap_or(arguments.program.output_dir());
         let harness = harness.output_dir(directory).stop_flag(Arc::clone(&stop));
-        let has_seeds = arguments.seeds.is_some();
-        program = Some(ProgramSearch::new(
-            source.use_program(harness)?,
-            has_seeds,
-            arguments.program.is_lab,
-        ));
+        program = Some(ProgramSearch::new(source.use_program(harness)?, arguments));
     }
     let mut fuzzer = Fuzzer {
         arguments,
@@ -152,7 +146,6 @@ impl Fuzzer<'_> {
             .seeds(self.program.is_some())
             .unwrap_or(SeedRange { from, to });
         totals.warn_of_seeds_outside(seeds);
-        totals.min_seeds = Harness::MIN_DEFAULT_SEEDS.min(seeds.count());
         let results = arguments.json_lines.as_ref();
         let writer = results.map(|path| LineWriter::open(path, arguments.resume));
         let mut writer = writer.transpose()?;
@@ -206,33 +199,29 @@ impl Fuzzer<'_> {
             return Err(error);
         }
         let explained = self.shrink(throughput)?;
-        let verdict = self.totals.verdict();
+
+        let quota = match arguments.seeds(self.program.is_some()) {
+            Some(required) => self.totals.quota(required),
+            None => SeedQuota {
+                minimum: Harness::MIN_DEFAULT_SEEDS,
+                missing: 0,
+            },
+        };
+        let verdict = self.totals.tally.verdict(quota);
         if !arguments.json {
             if throughput.seeds < self.totals.seeds() {
                 print(&self.totals.checks_off_text())?;
             }
-            let mut summary = self.totals.summary(seeds);
-            if let Some(program) = &self.program
-                && verdict == Verdict::Passed
-            {
-                summary += &program.unrecovered_suffix();
-                if program.has_excluded_failures() {
-                    summary += "; known failures were excluded";
-                }
-                if arguments.program.has_unchecked_rpcs {
-                    summary += "; some checks of RPCs were off (the first lines say which)";
-                }
-                if arguments.seeds.is_none() {
-                    print(&program::longer_search(seeds.to))?;
-                }
+            if self.program.is_some() && verdict == Verdict::Passed && arguments.seeds.is_none() {
+                print(&program::longer_search(seeds.to))?;
             }
-            return output::verdict(verdict, &summary);
+            return output::verdict(verdict, &self.totals.tally.summary(quota));
         }
-        // No field of the JSON output has this reason.
-        if let Some(reason) = self.totals.nothing_checked() {
+
+        if let Some(reason) = self.totals.tally.nothing_checked() {
             status(&format!("{verdict}: {reason}"));
         }
-        let mut json = self.totals.to_json(seeds, verdict, arguments.coverage);
+        let mut json = self.totals.to_json(seeds, quota, arguments.coverage);
         if let Some(program) = &self.program {
             json["implementation"] = program.to_json(&explained);
         }

@@ -4,12 +4,12 @@ use std::time::Instant;
 
 use indicatif::ProgressBar;
 use raftworks_check::Property;
-use raftworks_harness::{FailureKind, Harness, Report, Trial, Verdict};
+use raftworks_harness::{FailureKind, Gaps, Harness, Report, Trial, Verdict};
 use raftworks_sim::external::NodeErrorKind;
 use serde_json::{Value, json};
 
+use super::FuzzArguments;
 use super::chunks::Next;
-use super::gaps::Gaps;
 use super::run_seed::{FuzzFailure, FuzzSource, SeedResult, is_rule};
 use crate::output::{print, print_json, status, success_if, warning};
 use crate::program::{self, ProgramArguments};
@@ -35,12 +35,15 @@ pub(super) struct ProgramSearch {
     broken: Option<Trial>,
     /// The start of a search without `--seeds`, which ends at the first failure or after a while.
     open_since: Option<Instant>,
+    /// Whether each seed generates its own scenario.
+    is_random: bool,
+    has_unchecked_rpcs: bool,
 }
 
 impl ProgramSearch {
-    pub(super) fn new(harness: Harness, has_seeds: bool, is_lab: bool) -> ProgramSearch {
+    pub(super) fn new(harness: Harness, arguments: &FuzzArguments) -> ProgramSearch {
         let mut report = harness.empty_report();
-        if is_lab {
+        if arguments.program.is_lab {
             report.use_lab_terms();
         }
         ProgramSearch {
@@ -49,7 +52,9 @@ impl ProgramSearch {
             harness,
             failed: Vec::new(),
             broken: None,
-            open_since: (!has_seeds).then(Instant::now),
+            open_since: arguments.seeds.is_none().then(Instant::now),
+            is_random: arguments.file.is_none(),
+            has_unchecked_rpcs: arguments.program.has_unchecked_rpcs,
         }
     }
 
@@ -72,7 +77,12 @@ impl ProgramSearch {
 
         let mut own = self.empty_report.clone();
         own.add(&summary);
-        result.checks_off = Gaps::new(&own.description_gaps());
+        result.tally.clone_from(own.tally());
+        result.tally.unchecked_rpcs = self.has_unchecked_rpcs;
+        // The user's own scenario need not test every guarantee.
+        if !self.is_random {
+            result.tally.never_checked = Gaps::default();
+        }
 
         let kinds = self.report.failure_counts().len();
         self.report.add(&summary);
@@ -104,14 +114,6 @@ impl ProgramSearch {
             _ if is_resumed => format!("\nIn the new seeds:{}", self.report.properties_text()),
             _ => self.report.properties_text(),
         }
-    }
-
-    pub(super) fn unrecovered_suffix(&self) -> String {
-        self.report.unrecovered_suffix()
-    }
-
-    pub(super) fn has_excluded_failures(&self) -> bool {
-        !self.report.ignored_counts().is_empty()
     }
 
     /// Confirms, shrinks and saves the first failure of up to `limit` kinds. `failures` includes

@@ -5,15 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write as _};
 use std::path::Path;
 
-use raftworks_check::Property;
-use raftworks_fuzz::{Verdict, VerdictCounts};
-use raftworks_harness::Report;
+use raftworks_fuzz::Verdict;
+use raftworks_harness::{InconclusiveRun, SeedQuota, Tally};
 use raftworks_scenario::replay::fingerprint::engine_digest;
 use raftworks_view::i18n::time;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::gaps::Gaps;
 use super::run_seed::{EXPECTATION, FuzzFailure, FuzzSource, SeedResult, is_rule};
 use super::seeds::SeedRange;
 use crate::diagnostic::with_help;
@@ -21,7 +19,7 @@ use crate::json_lines::LineReader;
 use crate::output::counted;
 
 /// The version of the record format.
-const VERSION: u64 = 3;
+const VERSION: u64 = 4;
 /// After this many failures, a record stores only new kinds. `failing` still counts every seed.
 const MAX_FAILURES: usize = 100;
 /// After this many failures, only new kinds are printed as text.
@@ -31,12 +29,10 @@ const SAME_SETUP_HELP: &str =
     "use the same scenario, options and Raftworks version for every range";
 
 /// The setup of a search. Only results with equal setups can be combined.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 pub(crate) struct FuzzSetup {
     source: String,
     engine: String,
-    /// The safety property that `--property` selects.
-    property: Option<Property>,
 }
 
 impl FuzzSetup {
@@ -45,7 +41,6 @@ impl FuzzSetup {
         FuzzSetup {
             source: source.name(),
             engine: engine_digest().to_string(),
-            property: source.property(),
         }
     }
 }
@@ -54,13 +49,6 @@ impl fmt::Display for FuzzSetup {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "\"{}\" (engine {})", self.source, self.engine)
     }
-}
-
-/// An inconclusive run. The order is that of the seeds.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-struct InconclusiveRun {
-    seed: u64,
-    reason: String,
 }
 
 /// The results for a range of seeds.
@@ -72,16 +60,7 @@ pub(crate) struct FuzzRecord {
     /// Combines every seed's digest, independently of how the seeds are split into ranges.
     pub(crate) digest: u64,
     pub(crate) coverage: BTreeMap<String, u64>,
-    verdicts: VerdictCounts,
-    first_inconclusive: Option<InconclusiveRun>,
-    /// The number of runs that did not have to recover.
-    excused: u64,
-    /// The number of failing runs that only broke a rule, although they searched for harm.
-    harmless: u64,
-    has_known_harm: bool,
-    /// The guarantees that the search must check, and that none of these runs did.
-    never_checked: Gaps,
-    checks_off: Gaps,
+    tally: Tally,
     pub(crate) failures: Vec<FuzzFailure>,
 }
 
@@ -94,13 +73,7 @@ impl FuzzRecord {
             events: 0,
             digest: 0,
             coverage: BTreeMap::new(),
-            verdicts: VerdictCounts::default(),
-            first_inconclusive: None,
-            excused: 0,
-            harmless: 0,
-            has_known_harm: false,
-            never_checked: Gaps::default(),
-            checks_off: Gaps::default(),
+            tally: Tally::default(),
             failures: Vec::new(),
         }
     }
@@ -113,22 +86,10 @@ impl FuzzRecord {
         self.digest = self
             .digest
             .wrapping_add(hash_seed_and_digest(seed, result.digest));
-        let verdict = Verdict::of_run(!result.failures.is_empty(), result.inconclusive);
-        self.verdicts.add(verdict);
-        if verdict == Verdict::Inconclusive && self.first_inconclusive.is_none() {
-            self.first_inconclusive = result.inconclusive.map(|reason| InconclusiveRun {
-                seed,
-                reason: reason.to_string(),
-            });
-        }
-        self.excused += u64::from(result.is_excused);
-        self.harmless += u64::from(result.is_harmless);
-        self.has_known_harm |= result.has_known_harm;
-        let is_first = seed == self.seeds.from;
-        self.never_checked.add(&result.unchecked, is_first);
-        self.checks_off.add(&result.checks_off, is_first);
+        self.tally.merge(&result.tally);
+
         // Broken rules must leave room for the harm that a later seed may show.
-        let limit = if result.is_harmless {
+        let limit = if result.tally.harmless > 0 {
             MAX_FAILURES / 2
         } else {
             MAX_FAILURES
@@ -142,76 +103,39 @@ impl FuzzRecord {
     }
 
     pub(crate) fn to_json(&self) -> Value {
-        json!({
-            "fuzz": VERSION,
-            "engine": self.setup.engine,
-            "source": self.setup.source,
-            "property": self.setup.property.map(Property::key),
-            "from": self.seeds.from,
-            "to": self.seeds.to,
-            "events": self.events,
-            "digest": format!("{:016x}", self.digest),
-            "coverage": self.coverage,
-            "failing": self.verdicts.failed,
-            "inconclusive": self.verdicts.inconclusive,
-            "first_inconclusive": self.first_inconclusive,
-            "excused": self.excused,
-            "harmless": self.harmless,
-            "known_harm": self.has_known_harm,
-            "never_checked": self.never_checked,
-            "checks_off": self.checks_off,
-            "failures": self.failures.iter().map(FuzzFailure::to_json).collect::<Vec<_>>(),
-        })
+        let mut value = json!(self.tally);
+        value["fuzz"] = json!(VERSION);
+        value["engine"] = json!(self.setup.engine);
+        value["source"] = json!(self.setup.source);
+        value["from"] = json!(self.seeds.from);
+        value["to"] = json!(self.seeds.to);
+        value["events"] = json!(self.events);
+        value["digest"] = json!(format!("{:016x}", self.digest));
+        value["coverage"] = json!(self.coverage);
+        value["failures"] = json!(self.failures);
+        value
     }
 
     fn from_json(value: &Value) -> Option<FuzzRecord> {
-        let number = |name: &str| value[name].as_u64();
-        let text = |name: &str| value[name].as_str().map(str::to_owned);
-        let coverage = value["coverage"].as_object()?.iter();
-        let coverage = coverage.map(|(name, count)| Some((name.clone(), count.as_u64()?)));
-        let failures = value["failures"].as_array()?.iter();
         if value["fuzz"] != VERSION {
             return None;
         }
-        let from = number("from")?;
-        let to = number("to")?;
-        let failed = number("failing")?;
-        let inconclusive = number("inconclusive")?;
-        // A record whose counts do not fit into its range is invalid.
-        let passed = to
-            .checked_sub(from)?
-            .checked_sub(failed)?
-            .checked_sub(inconclusive)?;
-        let property = match &value["property"] {
-            Value::Null => None,
-            key => Some(Property::from_name(key.as_str()?)?),
-        };
+
+        let from = value["from"].as_u64()?;
+        let to = value["to"].as_u64()?;
+        let tally = Tally::deserialize(value).ok()?;
+        if tally.seeds != to.checked_sub(from)? || !tally.is_consistent() {
+            return None;
+        }
+
         Some(FuzzRecord {
-            setup: FuzzSetup {
-                source: text("source")?,
-                engine: text("engine")?,
-                property,
-            },
+            setup: FuzzSetup::deserialize(value).ok()?,
             seeds: SeedRange { from, to },
-            events: number("events")?,
-            digest: u64::from_str_radix(&text("digest")?, 16).ok()?,
-            coverage: coverage.collect::<Option<_>>()?,
-            verdicts: VerdictCounts {
-                passed,
-                failed,
-                inconclusive,
-            },
-            first_inconclusive: Option::deserialize(&value["first_inconclusive"]).ok()?,
-            excused: number("excused").filter(|&excused| excused <= to - from)?,
-            harmless: number("harmless").filter(|&harmless| harmless <= failed)?,
-            has_known_harm: value["known_harm"].as_bool()?,
-            never_checked: Gaps::deserialize(&value["never_checked"]).ok()?,
-            checks_off: Option::deserialize(&value["checks_off"])
-                .ok()?
-                .unwrap_or_default(),
-            failures: failures
-                .map(FuzzFailure::from_json)
-                .collect::<Option<_>>()?,
+            events: value["events"].as_u64()?,
+            digest: u64::from_str_radix(value["digest"].as_str()?, 16).ok()?,
+            coverage: BTreeMap::deserialize(&value["coverage"]).ok()?,
+            tally,
+            failures: Vec::deserialize(&value["failures"]).ok()?,
         })
     }
 }
@@ -250,19 +174,8 @@ pub(crate) struct FuzzTotals {
     pub(crate) events: u64,
     digest: u64,
     coverage: BTreeMap<String, u64>,
-    verdicts: VerdictCounts,
-    first_inconclusive: Option<InconclusiveRun>,
-    /// The number of runs that did not have to recover.
-    excused: u64,
-    /// The number of failing runs that only broke a rule, although they searched for harm.
-    harmless: u64,
-    has_known_harm: bool,
-    /// The guarantees that the search must check, and that none of these runs did.
-    never_checked: Gaps,
-    checks_off: Gaps,
+    pub(crate) tally: Tally,
     pub(crate) failures: Vec<FuzzFailure>,
-    /// The number of seeds that a pass needs. Only an interrupted search has fewer.
-    pub(super) min_seeds: u64,
     /// The number of duplicate records that were ignored.
     pub(crate) duplicates: u64,
 }
@@ -297,22 +210,12 @@ impl FuzzTotals {
                 ));
             }
         }
-        let is_first = self.records.is_empty();
-        self.never_checked.add(&record.never_checked, is_first);
-        self.checks_off.add(&record.checks_off, is_first);
-        self.excused += record.excused;
-        self.harmless += record.harmless;
-        self.has_known_harm |= record.has_known_harm;
+
         self.records.insert(index, (record.seeds, record.digest));
         self.events += record.events;
         self.digest = self.digest.wrapping_add(record.digest);
         merge_counts(&mut self.coverage, &record.coverage);
-        self.verdicts.merge(record.verdicts);
-        let firsts = [
-            self.first_inconclusive.take(),
-            record.first_inconclusive.clone(),
-        ];
-        self.first_inconclusive = firsts.into_iter().flatten().min();
+        self.tally.merge(&record.tally);
         self.failures.extend(record.failures.iter().cloned());
         self.failures.sort_by_key(|failure| failure.seed);
         Ok(())
@@ -332,27 +235,7 @@ impl FuzzTotals {
 
     /// Returns the number of seeds that have results.
     pub(crate) fn seeds(&self) -> u64 {
-        self.verdicts.total()
-    }
-
-    /// Returns the verdict on the seeds that have results.
-    pub(crate) fn verdict(&self) -> Verdict {
-        if self.nothing_checked().is_some() || self.shortfall().is_some() {
-            return Verdict::Inconclusive;
-        }
-        self.verdicts.verdict()
-    }
-
-    /// Returns why a search without failures has covered too little to pass, if it has.
-    fn shortfall(&self) -> Option<String> {
-        if self.verdicts.failed > 0 {
-            return None;
-        }
-        if self.seeds() < self.min_seeds {
-            return Some(format!("interrupted before {} seeds", self.min_seeds));
-        }
-        let names = self.never_checked.names(self.seeds()).join(", ");
-        (!names.is_empty()).then(|| format!("never checked {names}"))
+        self.tally.seeds
     }
 
     /// Returns the sorted ranges that have results.
@@ -377,22 +260,12 @@ impl FuzzTotals {
         }
     }
 
-    /// Returns why the results say nothing about what the search was meant to check, if they do not.
-    pub(crate) fn nothing_checked(&self) -> Option<String> {
-        if self.seeds() == 0 {
-            return Some("no seed finished".to_owned());
+    /// Returns the quota of a search that needs a result for every seed in `range`.
+    pub(crate) fn quota(&self, range: SeedRange) -> SeedQuota {
+        SeedQuota {
+            minimum: range.count(),
+            missing: self.missing(range).into_iter().map(SeedRange::count).sum(),
         }
-        let property = self.setup.as_ref()?.property?;
-        let evaluations = self
-            .coverage
-            .get(&format!("property {}", property.number()));
-        if self.verdicts.failed > 0 || evaluations.is_some_and(|&count| count > 0) {
-            return None;
-        }
-        Some(format!(
-            "nothing in these runs exercised {}",
-            property.name()
-        ))
     }
 
     /// Returns the parts of `range` that have no results.
@@ -400,31 +273,29 @@ impl FuzzTotals {
         range.without(&self.ranges())
     }
 
-    pub(crate) fn to_json(&self, range: SeedRange, verdict: Verdict, coverage: bool) -> Value {
+    pub(crate) fn to_json(&self, range: SeedRange, quota: SeedQuota, coverage: bool) -> Value {
         let gaps = self.missing(range);
         let gaps: Vec<Value> = gaps.iter().map(|gap| json!([gap.from, gap.to])).collect();
-        let mut value = json!({
-            "source": self.setup.as_ref().map(|setup| &setup.source),
-            "engine": self.setup.as_ref().map(|setup| &setup.engine),
-            "from": range.from,
-            "to": range.to,
-            "seeds": self.seeds(),
-            "missing": gaps,
-            "duplicates": self.duplicates,
-            "events": self.events,
-            "digest": format!("{:016x}", self.digest),
-            "failing": self.verdicts.failed,
-            "inconclusive": self.verdicts.inconclusive,
-            "first_inconclusive": self.first_inconclusive,
-            "excused": self.excused,
-            "harmless": self.harmless,
-            "known_harm": self.has_known_harm,
-            "never_checked": self.never_checked.names(self.seeds()),
-            "checks_off": self.checks_off.names(self.seeds()),
-            "failures": self.failures.iter().map(FuzzFailure::to_json).collect::<Vec<_>>(),
-            "ok": verdict == Verdict::Passed,
-            "verdict": verdict.key(),
-        });
+        let verdict = self.tally.verdict(quota);
+
+        let mut value = json!(self.tally);
+        value["source"] = json!(self.setup.as_ref().map(|setup| &setup.source));
+        value["engine"] = json!(self.setup.as_ref().map(|setup| &setup.engine));
+        value["from"] = json!(range.from);
+        value["to"] = json!(range.to);
+        value["missing"] = json!(gaps);
+        value["duplicates"] = json!(self.duplicates);
+        value["events"] = json!(self.events);
+        value["digest"] = json!(format!("{:016x}", self.digest));
+        value["failures"] = json!(self.failures);
+
+        // No more seeds will be added, so it is known which gaps count.
+        value["never_checked"] = json!(self.tally.never_checked.names(self.seeds()));
+        value["checks_off"] = json!(self.tally.checks_off.names(self.seeds()));
+
+        value["ok"] = json!(verdict == Verdict::Passed);
+        value["verdict"] = json!(verdict.key());
+        value["summary"] = json!(self.tally.summary(quota));
         if coverage {
             value["coverage"] = json!(self.coverage);
         }
@@ -454,7 +325,7 @@ impl FuzzTotals {
             }
         }
         // Harm leads the report, so the seeds that only broke a rule must not bury it.
-        let lists_rules = self.harm_among_rules().is_empty();
+        let lists_rules = !self.tally.has_harm_among_rules();
         let mut kinds = BTreeSet::new();
         let listed = self
             .failures
@@ -487,71 +358,30 @@ impl FuzzTotals {
         // Count from `failing`, because each record stores a limited number of failures.
         let mut shown: Vec<u64> = listed.map(|failure| failure.seed).collect();
         shown.dedup();
-        let hidden = self.verdicts.failed.saturating_sub(shown.len() as u64);
+        let hidden = self.tally.failing.saturating_sub(shown.len() as u64);
         if hidden > 0 {
             let _ = writeln!(out, "and {}", counted(hidden as usize, "more seed"));
         }
-        if self.excused > 0 {
+        if self.tally.excused > 0 {
             let _ = writeln!(
                 out,
                 "recovery waived in {} of {runs}: the settings or faults do not guarantee it",
-                self.excused
+                self.tally.excused
             );
         }
-        if let Some(InconclusiveRun { seed, reason }) = &self.first_inconclusive {
-            let runs = counted(self.verdicts.inconclusive as usize, "inconclusive run");
+        if let Some(InconclusiveRun { seed, reason }) = &self.tally.first_inconclusive {
+            let runs = counted(self.tally.inconclusive as usize, "inconclusive run");
             let _ = writeln!(out, "{runs}, first with seed {seed}: {reason}");
         }
         out
     }
 
-    /// Summarizes the results for the verdict line.
-    pub(crate) fn summary(&self, range: SeedRange) -> String {
-        if let Some(reason) = self.nothing_checked() {
-            return reason;
-        }
-        let seeds = counted(self.seeds() as usize, "seed");
-        let mut summary = match self.verdicts.failed {
-            0 => format!("{seeds}, no failures"),
-            failing => format!("{failing} of {seeds}"),
-        };
-        if self.verdicts.inconclusive > 0 {
-            let _ = write!(summary, "; {} inconclusive", self.verdicts.inconclusive);
-        }
-        if let Some(shortfall) = self.shortfall() {
-            let _ = write!(summary, "; {shortfall}");
-        }
-        let missing: u64 = self.missing(range).into_iter().map(SeedRange::count).sum();
-        if missing > 0 {
-            let _ = write!(summary, "; {} missing", counted(missing as usize, "seed"));
-        }
-        let harm = Vec::from_iter(self.harm_among_rules()).join(" and ");
-        if !harm.is_empty() {
-            let _ = write!(summary, "; harm was shown: {harm}");
-        } else if self.harmless > 0 && self.harmless == self.verdicts.failed {
-            summary += Report::no_harm_text(self.has_known_harm);
-        }
-        let checks_off = self.checks_off.names(self.seeds()).len();
-        if checks_off > 0 && self.verdict() == Verdict::Passed {
-            let _ = write!(summary, "; {} off", counted(checks_off, "check"));
-        }
-        summary
-    }
-
     /// Lists the checks that were off, for results that come from a file.
     pub(crate) fn checks_off_text(&self) -> String {
-        let names = self.checks_off.names(self.seeds()).join("; ");
+        let names = self.tally.checks_off.names(self.seeds()).join("; ");
         if names.is_empty() {
             return names;
         }
         format!("checks off: {names}\na new search says why, and how to turn them on\n")
-    }
-
-    /// Returns the names of the violated guarantees, if other seeds only broke a rule.
-    fn harm_among_rules(&self) -> BTreeSet<&str> {
-        let names = self.failures.iter().map(|failure| &*failure.property);
-        names
-            .filter(|&name| self.harmless > 0 && !is_rule(name) && name != EXPECTATION)
-            .collect()
     }
 }

@@ -10,12 +10,11 @@ use raftworks_check::{Coverage, PROPERTIES, Property, PropertyClass, Requirement
 use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::swarm::SwarmResult;
 use raftworks_fuzz::{InconclusiveReason, SwarmProfile, Verdict, swarm};
-use raftworks_harness::{Harness, Trial};
+use raftworks_harness::{Harness, Tally, Trial};
 use raftworks_scenario::{Directive, ExpectationChecker, Run, Scenario, ScenarioWorld};
 use raftworks_sim::{Action, Protection, Rule, Setting};
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 
-use super::gaps::Gaps;
 use crate::{input, program};
 
 /// The `property` of a failure that is an unmet expectation.
@@ -126,7 +125,7 @@ enum SourceKind {
 }
 
 /// A failed check.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct FuzzFailure {
     pub(crate) seed: u64,
     pub(crate) property: String,
@@ -142,17 +141,11 @@ pub(crate) struct SeedResult {
     pub(crate) coverage: Coverage,
     pub(crate) failures: Vec<FuzzFailure>,
     /// Reason why the run is inconclusive, which matters only if it has no failures.
-    pub(crate) inconclusive: Option<InconclusiveReason>,
+    inconclusive: Option<InconclusiveReason>,
     /// Whether the run had a recovery phase, but did not have to recover.
-    pub(crate) is_excused: bool,
-    /// Whether the run broke a rule, and showed no harm when it continued.
-    pub(crate) is_harmless: bool,
-    /// Whether the run showed harm that the user has excluded.
-    pub(crate) has_known_harm: bool,
-    /// The guarantees that a random search of a program must check, and this run did not.
-    pub(crate) unchecked: Gaps,
-    /// The checks that were off for lack of a description.
-    pub(crate) checks_off: Gaps,
+    is_excused: bool,
+    /// The run's part of the totals. For a program, `ProgramSearch::on_seed` fills it in.
+    pub(super) tally: Tally,
     /// The summary of a program's run, and the whole run if it failed.
     pub(super) program: Option<Box<(raftworks_harness::SeedResult, Option<Trial>)>>,
 }
@@ -263,15 +256,9 @@ impl FuzzSource {
     /// Runs a seed.
     pub(crate) fn run_seed(&self, seed: u64) -> SeedResult {
         if let Some(harness) = &self.program {
-            let trial = self.run_program(harness, seed);
-            // The user's own scenario need not test every guarantee.
-            if !self.is_random() {
-                return program_result(trial, Gaps::default());
-            }
-            let mut report = harness.empty_report();
-            report.add(&trial.result);
-            return program_result(trial, Gaps::new(&report.guarantee_gaps()));
+            return program_result(self.run_program(harness, seed));
         }
+
         let mut result = match &self.kind {
             SourceKind::Swarm(profile) => {
                 seed_result(swarm::generate(seed, profile, &self.settings(), self.property()).1)
@@ -286,6 +273,14 @@ impl FuzzSource {
                 .inconclusive
                 .take_if(|reason| !reason.matters_to(self.target));
         }
+
+        result.tally = Tally::of_run(seed, !result.failures.is_empty(), result.inconclusive);
+        result.tally.excused = u64::from(result.is_excused);
+        if let Some(property) = self.property()
+            && !exercises(&result.coverage, property)
+        {
+            result.tally.unexercised = Some(property.name().to_owned());
+        }
         result
     }
 }
@@ -295,7 +290,14 @@ pub(super) fn is_rule(name: &str) -> bool {
     Property::from_name(name).is_some_and(|property| property.class() == PropertyClass::Rule)
 }
 
-fn program_result(trial: Trial, unchecked: Gaps) -> SeedResult {
+fn exercises(coverage: &Coverage, property: Property) -> bool {
+    let key = format!("property {}", property.number());
+    coverage
+        .counts()
+        .any(|(name, count)| name == key && count > 0)
+}
+
+fn program_result(trial: Trial) -> SeedResult {
     let result = trial.result.clone();
     let failures = result.failure.iter().map(|failure| FuzzFailure {
         seed: result.seed,
@@ -312,11 +314,7 @@ fn program_result(trial: Trial, unchecked: Gaps) -> SeedResult {
         coverage: result.coverage.clone(),
         inconclusive: result.inconclusive,
         is_excused: result.excuse.is_some(),
-        is_harmless: !result.broken_rules.is_empty()
-            && failures.iter().all(|failure| is_rule(&failure.property)),
-        has_known_harm: result.ignored.iter().any(|known| known.kind.is_harm()),
-        unchecked,
-        checks_off: Gaps::default(),
+        tally: Tally::default(),
         failures,
         program: Some(Box::new((result, trial))),
     }
@@ -358,10 +356,7 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
         digest: outcome.digest.value(),
         inconclusive: outcome.inconclusive_reason(),
         is_excused: outcome.liveness.is_some_and(|verdict| !verdict.guaranteed),
-        is_harmless: false,
-        has_known_harm: false,
-        unchecked: Gaps::default(),
-        checks_off: Gaps::default(),
+        tally: Tally::default(),
         coverage: outcome.coverage,
         failures,
         program: None,
@@ -429,10 +424,7 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
         is_excused: recovery
             .verdict()
             .is_some_and(|verdict| !verdict.guaranteed),
-        is_harmless: false,
-        has_known_harm: false,
-        unchecked: Gaps::default(),
-        checks_off: Gaps::default(),
+        tally: Tally::default(),
         inconclusive: if is_cut_short {
             Some(InconclusiveReason::EventLimit)
         } else {
@@ -447,27 +439,5 @@ impl FuzzFailure {
     /// Returns the target that preserves this failure, or `None` if it cannot be shrunk.
     pub(crate) fn target(&self) -> Option<ShrinkTarget> {
         ShrinkTarget::from_name(&self.property)
-    }
-
-    pub(crate) fn to_json(&self) -> Value {
-        json!({
-            "seed": self.seed,
-            "property": self.property,
-            "event": self.event,
-            "time_us": self.time_us,
-            "detail": self.detail,
-        })
-    }
-
-    pub(crate) fn from_json(value: &Value) -> Option<FuzzFailure> {
-        let number = |name: &str| value[name].as_u64();
-        let text = |name: &str| value[name].as_str().map(str::to_owned);
-        Some(FuzzFailure {
-            seed: number("seed")?,
-            property: text("property")?,
-            event: number("event")?,
-            time_us: number("time_us")?,
-            detail: text("detail")?,
-        })
     }
 }

@@ -101,6 +101,20 @@ mod quick {
 
     #[test]
     #[ignore = "needs Go"]
+    fn go_fuzz_and_merge_end_with_the_same_line() {
+        let lab = Lab::with_flaw("none");
+        let fuzzed = lab.expect(
+            0,
+            "raftworks go fuzz . --public-api --seeds 0..2 --json-lines a.jsonl",
+        );
+        let merged = lab.expect(0, "raftworks merge a.jsonl");
+
+        assert_says(after(&fuzzed, "PASSED:"), &["2 seeds", "checks off"]);
+        assert_eq!(fuzzed.lines().last(), merged.lines().last());
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
     fn race_is_found_named_and_reproduced_until_it_is_fixed() {
         let lab = Lab::new(2025, "mutex", "race-sends-in-later-term");
         let before = lab.files();

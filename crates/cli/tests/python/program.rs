@@ -234,7 +234,8 @@ fn an_exception_is_a_finding_that_can_be_ignored() {
     let ignored = with_python("run snapshot.raft --ignore ValueError");
     assert_contains(&exits_with(0, &ignored), &["PASSED: only known failures"]);
     exits_with(1, &with_python("run snapshot.raft --ignore KeyError"));
-    let result = python_json(0, "fuzz snapshot.raft --seeds 0..3 --ignore ValueError");
+    let result = python_json(1, "fuzz snapshot.raft --seeds 0..3 --ignore ValueError");
+    assert_eq!(result["summary"], "every run ended at a known failure");
     assert_eq!(result["implementation"]["ignored"][0]["runs"], 3);
 }
 

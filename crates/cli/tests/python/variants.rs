@@ -171,11 +171,11 @@ mod slow {
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn only_almost_fixed_timeouts_excuse_a_cluster_without_a_leader() {
-        for (code, max, phrase) in [(1, 165, "no leader within"), (0, 160, "may be a bug")] {
+        for (max, phrase) in [(165, "no leader within"), (160, "INCONCLUSIVE")] {
             let scenario = format!(
                 "servers 3\nelection-timeout 150ms..{max}ms\nuntil 1s\nat 1ms crash all\nat 1s settle all"
             );
-            let report = run(code, "run a.raft", "StopsVoting", &scenario);
+            let report = run(1, "run a.raft", "StopsVoting", &scenario);
             assert_contains(&report, &[phrase]);
         }
     }

@@ -2,28 +2,22 @@
 
 use std::fmt;
 
+use raftworks_check::liveness::LivenessVerdict;
 use raftworks_check::{Property, PropertyClass, liveness};
 use raftworks_core::Time;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::{NodeError, NodeErrorKind};
 
+use super::cause::Cause;
 use crate::target::ShrinkTarget;
-
-/// Parts of the signatures of liveness failures, the most specific first.
-const LIVENESS_PATTERNS: [&str; 6] = [
-    "no longer counts itself as a voter",
-    "no leader within",
-    "a client received no response",
-    "not every server has applied",
-    "a write on SN did not complete",
-    "a read on SN did not complete",
-];
 
 /// A failure in one run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Failure {
-    /// The category. Two failures count as the same if their kinds are equal.
+    /// The category.
     pub kind: FailureKind,
+    /// The way in which a safety property or liveness is violated.
+    pub cause: Option<Cause>,
     /// The index of the event.
     pub event: u64,
     /// The time of the event.
@@ -31,7 +25,7 @@ pub struct Failure {
     /// A description.
     pub detail: String,
     /// The reason for a violation, if the checker knows more than `detail` says.
-    pub cause: Option<String>,
+    pub explanation: Option<String>,
 }
 
 /// The category of a [`Failure`].
@@ -66,9 +60,9 @@ pub enum PanicOrigin {
 
 /// Selects the failures to report.
 ///
-/// A *pattern* is the key, name or number of a property, the word `liveness`, or else any part of a
-/// failure's description or cause, such as a panic message, or of their
-/// [signatures](Failure::signature). Adapter errors are always reported.
+/// A *pattern* is the key, name or number of a property, the word `liveness`, the key of a
+/// [`Cause`], or else any part of a panic's message or location. There, `N` can stand for all
+/// numbers. Adapter errors are always reported.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Filter {
     /// Patterns of the failures that a run continues past, if it can.
@@ -98,32 +92,50 @@ impl Failure {
             time: world.now(),
             detail,
             cause: None,
+            explanation: None,
         }
     }
 
     /// Creates the failure for the violation at `position` among those of `world`.
     pub(super) fn from_violation(world: &ScenarioWorld, position: usize) -> Failure {
         let violation = &world.violations()[position];
+        let (fault, explanation) = world.violation_cause(position).unzip();
         let mut failure = Failure {
             kind: FailureKind::Violation(violation.property),
             event: violation.event,
             time: violation.time,
             detail: violation.detail.to_string(),
-            cause: world.violation_cause(position).map(str::to_owned),
+            cause: Some(Cause::of_violation(violation, fault)),
+            explanation: explanation.map(str::to_owned),
         };
         // All panics violate the same property, but different panics are different bugs.
         if violation.property == Property::RunsOn
             && let Some(panic) = world.node_error()
         {
             failure.kind = FailureKind::Panic(PanicOrigin::of(panic));
+            failure.cause = None;
             failure.detail = panic.to_string();
         }
         failure
     }
 
+    /// Creates the failure for a `verdict` that does not hold.
+    pub(super) fn from_liveness(world: &ScenarioWorld, verdict: &LivenessVerdict) -> Failure {
+        let missed = verdict.missed().and_then(|result| result.failure.as_ref());
+        Failure {
+            cause: missed.map(Cause::of_liveness),
+            ..Failure::now(world, FailureKind::Liveness, verdict.to_string())
+        }
+    }
+
+    /// Returns whether both failures count as the same bug.
+    pub fn is_like(&self, other: &Failure) -> bool {
+        self.kind == other.kind && self.cause == other.cause
+    }
+
     /// Returns the first line of the description `detail`, with `N` in place of each number or list of
-    /// numbers. As a pattern, it matches one way to violate a property, whatever the servers and terms.
-    pub fn signature(detail: &str) -> String {
+    /// numbers. As a pattern, it matches one panic, whatever the servers and terms.
+    fn signature(detail: &str) -> String {
         let mut signature = String::new();
         for character in detail.lines().next().unwrap_or_default().chars() {
             if !character.is_ascii_digit() {
@@ -139,15 +151,6 @@ impl Failure {
         signature
     }
 
-    /// Returns a pattern for a liveness failure with the description `detail`. It matches the missed
-    /// requirement, whatever the state of the servers.
-    pub fn liveness_pattern(detail: &str) -> &'static str {
-        let signature = Failure::signature(detail);
-        let mut patterns = LIVENESS_PATTERNS.into_iter();
-        let pattern = patterns.find(|pattern| signature.contains(pattern));
-        pattern.unwrap_or("liveness")
-    }
-
     fn matches(&self, pattern: &str) -> bool {
         match Property::from_name(pattern) {
             Some(property) => self.kind.property() == Some(property),
@@ -155,14 +158,11 @@ impl Failure {
                 self.kind == FailureKind::Liveness
             }
             None if pattern.is_empty() => false,
-            None => {
-                let mut texts = [Some(&self.detail), self.cause.as_ref()]
-                    .into_iter()
-                    .flatten();
-                texts.any(|text| {
-                    text.contains(pattern) || Failure::signature(text).contains(pattern)
-                })
+            // Only a panic has a text that Raftworks does not word itself.
+            None if matches!(self.kind, FailureKind::Panic(_)) => {
+                self.detail.contains(pattern) || Failure::signature(&self.detail).contains(pattern)
             }
+            None => self.cause.is_some_and(|cause| cause.to_string() == pattern),
         }
     }
 }

@@ -7,11 +7,13 @@
 //! [`Shrinker::with_filter`](super::shrink::Shrinker::with_filter). The `raftworks-harness` crate
 //! adds threads, files and reports.
 
+mod cause;
 mod evidence;
 mod failure;
 
 use std::sync::Arc;
 
+pub use cause::Cause;
 pub use failure::{Failure, FailureKind, Filter, PanicOrigin};
 use raftworks_check::PROPERTIES;
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
@@ -184,8 +186,7 @@ impl<'a> Monitor<'a> {
             && let Some(liveness) = self.recovery.verdict()
             && !liveness.holds()
         {
-            let detail = liveness.to_string();
-            self.report(world, Failure::now(world, FailureKind::Liveness, detail));
+            self.report(world, Failure::from_liveness(world, liveness));
         }
         self.is_over |= world.abort_reason().is_some() || world.events() >= self.max_events;
     }

@@ -98,6 +98,7 @@ impl UnmetExpectation {
             detail: format!("{}: {}", unmet.text, unmet.detail()),
             missed: None,
             forced_unsafely: false,
+            cause: None,
             kind: Some(FailureKind::Expectation),
         })
     }

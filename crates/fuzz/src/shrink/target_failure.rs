@@ -9,7 +9,7 @@ use raftworks_core::Time;
 use raftworks_scenario::{Scenario, ScenarioStep, ScenarioWorld};
 use raftworks_sim::{AbortReason, Action, Host};
 
-use crate::external::{FailureKind, Filter};
+use crate::external::{Cause, FailureKind, Filter};
 use crate::swarm::SwarmResult;
 use crate::target::ShrinkTarget;
 use crate::{external, swarm};
@@ -30,6 +30,8 @@ pub struct FailurePoint {
     pub forced_unsafely: bool,
     /// The kind of failure, if the servers run an external implementation.
     pub kind: Option<FailureKind>,
+    /// The cause of such a failure, if it has one.
+    pub cause: Option<Cause>,
 }
 
 impl FailurePoint {
@@ -41,6 +43,7 @@ impl FailurePoint {
         self.missed == other.missed
             && self.forced_unsafely == other.forced_unsafely
             && self.kind == other.kind
+            && self.cause == other.cause
     }
 }
 
@@ -154,6 +157,7 @@ impl ShrinkTarget {
             missed: missed.map(|result| result.requirement),
             forced_unsafely: false,
             kind: Some(failure.kind),
+            cause: failure.cause,
         })
     }
 
@@ -184,6 +188,7 @@ impl ShrinkTarget {
                 missed: None,
                 forced_unsafely: is_forced_unsafely(world),
                 kind: None,
+                cause: None,
             });
         }
         let abort_reason = world.abort_reason()?;
@@ -197,6 +202,7 @@ impl ShrinkTarget {
             missed: None,
             forced_unsafely: false,
             kind: None,
+            cause: None,
         })
     }
 }
@@ -235,5 +241,6 @@ fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint>
         missed: verdict.missed().map(|result| result.requirement),
         forced_unsafely: false,
         kind: None,
+        cause: None,
     })
 }

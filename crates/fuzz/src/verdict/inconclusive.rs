@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_check::liveness::{Excuse, RecoveryMonitor};
 use raftworks_scenario::{Directive, ExpectationResult, ScenarioWorld};
 use raftworks_sim::Action;
 
@@ -18,6 +18,8 @@ pub enum InconclusiveReason {
     Aborted,
     /// The scenario has a recovery phase, but the liveness check never began or never ended.
     UncheckedRecovery,
+    /// The cluster did not recover, but its timeouts are too narrow to rule out split votes.
+    SlowElection,
     /// The run ended before the result of an expectation was known.
     UndecidedExpectation,
     /// The scenario has no expectations, and the run ended before one of its steps.
@@ -47,6 +49,9 @@ impl InconclusiveReason {
             if recovery.is_pending() || (settles && recovery.verdict().is_none()) {
                 return Some(InconclusiveReason::UncheckedRecovery);
             }
+            if recovery.verdict().and_then(|verdict| verdict.excuse) == Some(Excuse::SlowElection) {
+                return Some(InconclusiveReason::SlowElection);
+            }
         }
         // Expectations state what a run must achieve, and a step may well wait for something that
         // they rule out. Without them, the steps are all there is to test.
@@ -67,7 +72,7 @@ impl InconclusiveReason {
             InconclusiveReason::EventLimit
             | InconclusiveReason::Aborted
             | InconclusiveReason::UnreachedStep => true,
-            InconclusiveReason::UncheckedRecovery => {
+            InconclusiveReason::UncheckedRecovery | InconclusiveReason::SlowElection => {
                 matches!(target, None | Some(ShrinkTarget::DoesNotRecover))
             }
             InconclusiveReason::UndecidedExpectation => target.is_none(),
@@ -80,6 +85,9 @@ impl fmt::Display for InconclusiveReason {
         f.write_str(match self {
             InconclusiveReason::EventLimit => "the run reached the limit on the number of events",
             InconclusiveReason::Aborted => "the run was aborted",
+            InconclusiveReason::SlowElection => {
+                "the cluster did not recover, which almost fixed timeouts may explain"
+            }
             InconclusiveReason::UncheckedRecovery => {
                 "the run ended without a result of the liveness check"
             }

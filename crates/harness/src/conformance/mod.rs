@@ -105,6 +105,7 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
             time: first.scenario.until,
             detail: in_own_names(harness, detail),
             cause: None,
+            explanation: None,
         });
     }
     let mut verdicts = VerdictCounts::default();

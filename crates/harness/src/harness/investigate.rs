@@ -136,9 +136,7 @@ impl Harness {
                     .into_iter()
                     .chain(unshrunk.recording_path),
             );
-            shrunk = self
-                .focused_on(&first.kind)
-                .shortest(trial, &first.kind, report);
+            shrunk = self.focused_on(&first.kind).shortest(trial, first, report);
         }
         let shown = shrunk.as_ref().map_or(trial, |shrunk| &shrunk.trial);
         if let Some(shrunk) = &shrunk {
@@ -193,10 +191,15 @@ impl Harness {
 
     /// Shrinks `trial`. Greedy shrinking can get stuck on a long scenario, so a search then tries
     /// the next failures of the same kind too.
-    fn shortest(&self, trial: &Trial, kind: &FailureKind, report: &mut Report) -> Option<Shrunk> {
+    fn shortest(
+        &self,
+        trial: &Trial,
+        failure: &external::Failure,
+        report: &mut Report,
+    ) -> Option<Shrunk> {
         let start = Instant::now();
         let seed = trial.result.seed;
-        let mut best = self.shrunk(trial, kind, start)?;
+        let mut best = self.shrunk(trial, failure, start)?;
         let mut seeds = seed.saturating_add(1)..seed.saturating_add(EXTRA_SEEDS);
         // A scenario that the user gave must not be replaced by a random one.
         let is_search = report.first_seed.is_some();
@@ -206,11 +209,11 @@ impl Harness {
             if !is_search || !is_stuck {
                 break;
             }
-            let Some(next) = self.next_failure(seeds.clone(), kind, start) else {
+            let Some(next) = self.next_failure(seeds.clone(), failure, start) else {
                 break;
             };
             seeds.start = next.result.seed + 1;
-            if let Some(shrunk) = self.shrunk(&next, kind, start)
+            if let Some(shrunk) = self.shrunk(&next, failure, start)
                 && shrunk.steps() < best.steps()
             {
                 best = shrunk;
@@ -230,13 +233,18 @@ impl Harness {
         Some(best)
     }
 
-    /// Returns the run of the lowest of `seeds` that fails with `kind`.
-    fn next_failure(&self, seeds: Range<u64>, kind: &FailureKind, start: Instant) -> Option<Trial> {
+    /// Returns the run of the lowest of `seeds` that has the same `failure`.
+    fn next_failure(
+        &self,
+        seeds: Range<u64>,
+        failure: &external::Failure,
+        start: Instant,
+    ) -> Option<Trial> {
         let harness = self.clone();
-        let kind = kind.clone();
+        let failure = failure.clone();
         let run = move |seed| {
             let outcome = harness.generate(seed);
-            if outcome.failure.as_ref()?.kind != kind {
+            if !outcome.failure.as_ref()?.is_like(&failure) {
                 return None;
             }
             Some(Trial::new(&outcome))
@@ -262,13 +270,13 @@ impl Harness {
         self.is_stopped() || start.elapsed() >= self.shrink_time_limit.unwrap_or(default)
     }
 
-    /// Shrinks `trial`, if its `kind` of failure can be shrunk. The time limit counts from `start`.
-    fn shrunk(&self, trial: &Trial, kind: &FailureKind, start: Instant) -> Option<Shrunk> {
+    /// Shrinks `trial`, if its `failure` can be shrunk. The time limit counts from `start`.
+    fn shrunk(&self, trial: &Trial, failure: &external::Failure, start: Instant) -> Option<Shrunk> {
         let (smallest, is_minimal) =
-            self.minimize(&trial.scenario, kind.shrink_target()?, start)?;
+            self.minimize(&trial.scenario, failure.kind.shrink_target()?, start)?;
         // The shrinker keeps only the scenario, and a report needs its whole run.
         let shrunk = self.trial(&smallest).ok()?;
-        if shrunk.result.failure.as_ref()?.kind != *kind {
+        if !shrunk.result.failure.as_ref()?.is_like(failure) {
             return None;
         }
         Some(Shrunk {

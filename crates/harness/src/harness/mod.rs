@@ -112,9 +112,9 @@ impl Harness {
 
     /// Lets each run and the search continue past a known failure. Can be called repeatedly.
     ///
-    /// `pattern` is a property's key, such as `log-matching`, or `liveness`, or else any part of
-    /// the failure's description, such as a panic message. `N` stands for the numbers in a
-    /// description. A run cannot continue past a panic, but the search does.
+    /// `pattern` is a property's key, such as `log-matching`, or `liveness`, or the key of a
+    /// [`Cause`](crate::Cause), or else any part of a panic's message or location. There, `N` stands
+    /// for the numbers. A run cannot continue past a panic, but the search does.
     pub fn ignore(mut self, pattern: &str) -> Harness {
         self.filter.ignored.push(pattern.to_owned());
         self
@@ -193,7 +193,7 @@ impl Harness {
     }
 
     /// Ends searching and shrinking early once `flag` is set, for example by Ctrl-C. A search that
-    /// ends so before 200 seeds is inconclusive.
+    /// ends so before 200 seeds, or within the range of [`seeds`](Harness::seeds), is inconclusive.
     pub fn stop_flag(mut self, flag: Arc<AtomicBool>) -> Harness {
         self.stop = flag;
         self
@@ -291,7 +291,8 @@ impl Harness {
         let start = Instant::now();
         let mut failed = None;
         report.first_seed = Some(seeds.start);
-        let min_seeds = Harness::MIN_DEFAULT_SEEDS.min(seeds.end - seeds.start);
+        let seed_count = seeds.end - seeds.start;
+        report.quota.minimum = Harness::MIN_DEFAULT_SEEDS.min(seed_count);
         let searched = self.pool.run(seeds, run, |_, (result, trial)| {
             report.add(&result);
             let failure = result.failure.as_ref().filter(|_| stops_at_failure);
@@ -306,7 +307,10 @@ impl Harness {
             }
             let is_late = self.is_out_of_time(report.seeds(), start.elapsed());
             if is_final || is_late || self.is_stopped() {
-                report.missed_minimum = (report.seeds() < min_seeds).then_some(min_seeds);
+                // A time limit is a planned end, but an interruption leaves the range unfinished.
+                if self.seeds.is_some() && self.is_stopped() {
+                    report.quota.missing = seed_count - report.seeds();
+                }
                 return ControlFlow::Break(());
             }
             ControlFlow::Continue(())

@@ -9,7 +9,8 @@ use raftworks_fuzz::external::FailureKind;
 use raftworks_sim::external::MembershipModel;
 
 use super::Report;
-use super::text::{counted, write_wrapped};
+use super::text::write_wrapped;
+use crate::tally::counted;
 use crate::trial::needs_state_machines;
 
 /// A safety property, or `None` for liveness.
@@ -67,13 +68,13 @@ impl Report {
 
     /// Returns the names of the guarantees that no run checked, although they apply and were not
     /// turned off. A search with any of them is inconclusive.
-    pub fn unchecked_guarantees(&self) -> Vec<&'static str> {
-        self.significant(self.guarantee_gaps())
+    pub fn unchecked_guarantees(&self) -> Vec<&str> {
+        self.tally.never_checked.names(self.seeds())
     }
 
     /// Returns those guarantees for a part of a search, each with the number of seeds from which it
     /// counts. A shorter search may miss it by chance.
-    pub fn guarantee_gaps(&self) -> Vec<Gap> {
+    pub(super) fn guarantee_gaps(&self) -> Vec<Gap> {
         let mut guarantees = vec![None];
         if !self.capabilities.elections_only {
             guarantees.extend(REPLICATION_GUARANTEES);
@@ -118,7 +119,7 @@ impl Report {
 
     /// Like [`guarantee_gaps`](Report::guarantee_gaps), for the checks that are off because they
     /// need a fuller description of the servers.
-    pub fn description_gaps(&self) -> Vec<Gap> {
+    pub(super) fn description_gaps(&self) -> Vec<Gap> {
         let min_seeds = |check: Check| match self.missing_requirement(check) {
             // A student cannot turn this check on.
             _ if self.is_lab && check == Some(Property::MatchTruthful) => None,
@@ -137,28 +138,6 @@ impl Report {
         all_checks()
             .filter_map(|check| Some((name(check), min_seeds(check)?)))
             .collect()
-    }
-
-    fn significant(&self, mut gaps: Vec<Gap>) -> Vec<&'static str> {
-        gaps.retain(|&(_, min_seeds)| self.seeds() >= min_seeds);
-        gaps.into_iter().map(|(name, _)| name).collect()
-    }
-
-    /// Returns the end of a pass's last line, such as `; 6 checks off`, which may be empty.
-    pub(super) fn checks_off_text(&self) -> String {
-        match self.significant(self.description_gaps()).len() {
-            0 => String::new(),
-            count => format!("; {} off", counted(count as u64, "check")),
-        }
-    }
-
-    /// Returns the end of a pass's last line if the timeouts have excused any run, or else nothing.
-    pub fn unrecovered_suffix(&self) -> String {
-        let Some(&count) = self.excused.get(&Excuse::SlowElection) else {
-            return String::new();
-        };
-        let runs = counted(count, "run");
-        format!("; {runs} did not recover, which almost fixed timeouts may explain")
     }
 
     pub(super) fn write_properties(&self, f: &mut Formatter<'_>) -> fmt::Result {

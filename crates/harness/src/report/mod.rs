@@ -12,11 +12,13 @@ use std::time::Duration;
 
 use raftworks_check::liveness::Excuse;
 use raftworks_check::{Coverage, PROPERTIES, Property, Violation, ViolationDetail};
-use raftworks_fuzz::external::{FailureKind, Filter};
-use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts, external};
+use raftworks_fuzz::external::{Cause, FailureKind, Filter};
+use raftworks_fuzz::shrink::ShrinkTarget;
+use raftworks_fuzz::{Verdict, VerdictCounts, external};
 use raftworks_scenario::Scenario;
 use raftworks_sim::external::{Capabilities, Implementation};
 
+use crate::tally::{Gaps, SeedQuota, Tally};
 use crate::{SeedResult, Trial};
 
 /// The number of characters of a message or other foreign text that a report quotes.
@@ -44,9 +46,8 @@ pub struct Report {
     capabilities: Capabilities,
     /// The start of the seed range, if this is a search.
     pub(crate) first_seed: Option<u64>,
-    verdicts: VerdictCounts,
-    /// The number of runs that a known failure ended early.
-    runs_set_aside: u64,
+    tally: Tally,
+    pub(crate) quota: SeedQuota,
     /// The number of runs in which a broken rule kept the guarantees from being checked.
     runs_misled: u64,
     events: u64,
@@ -63,11 +64,7 @@ pub struct Report {
     excused: BTreeMap<Excuse, u64>,
     /// The failures that the user has excluded.
     pub(crate) filter: Filter,
-    /// The number of seeds that the search needed, if it was stopped before that.
-    pub(crate) missed_minimum: Option<u64>,
     is_lab: bool,
-    /// The seed of the first inconclusive run, and its reason.
-    first_inconclusive: Option<(u64, InconclusiveReason)>,
     expectations: (usize, usize),
     counts: Vec<FailureCount>,
     ignored: Vec<FailureCount>,
@@ -91,10 +88,12 @@ pub struct Failure {
     pub seed: u64,
     /// The category, such as the violated property.
     pub kind: FailureKind,
+    /// The way in which a safety property or liveness is violated.
+    pub cause: Option<Cause>,
     /// A description, such as a panic message.
     pub detail: String,
     /// The reason for a violation, if more is known than `detail` says.
-    pub cause: Option<String>,
+    pub explanation: Option<String>,
     /// The virtual time of the failure, in microseconds.
     pub time_us: u64,
     /// The smallest known scenario that fails in this way.
@@ -132,6 +131,8 @@ pub struct Failure {
 pub struct FailureCount {
     /// The kind of failure.
     pub kind: FailureKind,
+    /// The way in which a safety property or liveness is violated.
+    pub cause: Option<Cause>,
     /// The number of runs.
     pub runs: u64,
     /// The seed of the first of these runs.
@@ -139,7 +140,7 @@ pub struct FailureCount {
     /// The description of the failure in that run.
     pub first_detail: String,
     /// The reason for the violation in that run, if the checker knows more than the description says.
-    pub first_cause: Option<String>,
+    pub first_explanation: Option<String>,
 }
 
 impl Failure {
@@ -160,7 +161,8 @@ impl Failure {
             seed: trial.result.seed,
             kind: found.kind.clone(),
             detail: found.detail.clone(),
-            cause: found.cause.clone(),
+            cause: found.cause,
+            explanation: found.explanation.clone(),
             time_us: found.time.0,
             scenario: Scenario {
                 implementation: None,
@@ -201,29 +203,16 @@ impl Report {
         if self.inconclusive_check.is_some() {
             return Verdict::Inconclusive;
         }
-        if self.has_set_aside_every_seed() || self.shortfall().is_some() {
-            return Verdict::Inconclusive;
+        // A single scenario need not cover what a search must.
+        if self.first_seed.is_none() {
+            return self.tally.counts().verdict();
         }
-        self.verdicts.verdict()
+        self.tally.verdict(self.quota)
     }
 
-    /// Returns why a search without failures has covered too little to pass, if it has.
-    fn shortfall(&self) -> Option<String> {
-        if self.first_seed.is_none() || self.verdicts.failed > 0 {
-            return None;
-        }
-        if let Some(seeds) = self.missed_minimum {
-            return Some(format!("the search was stopped before {seeds} seeds"));
-        }
-        let unchecked = self.unchecked_guarantees();
-        if unchecked.is_empty() {
-            return None;
-        }
-        Some(format!("never checked {}", unchecked.join(", ")))
-    }
-
-    fn has_set_aside_every_seed(&self) -> bool {
-        self.first_seed.is_some() && self.runs_set_aside > 0 && self.runs_set_aside == self.seeds()
+    /// Returns the totals of the runs, which can be stored and merged with those of other runs.
+    pub fn tally(&self) -> &Tally {
+        &self.tally
     }
 
     /// Returns whether the test failed, and all of its failures are broken rules.
@@ -234,23 +223,15 @@ impl Report {
 
     /// Returns the end of the last line if a search for harm found only broken rules, or else nothing.
     pub fn no_harm_suffix(&self) -> &'static str {
-        if self.on_broken_rule != OnBrokenRule::SeekHarm || !self.broke_only_rules() {
+        if self.error.is_some() {
             return "";
         }
-        Report::no_harm_text(self.ignored.iter().any(|known| known.kind.is_harm()))
-    }
-
-    /// Returns that suffix for a search in which the user may have excluded some harm.
-    pub fn no_harm_text(has_known_harm: bool) -> &'static str {
-        if has_known_harm {
-            return "; a rule was broken, but no harm was shown beyond the known failures";
-        }
-        "; a rule was broken, but no harm was shown"
+        self.tally.no_harm_suffix()
     }
 
     /// Returns the number of runs with each verdict, not counting shrinking.
     pub fn verdict_counts(&self) -> VerdictCounts {
-        self.verdicts
+        self.tally.counts()
     }
 
     /// Prints the report if the test passed.
@@ -304,7 +285,7 @@ impl Report {
 
     /// Returns the number of seeds or scenarios that were run, not counting shrinking.
     pub fn seeds(&self) -> u64 {
-        self.verdicts.total()
+        self.tally.seeds
     }
 
     /// Returns the number of events in those runs.
@@ -322,8 +303,8 @@ impl Report {
             name: implementation.name().to_owned(),
             capabilities: implementation.capabilities(),
             first_seed: None,
-            verdicts: VerdictCounts::default(),
-            runs_set_aside: 0,
+            tally: Tally::default(),
+            quota: SeedQuota::default(),
             runs_misled: 0,
             events: 0,
             elapsed: Duration::ZERO,
@@ -336,9 +317,7 @@ impl Report {
             changed_voters: false,
             excused: BTreeMap::new(),
             filter: Filter::default(),
-            missed_minimum: None,
             is_lab: false,
-            first_inconclusive: None,
             expectations: (0, 0),
             counts: Vec::new(),
             ignored: Vec::new(),
@@ -352,10 +331,39 @@ impl Report {
         }
     }
 
+    /// Returns the tally of the latest run, whose checks must have been counted already.
+    fn tally_of(&self, result: &SeedResult) -> Tally {
+        let kind = result.failure.as_ref().map(|failure| &failure.kind);
+        let harm = kind.filter(|kind| kind.is_harm());
+        let seeks_harm = self.on_broken_rule == OnBrokenRule::SeekHarm;
+
+        // A slow election makes the run inconclusive instead.
+        let is_excused = result
+            .excuse
+            .is_some_and(|excuse| excuse != Excuse::SlowElection);
+        let unexercised = match self.filter.only {
+            Some(ShrinkTarget::Violates(property)) if self.evaluations(property) == 0 => {
+                Some(property.name().to_owned())
+            }
+            _ => None,
+        };
+
+        Tally {
+            excused: u64::from(is_excused),
+            set_aside: u64::from(result.ended_at_known_failure),
+            harmless: u64::from(seeks_harm && kind.is_some_and(FailureKind::is_broken_rule)),
+            harm: harm.iter().map(|kind| kind.name().to_owned()).collect(),
+            known_failures: !result.ignored.is_empty(),
+            known_harm: result.ignored.iter().any(|known| known.kind.is_harm()),
+            unexercised,
+            never_checked: Gaps::new(&self.guarantee_gaps()),
+            checks_off: Gaps::new(&self.description_gaps()),
+            ..Tally::of_run(result.seed, kind.is_some(), result.inconclusive)
+        }
+    }
+
     /// Adds a run to the totals.
     pub fn add(&mut self, result: &SeedResult) {
-        self.verdicts.add(result.verdict());
-        self.runs_set_aside += u64::from(result.ended_at_known_failure);
         self.runs_misled += u64::from(result.is_misled);
         self.events += result.events;
         for (total, count) in self.evaluations.iter_mut().zip(result.evaluations) {
@@ -377,12 +385,11 @@ impl Report {
         if let Some(excuse) = result.excuse {
             *self.excused.entry(excuse).or_default() += 1;
         }
-        if let Some(reason) = result.inconclusive {
-            self.first_inconclusive.get_or_insert((result.seed, reason));
-        }
         self.expectations = result.expectations;
         count(&mut self.counts, result.seed, result.failure.as_slice());
         count(&mut self.ignored, result.seed, &result.ignored);
+        self.tally.merge(&self.tally_of(result));
+
         let mut seen = BTreeSet::new();
         for warning in &result.warnings {
             let kind = warning_kind(warning);
@@ -431,22 +438,17 @@ fn warning_kind(warning: &Violation) -> WarningKind {
 
 fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
     for failure in failures {
-        let pattern = external::Failure::liveness_pattern;
-        let signature = |cause: &Option<String>| cause.as_deref().map(external::Failure::signature);
-        let is_same = |count: &&mut FailureCount| {
-            count.kind == failure.kind
-                && signature(&count.first_cause) == signature(&failure.cause)
-                && (failure.kind != FailureKind::Liveness
-                    || pattern(&count.first_detail) == pattern(&failure.detail))
-        };
+        let is_same =
+            |count: &&mut FailureCount| count.kind == failure.kind && count.cause == failure.cause;
         match counts.iter_mut().find(is_same) {
             Some(count) => count.runs += 1,
             None => counts.push(FailureCount {
                 kind: failure.kind.clone(),
+                cause: failure.cause,
                 runs: 1,
                 first_seed: seed,
                 first_detail: failure.detail.clone(),
-                first_cause: failure.cause.clone(),
+                first_explanation: failure.explanation.clone(),
             }),
         }
     }

@@ -3,12 +3,14 @@
 use std::fmt::{self, Formatter};
 
 use raftworks_check::Property;
-use raftworks_fuzz::external::{self, FailureKind, PanicOrigin};
+use raftworks_fuzz::external::{self, Cause, FailureKind, PanicOrigin};
 use raftworks_scenario::Scenario;
 
 use super::consequence::consequence;
 use super::rules::{assumption, declaration};
 use super::{Failure, FailureCount, OnBrokenRule, Report, shorten};
+use crate::shell::shell_quote;
+use crate::tally::{InconclusiveRun, counted};
 
 /// The column at which prose is wrapped.
 const WIDTH: usize = 100;
@@ -33,8 +35,7 @@ impl fmt::Display for Report {
             self.write_properties(f)?;
         }
         self.write_assumptions(f)?;
-        write!(f, "\n{}: {}", self.verdict(), self.summary())?;
-        f.write_str(self.no_harm_suffix())
+        write!(f, "\n{}: {}", self.verdict(), self.summary())
     }
 }
 
@@ -81,45 +82,29 @@ impl Report {
             return error.clone();
         }
         if let Some(failure) = &self.failure {
-            return failure.kind.name().to_owned();
+            return failure.kind.name().to_owned() + self.no_harm_suffix();
         }
         if let Some(check) = self.inconclusive_check {
             return format!("the check \"{check}\" did not finish");
         }
-        if self.has_set_aside_every_seed() {
-            return "every run ended at a known failure".to_owned();
+        if self.first_seed.is_some() || self.tally.failing > 0 {
+            return self.tally.summary(self.quota);
         }
-        let failures = match self.verdicts.failed {
-            0 if self.ignored.is_empty() => "no failures".to_owned(),
-            0 => "only known failures".to_owned(),
-            failed => format!("{failed} of {}", counted(self.seeds(), "seed")),
-        };
-        let summary = match self.verdicts.inconclusive {
-            0 => failures,
-            count => format!(
-                "{failures}; {count} of {} inconclusive",
-                counted(self.seeds(), "run")
-            ),
-        };
-        if self.first_seed.is_none() || self.verdicts.failed > 0 {
-            return summary;
-        }
-        let seeds = counted(self.seeds(), "seed");
-        match self.shortfall() {
-            Some(shortfall) => format!("{seeds}, {summary}; {shortfall}"),
-            None => format!(
-                "{seeds}, {summary}{}{}",
-                self.checks_off_text(),
-                self.unrecovered_suffix()
-            ),
+
+        // These runs are scenarios, so there are no seeds to count.
+        let failures = self.tally.no_failures_text();
+        let runs = counted(self.seeds(), "run");
+        match self.tally.inconclusive {
+            0 => failures.to_owned(),
+            count => format!("{failures}; {count} of {runs} inconclusive"),
         }
     }
 
     fn write_inconclusive(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let Some((seed, reason)) = self.first_inconclusive else {
+        let Some(InconclusiveRun { seed, reason }) = &self.tally.first_inconclusive else {
             return Ok(());
         };
-        let runs = counted(self.verdicts.inconclusive, "inconclusive run");
+        let runs = counted(self.tally.inconclusive, "inconclusive run");
         writeln!(f, "\n{runs}, first with seed {seed}: {reason}")
     }
 
@@ -211,11 +196,11 @@ impl Report {
     fn write_failure(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         writeln!(f, "\n{}", headline(failure))?;
         write_indented(f, &failure.detail)?;
-        for sentence in failure.cause.iter().chain(&failure.circumstances) {
+        for sentence in failure.explanation.iter().chain(&failure.circumstances) {
             write_wrapped(f, "  ", sentence)?;
         }
         let may_lack_leader =
-            !self.capabilities.reports_status || failure.detail.contains("no leader within");
+            !self.capabilities.reports_status || failure.cause.is_some_and(Cause::lacks_leader);
         if failure.kind == FailureKind::Liveness && may_lack_leader {
             write_wrapped(f, "  ", &self.assumed_timeouts(failure))?;
         }
@@ -286,7 +271,7 @@ impl Report {
             return Ok(());
         }
         if let Some(command) = &self.run_command {
-            let command = command.replace("{file}", &path.display().to_string());
+            let command = command.replacen("{file}", &shell_quote(path.display().to_string()), 1);
             write!(f, "Reproduce: {command}")?;
         } else {
             write!(f, "Reproduce: pass the scenario to `Harness::run_file`")?;
@@ -296,15 +281,10 @@ impl Report {
             }
         }
         writeln!(f)?;
-        let pattern = match &failure.kind {
-            FailureKind::Violation(_) => {
-                external::Failure::signature(failure.cause.as_ref().unwrap_or(&failure.detail))
-            }
-            FailureKind::Panic(PanicOrigin::Location(location)) => location.clone(),
-            FailureKind::Panic(PanicOrigin::ApplyOrder) => "wrong order".to_owned(),
-            FailureKind::Liveness => {
-                external::Failure::liveness_pattern(&failure.detail).to_owned()
-            }
+        let pattern = match (&failure.kind, failure.cause) {
+            (_, Some(cause)) => cause.to_string(),
+            (FailureKind::Panic(PanicOrigin::Location(location)), _) => location.clone(),
+            (FailureKind::Panic(PanicOrigin::ApplyOrder), _) => "wrong order".to_owned(),
             _ => return Ok(()),
         };
         if self.first_seed.is_none() {
@@ -349,7 +329,7 @@ fn write_broken_rules(f: &mut Formatter<'_>, rules: &[external::Failure]) -> fmt
         let number = rule.kind.property().map_or("", Property::number);
         let seconds = rule.time.0 as f64 / 1e6;
         writeln!(f, "  {} ({number}) at {seconds:.3} s", rule.kind.name())?;
-        for sentence in [&rule.detail].into_iter().chain(&rule.cause) {
+        for sentence in [&rule.detail].into_iter().chain(&rule.explanation) {
             write_wrapped(f, "    ", sentence)?;
         }
     }
@@ -393,8 +373,13 @@ fn write_counts(f: &mut Formatter<'_>, heading: &str, counts: &[FailureCount]) -
         )?;
         let detail = shorten(&count.first_detail);
         write_wrapped(f, "    ", &format!("seed {}: {detail}", count.first_seed))?;
-        let mut cause = count.first_cause.iter();
-        cause.try_for_each(|cause| write_wrapped(f, "    ", cause))
+        if let Some(explanation) = &count.first_explanation {
+            write_wrapped(f, "    ", explanation)?;
+        }
+        if let Some(cause) = count.cause {
+            writeln!(f, "    key: {cause}")?;
+        }
+        Ok(())
     })
 }
 
@@ -416,8 +401,4 @@ pub(super) fn write_wrapped(f: &mut Formatter<'_>, indent: &str, text: &str) -> 
         line.push_str(piece);
     }
     writeln!(f, "{indent}{line}")
-}
-
-pub(super) fn counted(count: u64, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

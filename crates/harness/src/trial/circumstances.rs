@@ -47,7 +47,11 @@ pub(super) fn describe(world: &ScenarioWorld, lives: &[Life], failure: &Failure)
             _ => None,
         },
     );
-    sentences.extend(pauses(world, &suspects));
+
+    // Without a stuck server, nothing links a pause to the missing recovery.
+    if failure.kind != FailureKind::Liveness || !suspects.is_empty() {
+        sentences.extend(pauses(world, &suspects));
+    }
     sentences
 }
 
@@ -121,7 +125,8 @@ fn sequence(mut texts: impl Iterator<Item = String>) -> Option<String> {
 /// Shows where the threads of `host` are waiting, if it is running but silent.
 fn stuck_threads(world: &ScenarioWorld, lives: &[Life], host: &Host) -> Option<Vec<String>> {
     let id = host.id();
-    let is_healthy = world.healed_quorum()?.servers.contains(&id);
+    // The scenario may have crashed or paused a server since it was healed.
+    let is_healthy = host.is_running() && world.healed_quorum()?.servers.contains(&id);
     if !world.capabilities()?.stalls || !is_healthy || recent_messages(world, lives, host).is_some()
     {
         return None;

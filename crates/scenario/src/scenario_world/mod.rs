@@ -8,7 +8,9 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use raftworks_check::downtime::Downtime;
-use raftworks_check::{Checks, Coverage, History, Linearizability, Property, Suspicion, Violation};
+use raftworks_check::{
+    Checks, CommitFault, Coverage, History, Linearizability, Property, Suspicion, Violation,
+};
 use raftworks_core::Time;
 use raftworks_sim::{Action, Event, World};
 
@@ -268,7 +270,7 @@ impl ScenarioWorld {
 
     /// See [`Checks::violation_cause`].
     #[inline]
-    pub fn violation_cause(&self, position: usize) -> Option<&str> {
+    pub fn violation_cause(&self, position: usize) -> Option<(CommitFault, &str)> {
         self.checks.violation_cause(position)
     }
 

@@ -114,7 +114,7 @@ pub(crate) fn test(manifest: &Path) -> TaskResult {
 
 /// Fuzzes etcd/raft, except for the one known failure that has no workaround.
 pub(crate) fn etcd_campaign() -> TaskResult {
-    let known = "no longer counts itself as a voter";
+    let known = "liveness/removed-voter";
     fuzz_etcd(&["--conformance"], &[])?;
     fuzz_etcd(&["--seeds", "0..20000", "--set-aside", known], &[])
 }

@@ -6,7 +6,7 @@ use raftworks_sim::host::ExternalNode;
 
 use crate::safety::hashed_log::HashedEntry;
 use crate::safety::quorum::{ServerSet, server_bit};
-use crate::safety::{Checker, Property};
+use crate::safety::{Checker, CommitFault, Property};
 
 impl Checker {
     /// Adds as much of a node's committed log to the ghost log as is justified already. Its
@@ -34,8 +34,8 @@ impl Checker {
             self.check_commit(server, commit);
         }
         if self.violations().len() > position {
-            let cause = self.unjustified_commit_cause(node);
-            self.causes.push((position, cause));
+            let (fault, explanation) = self.unjustified_commit_cause(node);
+            self.causes.push((position, fault, explanation));
         }
         // Also accept an unjustified commit. The node acts on it, so later leaders must honor it.
         if !is_known || node.role == Role::Leader {
@@ -44,16 +44,18 @@ impl Checker {
     }
 
     /// Explains why the node's commit index is not justified.
-    fn unjustified_commit_cause(&self, node: &ExternalNode) -> String {
+    fn unjustified_commit_cause(&self, node: &ExternalNode) -> (CommitFault, String) {
         let server = node.config.id;
         let commit = node.commit;
         let record = self.record(server);
         let Some(entry) = record.memory.get(commit) else {
-            return format!("The log of S{server} has no entry {commit}.");
+            let text = format!("The log of S{server} has no entry {commit}.");
+            return (CommitFault::MissingEntry, text);
         };
         let shared = commit.min(self.committed.last());
         if !self.is_committed_up_to(server, shared) {
-            return format!("Entry {shared} of S{server} conflicts with the committed log.");
+            let text = format!("Entry {shared} of S{server} conflicts with the committed log.");
+            return (CommitFault::Conflict, text);
         }
         let holders = self.holders(commit, entry);
         let stored = format!("Entry {commit} has been stored by {}", list(holders));
@@ -62,12 +64,13 @@ impl Checker {
             .quorums()
             .any(|quorums| quorums.is_commit_quorum(holders))
         {
-            return format!(
+            let text = format!(
                 "{stored}, which is a quorum. But it is from term {}, and S{server} is in \
                  term {}. A leader may count replicas only for entries from its own term (§5.4.2, \
                  Figure 8).",
                 entry.term, node.term
             );
+            return (CommitFault::OldTerm, text);
         }
         let needed = match record.external.quorums().next_back() {
             Some(quorums) if quorums.is_joint() => "both the old and the new voters".to_owned(),
@@ -78,9 +81,11 @@ impl Checker {
             .external
             .is_some_and(|declared| declared.commit_quorum != CommitQuorum::Majority)
         {
-            return format!("{stored}, which is not the declared quorum of {needed}.");
+            let text = format!("{stored}, which is not the declared quorum of {needed}.");
+            return (CommitFault::NoQuorum, text);
         }
-        format!("{stored}, but a quorum is a majority of {needed}.")
+        let text = format!("{stored}, but a quorum is a majority of {needed}.");
+        (CommitFault::NoQuorum, text)
     }
 
     /// Returns whether a quorum has stored the node's entry at `index`, and the entry is from the

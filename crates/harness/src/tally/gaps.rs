@@ -4,10 +4,10 @@ use serde::{Deserialize, Serialize};
 
 /// The names of such checks, each with the number of seeds from which it counts.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Gaps(Vec<(String, u64)>);
+pub struct Gaps(Vec<(String, u64)>);
 
 impl Gaps {
-    pub(super) fn new(gaps: &[(&str, u64)]) -> Gaps {
+    pub(crate) fn new(gaps: &[(&str, u64)]) -> Gaps {
         Gaps(
             gaps.iter()
                 .map(|&(name, seeds)| (name.to_owned(), seeds))
@@ -15,16 +15,13 @@ impl Gaps {
         )
     }
 
-    /// Keeps only the gaps that further runs share. The first runs bring all of theirs.
-    pub(super) fn add(&mut self, other: &Gaps, is_first: bool) {
-        if is_first {
-            self.clone_from(other);
-        }
+    /// Keeps only the gaps that further runs share.
+    pub(super) fn intersect(&mut self, other: &Gaps) {
         self.0.retain(|gap| other.0.contains(gap));
     }
 
     /// Returns the names that count in a search of this many `seeds`.
-    pub(super) fn names(&self, seeds: u64) -> Vec<&str> {
+    pub fn names(&self, seeds: u64) -> Vec<&str> {
         let gaps = self.0.iter().filter(|(_, min_seeds)| seeds >= *min_seeds);
         gaps.map(|(name, _)| name.as_str()).collect()
     }

@@ -1,0 +1,251 @@
+//! The totals of a search, from which its verdict and its last line follow.
+//!
+//! Each run has a tally of its own, and tallies merge in any order. A search therefore has the same
+//! verdict whether it ran in one piece, was resumed, or was split across machines.
+
+mod gaps;
+
+use std::collections::BTreeSet;
+
+use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
+use serde::{Deserialize, Serialize};
+
+pub use self::gaps::Gaps;
+
+/// The totals of any number of runs.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Tally {
+    /// The number of runs.
+    pub seeds: u64,
+    /// The number of runs that failed.
+    pub failing: u64,
+    /// The number of runs that were inconclusive.
+    pub inconclusive: u64,
+    /// The inconclusive run with the lowest seed.
+    pub first_inconclusive: Option<InconclusiveRun>,
+    /// The number of runs that did not have to recover.
+    pub excused: u64,
+    /// The number of runs that a known failure ended early.
+    pub set_aside: u64,
+    /// The number of failing runs that only broke a rule, although they searched for harm.
+    pub harmless: u64,
+    /// The names of the failures that showed harm.
+    pub harm: BTreeSet<String>,
+    /// Whether a run had a failure that the user has excluded.
+    pub known_failures: bool,
+    /// Whether such a failure showed harm.
+    pub known_harm: bool,
+    /// The name of the only property that the search looks for, if no run exercised it.
+    pub unexercised: Option<String>,
+    /// The guarantees that the search must check, and that no run did.
+    pub never_checked: Gaps,
+    /// The checks that were off for lack of a description.
+    pub checks_off: Gaps,
+    /// Whether the adapter could describe only a part of the RPCs.
+    pub unchecked_rpcs: bool,
+}
+
+/// An inconclusive run. The order is that of the seeds.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub struct InconclusiveRun {
+    /// The seed of the run.
+    pub seed: u64,
+    /// The part of the test that it left undone.
+    pub reason: String,
+}
+
+/// The seeds that a search needs in order to pass.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct SeedQuota {
+    /// The smallest number of seeds.
+    pub minimum: u64,
+    /// The number of seeds that the user asked for, and that have no result.
+    pub missing: u64,
+}
+
+impl Tally {
+    /// Returns the tally of one run, without any caveats.
+    pub fn of_run(seed: u64, has_failed: bool, inconclusive: Option<InconclusiveReason>) -> Tally {
+        // A failure counts even if the run left something undone.
+        let inconclusive = if has_failed { None } else { inconclusive };
+
+        Tally {
+            seeds: 1,
+            failing: u64::from(has_failed),
+            inconclusive: u64::from(inconclusive.is_some()),
+            first_inconclusive: inconclusive.map(|reason| InconclusiveRun {
+                seed,
+                reason: reason.to_string(),
+            }),
+            ..Tally::default()
+        }
+    }
+
+    /// Adds the runs of `other`.
+    pub fn merge(&mut self, other: &Tally) {
+        // A tally without runs has no gaps, and must not erase those of the other.
+        if other.seeds == 0 {
+            return;
+        }
+        if self.seeds == 0 {
+            self.clone_from(other);
+            return;
+        }
+
+        self.seeds += other.seeds;
+        self.failing += other.failing;
+        self.inconclusive += other.inconclusive;
+        self.excused += other.excused;
+        self.set_aside += other.set_aside;
+        self.harmless += other.harmless;
+
+        self.harm.extend(other.harm.iter().cloned());
+        self.known_failures |= other.known_failures;
+        self.known_harm |= other.known_harm;
+        self.unchecked_rpcs |= other.unchecked_rpcs;
+        self.first_inconclusive = self
+            .first_inconclusive
+            .iter()
+            .chain(&other.first_inconclusive)
+            .min()
+            .cloned();
+
+        // One run that makes a check closes the gap.
+        self.never_checked.intersect(&other.never_checked);
+        self.checks_off.intersect(&other.checks_off);
+        if other.unexercised.is_none() {
+            self.unexercised = None;
+        }
+    }
+
+    /// Returns whether the counts fit together, as they may not in a damaged file.
+    pub fn is_consistent(&self) -> bool {
+        self.failing <= self.seeds
+            && self.inconclusive <= self.seeds - self.failing
+            && self.set_aside <= self.seeds - self.failing
+            && self.excused <= self.seeds
+            && self.harmless <= self.failing
+    }
+
+    /// Returns the number of runs with each verdict.
+    pub fn counts(&self) -> VerdictCounts {
+        VerdictCounts {
+            passed: self.seeds.saturating_sub(self.failing + self.inconclusive),
+            failed: self.failing,
+            inconclusive: self.inconclusive,
+        }
+    }
+
+    /// Returns the verdict on a search that consists of these runs.
+    pub fn verdict(&self, quota: SeedQuota) -> Verdict {
+        if self.failing > 0 {
+            return Verdict::Failed;
+        }
+        if self.nothing_checked().is_some() || self.shortfall(quota).is_some() || quota.missing > 0
+        {
+            return Verdict::Inconclusive;
+        }
+        self.counts().verdict()
+    }
+
+    /// Returns the text that follows the verdict on the last line.
+    pub fn summary(&self, quota: SeedQuota) -> String {
+        if let Some(reason) = self.nothing_checked() {
+            return reason;
+        }
+
+        let seeds = counted(self.seeds, "seed");
+        let mut parts = vec![match self.failing {
+            0 => format!("{seeds}, {}", self.no_failures_text()),
+            failing => format!("{failing} of {seeds}"),
+        }];
+        if self.inconclusive > 0 {
+            parts.push(format!("{} inconclusive", self.inconclusive));
+        }
+        parts.extend(self.shortfall(quota));
+        if quota.missing > 0 {
+            parts.push(format!("{} missing", counted(quota.missing, "seed")));
+        }
+        if self.has_harm_among_rules() {
+            let names: Vec<&str> = self.harm.iter().map(String::as_str).collect();
+            parts.push(format!("harm was shown: {}", names.join(" and ")));
+        }
+
+        // Only a pass could be taken to promise more than was checked.
+        if self.verdict(quota) == Verdict::Passed {
+            let checks_off = self.checks_off.names(self.seeds).len() as u64;
+            if checks_off > 0 {
+                parts.push(format!("{} off", counted(checks_off, "check")));
+            }
+            if self.unchecked_rpcs {
+                parts.push("some checks of RPCs were off".to_owned());
+            }
+        }
+
+        parts.join("; ") + self.no_harm_suffix()
+    }
+
+    /// Returns whether some runs showed harm, while others only broke a rule.
+    pub fn has_harm_among_rules(&self) -> bool {
+        self.harmless > 0 && !self.harm.is_empty()
+    }
+
+    /// Returns why the runs say nothing about what the search was meant to check, if they do not.
+    pub fn nothing_checked(&self) -> Option<String> {
+        if self.seeds == 0 {
+            return Some("no seed finished".to_owned());
+        }
+        if self.failing > 0 {
+            return None;
+        }
+        if self.set_aside == self.seeds {
+            return Some("every run ended at a known failure".to_owned());
+        }
+
+        let property = self.unexercised.as_ref()?;
+        Some(format!("nothing in these runs exercised {property}"))
+    }
+
+    pub(crate) fn no_failures_text(&self) -> &'static str {
+        if self.known_failures {
+            "only known failures"
+        } else {
+            "no failures"
+        }
+    }
+
+    pub(crate) fn no_harm_suffix(&self) -> &'static str {
+        if self.harmless == 0 || self.harmless < self.failing {
+            return "";
+        }
+        if self.known_harm {
+            return "; a rule was broken, but no harm was shown beyond the known failures";
+        }
+        "; a rule was broken, but no harm was shown"
+    }
+
+    /// Returns why a search without failures has covered too little to pass, if it has.
+    fn shortfall(&self, quota: SeedQuota) -> Option<String> {
+        if self.failing > 0 {
+            return None;
+        }
+        // The number of missing seeds already says that the search is incomplete.
+        if self.seeds < quota.minimum && quota.missing == 0 {
+            return Some(format!(
+                "the search was stopped before {} seeds",
+                quota.minimum
+            ));
+        }
+
+        let names = self.never_checked.names(self.seeds);
+        if names.is_empty() {
+            return None;
+        }
+        Some(format!("never checked {}", names.join(", ")))
+    }
+}
+
+pub(crate) fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
