@@ -3,7 +3,6 @@
 use super::form;
 use crate::chart_reader::{SIZE, curves, time_at};
 use crate::experiment::charts::AxisUnit;
-use crate::experiment::statistics::Sample;
 use crate::form::Inputs;
 use crate::run_of;
 
@@ -125,24 +124,4 @@ fn the_scenario_for_explore_replaces_a_crashed_leader() {
             "{text}"
         );
     }
-}
-
-#[test]
-fn the_book_compares_the_lab_with_etcd_and_consul() {
-    let book = include_str!("../../../../docs/failover.md");
-    let csv = include_str!("../../../../docs/data/etcd-consul-failovers-ms.csv");
-
-    let answer = form().answer("election-timeout=1s..2s&heartbeat=100ms");
-    let mut rows = vec![answer.tables[0].rows[0][..3].join(" | ")];
-    for column in [0, 3] {
-        let cells = csv
-            .lines()
-            .skip(1)
-            .map(|line| line.split(',').nth(column).unwrap());
-        let times_ms = Sample::new(cells.map(|cell| cell.parse().unwrap()));
-        let [p50, p90] = [0.5, 0.9].map(|fraction| times_ms.quantile(fraction));
-        rows.push(format!("{} | {p50} | {p90}", times_ms.run_count()));
-    }
-
-    assert!(rows.iter().all(|row| book.contains(row)), "{rows:?}");
 }

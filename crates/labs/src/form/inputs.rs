@@ -35,7 +35,7 @@ impl Inputs {
     }
 
     /// Takes the inputs from the parameters of a URL. Missing ones have their defaults.
-    pub(crate) fn from_query(form: &Form, query: &Pairs) -> Inputs {
+    pub fn from_query(form: &Form, query: &Pairs) -> Inputs {
         let mut texts = Vec::new();
         for field in &form.fields {
             let text = share_link::value(query, field.key).unwrap_or(field.default);

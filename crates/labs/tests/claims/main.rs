@@ -7,6 +7,7 @@ mod clusters;
 mod crdt;
 mod cryptography;
 mod failover;
+mod measurements;
 mod performance;
 mod quorum;
 mod security;
