@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
+use raftworks_check::Coverage;
 use raftworks_check::liveness::LivenessVerdict;
-use raftworks_check::{Coverage, Property};
 use raftworks_fuzz::swarm::SwarmResult;
 use raftworks_fuzz::{SwarmProfile, Verdict, swarm};
 use raftworks_scenario::Scenario;
@@ -246,22 +246,4 @@ fn seeds_generate_varied_cluster_sizes() {
     sizes.sort_unstable();
     sizes.dedup();
     assert!(sizes.len() >= 5, "{sizes:?}");
-}
-
-#[test]
-fn a_survivor_may_apply_an_entry_whose_loss_the_operator_accepted() {
-    let seed = 91_000_052_776;
-    let profile = SwarmProfile::default();
-    assert_eq!(swarm::run(seed, &profile).verdict(), Verdict::Passed);
-
-    // A scenario does not record that the loss was accepted, so its replay reports the entry.
-    let scenario = Arc::new(swarm::scenario(seed, &profile));
-    let property = Property::StateMachineSafety;
-    let replay = swarm::run_scenario_until(scenario, seed, Some(property));
-    assert!(
-        replay
-            .violations
-            .iter()
-            .any(|violation| violation.property == property)
-    );
 }

@@ -362,3 +362,43 @@ fn finish(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
         coverage: world.coverage(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// S1 commits `x=1`, but applies it only after S2 has committed another entry in its place.
+    const SLOW_SURVIVOR: &str = "\
+servers 5
+until 5s
+server 1 apply 1s
+at 10ms timeout 1
+at 200ms crash 2 3
+at 300ms write x=1
+at 500ms crash 4 5
+at 500ms isolate 1
+at 600ms restart 2 3
+at 610ms force members 1 2 3 on 2
+";
+
+    #[test]
+    fn a_survivor_may_apply_an_entry_whose_loss_the_operator_accepted() {
+        let scenario = Arc::new(Scenario::parse(SLOW_SURVIVOR).unwrap());
+        let target = Property::StateMachineSafety;
+        let violations = |may_lose_entries| {
+            let world = ScenarioWorld::new(Arc::clone(&scenario), scenario.seed);
+            let goal = Goal {
+                target: Some(target),
+                may_lose_entries,
+            };
+            finish(world, scenario.until, goal).violations
+        };
+
+        assert!(
+            violations(false)
+                .iter()
+                .any(|found| found.property == target)
+        );
+        assert_eq!(violations(true), []);
+    }
+}
