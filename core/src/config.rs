@@ -39,6 +39,10 @@ pub struct Config {
     /// write, or elections may keep timing out without a winner. For example, a disk that takes 200
     /// ms per write needs a timeout of a second or more.
     ///
+    /// A follower hears nothing while a message is being transmitted, so also allow three times the
+    /// transmission time of the largest message on the slowest link. At 8 Mbit/s, a snapshot chunk
+    /// of 64 KiB takes 66 ms, and 1 MiB of entries takes a second.
+    ///
     /// Default: 150 ms.
     pub election_timeout_min_us: u64,
     /// Maximum election timeout. Each timeout is sampled uniformly between the minimum and the

@@ -120,6 +120,8 @@ pub enum Body<C> {
         round: Round,
     },
     /// One chunk of the leader's snapshot (§7).
+    ///
+    /// During a transfer, the leader's heartbeat is the empty chunk at the end of the snapshot.
     InstallSnapshot {
         /// The snapshot's metadata.
         snapshot: Arc<Snapshot>,

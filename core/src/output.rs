@@ -32,8 +32,8 @@ pub enum Output<C> {
         snapshot: Arc<Snapshot>,
         /// Byte offset of the chunk.
         offset: u64,
-        /// Length of the chunk. A read returns fewer bytes only if the stored snapshot is smaller
-        /// than its reported size.
+        /// Length of the chunk, which is zero for a heartbeat. A read returns fewer bytes only if
+        /// the stored snapshot is smaller than its reported size.
         size_bytes: u64,
     },
     /// Replace the state machine's contents with this snapshot, which is durable.

@@ -16,8 +16,8 @@ use crate::snapshot::Snapshot;
 use crate::snapshot_transfer::{ChunkWindow, OutgoingSnapshot};
 use crate::types::{Index, Round, ServerId, Time};
 
-/// Size of unanswered probes and snapshot chunks at which heartbeats stop repeating them. Below it,
-/// repeating the data is cheap, and saves a round trip after a loss.
+/// Size of unanswered probes at which heartbeats stop repeating them. Below it, repeating the data
+/// is cheap, and saves a round trip after a loss.
 const MAX_UNANSWERED_BYTES: u64 = 256 << 10;
 
 /// Size of an entry's index and term, so that even empty commands count toward that limit.
@@ -59,8 +59,8 @@ impl InFlightLimits {
 /// The reason for a heartbeat, which determines whether it may repeat data.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Heartbeat {
-    /// Only a reply is needed, for a read or from a silent follower. This never repeats a probe or
-    /// a snapshot chunk, because reads can be far more frequent than the heartbeat timer.
+    /// Only a reply is needed, for a read or from a silent follower. This never repeats a probe,
+    /// because reads can be far more frequent than the heartbeat timer.
     Confirm,
     /// The heartbeat timer has fired, so data that is still unacknowledged may have been lost.
     Retransmit,
@@ -87,7 +87,7 @@ pub struct Progress {
     /// Last index and size in bytes of each unacknowledged request that carried entries.
     in_flight: VecDeque<(Index, u64)>,
     bytes_in_flight: u64,
-    /// Size of the probes and repeated chunks sent since the follower's last reply.
+    /// Size of the probes sent since the follower's last reply.
     unanswered_bytes: u64,
     first_round: Round,
     /// Time of the follower's last reply in this term.
@@ -271,7 +271,7 @@ impl Progress {
             }
             Mode::Snapshot => {
                 let sent = self.snapshot.as_ref();
-                sent.is_some_and(|sent| sent.has_room(window.snapshot))
+                sent.is_some_and(|sent| sent.can_send(window.snapshot))
             }
             Mode::Regressed => false,
         }
@@ -301,20 +301,15 @@ impl Progress {
     }
 
     /// Selects a snapshot chunk to send and returns the snapshot, the chunk's offset and whether it
-    /// is the last. If a retransmission is due, this is the oldest unacknowledged chunk.
+    /// is the last. The chunk also serves as the heartbeat, if one is due.
     pub(crate) fn next_chunk(
         &mut self,
-        chunk_bytes: u64,
+        window: ChunkWindow,
         round: Round,
     ) -> Option<(Arc<Snapshot>, u64, bool)> {
-        let retransmits = self.heartbeat.take() == Some(Heartbeat::Retransmit);
-        let retransmit_round = retransmits.then_some(round);
+        self.heartbeat = None;
         let sent = self.snapshot.as_mut()?;
-        let (offset, done) = sent.next_chunk(chunk_bytes, retransmit_round);
-        if retransmits {
-            let bytes = chunk_bytes.min(sent.snapshot.size_bytes.saturating_sub(offset));
-            self.unanswered_bytes = self.unanswered_bytes.saturating_add(bytes);
-        }
+        let (offset, done) = sent.next_chunk(window, round);
         Some((Arc::clone(&sent.snapshot), offset, done))
     }
 

@@ -21,7 +21,7 @@ use crate::progress::{Heartbeat, Mode, Progress};
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
-use crate::snapshot_transfer::IncomingSnapshot;
+use crate::snapshot_transfer::{ChunkWindow, IncomingSnapshot};
 use crate::types::{Index, Position, Round, ServerId, Term, WriteId};
 
 /// Metadata for a snapshot of the state machine. The application stores the data.
@@ -265,7 +265,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             follower.send_snapshot(snapshot);
         }
         let is_heartbeat = follower.pending_heartbeat().is_some();
-        let chunk = follower.next_chunk(self.config.snapshot_chunk_bytes, round);
+        let chunk = follower.next_chunk(ChunkWindow::of(&self.config), round);
         let Some((snapshot, offset, done)) = chunk else {
             return;
         };
@@ -318,6 +318,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         };
         if !installed {
+            // A round that has not started would make every chunk look lost.
+            let round = round.min(current);
             let due = follower.on_snapshot_ack(last.index, received, (round, current));
             self.replication_due |= due;
             return;
@@ -382,6 +384,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             // The request is from an earlier term, so the reply must not echo its round.
             return self.reply_to_chunk(leader, snapshot.last, 0, false, Round(0));
+        }
+        if self.config.check_quorum {
+            // The reply to a chunk waits for the disk. This one only shows that we are alive.
+            self.send_interim_ack(leader, Index::ZERO, round);
         }
         if snapshot.last.index <= self.commit && self.config.rule_enabled(Rule::NewerSnapshots) {
             // We already have every entry that the snapshot covers. Report it as installed once

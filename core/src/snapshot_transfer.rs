@@ -1,12 +1,16 @@
 //! Transfers a snapshot from the leader to a follower in chunks. The leader limits how much data is
 //! unacknowledged, and the follower reassembles the chunks.
 //!
-//! The leader keeps a window of chunks in flight and retransmits the oldest unacknowledged chunk
-//! with each heartbeat. The follower buffers chunks that arrive out of order, so losing one chunk
-//! costs only one retransmission. If the follower then acknowledges nothing beyond the
-//! retransmitted chunk, the leader assumes that the rest of the window was lost and resends it.
+//! The leader keeps a window of chunks in flight, and repeats a chunk only on evidence that it was
+//! lost: the follower answers a request from a later round, and still lacks it. A timeout is no
+//! evidence, because the chunk may be queued on a slow link, where a copy would only add to the
+//! queue. So that there always is a later request, each heartbeat is an empty chunk.
+//!
+//! The follower buffers chunks that arrive out of order, so losing one chunk costs only one
+//! retransmission. If the next chunk turns out to be lost too, the leader resends the whole window,
+//! instead of spending a round trip on each chunk.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -84,8 +88,12 @@ pub(crate) struct OutgoingSnapshot {
     next_offset: Option<u64>,
     /// The leader's round when a reply last updated the transfer.
     round: Round,
-    /// Round and end offset of the latest retransmission.
-    retransmitted: Option<(Round, u64)>,
+    /// End offset of each unacknowledged chunk, in order, and the round in which it was last sent.
+    in_flight: VecDeque<(u64, Round)>,
+    /// Whether the oldest unacknowledged chunk is known to be lost.
+    oldest_is_lost: bool,
+    /// End offset of the latest retransmission.
+    retransmitted: Option<u64>,
 }
 
 impl OutgoingSnapshot {
@@ -97,12 +105,19 @@ impl OutgoingSnapshot {
             paused: false,
             next_offset: Some(0),
             round: Round(0),
+            in_flight: VecDeque::new(),
+            oldest_is_lost: false,
             retransmitted: None,
         }
     }
 
+    /// Returns whether a lost chunk or a new one can be sent now.
+    pub(crate) fn can_send(&self, window: ChunkWindow) -> bool {
+        self.oldest_is_lost || self.has_room(window)
+    }
+
     /// Returns whether there is another chunk to send and room for it in the window.
-    pub(crate) fn has_room(&self, window: ChunkWindow) -> bool {
+    fn has_room(&self, window: ChunkWindow) -> bool {
         let max_bytes = window.chunk_bytes.saturating_mul(window.max_chunks.into());
         let in_flight = |next: u64| next.saturating_sub(self.received);
         !self.paused
@@ -111,22 +126,28 @@ impl OutgoingSnapshot {
                 .is_some_and(|next| in_flight(next) < max_bytes)
     }
 
-    /// Selects a chunk to send and returns its offset and whether it is the last.
+    /// Selects the chunk to send in `round`, and returns its offset and whether it is the last.
     ///
-    /// If `retransmit_round` is set, this is the oldest unacknowledged chunk. Otherwise it is the
-    /// next unsent one.
-    pub(crate) fn next_chunk(
-        &mut self,
-        chunk_bytes: u64,
-        retransmit_round: Option<Round>,
-    ) -> (u64, bool) {
-        let next = self.next_offset.filter(|_| retransmit_round.is_none());
-        let offset = next.unwrap_or(self.received);
-        let end = offset.saturating_add(chunk_bytes);
+    /// A lost chunk goes before a new one. If neither can be sent, this is the empty chunk at the
+    /// end of the snapshot, which only asks the follower how much it has received.
+    pub(crate) fn next_chunk(&mut self, window: ChunkWindow, round: Round) -> (u64, bool) {
         let size = self.snapshot.size_bytes;
-        self.retransmitted = retransmit_round
-            .map(|round| (round, end))
-            .or(self.retransmitted);
+        let is_repeat = core::mem::take(&mut self.oldest_is_lost);
+        let offset = match self.next_offset {
+            _ if is_repeat => self.received,
+            Some(next) if self.has_room(window) => next,
+            _ => return (size, true),
+        };
+
+        let end = offset.saturating_add(window.chunk_bytes);
+        if is_repeat {
+            self.in_flight.retain(|&(other, _)| other > end);
+            self.in_flight.push_front((end, round));
+            self.retransmitted = Some(end);
+        } else {
+            self.in_flight.push_back((end, round));
+        }
+
         let next = self.next_offset.map(|next| next.max(end));
         self.next_offset = next.filter(|&next| next < size);
         (offset, end >= size)
@@ -140,15 +161,25 @@ impl OutgoingSnapshot {
         let resumes = core::mem::take(&mut self.paused);
         // Accept a lower byte count only from a later round. Otherwise it may be a reordered reply.
         let regressed = received < self.received && round > self.round;
-        let retransmitted = self.retransmitted.take_if(|(since, _)| round >= *since);
-        let rest_is_lost =
-            received >= self.received && retransmitted.is_some_and(|(_, end)| received == end);
-        if received <= self.received && !regressed && !rest_is_lost {
+        if received < self.received && !regressed {
             return resumes;
         }
+
+        // A slow disk delays this reply, but the count includes every chunk that came before it.
+        self.in_flight.retain(|&(end, _)| end > received);
+        let oldest = self.in_flight.front();
+        let is_lost = oldest.is_some_and(|&(_, sent_in)| round > sent_in);
+        if received == self.received && !is_lost {
+            return resumes;
+        }
+
+        let rest_is_lost = is_lost && self.retransmitted.take() == Some(received);
+        let starts_over = regressed || rest_is_lost;
+        self.oldest_is_lost = is_lost && !starts_over;
         self.received = received.min(self.snapshot.size_bytes);
         self.round = current;
-        if regressed || rest_is_lost {
+        if starts_over {
+            self.in_flight.clear();
             self.next_offset = Some(self.received);
         } else {
             self.next_offset = self.next_offset.map(|next| next.max(self.received));

@@ -24,6 +24,7 @@ mod rounds;
 #[cfg(feature = "serde")]
 mod serial;
 mod slow_disk;
+mod slow_links;
 mod snapshots;
 mod storage;
 mod transcripts;

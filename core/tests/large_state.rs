@@ -29,20 +29,22 @@ fn requests_to_third(host: &mut Host) -> (usize, usize) {
     (with_data, empty)
 }
 
-/// Checks that reads cost server 3 only empty heartbeats, and that the timer still retransmits.
-fn assert_only_the_timer_retransmits(host: &mut Host) {
+/// Checks that reads cost server 3 only empty heartbeats.
+fn assert_reads_send_no_data(host: &mut Host) {
     for _ in 0..100 {
         host.server.read(host.now, ReadKind::Index).unwrap();
         host.poll();
     }
     assert_eq!(requests_to_third(host), (0, 100));
-    host.time_out();
-    assert_eq!(requests_to_third(host), (1, 0));
 }
 
 #[test]
 fn reads_do_not_repeat_a_probe() {
-    assert_only_the_timer_retransmits(&mut leader(Config::new(ServerId(1))));
+    let mut host = leader(Config::new(ServerId(1)));
+    assert_reads_send_no_data(&mut host);
+
+    host.time_out();
+    assert_eq!(requests_to_third(&mut host), (1, 0), "the timer repeats it");
 }
 
 #[test]
@@ -51,7 +53,7 @@ fn reads_do_not_repeat_a_snapshot_chunk() {
     host.server.snapshot_taken(Index(4), 10).unwrap();
     host.time_out();
     assert_eq!(requests_to_third(&mut host).0, 1, "the only chunk");
-    assert_only_the_timer_retransmits(&mut host);
+    assert_reads_send_no_data(&mut host);
 }
 
 #[test]

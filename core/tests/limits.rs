@@ -194,7 +194,7 @@ fn concurrent_snapshot_transfers_are_limited() {
 
 // Otherwise an unreadable chunk would cause an endless loop of requests and replies.
 #[test]
-fn snapshot_reply_without_progress_triggers_no_chunk() {
+fn lost_chunk_is_repeated_once_per_round() {
     let mut host = leader(|_| {});
     host.receive(2, 1, accepted(1));
     host.flush();
@@ -206,7 +206,7 @@ fn snapshot_reply_without_progress_triggers_no_chunk() {
     assert_eq!(
         snapshot_requests_sent(&mut host),
         2,
-        "once, and with a heartbeat"
+        "the chunk and a heartbeat"
     );
     let nothing_yet = Body::InstallSnapshotReply {
         last: at(1, 1),
@@ -214,6 +214,8 @@ fn snapshot_reply_without_progress_triggers_no_chunk() {
         installed: false,
         round: Round(u64::MAX),
     };
+    host.receive(3, 1, nothing_yet.clone());
+    assert_eq!(snapshot_requests_sent(&mut host), 1);
     host.receive(3, 1, nothing_yet);
     assert_eq!(snapshot_requests_sent(&mut host), 0);
 }

@@ -29,7 +29,8 @@ fn compact(host: &mut Host, size_bytes: u64) {
     host.flush();
 }
 
-fn data_bytes(message: &TestMessage) -> usize {
+/// Returns the size of the commands or the snapshot chunk in `message`.
+pub(crate) fn data_bytes(message: &TestMessage) -> usize {
     match &message.body {
         Body::AppendEntries { entries, .. } => entries
             .iter()

@@ -172,7 +172,7 @@ fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
 fn a_later_seed_replaces_one_that_does_not_shrink_to_ten_steps() {
     let harness = core_without("vote-by-last-term").ignore("up-to-date-vote");
     // Most failures shrink well, but the first one in this range does not.
-    let report = harness.clone().seeds(200..800).fuzz();
+    let report = harness.clone().seeds(3100..3700).fuzz();
     assert_contains(&report, "The scenario comes from seed");
     assert_contains(&report, "and shrinks further.");
     let failure = report.failure().unwrap();

@@ -45,6 +45,7 @@ macro_rules! scenario_tests {
 
 scenario_tests! {
     isolating_a_second_server_keeps_the_first_isolated: "isolate-two",
+    slow_disk_during_a_snapshot_keeps_the_leader: "slow-disk-during-a-snapshot",
     immediately_refused_read_produces_an_event: "read-refused-at-once",
     timeout_action_uses_pre_vote_when_enabled: "timeout-under-pre-vote",
     lease_reads_succeed_after_a_failed_transfer: "lease-reads-after-a-failed-handover",

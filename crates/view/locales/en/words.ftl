@@ -25,6 +25,7 @@ says-entries = { $count ->
 says-stored = stored
 says-accepted = accepted
 says-snapshot = snapshot
+says-snapshot-query = have it all?
 says-snapshot-part = part of a snapshot
 says-installed = have it all
 says-incomplete = not complete

@@ -180,6 +180,9 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
                         match_index
                     )
                 }
+                Body::InstallSnapshot { data, .. } if data.is_empty() => {
+                    sentence!("event-snapshot-query", leader = from, follower = to)
+                }
                 Body::InstallSnapshot {
                     offset,
                     data,

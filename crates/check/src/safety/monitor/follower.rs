@@ -117,6 +117,11 @@ impl Monitor {
             self.expect_response(message.from, refusal, false);
             return unchanged;
         }
+        if self.must_reassure_leader() {
+            let interim = ResponseKind::Accepted(Index::ZERO, chunk.round);
+            self.expect_response(message.from, interim, false);
+        }
+
         // A server does not respond to a chunk that it drops.
         let Some((received, installed)) = self.check_chunk(step.node, chunk, before.commit) else {
             return unchanged;

@@ -277,6 +277,11 @@ impl Monitor {
             return;
         };
         follower.transfer.round_after_ack.get_or_insert(round);
+        // The empty chunk at the end of the snapshot is a heartbeat, and takes up no room.
+        if offset == snapshot.size_bytes && follower.transfer.is_running {
+            return;
+        }
+
         let last = snapshot.last.index;
         let has_reason = follower.on_data_sent(Data::Chunk { last, offset });
         let starts = !follower.transfer.is_running;

@@ -204,6 +204,9 @@ impl<'a> Exchange<'a> {
                 done: true,
                 ..
             } => say(Kind::Snapshot, t!("says-snapshot")),
+            Body::InstallSnapshot { ref data, .. } if data.is_empty() => {
+                say(Kind::Snapshot, t!("says-snapshot-query"))
+            }
             Body::InstallSnapshot { .. } => {
                 say(Kind::Snapshot, t!("says-snapshot-part")).or_short(t!("says-snapshot"))
             }

@@ -207,6 +207,8 @@ fn core_says(
             sender.disk().last().index >= *match_index
         }
         (Body::AppendEntriesAccepted { .. }, "yes") => facts.node(message.to).pending_reads() > 0,
+        (Body::InstallSnapshot { data, .. }, "have it all?") => data.is_empty(),
+        (Body::InstallSnapshot { data, .. }, _) if data.is_empty() => false,
         (Body::InstallSnapshot { offset, done, .. }, "part of a snapshot") => *offset > 0 || !done,
         (Body::InstallSnapshotReply { installed, .. }, "have it all") => *installed,
         (Body::InstallSnapshotReply { installed, .. }, "not complete") => !installed,
