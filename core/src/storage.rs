@@ -3,7 +3,7 @@
 //! Your storage handles [`Output::Write`] and must recover the state that
 //! [`Saved::apply`] would produce. Implement [`Storage`] for it and call [`check`], which runs
 //! each kind of write, then the combinations that a real server issues, and compares the recovered
-//! state after each. The log is judged by what a restarted server would make of it.
+//! state after each. It compares the log as a restarted server would restore it.
 //!
 //! The check simulates no crash during a write, so it cannot detect a missing `fsync`. Snapshot data
 //! is not checked, because only the state machine can interpret it.

@@ -35,7 +35,7 @@ impl Backlog {
 enum Fault {
     /// Every fiftieth message in each direction is lost.
     SteadyLoss,
-    /// Halfway through, everything on its way to the follower is lost.
+    /// Halfway through, everything in flight to the follower is lost.
     LostWindow,
     /// The first reply that acknowledges everything is lost.
     LostLastReply,
