@@ -165,7 +165,8 @@ pub struct Config {
     /// Default: 64 KiB.
     pub snapshot_chunk_bytes: u64,
     /// Maximum number of unacknowledged snapshot chunks per follower. A follower also buffers up to
-    /// this many out-of-order chunks in memory.
+    /// this many out-of-order chunks in memory. It queues at most 64 chunks for its disk, so part of
+    /// a larger window may have to be sent again.
     ///
     /// Default: 16 (1 MiB with the default chunk size).
     pub max_snapshot_parts_in_flight: u32,

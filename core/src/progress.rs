@@ -5,8 +5,10 @@
 //! returns to probing after a rejection. A follower that needs compacted entries moves to
 //! [`Mode::Snapshot`].
 //!
-//! A follower that stays silent is sent a bounded amount of data, and then only empty heartbeats.
-//! Otherwise, a transport that queues messages for it would run out of memory.
+//! Data is repeated only on evidence that it was lost. Silence is no evidence, because the link or
+//! the follower's disk may just be slow, and copies would make both slower. Instead, each heartbeat
+//! names the last entry that was sent. A follower that has not received that entry rejects the
+//! heartbeat, and only then does the leader send it again.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -15,13 +17,6 @@ use crate::config::Config;
 use crate::snapshot::Snapshot;
 use crate::snapshot_transfer::{ChunkWindow, OutgoingSnapshot};
 use crate::types::{Index, Round, ServerId, Time};
-
-/// Size of unanswered probes at which heartbeats stop repeating them. Below it, repeating the data
-/// is cheap, and saves a round trip after a loss.
-const MAX_UNANSWERED_BYTES: u64 = 256 << 10;
-
-/// Size of an entry's index and term, so that even empty commands count toward that limit.
-const ENTRY_HEADER_BYTES: u64 = 16;
 
 /// The way in which the leader replicates to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,14 +51,23 @@ impl InFlightLimits {
     }
 }
 
-/// The reason for a heartbeat, which determines whether it may repeat data.
+/// The reason for a heartbeat.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Heartbeat {
-    /// Only a reply is needed, for a read or from a silent follower. This never repeats a probe,
-    /// because reads can be far more frequent than the heartbeat timer.
+    /// A read needs a reply, which confirms that this server is still the leader.
     Confirm,
-    /// The heartbeat timer has fired, so data that is still unacknowledged may have been lost.
-    Retransmit,
+    /// The heartbeat timer has fired. The leader also checks on snapshot transfers then.
+    Periodic,
+}
+
+/// A request with entries that was sent in [`Mode::Probe`], and is awaiting its reply.
+#[derive(Clone, Copy, Debug)]
+struct Probe {
+    /// Index of the request's last entry.
+    end: Index,
+    /// Size of its commands.
+    bytes: u64,
+    round: Round,
 }
 
 /// The leader's replication state for one follower (Figure 2, "volatile state on leaders").
@@ -75,8 +79,7 @@ pub struct Progress {
     match_round: Round,
     next_index: Index,
     mode: Mode,
-    /// Whether a probe is awaiting its reply. Used in `Probe` mode.
-    probe_in_flight: bool,
+    probe: Option<Probe>,
     /// The heartbeat that is due, if any.
     heartbeat: Option<Heartbeat>,
     /// Whether the follower is waiting for a snapshot slot, in `Probe` mode. Its heartbeat replies
@@ -87,8 +90,6 @@ pub struct Progress {
     /// Last index and size in bytes of each unacknowledged request that carried entries.
     in_flight: VecDeque<(Index, u64)>,
     bytes_in_flight: u64,
-    /// Size of the probes sent since the follower's last reply.
-    unanswered_bytes: u64,
     first_round: Round,
     /// Time of the follower's last reply in this term.
     last_heard: Time,
@@ -106,8 +107,8 @@ pub struct Progress {
 pub(crate) enum RejectionEffect {
     /// The rejection is outdated and was ignored.
     Stale,
-    /// The next probe uses an earlier index.
-    ProbeEarlier,
+    /// The probe has failed, and the leader sends another.
+    ProbeAgain,
     /// The in-flight requests were abandoned. The leader must start a new round, so that it can
     /// tell replies to them from replies to later requests.
     PipelineReset,
@@ -154,13 +155,12 @@ impl Progress {
             match_round: Round(0),
             next_index: last.next(),
             mode: Mode::Probe,
-            probe_in_flight: false,
+            probe: None,
             heartbeat: None,
             queued: false,
             queued_since: None,
             in_flight: VecDeque::new(),
             bytes_in_flight: 0,
-            unanswered_bytes: 0,
             first_round,
             last_heard: now,
             acked_round: Round(0),
@@ -232,7 +232,6 @@ impl Progress {
     /// advanced.
     pub(crate) fn on_reply(&mut self, now: Time, round: Round) -> bool {
         self.last_heard = now;
-        self.unanswered_bytes = 0;
         let advanced = round > self.acked_round;
         self.acked_round = self.acked_round.max(round);
         advanced
@@ -240,13 +239,9 @@ impl Progress {
 
     /// Allows one message to be sent regardless of flow control. If all in-flight requests were
     /// lost, the reply to this one reveals it.
-    pub(crate) fn schedule_heartbeat(&mut self, mut heartbeat: Heartbeat) {
-        if self.unanswered_bytes >= MAX_UNANSWERED_BYTES {
-            heartbeat = Heartbeat::Confirm;
-        }
+    pub(crate) fn schedule_heartbeat(&mut self, heartbeat: Heartbeat) {
         self.heartbeat = self.heartbeat.max(Some(heartbeat));
-        if heartbeat == Heartbeat::Retransmit {
-            self.probe_in_flight = false;
+        if heartbeat == Heartbeat::Periodic {
             self.queued = false;
         }
     }
@@ -263,7 +258,7 @@ impl Progress {
     /// Returns whether there are entries or snapshot chunks to send and flow control allows it.
     pub(crate) fn can_send_data(&self, last: Index, window: InFlightLimits) -> bool {
         match self.mode {
-            Mode::Probe => !self.probe_in_flight && self.next_index <= last,
+            Mode::Probe => self.probe.is_none() && !self.queued && self.next_index <= last,
             Mode::Replicate => {
                 self.next_index <= last
                     && self.in_flight.len() < window.messages as usize
@@ -277,27 +272,29 @@ impl Progress {
         }
     }
 
-    /// Records a sent request that ends at index `end`. `carried` is the size of its commands, or
-    /// `None` if it had no entries.
-    pub(crate) fn on_sent(&mut self, end: Index, carried: Option<u64>) {
-        self.heartbeat = None;
-        match (self.mode, carried) {
-            (Mode::Probe, _) => self.on_probe_sent(end, carried.unwrap_or(0)),
-            (Mode::Replicate, Some(bytes)) => {
-                self.next_index = end.next();
-                self.in_flight.push_back((end, bytes));
-                self.bytes_in_flight = self.bytes_in_flight.saturating_add(bytes);
-            }
-            (Mode::Replicate | Mode::Snapshot | Mode::Regressed, _) => {}
+    /// Returns the index that the next request follows: its `prevLogIndex` in the paper's terms.
+    pub(crate) fn previous_index(&self) -> Index {
+        match self.probe {
+            Some(probe) => probe.end,
+            None => self.next_index.previous(),
         }
     }
 
-    #[cold]
-    fn on_probe_sent(&mut self, end: Index, command_bytes: u64) {
-        self.probe_in_flight = true;
-        let entries = end.next().0.saturating_sub(self.next_index.0);
-        let bytes = command_bytes.saturating_add(entries.saturating_mul(ENTRY_HEADER_BYTES));
-        self.unanswered_bytes = self.unanswered_bytes.saturating_add(bytes);
+    /// Records a sent request that ends at index `end`. `carried` is the size of its commands, or
+    /// `None` if it had no entries.
+    pub(crate) fn on_sent(&mut self, end: Index, carried: Option<u64>, round: Round) {
+        self.heartbeat = None;
+        match (self.mode, carried) {
+            (Mode::Probe, Some(bytes)) => self.probe = Some(Probe { end, bytes, round }),
+            (Mode::Replicate, Some(bytes)) => self.extend_pipeline(end, bytes),
+            _ => {}
+        }
+    }
+
+    fn extend_pipeline(&mut self, end: Index, bytes: u64) {
+        self.next_index = end.next();
+        self.in_flight.push_back((end, bytes));
+        self.bytes_in_flight = self.bytes_in_flight.saturating_add(bytes);
     }
 
     /// Selects a snapshot chunk to send and returns the snapshot, the chunk's offset and whether it
@@ -335,6 +332,11 @@ impl Progress {
             self.next_index = self.next_index.max(self.match_index.next());
             return advanced;
         }
+
+        // The probe's own reply may still be waiting for the follower's disk.
+        if let Some(probe) = self.probe.take() {
+            self.extend_pipeline(probe.end, probe.bytes);
+        }
         self.next_index = self.next_index.max(self.match_index.next());
         while let Some(&(end, bytes)) = self.in_flight.front() {
             if end > self.match_index {
@@ -344,7 +346,6 @@ impl Progress {
             self.in_flight.pop_front();
         }
         self.mode = Mode::Replicate;
-        self.probe_in_flight = false;
         self.queued_since = None;
         self.snapshot = None;
         debug_assert!(self.next_index > self.match_index, "next is beyond match");
@@ -368,12 +369,17 @@ impl Progress {
         agreement: Index,
         (round, current): (Round, Round),
     ) -> RejectionEffect {
+        // The hint includes entries that the follower has received but not yet persisted.
+        let first_missing = probed.min(agreement.next());
         let next = match self.mode {
-            Mode::Probe if probed == self.next_index.previous() => probed.min(agreement.next()),
+            Mode::Probe if probed == self.next_index.previous() => first_missing,
+            Mode::Probe if self.probe_has_failed(probed, round) => {
+                self.next_index.min(first_missing)
+            }
             // The logs match up to `match_index`, so a later request must have been lost.
             Mode::Replicate if probed > self.match_index && round >= self.reset_round => {
                 self.reset_round = current.next();
-                self.match_index.next()
+                first_missing
             }
             _ => return RejectionEffect::Stale,
         };
@@ -383,8 +389,15 @@ impl Progress {
         if was == Mode::Replicate {
             RejectionEffect::PipelineReset
         } else {
-            RejectionEffect::ProbeEarlier
+            RejectionEffect::ProbeAgain
         }
+    }
+
+    /// Returns whether a rejection shows that the follower still lacked the probe's last entry in a
+    /// later round. Then either the probe or its rejection was lost.
+    fn probe_has_failed(&self, probed: Index, round: Round) -> bool {
+        self.probe
+            .is_some_and(|probe| probed == probe.end && round > probe.round)
     }
 
     /// Sets the next index, even below the match index. Used only when a rule is disabled.
@@ -397,8 +410,8 @@ impl Progress {
     #[cfg(feature = "ablation")]
     pub(crate) fn retract_from(&mut self, first: Index) {
         self.match_index = self.match_index.min(first.previous());
-        if self.next_index > first && self.mode != Mode::Regressed {
-            self.rewind(first);
+        if self.previous_index() >= first && self.mode != Mode::Regressed {
+            self.rewind(first.min(self.next_index));
         }
     }
 
@@ -430,13 +443,13 @@ impl Progress {
         self.snapshot = Some(OutgoingSnapshot::new(snapshot, self.last_heard));
     }
 
-    /// Switches the transfer to `newest` if nothing of an older snapshot is acknowledged, and
-    /// returns whether it did.
+    /// Switches the transfer to `newest` if the follower has answered no chunk of an older
+    /// snapshot, and returns whether it did.
     pub(crate) fn switch_snapshot(&mut self, newest: &Arc<Snapshot>) -> bool {
         let Some(sent) = &mut self.snapshot else {
             return false;
         };
-        if sent.received > 0 || sent.snapshot.last == newest.last {
+        if sent.is_answered || sent.snapshot.last == newest.last {
             return false;
         }
         *sent = OutgoingSnapshot::new(Arc::clone(newest), sent.last_heard);
@@ -485,7 +498,7 @@ impl Progress {
 
     fn reset(&mut self, mode: Mode) {
         self.mode = mode;
-        self.probe_in_flight = false;
+        self.probe = None;
         self.queued = false;
         self.queued_since = None;
         self.snapshot = None;

@@ -137,7 +137,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Schedules a heartbeat to every follower and restarts the heartbeat timer (§5.2).
     pub(crate) fn send_heartbeats(&mut self) {
-        self.begin_round(Heartbeat::Retransmit);
+        self.begin_round(Heartbeat::Periodic);
         self.confirm_round();
         self.deadline = self.now.after_us(self.config.heartbeat_interval_us);
     }
@@ -209,7 +209,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn send_to(&mut self, follower: &mut Progress, context: SendContext) {
-        let before = follower.next_index().previous();
+        let before = follower.previous_index();
         match (follower.mode(), self.log.term_at(before)) {
             (Mode::Regressed, _) => self.send_bare_heartbeat(follower, context.round),
             (Mode::Snapshot, _) | (_, None) => {
@@ -233,7 +233,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             (Vec::new(), 0)
         };
         let end = entries.last().map_or(previous.index, |entry| entry.index);
-        follower.on_sent(end, (!entries.is_empty()).then_some(bytes));
+        follower.on_sent(end, (!entries.is_empty()).then_some(bytes), context.round);
         let body = Body::AppendEntries {
             previous,
             entries,
@@ -246,7 +246,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Sends a heartbeat that passes any consistency check, by using index 0 as the previous entry.
     pub(crate) fn send_bare_heartbeat(&mut self, follower: &mut Progress, round: Round) {
         let previous = Position::default();
-        follower.on_sent(previous.index, None);
+        follower.on_sent(previous.index, None, round);
         let body = Body::AppendEntries {
             previous,
             entries: Vec::new(),
@@ -400,9 +400,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !in_order {
             follower.rewind(probed.min(agreement.next()));
         }
+        let next_before = follower.next_index();
         let effect = follower.on_rejected(probed, agreement, (round, current));
         let next_index = follower.next_index();
-        if effect != RejectionEffect::Stale {
+        if next_index < next_before {
             self.note(Note::NextMovedBack {
                 follower: from,
                 next_index,

@@ -251,6 +251,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                     !self.config.raft_guarantees_hold(),
                     "only snapshots take entries from the log"
                 );
+                follower.queue_for_snapshot(self.now);
                 return self.send_bare_heartbeat(follower, round);
             };
             if slots_taken >= self.config.max_snapshots_in_flight {
@@ -289,8 +290,8 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Offers a silent follower the newest snapshot, so that it needs only one when it returns.
     ///
-    /// A follower whose first reply may still be in flight keeps its snapshot. Otherwise, frequent
-    /// snapshots could restart the transfer forever.
+    /// A follower keeps its snapshot once it has answered, and while its first reply may still be
+    /// in flight. Otherwise, frequent snapshots could restart the transfer forever.
     fn refresh_transfer(&mut self, follower: &mut Progress) {
         let timeout_us = self.config.election_timeout_max_us;
         if follower.last_heard().after_us(timeout_us) <= self.now

@@ -81,6 +81,8 @@ pub(crate) struct OutgoingSnapshot {
     pub(crate) received: u64,
     /// Time of the follower's last reply to a chunk or, before the first, to any request.
     pub(crate) last_heard: Time,
+    /// Whether the follower has answered any chunk of this snapshot, even an empty one.
+    pub(crate) is_answered: bool,
     /// Whether the window stays closed until the follower answers a chunk, so that a silent
     /// follower is not sent a window of every new snapshot.
     pub(crate) paused: bool,
@@ -102,6 +104,7 @@ impl OutgoingSnapshot {
             snapshot,
             received: 0,
             last_heard,
+            is_answered: false,
             paused: false,
             next_offset: Some(0),
             round: Round(0),
@@ -158,6 +161,7 @@ impl OutgoingSnapshot {
     ///
     /// `round` is the round that the reply echoes, and `current` is the leader's current round.
     pub(crate) fn on_ack(&mut self, received: u64, round: Round, current: Round) -> bool {
+        self.is_answered = true;
         let resumes = core::mem::take(&mut self.paused);
         // Accept a lower byte count only from a later round. Otherwise it may be a reordered reply.
         let regressed = received < self.received && round > self.round;

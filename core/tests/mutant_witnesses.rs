@@ -927,11 +927,17 @@ fn overlapping_chunk_not_trimmed() {
     cluster.write(1, b"abcdef", &[1, 2]);
     cluster.take_snapshot(1);
     cluster.heartbeat(1);
-    // The second chunk arrives, but its reply is lost. The leader then resends a larger one.
-    cluster.exchange(|message| {
-        !matches!(message.body, Body::InstallSnapshotReply { received: 4, .. })
-    });
+
+    // A heartbeat overtakes the second chunk, so the leader sends a larger one. Both arrive.
+    let is_delayed = |message: &Message<Bytes>| matches!(chunk_offset(message), Some(2..7));
+    cluster.exchange(|message| !is_delayed(message));
     cluster.set_config(1, |config| config.snapshot_chunk_bytes = 3);
+    for _ in 0..2 {
+        cluster.heartbeat(1);
+        cluster.exchange(|message| !is_delayed(message));
+    }
+    cluster.release(|message| chunk_offset(message) == Some(2));
+
     cluster.run(ALL);
     cluster.assert_state(3, "abcdef");
 }
@@ -1074,13 +1080,20 @@ fn probe_stuck_at_log_base() {
 #[test]
 fn compacted_previous_rejected() {
     let mut cluster = Cluster::new(|_| {});
-    // Server 3 compacts an entry whose acknowledgement was lost, and then misses the next entry.
-    cluster.propose(1, b"a");
-    cluster.exchange(|message| !is_acknowledgement_from(message, 3));
+
+    // A heartbeat overtakes an entry on the way to server 3, whose rejection is delayed.
+    cluster.write(1, b"a", &[1, 2]);
     cluster.heartbeat(1);
-    cluster.exchange(|message| !is_acknowledgement_from(message, 3));
+    cluster.exchange(|message| message.from.0 != 3);
+    cluster.release(|message| message.to.0 == 3);
+
+    // By the time that the leader repeats the entry, server 3 has compacted it.
+    cluster.heartbeat(1);
+    cluster.exchange(|message| message.from.0 != 3);
     cluster.take_snapshot(3);
     cluster.write(1, b"b", &[]);
+    cluster.release(|message| matches!(message.body, Body::AppendEntriesRejected { .. }));
+
     cluster.run(&[1, 3]);
     cluster.assert_state(1, "ab");
 }

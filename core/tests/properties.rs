@@ -114,8 +114,8 @@ proptest! {
             bytes += unanswered.map(data_bytes).sum::<usize>();
             cluster.exchange_among(&[1, 2]);
         }
-        // One window of entries, one of chunks, and the retransmissions.
-        prop_assert!(bytes < 700 << 10, "{bytes}");
+        // One window of entries, and one of chunks.
+        prop_assert!(bytes < 450 << 10, "{bytes}");
 
         for _ in 0..3 {
             cluster.heartbeat_among(1, ALL);

@@ -25,8 +25,8 @@ fn figure_7_followers_converge_after_at_most_one_rejection() {
     let mut cluster = Cluster::new(7, &logs, |_| {});
     // Followers c and d are more up to date and refuse to vote. With a, b, e and f, server 1 still
     // has a majority.
-    cluster.elect(1, 8, &[1, 2, 3, 4, 5, 6, 7]);
-    cluster.heartbeat_among(1, &[1, 2, 3, 4, 5, 6, 7]);
+    cluster.host(1).time_out();
+    cluster.exchange_among(&[1, 2, 3, 4, 5, 6, 7]);
     cluster.heartbeat_among(1, &[1, 2, 3, 4, 5, 6, 7]);
     let expected = [leader, &[8]].concat();
     for ((name, _, rejections), id) in table.into_iter().zip(2..) {

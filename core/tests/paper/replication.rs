@@ -55,13 +55,7 @@ fn a_committed_entry_is_applied_and_announced_with_the_next_message() {
     let commits = host.take_sent().into_iter().map(|(_, _, body)| body);
     assert_eq!(
         commits.collect::<Vec<_>>(),
-        [append(at(1, 1), &[], 1), {
-            let mut first = append(at(0, 0), &[1], 1);
-            if let raftworks_core::Body::AppendEntries { entries, .. } = &mut first {
-                entries[0].payload = Payload::Noop;
-            }
-            first
-        }]
+        [append(at(1, 1), &[], 1), append(at(1, 1), &[], 1)]
     );
 }
 

@@ -46,6 +46,7 @@ macro_rules! scenario_tests {
 scenario_tests! {
     isolating_a_second_server_keeps_the_first_isolated: "isolate-two",
     slow_disk_during_a_snapshot_keeps_the_leader: "slow-disk-during-a-snapshot",
+    frequent_snapshots_do_not_starve_a_slow_disk: "snapshots-faster-than-a-disk",
     immediately_refused_read_produces_an_event: "read-refused-at-once",
     timeout_action_uses_pre_vote_when_enabled: "timeout-under-pre-vote",
     lease_reads_succeed_after_a_failed_transfer: "lease-reads-after-a-failed-handover",

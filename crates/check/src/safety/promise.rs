@@ -77,6 +77,6 @@ promises! {
         Admission: "accepted a request that it should have refused, or vice versa",
         SnapshotSlot: "delayed sending a snapshot even though a transfer slot was free",
         FlowControl: "exceeded its flow control limits",
-        Retransmission: "sent the same data again before a response, a heartbeat timeout or a new configuration",
+        Retransmission: "sent the same data again although no response had reported it missing",
     }
 }

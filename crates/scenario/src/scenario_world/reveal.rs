@@ -9,6 +9,23 @@ use raftworks_sim::{AppendRefusal, Host, Index, Note, Payload, ServerId, VoteRef
 use super::ScenarioWorld;
 use crate::Details;
 
+impl ScenarioWorld {
+    /// Returns whether `note` is the refusal of a follower that lacks only a hidden no-op. That is
+    /// a step in replicating the no-op, and is hidden like the other steps.
+    pub fn lacks_hidden_noop(&self, note: Note) -> bool {
+        let Note::AppendRefused {
+            leader,
+            reason: AppendRefusal::TooShort { probed, last },
+        } = note
+        else {
+            return false;
+        };
+        !self.details().contains(Details::INDEXES)
+            && probed == last.index.next()
+            && is_noop(self, leader, probed)
+    }
+}
+
 /// Returns the parts that are drawn already, and those that the latest event depends on.
 pub(super) fn needed_details(world: &ScenarioWorld) -> Details {
     let mut details = world.details();
@@ -16,6 +33,9 @@ pub(super) fn needed_details(world: &ScenarioWorld) -> Details {
     needs_noops |= world.hosts().iter().any(has_inherited_write);
 
     for &(server, note) in &world.event().notes {
+        if world.lacks_hidden_noop(note) {
+            continue;
+        }
         if let Some((peer, peer_index, index)) = compared_entries(note) {
             details = details | Details::LOGS;
             needs_noops |= is_noop(world, peer, peer_index) || is_noop(world, server, index);

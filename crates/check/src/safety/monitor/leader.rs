@@ -35,7 +35,7 @@ pub(super) struct Follower {
     has_caught_up: bool,
     /// The data in the last request that had any.
     last_data: Option<Data>,
-    /// Number of responses and rounds of heartbeats that each justify sending that data again.
+    /// Number of responses that reported missing data. Each justifies sending that data again.
     resends_allowed: u32,
     /// Last index and size of each pipelined request that is not acknowledged yet.
     in_flight: VecDeque<(Index, u64)>,
@@ -100,7 +100,6 @@ impl Follower {
 
     /// Records that the heartbeat timer has fired, while the leader's log ends at `last`.
     fn on_heartbeat(&mut self, last: Index, now: Time, timeout_us: u64) {
-        self.resends_allowed += 1;
         if !self.has_caught_up {
             return;
         }
@@ -111,7 +110,7 @@ impl Follower {
     }
 
     /// Records a request with `data`, and returns whether the leader had a reason to send it.
-    /// Otherwise, each read could cost another batch for a follower that is down.
+    /// A heartbeat or a read is no reason to repeat data.
     pub(super) fn on_data_sent(&mut self, data: Data) -> bool {
         if self.last_data.replace(data) != Some(data) {
             return true;
@@ -288,7 +287,9 @@ impl Monitor {
         if !is_receiving || matches!(outcome, Outcome::Partial { .. }) {
             follower.transfer.heard_at = self.now;
         }
-        follower.resends_allowed += 1;
+        if !matches!(outcome, Outcome::Stored(_)) {
+            follower.resends_allowed += 1;
+        }
         if round > follower.round {
             follower.round = round;
             follower.round_sent_at = sent_at;
@@ -544,17 +545,9 @@ impl Monitor {
             }
         }
 
-        // The commit of a configuration starts a round of heartbeats, as the timer does. A new
-        // leader may notice an earlier one only with its first commit.
+        // The followers change only when a configuration is appended or committed.
         let commits = |index| before.commit < index && index <= after.commit;
         let commits_configuration = commits(before.configuration) || commits(after.configuration);
-        if commits_configuration || commits(self.leadership.first_index) {
-            for follower in &mut self.leadership.followers {
-                follower.resends_allowed += 1;
-            }
-        }
-
-        // The followers change only when a configuration is appended or committed.
         if !before.leads() || before.configuration != after.configuration || commits_configuration {
             let mut members = step.node.configuration().all().into_iter();
             let tracks_all = members.all(|id| tracked & server_bit(id) != 0);

@@ -258,9 +258,7 @@ fn repeating_entries_for_a_silent_follower_is_a_breach() {
             round: Round(1),
         })
     };
-    for _ in 0..2 {
-        tested.checks.safety.monitors[0].check_sent(node, &probe);
-    }
+    tested.checks.safety.monitors[0].check_sent(node, &probe);
     assert_eq!(broken(&tested), [Promise::Retransmission]);
 }
 

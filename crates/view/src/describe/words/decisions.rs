@@ -15,7 +15,7 @@ use crate::t;
 /// Returns the label for a note, unless it reports routine work.
 pub(super) fn label(step: &Step<'_>, note: Note) -> Option<Label> {
     if let Some(refusal) = Refusal::of(step.world, step.host.id(), note) {
-        return (!refusal.is_routine).then(|| refusal.label(step));
+        return refusal.routine.is_none().then(|| refusal.label(step));
     }
     let (kind, text) = match note {
         Note::PreElectionStarted { .. } if is_forced_timeout(step) => (

@@ -7,7 +7,7 @@ use raftworks_sim::{
 };
 
 use super::entries::Interest;
-use super::{Label, LabelKind, Step, fitting};
+use super::{Label, LabelKind, Step, WordsKind, fitting};
 use crate::t;
 
 /// Maximum number of unsent refusals to remember. They pile up behind a stuck disk.
@@ -21,8 +21,8 @@ pub(super) struct Refusal {
     /// The term and the kind of the reply.
     reply: (Term, MessageKind),
     reason: Reason,
-    /// Whether entries of generated load have merely overtaken earlier ones.
-    pub(super) is_routine: bool,
+    /// The kind of the reply, if the refusal is routine and needs no label.
+    pub(super) routine: Option<WordsKind>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -57,12 +57,20 @@ impl Refusal {
             _ => return None,
         };
         let is_gap = matches!(reason, Reason::Append(AppendRefusal::TooShort { .. }));
+        let routine = if is_gap && delivers_only_load(world) {
+            // These entries have merely overtaken earlier ones.
+            Some(WordsKind::LoadReply)
+        } else if world.lacks_hidden_noop(note) {
+            Some(WordsKind::HeartbeatReply)
+        } else {
+            None
+        };
         Some(Refusal {
             server,
             peer,
             reply: (world.host(server)?.node().term(), kind),
             reason,
-            is_routine: is_gap && delivers_only_load(world),
+            routine,
         })
     }
 
