@@ -109,13 +109,13 @@ async fn the_steady_load_runs_until_it_is_switched_off() {
 }
 
 #[wasm_bindgen_test]
-async fn the_headline_says_that_writes_are_not_completing() {
+async fn the_headline_says_that_the_leader_cannot_store_writes() {
     let page = paused_explore().await;
     page.act("disk 1 stuck").await;
     page.click("Write x = 4").await;
     page.act("crash 5").await;
     skip_a_second(&page).await;
-    assert_eq!(page.text(HEADLINE), "Writes are not completing.");
+    assert_eq!(page.text(HEADLINE), "S1 leads, but cannot store writes.");
 }
 
 #[wasm_bindgen_test]

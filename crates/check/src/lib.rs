@@ -7,7 +7,7 @@
 //! - [`history`]: the recorded client operations.
 //! - [`linearizability`]: the search for a valid order of those operations.
 //! - [`liveness`]: recovery within a time limit once a quorum is healed.
-//! - [`downtime`]: the periods in which the cluster completed no writes.
+//! - [`downtime`]: the periods without a working leader.
 //! - [`coverage`]: counters of the situations that a run has exercised.
 //!
 //! # Features

@@ -4,6 +4,13 @@ use serde_json::Value;
 
 use crate::common::{raftworks_with_stdin, stdout};
 
+/// The start of the headline of a run whose only outage is at startup.
+const ALWAYS_WORKING: &str = "There was a working leader at all times after the first ";
+
+/// The timers and options of etcd, with S1 as the first leader.
+const ETCD: &str = "election-timeout 1s..2s; heartbeat 100ms; latency 1ms; option pre-vote on; \
+                    option check-quorum on; option stickiness on; at 1ms campaign 1";
+
 /// Explains the scenario whose lines are separated by `;`.
 fn explain(scenario: &str) -> String {
     let arguments = ["run", "-", "--explain"];
@@ -34,7 +41,7 @@ fn lost_replies_are_an_outage() {
     );
     let phrases = [
         "Every message from S2 and S3 to S1 is lost.",
-        "Nothing has been committed for at least 5.0 s.",
+        "The longest wait of a request was at least ",
         "1.000 s to the end (5.000 s so far)",
         "One of three voters is available to S1. A commit needs two.",
     ];
@@ -66,8 +73,8 @@ fn each_violation_is_stated_once() {
 fn outage_without_a_fault_states_only_what_was_observed() {
     let output = explain("servers 3; until 10s; latency 400ms..450ms");
     let phrases = [
-        "Writes were unavailable for the whole run of 10.000 s.",
-        "0.000 s to the end (10.000 s so far): No fault is active.",
+        "There was no working leader for the whole run of 10.000 s.",
+        "0.000 s to the end (10.000 s so far)\n",
         "S1, S2 and S3 started ",
         " elections, the last at 9.",
         "All three voters are running. An election needs two.",
@@ -85,7 +92,7 @@ fn learner_is_told_apart_from_the_voters() {
         &output,
         &[
             "None of the three voters is running.",
-            "none answered; 1 pending.",
+            "Requests: 1 pending.",
         ],
     );
 }
@@ -153,7 +160,7 @@ fn outage_is_reported_although_a_server_still_leads() {
             assert_says(
                 &output,
                 &[
-                    "\nWrites were unavailable for 4.",
+                    "\nThere was no working leader for 4.",
                     "\n  1.000 s to 5.",
                     sentence,
                 ],
@@ -163,19 +170,95 @@ fn outage_is_reported_although_a_server_still_leads() {
 }
 
 #[test]
-fn downtime_does_not_exceed_the_latency_of_the_only_write() {
-    for disks in ["leader", "followers", "all"] {
-        let report = &explain_json(&format!(
-            "servers 5; seed 3; until 3s; at 662ms disk {disks} latency 800ms; \
-             then write x=4 to leader"
-        ))["explanation"];
-        let [_startup, outage] = &report["outages"].as_array().unwrap()[..] else {
-            panic!("{report}");
-        };
-        let latency_us = report["requests"]["slowest_us"].as_u64().unwrap();
-        let downtime_us = outage["duration_us"].as_u64().unwrap();
-        assert!((750_000..=latency_us).contains(&downtime_us), "{report}");
+fn slow_cluster_has_long_waits_and_no_outage() {
+    for (steps, expected_ms) in [
+        (
+            "client pause 50ms timeout 2s; at 1s disk all latency 400ms",
+            400..500,
+        ),
+        (
+            "seed 2; at 500ms load on; at 1s switch apply 3s",
+            9_000..10_100,
+        ),
+        (
+            "client pause 50ms; option limit log-entries 5",
+            10_000..11_000,
+        ),
+        (
+            "client pause 50ms; at 1s set 2 3 -> 1 loss 95%",
+            500..10_100,
+        ),
+        (
+            "client pause 50ms; at 1s flap 2 3 -> 1 every 1s up 10%",
+            800..2_100,
+        ),
+    ] {
+        let scenario = format!("servers 3; until 11s; at 1ms timeout 1; {steps}");
+        let report = &explain_json(&scenario)["explanation"];
+        let headline = report["headline"].as_str().unwrap();
+        assert_says(headline, &[ALWAYS_WORKING, "The longest wait"]);
+        let wait_ms = report["requests"]["longest_wait_us"].as_u64().unwrap() / 1_000;
+        assert!(expected_ms.contains(&wait_ms), "{steps}: {headline}");
     }
+}
+
+#[test]
+fn stall_below_the_election_timeout_is_in_the_headline() {
+    let output = explain(&format!(
+        "servers 3; until 8s; client pause 50ms timeout 5s; {ETCD}; \
+         at 2s disk all latency 1800ms; at 2100ms disk all latency 1ms"
+    ));
+    assert_says(
+        &output,
+        &[ALWAYS_WORKING, ". The longest wait of a request was 1.8"],
+    );
+}
+
+#[test]
+fn wait_lasts_until_the_client_gives_up_or_the_run_ends() {
+    let idle = "servers 3; until 5s; at 1s crash all";
+    assert!(!explain(idle).contains("wait"));
+
+    let pending = explain(&format!("{idle}; at 2s write x=1"));
+    assert_says(
+        &pending,
+        &["request was at least 3.000 s.", "Requests: 1 pending."],
+    );
+
+    let abandoned = explain(&format!("{idle}; at 2s write x=1; at 2500ms abandon"));
+    assert_says(
+        &abandoned,
+        &["request was 500 ms.", "Requests: 1 given up."],
+    );
+}
+
+#[test]
+fn removing_crashed_servers_is_not_reported_as_a_repair() {
+    let output = explain(&format!(
+        "servers 5; until 12s; client pause 50ms; {ETCD}; at 2s crash 1 2 3; \
+         at 7s force members 4 5 on newest"
+    ));
+    assert_says(&output, &["    2.000 s  S1, S2 and S3 are down."]);
+    assert_says(
+        &output,
+        &["7.000 s  These faults no longer affect any member."],
+    );
+}
+
+#[test]
+fn snapshot_is_mentioned_once_it_has_been_transferred() {
+    let compacted = "servers 3; until 3s; at 1ms timeout 1; at 500ms crash 3; then write x=1; \
+                     then write x=2; at 1s snapshot 1";
+    assert!(!explain(compacted).contains("Snapshot transfers"));
+
+    let output = explain(&format!("{compacted}; at 2s restart 3"));
+    assert_says(
+        &output,
+        &[
+            "Snapshot transfers\n  2.",
+            " s  S3 installed a snapshot up to entry 3.\n\n",
+        ],
+    );
 }
 
 #[test]
@@ -188,7 +271,6 @@ fn faults_that_change_during_an_outage_have_their_times() {
         "    1.000 s  S1 has a full disk.",
         "    2.000 s  S3 is down. S1 has a full disk.",
         "    3.000 s  S1 has a full disk.",
-        "    4.000 s  No fault is active.",
     ];
     assert_says(&output, &lines);
 }
@@ -201,29 +283,24 @@ fn lost_entries_are_stated_before_the_leader_notices() {
 }
 
 #[test]
-fn a_write_that_completes_ends_an_outage() {
-    // The write that is in flight at 1 s is committed 400 ms later, and no other after it.
-    let output =
-        explain("servers 3; until 4s; client pause 30ms; at 1s set all -> all latency 400ms");
-    assert_says(&output, &["1.000 s to 1.406 s", "1.406 s to the end"]);
-}
-
-#[test]
 fn healed_partition_states_no_missing_quorum() {
     let output =
         explain("servers 3; until 3s; at 1ms timeout 1; at 1s partition 1 | 2 | 3; at 2s heal");
-    let phrases = [
-        "are isolated. S1 leads without a quorum.",
-        "2.000 s  No fault is active.\n",
-    ];
-    assert_says(&output, &phrases);
+    assert_says(
+        &output,
+        &["1.000 s  S1, S2 and S3 are isolated. S1 leads without a quorum."],
+    );
+    assert_says(
+        &output,
+        &["2.000 s  These faults no longer affect any member."],
+    );
 }
 
 #[test]
 fn printed_length_is_the_difference_between_the_printed_times() {
     let output = explain("servers 3; until 2s; at 1500900us crash all");
     let phrases = [
-        "unavailable for 500 ms,",
+        "no working leader for 500 ms,",
         "1.500 s to the end (500 ms so far)",
     ];
     assert_says(&output, &phrases);
@@ -234,11 +311,11 @@ fn tolerated_faults_are_no_downtime() {
     let output =
         explain("servers 3; until 2s; at 1ms timeout 1; at 1s crash 3; then write x=1 to 1");
     let phrases = [
-        " ms, with no outage after that.",
+        ALWAYS_WORKING,
         "0.001 s  S1 started 1 election.\n",
         "S1 became leader of term 1.\n",
         "Logs and values: agree; S3 is not running and was not compared.",
-        "Requests: 1 answered, the slowest in ",
+        "Requests: 1 answered.",
     ];
     assert_says(&output, &phrases);
 }
@@ -273,7 +350,7 @@ fn election_loop_is_abridged() {
         explain("servers 3; until 8s; client pause 50ms; at 1ms timeout 1; at 1s cut 1 2 -> 3");
     assert_says(
         &output,
-        &[" outages, and for ", " more lines; --json has them all)"],
+        &[" periods, and for ", " more lines; --json has them all)"],
     );
 }
 

@@ -305,10 +305,11 @@ fn explain_prints_an_outage_in_progress() {
     let path = file("told.raft", text.as_bytes());
     let output = stdout(&raftworks(&["run", "--explain", &path]));
     for part in [
-        " at startup. They were still unavailable at the end.\n",
+        " at startup. There was still none at the end.",
+        " The longest wait of a request was at least 2.000 s.\n",
         "1.000 s to the end (2.000 s so far): S1, S3 and S4 are down. Two of five voters are \
          running. An election needs three.\n",
-        "Requests: none answered; 1 pending.\n",
+        "Requests: 1 pending.\n",
         "There is no leader. S1, S3 and S4 are down.",
     ] {
         assert!(output.contains(part), "{part:?} in {output}");

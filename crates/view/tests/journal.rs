@@ -349,7 +349,7 @@ fn the_reason_is_the_missing_quorum_or_else_the_faults() {
         ),
         (
             "at 1s disk 1 stuck; then crash 2; then slow 3 1ms; then submit write x=1",
-            "Writes are not completing.",
+            "S1 leads, but cannot store writes.",
             "S1 has a stuck disk. There are two more kinds of fault.",
         ),
         // The majority accepts writes, although the user and the load wait on the other side.

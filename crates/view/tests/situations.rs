@@ -150,7 +150,7 @@ const CASES: &[Case] = &[
          snapshot 1",
         2200,
         "There is no leader.",
-        "S2 is down. No server has been leader for at least 1.2 s. Two of three voters are \
+        "S2 is down. Two of three voters are \
          running. An election needs two. The running members still regard S2 as the leader. S1 \
          and S3 are not allowed to campaign.",
         Some("Restart S2"),
@@ -176,8 +176,8 @@ const CASES: &[Case] = &[
         "servers 5; at 1s partition 1 2 | 3 4 | 5",
         1800,
         "S2 leads without a quorum.",
-        "The network is split into three partitions. Nothing has been committed for at least \
-         1.5 s. Two of five voters are available to S2. A commit needs three.",
+        "The network is split into three partitions. Two of five voters are available to S2. \
+         A commit needs three.",
         Some("Heal network"),
     ),
     (
@@ -239,15 +239,15 @@ const CASES: &[Case] = &[
     (
         "servers 5; option apply 30ms; at 1s disk leader stuck",
         1001,
-        "Writes are not completing.",
-        "S2 is the leader. S2 has a stuck disk.",
+        "S2 leads, but cannot store writes.",
+        "S2 has a stuck disk.",
         Some("Repair S2"),
     ),
     (
         "servers 5; at 1s disk leader full",
         1001,
-        "Writes are not completing.",
-        "S2 is the leader. S2 has a full disk.",
+        "S2 leads, but cannot store writes.",
+        "S2 has a full disk.",
         Some("Repair S2"),
     ),
     (
@@ -258,12 +258,19 @@ const CASES: &[Case] = &[
          needs three.",
         Some("Repair 5 servers"),
     ),
+    (
+        "servers 3; at 1ms timeout 1; when leader disk 2 3 latency 1min",
+        1000,
+        "S1 leads, but has committed no entry of its term.",
+        "S2 and S3 have slow disks.",
+        Some("Repair S2 S3"),
+    ),
     // Several faults are all listed, and none is in the headline.
     (
         "servers 5; at 1s disk leader stuck; then crash 5",
         1001,
-        "Writes are not completing.",
-        "S2 is the leader. S5 is down. S2 has a stuck disk.",
+        "S2 leads, but cannot store writes.",
+        "S5 is down. S2 has a stuck disk.",
         Some("Restart S5"),
     ),
     (
@@ -375,8 +382,8 @@ const CASES: &[Case] = &[
         "servers 5; client pause 20ms; at 1s crash followers",
         1700,
         "S2 leads without a quorum.",
-        "S1, S3, S4 and S5 are down. Nothing has been committed for at least 0.7 s. One of five \
-         voters is available to S2. A commit needs three.",
+        "S1, S3, S4 and S5 are down. One of five voters is available to S2. A commit needs \
+         three.",
         Some("Restart 4 servers"),
     ),
 ];
@@ -474,7 +481,7 @@ fn cluster_without_faults_is_never_reported_as_stalled() {
         "option apply 20ms; client every 1ms outstanding 1000",
     ] {
         let mut run = run_of(&format!("servers 5; {load}").replace("; ", "\n"), 0);
-        while run.downtime().unavailable_since().is_some() {
+        while run.downtime().outage_start().is_some() {
             assert!(run.next_event_by(Time(2_500_000)).is_some(), "{load}");
         }
         let first = cluster_status(&run);

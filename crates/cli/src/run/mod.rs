@@ -21,6 +21,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_check::liveness::RecoveryMonitor;
+use raftworks_fuzz::external::reveal_lost_command;
 use raftworks_fuzz::{InconclusiveReason, Verdict};
 use raftworks_harness::Harness;
 use raftworks_labs::crdt::comparison::{self, ExampleApp};
@@ -57,7 +58,7 @@ pub(crate) struct RunArguments {
     /// Write every event to a JSON Lines file
     #[arg(long, value_name = "FILE")]
     events: Option<PathBuf>,
-    /// Report downtime, the faults active then, leaders and elections
+    /// Report outages, the longest wait, leaders and elections
     #[arg(long)]
     explain: bool,
     /// Print the result as JSON
@@ -94,18 +95,25 @@ pub(crate) struct RunResult {
 
 impl RunResult {
     pub(crate) fn verdict(&self) -> Verdict {
-        Verdict::of_run(self.has_failed(), self.inconclusive_reason())
+        if self.has_failed() {
+            Verdict::Failed
+        } else if self.inconclusive_reason().is_some() {
+            Verdict::Inconclusive
+        } else {
+            Verdict::Passed
+        }
     }
 
     /// Returns what the run left undone, unless it failed.
-    pub(crate) fn inconclusive_reason(&self) -> Option<InconclusiveReason> {
+    pub(crate) fn inconclusive_reason(&self) -> Option<String> {
         if self.has_failed() {
             return None;
         }
         match &self.program {
-            Some(program) => program.inconclusive,
+            Some(program) => program.inconclusive_reason(),
             None => {
                 InconclusiveReason::of_run(self.run.world(), &self.recovery, &self.expectations)
+                    .map(|reason| reason.to_string())
             }
         }
     }
@@ -121,7 +129,7 @@ impl RunResult {
     fn has_failed(&self) -> bool {
         // Only a program's monitor knows which of its failures are known ones.
         if let Some(program) = &self.program {
-            return program.failure.is_some();
+            return program.failure().is_some();
         }
         let world = self.run.world();
         let mut violations = world.scenario().unexpected_violations(world.violations());
@@ -175,16 +183,37 @@ fn with_program(run: &Run, harness: &Harness, until: Option<Time>) -> Result<Run
 }
 
 fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
-    let (mut run, link_time) = arguments.played.open()?;
-    let harness = arguments.program.start(Some(status))?;
-    if let Some(harness) = &harness {
-        run = with_program(&run, harness, arguments.until)?;
+    let (run, link_time) = arguments.played.open()?;
+    let Some(harness) = arguments.program.start(Some(status))? else {
+        return play(arguments, run, link_time, None);
+    };
+    let run = with_program(&run, &harness, arguments.until)?;
+    let result = play(arguments, run, link_time, Some(&harness))?;
+
+    // The scenario may end before anything shows that an acknowledged command is lost. That
+    // would be the harm of a broken rule too.
+    let failure = result.program.as_ref().and_then(ProgramResult::failure);
+    if failure.is_none_or(|failure| !harness.stops_at(&failure.kind))
+        && arguments.until.is_none()
+        && let Some(extended) = reveal_lost_command(result.run.world())
+    {
+        status(
+            "an acknowledged command was not applied; running again with `settle all` and a write",
+        );
+        let run = Run::new(extended, result.run.seed());
+        return play(arguments, run, link_time, Some(&harness));
     }
-    let past_rules = harness
-        .as_ref()
-        .map(|harness| harness.filter().past_rules());
+    Ok(result)
+}
+
+fn play(
+    arguments: &RunArguments,
+    mut run: Run,
+    link_time: Option<Time>,
+    harness: Option<&Harness>,
+) -> Result<RunResult, String> {
+    let past_rules = harness.map(|harness| harness.filter().past_rules());
     let mut program = harness
-        .as_ref()
         .zip(past_rules.as_ref())
         .map(|(harness, filter)| ProgramMonitor::new(harness, filter, run.world()));
     let scenario = Arc::clone(run.scenario());

@@ -54,16 +54,13 @@ fn violations(path: &Value) -> Vec<Property> {
 fn the_example_passes_fuzzing() {
     install(&example(&[]));
     let text = exits_with(0, &with_python("fuzz --seeds 0..12"));
-    let (checked, unchecked) = text.split_once("Not checked:").expect("both lists");
     assert_contains(
-        checked,
+        &text,
         &[
-            "swarm on python-example ",
-            "Leader Completeness",
-            "Liveness",
+            "Properties checked: ",
+            "does not declare membership changes",
         ],
     );
-    assert_contains(unchecked, &["does not declare membership changes"]);
     assert!(text.ends_with("PASSED: 12 seeds, no failures\n"), "{text}");
 }
 
@@ -123,6 +120,14 @@ fn a_bug_is_found_shrunk_and_recorded() {
     let failure = &result["implementation"]["failures"][0];
     assert_eq!(failure["property"], "One Vote per Term", "{result:#}");
     assert_eq!(failure["nondeterminism"], Value::Null);
+    // The text of a failure omits these lists.
+    for (list, property) in [
+        ("violated", "One Vote per Term"),
+        ("checked", "Term Monotonicity"),
+        ("not_checked", "Storage Rules"),
+    ] {
+        assert_contains(&result["implementation"][list].to_string(), &[property]);
+    }
     assert!(
         failure["steps"].as_u64().expect("a number") <= 4,
         "{}",
@@ -152,7 +157,7 @@ fn harm_after_a_broken_rule_leads_the_report() {
     let run = exits_with(1, &with_python("run both.raft"));
     assert_contains(
         &run,
-        &["FAILED: Panic, after the rule One Vote per Term was broken"],
+        &["earlier in this run: One Vote per Term", "FAILED: Panic\n"],
     );
     let search = exits_with(1, &with_python("fuzz both.raft"));
     assert_contains(
@@ -160,7 +165,8 @@ fn harm_after_a_broken_rule_leads_the_report() {
         &[
             "seed 0 breaks the rule One Vote",
             "A server stops with an error",
-            "FAILED: 6 of 6 seeds; harm was shown: Panic",
+            "one-vote-per-term/two-votes in 5 runs, first with seed 0",
+            "FAILED: Panic in 1 of 6 seeds; other failures in 5",
         ],
     );
     assert!(!search.contains("no harm"), "{search}");
@@ -232,7 +238,10 @@ fn an_exception_is_a_finding_that_can_be_ignored() {
     );
 
     let ignored = with_python("run snapshot.raft --ignore ValueError");
-    assert_contains(&exits_with(0, &ignored), &["PASSED: only known failures"]);
+    assert_contains(
+        &exits_with(1, &ignored),
+        &["INCONCLUSIVE: every run ended at a known failure"],
+    );
     exits_with(1, &with_python("run snapshot.raft --ignore KeyError"));
     let result = python_json(1, "fuzz snapshot.raft --seeds 0..3 --ignore ValueError");
     assert_eq!(result["summary"], "every run ended at a known failure");
@@ -293,10 +302,7 @@ fn downtime_of_a_program_is_measured_with_and_without_clients() {
             panic!("{report}");
         };
         assert_eq!(outage["start_us"], 1_000_000);
-        assert!(matches!(
-            outage["end_us"].as_u64(),
-            Some(2_000_000..2_200_000)
-        ));
+        assert_eq!(outage["end_us"], 2_000_000);
         assert_eq!(
             outage["conditions"][0]["faults"][0],
             "S2 and S3 cannot reach S1."
@@ -307,15 +313,27 @@ fn downtime_of_a_program_is_measured_with_and_without_clients() {
 
 #[test]
 #[ignore = "needs Python; run by `cargo xtask test`"]
-fn downtime_of_a_program_without_a_log_is_unknown() {
-    install(&example(&[]).replace(r#""reports_log": True"#, r#""reports_log": False"#));
-    file("idle.raft", b"servers 3\nuntil 1s\n");
-    let report = &python_json(0, "run idle.raft --explain")["explanation"];
+fn downtime_of_a_program_needs_its_roles_but_not_its_log() {
+    let scenario = b"servers 3\nuntil 2s\nat 1s crash all\nthen write x=1\n";
+    let mut program = example(&[]).replace(r#""reports_log": True"#, r#""reports_log": False"#);
+    install(&program);
+    file("one-write.raft", scenario);
+    let report = &python_json(0, "run one-write.raft --explain")["explanation"];
+    assert_eq!(report["outages"][1]["start_us"], 1_000_000);
+    assert!(report["replicas"].is_null());
+
+    for part in ["status", "messages", "progress"] {
+        let key = format!(r#""reports_{part}""#);
+        program = program.replace(&format!("{key}: True"), &format!("{key}: False"));
+    }
+    install(&program);
+    file("one-write.raft", scenario);
+    let report = &python_json(0, "run one-write.raft --explain")["explanation"];
     assert_contains(
         report["headline"].as_str().unwrap(),
-        &["Downtime was not measured"],
+        &["does not report who leads.", "was at least 1.000 s."],
     );
-    assert!(report["downtime_us"].is_null() && report["replicas"].is_null());
+    assert!(report["downtime_us"].is_null());
 }
 
 #[test]
@@ -402,7 +420,7 @@ mod slow {
         install(&example(&[("self.apply(", "slice(")]));
         let result = python_json(1, "fuzz --conformance");
         let advice = result["advice"].as_str().expect("advice");
-        assert_contains(advice, &["messages and `propose`", "output `apply`"]);
+        assert_contains(advice, &["messages and `propose`", "use `apply`"]);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 ## The failover lab
 
-failover-question = How long do writes stop when the leader crashes?
+failover-question = How long does it take to replace a crashed leader?
 field-experiment = Experiment
 field-loss = Message loss
 field-pre-vote = PreVote

@@ -1,5 +1,5 @@
 //! Measures the two sides of the election timeout trade-off in a cluster without clients or faults:
-//! how long a leader crash stops writes, and how soon a server times out although the leader is
+//! how long a failover takes, and how soon a server times out although the leader is
 //! healthy.
 
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use std::sync::Arc;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{Action, ElectionReason, Note, Selector, Time};
 
-use super::outage::{can_commit, heartbeat_phase};
+use super::outage::{has_working_leader, heartbeat_phase};
 
 /// The number of events after which a run is cut short.
 const MAX_EVENTS: u64 = 500_000;
@@ -20,7 +20,7 @@ pub(super) fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<u64> {
     let mut run = IdleRun::new(scenario, seed);
     let cluster = &scenario.cluster;
     let (leader, time) = loop {
-        let (start, heartbeat_us) = (run.advance_until_available()?, run.heartbeat_us());
+        let (start, heartbeat_us) = (run.advance_until_working()?, run.heartbeat_us());
         // Let the effects of the election pass, such as leadership transfers.
         let warm_up = cluster
             .election_timeout
@@ -30,12 +30,16 @@ pub(super) fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<u64> {
         let time = start.after_us((heartbeats * heartbeat_us as f64) as u64);
         // Stop before the events at `time`, as a scenario step would.
         while run.step_by(Time(time.0 - 1)) {}
-        if let Some(leader) = run.world.leader().filter(|_| can_commit(&run.world)) {
+        if let Some(leader) = run
+            .world
+            .leader()
+            .filter(|_| has_working_leader(&run.world))
+        {
             break (leader, time);
         }
     };
     run.world.act(time, Action::Crash(Selector::Server(leader)));
-    Some(run.advance_until_available()?.0.saturating_sub(time.0))
+    Some(run.advance_until_working()?.0.saturating_sub(time.0))
 }
 
 /// Watches the first leader until another server times out. Returns whether one did and for how
@@ -43,7 +47,7 @@ pub(super) fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<u64> {
 pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<(bool, u64)> {
     let (mut run, cluster) = (IdleRun::new(scenario, seed), &scenario.cluster);
     // Timers that were started during the election may still expire.
-    let start = run.advance_until_available()?;
+    let start = run.advance_until_working()?;
     let start = start.after_us(cluster.election_timeout.max_us);
     while run.step_by(start) {}
     let end = start.after_us(WATCHED_HEARTBEATS * run.heartbeat_us());
@@ -95,9 +99,9 @@ impl IdleRun {
         event.is_some_and(|event| event.notes.iter().any(|(_, note)| matches(note)))
     }
 
-    /// Runs until a leader completes writes, and returns that time.
-    fn advance_until_available(&mut self) -> Option<Time> {
-        while !can_commit(&self.world) {
+    /// Runs until there is a working leader, and returns that time.
+    fn advance_until_working(&mut self) -> Option<Time> {
+        while !has_working_leader(&self.world) {
             if !self.step_by(self.until) {
                 return None;
             }

@@ -9,13 +9,14 @@ use serde::{Deserialize, Serialize};
 
 use super::Trial;
 use super::no_measurement::Milestones;
-use super::outage::{outages, run_to_end, trial_scenario, workload_start_us};
+use super::outage::{failovers, run_to_end, trial_scenario, workload_start_us};
 use super::statistics::Statistic;
 
 /// A quantity that is measured in a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Metric {
-    /// The length of each [outage](raftworks_check::downtime) after the first election, in milliseconds.
+    /// The length of each [outage](raftworks_check::downtime) that a new leader ends, in
+    /// milliseconds.
     Failover,
     /// The latency of each client request, in milliseconds. It is infinite for a request that
     /// was refused, abandoned or is overdue when the run ends.
@@ -66,7 +67,7 @@ impl Metric {
         let start_us = workload_start_us(&scenario);
         let seconds = end_of(&world).0.saturating_sub(start_us).max(1) as f64 / 1e6;
         let values = match self {
-            Metric::Failover => outages(&world).into_iter().map(to_ms).collect(),
+            Metric::Failover => failovers(&world).into_iter().map(to_ms).collect(),
             Metric::Latency => latencies_ms(&world),
             Metric::Throughput => vec![completed_since(&world, start_us) as f64 / seconds],
         };

@@ -1,4 +1,4 @@
-//! Measures the periods in which a cluster has no leader or cannot complete writes.
+//! Measures the periods in which a cluster has no leader, or no working one.
 
 use std::sync::Arc;
 
@@ -36,12 +36,13 @@ pub(super) fn first_election(scenario: &Arc<Scenario>, seed: u64, end: ElectionE
     None
 }
 
-/// Returns the length of each [outage](raftworks_check::downtime) after the first election, in
-/// microseconds, or `None` for one that lasts until the scenario ends.
-pub(super) fn outages(world: &ScenarioWorld) -> Vec<Option<u64>> {
+/// Returns the length of each [outage](raftworks_check::downtime) that a new leader ended, in
+/// microseconds, and `None` for one that lasts until the scenario ends. Startup does not count.
+pub(super) fn failovers(world: &ScenarioWorld) -> Vec<Option<u64>> {
     let outages = world.downtime().into_iter().flat_map(Downtime::outages);
     let lengths = outages
         .skip(1)
+        .filter(|outage| outage.is_failover || outage.end.is_none())
         .map(|outage| Some(outage.end?.0 - outage.start.0));
     lengths.collect()
 }
@@ -165,10 +166,10 @@ pub(crate) fn run_to_end(
     world
 }
 
-/// Returns whether a leader is completing writes. `world` must record its downtime.
-pub(crate) fn can_commit(world: &ScenarioWorld) -> bool {
+/// Returns whether there is a working leader. `world` must record its downtime.
+pub(crate) fn has_working_leader(world: &ScenarioWorld) -> bool {
     let downtime = world.downtime();
-    downtime.is_some_and(|downtime| downtime.unavailable_since().is_none())
+    downtime.is_some_and(|downtime| downtime.outage_start().is_none())
 }
 
 fn new_world(scenario: &Arc<Scenario>, seed: u64) -> ScenarioWorld {
@@ -207,8 +208,8 @@ fn all_follow_leader(world: &ScenarioWorld) -> bool {
 mod tests {
     use super::*;
 
-    fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
-        super::outages(&run_to_end(scenario, seed, |_| {}))
+    fn failovers(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
+        super::failovers(&run_to_end(scenario, seed, |_| {}))
     }
 
     fn scenario(text: &str) -> Arc<Scenario> {
@@ -218,24 +219,40 @@ mod tests {
     #[test]
     fn losing_the_leader_or_its_quorum_is_an_outage() {
         let crash = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash leader\n");
-        let found = outages(&crash, 1);
+        let found = failovers(&crash, 1);
         let [Some(length_us)] = found[..] else {
             panic!("{found:?}");
         };
         assert!((100_000..900_000).contains(&length_us), "{length_us}");
         let no_successor = scenario("servers 1\nuntil 3s\nwhen leader after 1s crash leader\n");
-        assert_eq!(outages(&no_successor, 1), [None]);
-        assert_eq!(outages(&scenario("servers 3\nuntil 3s\n"), 1), []);
+        assert_eq!(failovers(&no_successor, 1), [None]);
+        assert_eq!(failovers(&scenario("servers 3\nuntil 3s\n"), 1), []);
         // The removed server keeps running, but never follows the new leader.
         let removal = scenario("servers 5\nuntil 5s\nwhen leader after 1s remove leader\n");
-        assert!(matches!(outages(&removal, 1)[..], [Some(_)]));
+        assert!(matches!(failovers(&removal, 1)[..], [Some(_)]));
         let no_quorum = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash followers\n");
-        assert_eq!(outages(&no_quorum, 1), [None]);
+        assert_eq!(failovers(&no_quorum, 1), [None]);
         let pause = scenario("servers 3\nuntil 3s\nwhen leader after 1s pause leader\n");
-        assert_eq!(outages(&pause, 1).len(), 1);
+        assert_eq!(failovers(&pause, 1).len(), 1);
         // The isolated leader never follows its successor, but writes resume.
         let isolate = scenario("servers 3\nuntil 3s\nwhen leader after 1s isolate leader\n");
-        assert!(matches!(outages(&isolate, 1)[..], [Some(..900_000)]));
+        assert!(matches!(failovers(&isolate, 1)[..], [Some(..900_000)]));
+    }
+
+    #[test]
+    fn there_is_no_failover_while_the_leader_stays() {
+        for steps in [
+            "at 1s disk all latency 400ms",
+            "at 1s disk 1 stuck\nat 2s disk 1 ok",
+            "at 1s cut 2 3 -> 1\nat 2s heal",
+        ] {
+            let cluster = "servers 3\nuntil 4s\nclient pause 50ms timeout 2s\nat 1ms timeout 1";
+            assert_eq!(
+                failovers(&scenario(&format!("{cluster}\n{steps}\n")), 1),
+                [],
+                "{steps}"
+            );
+        }
     }
 
     #[test]

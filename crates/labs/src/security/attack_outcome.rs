@@ -12,7 +12,7 @@ const OUTAGE_US: u64 = 2_000_000;
 pub enum AttackOutcome {
     /// A safety property was violated.
     Unsafe,
-    /// The cluster was unavailable for two seconds or more.
+    /// The cluster had no working leader for two seconds or more.
     Outage,
     /// The attacker read commands that clients wrote.
     Leak,
@@ -25,7 +25,7 @@ pub enum AttackOutcome {
 pub struct AttackResult {
     /// Whether a safety property was violated.
     pub is_violated: bool,
-    /// The total downtime, not counting the election at startup.
+    /// The time without a working leader, not counting the election at startup.
     pub downtime_us: u64,
     /// The number of commands that the attacker read, counting each copy.
     pub commands_read: u64,
@@ -51,14 +51,14 @@ pub fn run_attack(scenario: &Scenario, seed: u64) -> AttackResult {
     let mut run = Run::new(Arc::new(scenario.clone()), seed);
     while run.next_event_by(scenario.until).is_some() {}
 
-    // If the cluster never became available, the whole run counts.
+    // If the cluster never had a working leader, the whole run counts.
     let startup = run.downtime().outages().next();
-    let available_at = startup.and_then(|outage| outage.end).unwrap_or_default();
+    let started_at = startup.and_then(|outage| outage.end).unwrap_or_default();
 
     let world = run.world();
     AttackResult {
         is_violated: !world.violations().is_empty(),
-        downtime_us: run.downtime().between(available_at, scenario.until),
+        downtime_us: run.downtime().between(started_at, scenario.until),
         commands_read: world.commands_read(),
     }
 }

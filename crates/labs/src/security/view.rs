@@ -62,7 +62,7 @@ fn describe_result(result: &AttackResult) -> String {
     match result.outcome() {
         AttackOutcome::Unsafe => t!("security-violated").to_owned(),
         AttackOutcome::Outage => t!(
-            "security-unavailable",
+            "security-no-working-leader",
             time = i18n::duration(result.downtime_us)
         ),
         AttackOutcome::Leak => t!("security-was-read").to_owned(),

@@ -143,7 +143,7 @@ fn the_sentences_about_each_cell_are_backed_by_evidence() {
         let view = view(case).unwrap();
         let result = match case.threat.outcome(case.protection) {
             AttackOutcome::Unsafe => "A safety property is violated.",
-            AttackOutcome::Outage => "The cluster is unavailable for ",
+            AttackOutcome::Outage => "The cluster has no working leader for ",
             AttackOutcome::Leak => "Client data is exposed.",
             AttackOutcome::Safe => "The attack fails.",
         };

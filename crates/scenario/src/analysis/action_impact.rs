@@ -1,7 +1,8 @@
-//! Measures how much an action, such as crashing a server, disrupts the cluster: how long writes
-//! were unavailable, and how long clients waited.
+//! Measures how much an action, such as crashing a server, disrupts the cluster: how long it had
+//! no working leader, and how long requests waited.
 
 use crate::ScenarioWorld;
+use raftworks_check::History;
 use raftworks_check::downtime::{Downtime, Outage};
 use raftworks_sim::{Event, Time};
 
@@ -13,7 +14,7 @@ pub struct ReportStart {
     event: u64,
     time: Time,
     /// The start of the outage that was in progress, if any.
-    unavailable_since: Option<Time>,
+    outage_start: Option<Time>,
 }
 
 impl ReportStart {
@@ -22,7 +23,7 @@ impl ReportStart {
         ReportStart {
             event: action.number,
             time: action.time,
-            unavailable_since: before.downtime().and_then(Downtime::unavailable_since),
+            outage_start: before.downtime().and_then(Downtime::outage_start),
         }
     }
 }
@@ -38,12 +39,55 @@ pub struct ImpactReport {
     pub outages: Vec<Outage>,
     /// The differences between the members.
     pub replicas: ReplicaComparison,
-    /// Number of client requests that received a response.
+    /// The requests that were pending at any time in the period.
+    pub requests: RequestSummary,
+}
+
+/// The outcomes of client requests, and the longest wait among them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct RequestSummary {
+    /// Number of requests that received a response.
     pub answered: usize,
-    /// Highest latency among those requests, in microseconds.
-    pub max_latency_us: u64,
-    /// Number of client requests that are still pending.
+    /// Number of requests that their clients gave up.
+    pub abandoned: usize,
+    /// Number of requests that are still pending.
     pub pending: usize,
+    /// The longest wait, or `None` if there was no request.
+    pub longest_wait: Option<Wait>,
+}
+
+/// The time from the start of a request until its client had a response or gave up.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Wait {
+    /// The length in microseconds.
+    pub length_us: u64,
+    /// Whether the request is still pending, or the history may have evicted a longer wait.
+    pub is_lower_bound: bool,
+}
+
+impl RequestSummary {
+    /// Sums up the requests that had not ended before `first_event`. Pending ones have waited
+    /// until `now`.
+    fn new(history: &History, first_event: u64, now: Time) -> RequestSummary {
+        let mut summary = RequestSummary::default();
+        for record in history.records() {
+            let ended = record.ended();
+            match ended {
+                Some(ended) if ended.event < first_event => continue,
+                Some(_) if record.returned().is_some() => summary.answered += 1,
+                Some(_) => summary.abandoned += 1,
+                None => summary.pending += 1,
+            }
+
+            let end = ended.map_or(now, |ended| ended.time);
+            let wait = Wait {
+                length_us: end.0.saturating_sub(record.invoked.time.0),
+                is_lower_bound: ended.is_none() || history.evicted() > 0,
+            };
+            summary.longest_wait = summary.longest_wait.max(Some(wait));
+        }
+        summary
+    }
 }
 
 impl ImpactReport {
@@ -53,7 +97,7 @@ impl ImpactReport {
         let mut outages = Vec::new();
         for outage in world.downtime().into_iter().flat_map(Downtime::outages) {
             // An action can end an outage without any time passing.
-            let was_in_progress = action.unavailable_since == Some(outage.start);
+            let was_in_progress = action.outage_start == Some(outage.start);
             let is_over = outage.end.is_some_and(|end| end <= action.time) && !was_in_progress;
             let is_empty = outage.end == Some(outage.start);
             if !is_over && !is_empty {
@@ -61,27 +105,13 @@ impl ImpactReport {
             }
         }
 
-        let mut report = ImpactReport {
+        ImpactReport {
             at: action.time,
             until,
             outages,
             replicas: ReplicaComparison::new(world),
-            answered: 0,
-            max_latency_us: 0,
-            pending: 0,
-        };
-        for record in world.history().records() {
-            match record.returned() {
-                Some(returned) if returned.event >= action.event => {
-                    let latency_us = returned.time.0 - record.invoked.time.0;
-                    report.answered += 1;
-                    report.max_latency_us = report.max_latency_us.max(latency_us);
-                }
-                None if record.ended().is_none() => report.pending += 1,
-                _ => {}
-            }
+            requests: RequestSummary::new(world.history(), action.event, until),
         }
-        report
     }
 
     /// Returns the total length of the outages, in microseconds.

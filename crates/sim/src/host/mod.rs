@@ -167,6 +167,8 @@ impl Host {
     }
 
     /// Returns whether the host is a running leader that accepts writes and can persist them.
+    ///
+    /// A full log does not count, because under load it can fill up between any two snapshots.
     pub fn accepts_writes(&self) -> bool {
         let node = &self.node;
         self.is_leader()
@@ -174,7 +176,6 @@ impl Host {
             && !matches!(self.disk.state(), DiskState::Full | DiskState::Stuck)
             && node.transfer_target().is_none()
             && node.config().max_command_bytes >= MIN_WRITE_BYTES
-            && node.log().len() < node.config().max_log_entries
             && !self.is_blocked_by_earlier_terms()
     }
 

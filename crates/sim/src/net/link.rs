@@ -93,17 +93,6 @@ impl Link {
         self.cut || self.flaps.is_some_and(|flaps| is_down(flaps, now))
     }
 
-    /// Returns the time at which a flapping link went down, or `None` if it is up at `now`.
-    pub fn flapped_down_at(&self, now: Time) -> Option<Time> {
-        let (duty_cycle, since) = self.flaps?;
-        if !is_down((duty_cycle, since), now) {
-            return None;
-        }
-        let phase_us = now.0.saturating_sub(since.0) % duty_cycle.period_us.max(1);
-        let up_us = duty_cycle.period_us * u64::from(duty_cycle.up_ppm) / SECOND_US;
-        Some(Time(now.0 - phase_us.saturating_sub(up_us)))
-    }
-
     /// Recomputes `fast_path`. Must be called after changing the link's settings or faults.
     pub(crate) fn refresh_fast_path(&mut self) {
         self.fast_path = !self.clogged && self.flaps.is_none() && self.settings.allows_fast_path();

@@ -108,6 +108,8 @@ status-disabled-rule = This rule is not enforced: “{ $rule }”
 status-leads = S{ $leader } is the leader.
 status-single-voter = S{ $leader } is the leader and the only voter.
 status-leads-without-quorum = S{ $leader } leads without a quorum.
+status-cannot-store = S{ $leader } leads, but cannot store writes.
+status-awaits-first-commit = S{ $leader } leads, but has committed no entry of its term.
 status-transferring = Writes are blocked while S{ $leader } transfers leadership to S{ $target }.
 status-other-leader = S{ $leader } still considers itself the leader of term { $term }.
 status-locked-out-leader = S{ $leader } still considers itself the leader, although the forced configuration of S{ $server } excludes it.
@@ -115,9 +117,6 @@ status-no-leader = There is no leader.
 status-no-running-leader = No leader is running.
 status-unnoticed = The running members still regard S{ $leader } as the leader.
 status-rivals = { $servers } are candidates in term { $term }.
-status-writes-stalled = Writes are not completing.
-status-no-leader-for = No server has been leader for at least { $duration }.
-status-nothing-committed-for = Nothing has been committed for at least { $duration }.
 
 ## Status: quorums and members
 
@@ -230,15 +229,17 @@ health-behind =
 
 report-line-downtime =
     { $count ->
-        [one] Writes were unavailable for { $duration }.
-       *[other] Writes were unavailable for { $duration } in total.
+        [one] No working leader for { $duration }.
+       *[other] No working leader for { $duration } in total.
     }
-report-line-slow-request = A request waited { $duration } for its response.
+report-line-wait = A request waited { $duration }.
 report-line-action = Your last action: { $action }.
-report-line-ongoing = Writes have been unavailable for { $duration } so far.
+report-line-ongoing = No working leader for { $duration } so far.
 report-title = After “{ $action }”
 report-and-others = { $action }, among other actions
-report-downtime = Write downtime
+report-downtime = Time without a working leader
+report-wait = Longest wait of a request
+report-at-least = at least { $duration }
 report-none = none
 report-downtime-spanning = { $total }, { $after } of it after this action
 report-so-far = { $total } so far

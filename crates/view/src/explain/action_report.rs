@@ -1,9 +1,9 @@
-//! Reports what was measured since the user's last fault or administrative action: write downtime
-//! and the differences between the replicas.
+//! Reports what was measured since the user's last fault or administrative action: the time
+//! without a working leader, the longest wait of a request, and the differences between the replicas.
 
 use std::cell::RefCell;
 
-use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart};
+use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart, Wait};
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::{Run, RunAction};
 use raftworks_sim::{Action, Event, EventKind, Fault, Time};
@@ -27,7 +27,7 @@ pub fn action_report(reporter: &ActionReporter, run: &Run, now: Time) -> Option<
     Some(report_card(&title, &report))
 }
 
-/// Returns the main finding of [`action_report`] as one sentence, if there is any. Otherwise,
+/// Returns the main findings of [`action_report`] as one line, if there are any. Otherwise,
 /// confirms a snapshot or a delay, which leave the cluster's status unchanged.
 pub fn report_line(reporter: &ActionReporter, run: &Run, now: Time) -> Option<String> {
     main_finding(reporter, run, now).or_else(|| confirmation(run))
@@ -52,19 +52,26 @@ fn confirmation(run: &Run) -> Option<String> {
 
 fn main_finding(reporter: &ActionReporter, run: &Run, now: Time) -> Option<String> {
     let (_, report) = measure(reporter, run, now)?;
-    if let Some(outage) = report.ongoing_outage() {
-        return Some(t!(
-            "report-line-ongoing",
-            duration = duration(outage.length_us(now))
-        ));
-    }
+    let outages = outage_sentence(&report);
+    let Some(wait) = report.requests.longest_wait else {
+        return outages;
+    };
 
-    // Downtime ends with a commit. A client can wait much longer, for example to find the leader.
-    let downtime_us = report.downtime_us();
-    let timeout_us = run.world().settings().election_timeout.max_us;
-    if report.max_latency_us > downtime_us + timeout_us {
-        let duration = duration(report.max_latency_us);
-        return Some(t!("report-line-slow-request", duration));
+    let waited = t!("report-line-wait", duration = wait_text(wait));
+    if let Some(outages) = outages {
+        return Some(outages + " " + &waited);
+    }
+    // Every request waits a little. Only the full report has room for that.
+    if wait.length_us < run.world().settings().election_timeout.min_us {
+        return None;
+    }
+    Some(waited)
+}
+
+fn outage_sentence(report: &ImpactReport) -> Option<String> {
+    if let Some(outage) = report.ongoing_outage() {
+        let duration = duration(outage.length_us(report.until));
+        return Some(t!("report-line-ongoing", duration));
     }
     if report.outages.is_empty() {
         return None;
@@ -72,7 +79,7 @@ fn main_finding(reporter: &ActionReporter, run: &Run, now: Time) -> Option<Strin
     Some(t!(
         "report-line-downtime",
         count = report.outages.len(),
-        duration = duration(downtime_us)
+        duration = duration(report.downtime_us())
     ))
 }
 
@@ -141,10 +148,12 @@ fn first_event(run: &Run, actions: &[RunAction]) -> Option<Event> {
 }
 
 fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
-    let fields = [
-        (t!("report-downtime"), downtime_text(report)),
-        (t!("report-replicas"), replicas_text(&report.replicas)),
-    ];
+    let mut fields = vec![(t!("report-downtime"), downtime_text(report))];
+    if let Some(wait) = report.requests.longest_wait {
+        fields.push((t!("report-wait"), wait_text(wait)));
+    }
+    fields.push((t!("report-replicas"), replicas_text(&report.replicas)));
+
     let fields = fields.into_iter().map(|(name, value)| InspectorField {
         name: name.into(),
         value,
@@ -168,6 +177,15 @@ fn downtime_text(report: &ImpactReport) -> String {
     }
     let after = duration(report.downtime_us() - report.earlier_downtime_us());
     t!("report-downtime-spanning", total, after)
+}
+
+/// Returns the length of `wait`, such as "40 ms" or "at least 40 ms".
+pub fn wait_text(wait: Wait) -> String {
+    let duration = duration(wait.length_us);
+    if wait.is_lower_bound {
+        return t!("report-at-least", duration);
+    }
+    duration
 }
 
 /// Describes the differences between the members in lowercase clauses, naming every exception.
@@ -235,7 +253,7 @@ mod tests {
         let now = Time(2_800_000);
         run.seek_time(now);
         let line = super::report_line(&reporter, &run, now).unwrap();
-        assert_eq!(line, "Writes have been unavailable for 1.800 s so far.");
+        assert_eq!(line, "No working leader for 1.800 s so far.");
         let fields = super::action_report(&reporter, &run, now).unwrap().fields;
         assert_eq!(fields[0].value, "1.800 s so far");
         assert_eq!(
@@ -245,18 +263,31 @@ mod tests {
     }
 
     #[test]
-    fn outage_lasts_while_the_only_write_waits_for_a_slow_disk() {
+    fn slow_disk_is_a_wait_and_no_outage() {
         let reporter = ActionReporter::default();
         let mut run = run_of("servers 5\nseed 3\n", 662_000);
         for action in ["disk leader latency 800ms", "write x=4 to leader"] {
             run.act(Time(662_000), parse_action(action).unwrap());
         }
         run.seek_time(Time(1_295_000));
-        let line = report_line(&reporter, &run).unwrap();
-        assert!(line.ends_with(" ms so far."), "{line}");
+        let line = super::report_line(&reporter, &run, Time(1_295_000)).unwrap();
+        assert_eq!(line, "A request waited at least 633 ms.");
         run.seek_time(Time(3_000_000));
         let line = report_line(&reporter, &run).unwrap();
-        assert!(line.starts_with("Writes were unavailable for 7"), "{line}");
+        assert!(line.starts_with("A request waited 8"), "{line}");
+        assert_eq!(
+            action_report(&reporter, &run).unwrap().fields[0].value,
+            "none"
+        );
+
+        // That wait ended before the next action, and the next wait is ordinary.
+        for action in ["disk leader latency 1ms", "write x=5 to leader"] {
+            run.act(Time(3_000_000), parse_action(action).unwrap());
+        }
+        run.seek_time(Time(4_000_000));
+        assert_eq!(report_line(&reporter, &run), None);
+        let wait = &action_report(&reporter, &run).unwrap().fields[1];
+        assert!(wait.value.ends_with(" ms"), "{wait:?}");
     }
 
     #[test]
@@ -285,7 +316,7 @@ mod tests {
         run.seek_time(Time(3_000_000));
         let card = action_report(&run).unwrap();
         assert!(card.title.starts_with("Crash S"), "{}", card.title);
-        let [stopped, agree] = &card.fields[..] else {
+        let [stopped, _wait, agree] = &card.fields[..] else {
             panic!("{card:?}");
         };
         assert!(stopped.value.ends_with(" ms"), "{stopped:?}");
@@ -308,7 +339,7 @@ mod tests {
             run.act(now, parse_action(action).unwrap());
             run.seek_time(now.after_us(1_000_000));
             let fields = action_report(&reporter, &run).unwrap().fields;
-            fields[1].value.clone()
+            fields.last().unwrap().value.clone()
         };
         let replicas = values_after("partition 1 2 | rest");
         assert_eq!(replicas, "no conflicts; S1 and S2 lack committed entries");
@@ -340,13 +371,13 @@ mod tests {
         run.seek_time(Time(6_000_000));
         let line = report_line(&ActionReporter::default(), &run).unwrap();
         assert!(
-            line.starts_with("Writes were unavailable for 3.0"),
+            line.starts_with("No working leader for 3.000 s. A request waited 3."),
             "{line}"
         );
     }
 
     #[test]
-    fn slow_requests_are_reported_if_they_outlast_the_downtime() {
+    fn wait_includes_the_search_for_the_leader() {
         // The client tries two crashed servers in turn, for 400 ms each.
         let mut run = run_of("servers 5\nat 10ms timeout 3\n", 1_000_000);
         for action in ["crash 1 2", "write x=7 to 1"] {
@@ -358,44 +389,14 @@ mod tests {
     }
 
     #[test]
-    fn downtime_covers_a_period_in_which_latency_exceeds_the_election_timeout() {
-        let text = "servers 3\nat 10ms timeout 1\nat 1s set all -> all latency 400ms\n\
-                    at 1s write x=7\nat 2s set all -> all latency 10ms\n";
-        let run = run_of(text, 4_000_000);
-        let downtime = run.downtime();
-        let outage = downtime.outages().nth(1).unwrap();
-        assert!(outage.start <= Time(1_000_000), "{outage:?}");
-        let slow_period_us = downtime.between(Time(1_000_000), Time(2_000_000));
-        assert_eq!(slow_period_us, 1_000_000);
-    }
-
-    #[test]
-    fn outage_starts_when_the_leader_stalls_and_not_when_it_is_deposed() {
-        let downtime_us = |loss: &str| {
-            let text = format!(
-                "servers 3\nat 10ms timeout 1\nat 1s set 1 -> all loss {loss}\nat 1s write x=7\n"
-            );
-            let run = run_of(&text, 1_400_000);
-            run.downtime().between(Time(1_000_000), Time(1_400_000))
-        };
-        assert!(downtime_us("100%") > 100_000);
-        assert_eq!(downtime_us("99%"), downtime_us("100%"));
-    }
-
-    #[test]
-    fn a_write_that_completes_between_two_outages_makes_the_downtime_a_total() {
-        let mut run = run_of("servers 3\nat 10ms timeout 2\n", 1_000_000);
-        for action in [
-            "disk 1 full",
-            "disk 3 latency 400ms",
-            "write x=2 to 2",
-            "write y=3 to 2",
-        ] {
-            run.act(Time(1_000_000), parse_action(action).unwrap());
-        }
-        run.seek_time(Time(3_000_000));
+    fn several_outages_are_added_up() {
+        let text = "servers 3\nat 10ms timeout 1\nat 2s disk 1 full\nat 2100ms disk 1 ok\n\
+                    at 3s disk 1 full\nat 3200ms disk 1 ok\n";
+        let mut run = run_of(text, 1_000_000);
+        run.act(Time(1_000_000), parse_action("crash 3").unwrap());
+        run.seek_time(Time(4_000_000));
         let line = report_line(&ActionReporter::default(), &run).unwrap();
-        assert!(line.ends_with(" in total."), "{line}");
+        assert_eq!(line, "No working leader for 300 ms in total.");
     }
 
     #[test]

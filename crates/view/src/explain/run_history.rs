@@ -1,4 +1,4 @@
-//! Records the faults, leaders and elections of a whole run, for `raftworks run --explain`.
+//! Records the faults, leaders, elections and snapshot transfers of a run, for `run --explain`.
 //!
 //! Everything here is read from the simulator's state. Nothing is inferred: the history says which
 //! faults were active during an outage, and not which of them caused it.
@@ -8,12 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use raftworks_check::downtime::Outage;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, ServerFault, active_faults};
-use raftworks_sim::{Note, Role, ServerId, StepDownReason, Term, Time};
+use raftworks_sim::{Index, Note, Role, ServerId, StepDownReason, Term, Time};
 
 use super::status::{Claim, fault_claim, obstacles};
 use crate::t;
 
-/// The faults, leaders and elections of a run so far.
+/// The faults, leaders, elections and snapshot transfers of a run so far.
 #[derive(Debug, Default)]
 pub struct RunHistory {
     /// Every leadership, in the order of election. They overlap while an old leader has not heard
@@ -21,6 +21,8 @@ pub struct RunHistory {
     pub tenures: Vec<Tenure>,
     /// The elections, in order.
     pub elections: Vec<ElectionSeries>,
+    /// The snapshots that servers received, in order. Those of another implementation are missing.
+    pub snapshots: Vec<InstalledSnapshot>,
     /// The conditions after each change, in order.
     conditions: Vec<Conditions>,
     /// The position in `tenures` of each current leader.
@@ -89,6 +91,17 @@ pub struct ElectionSeries {
     pub earlier_tenures: usize,
 }
 
+/// A snapshot that a server has received and installed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct InstalledSnapshot {
+    /// The time at which the transfer was complete.
+    pub time: Time,
+    /// The receiver.
+    pub server: ServerId,
+    /// The index of the last entry that the snapshot covers.
+    pub last_index: Index,
+}
+
 impl RunHistory {
     /// Records the state of `world`. Call this before the first event and after every event.
     pub fn observe(&mut self, world: &ScenarioWorld) {
@@ -96,6 +109,7 @@ impl RunHistory {
         // A single voter campaigns and wins in one event.
         self.observe_elections(world);
         self.observe_leaders(world);
+        self.observe_snapshots(world);
     }
 
     /// Returns the conditions at the start of `outage`, and after each change of the faults in it.
@@ -131,6 +145,18 @@ impl RunHistory {
             .is_none_or(|last| last.faults != new.faults || last.obstacles != new.obstacles);
         if has_changed {
             self.conditions.push(new);
+        }
+    }
+
+    fn observe_snapshots(&mut self, world: &ScenarioWorld) {
+        for (server, note) in notes(world) {
+            if let Note::SnapshotInstalled { last, .. } = note {
+                self.snapshots.push(InstalledSnapshot {
+                    time: world.now(),
+                    server: *server,
+                    last_index: last.index,
+                });
+            }
         }
     }
 

@@ -86,9 +86,11 @@ fn consequences(world: &ScenarioWorld, host: &Host, is_faulty: bool) -> Vec<Stri
         return Vec::new();
     }
     let is_relevant = |claim: &&Claim| match claim {
-        Claim::WritesStalled | Claim::NoLeader | Claim::NoRunningLeader | Claim::Violated(_) => {
-            true
-        }
+        Claim::CannotStoreWrites(_)
+        | Claim::AwaitsFirstCommit(_)
+        | Claim::NoLeader
+        | Claim::NoRunningLeader
+        | Claim::Violated(_) => true,
         Claim::Leads(leader) => {
             *leader != host.id() && (!host.is_up() || host.node().leader() != Some(*leader))
         }

@@ -113,7 +113,7 @@ pub fn view(run: &Run) -> IntroductionView {
         Stage::Crashed => (&recovery[..1], t!("introduction-waiting").to_owned()),
         Stage::Elected => (&recovery[..], t!("introduction-elected").to_owned()),
         Stage::Resumed | Stage::Finished => {
-            let duration = i18n::duration(downtime_us(run).unwrap_or_default());
+            let duration = i18n::duration(time_to_response_us(run).unwrap_or_default());
             let resumed = t!("introduction-resumed", duration);
             (
                 &recovery[..],
@@ -151,7 +151,7 @@ fn stage(run: &Run) -> Stage {
     }
     if world.leader() != Some(SECOND_LEADER) {
         Stage::Crashed
-    } else if downtime_us(run).is_none() {
+    } else if time_to_response_us(run).is_none() {
         Stage::Elected
     } else if has_finished(world) {
         Stage::Finished
@@ -168,7 +168,7 @@ fn has_finished(world: &ScenarioWorld) -> bool {
 }
 
 /// Returns the time from the crash to the next response, if that is before the playhead.
-fn downtime_us(run: &Run) -> Option<u64> {
+fn time_to_response_us(run: &Run) -> Option<u64> {
     let crash = run.actions().first()?;
     let response = run.marks().find(|mark| {
         mark.kind == MarkKind::ClientDone && (crash.number..run.moment()).contains(&mark.number)

@@ -4,9 +4,9 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use raftworks_check::downtime::Outage;
+use raftworks_check::downtime::Downtime;
 use raftworks_scenario::{MarkKind, Run, RunMark};
-use raftworks_sim::{Role, Term};
+use raftworks_sim::Term;
 
 use super::{
     Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, TermBand, TimelineView, WIDTH, end_us,
@@ -96,7 +96,11 @@ impl TimelineBuilder {
             self.last = Some(*mark);
         }
         let mut view = self.view(x_of(run.frontier_time().0));
-        for outage in outages(run) {
+        if !Downtime::is_measurable(run.world()) {
+            return view;
+        }
+
+        for outage in run.downtime().outages() {
             let from = x_of(outage.start.0);
             let to = outage.end.map_or(view.frontier, |end| x_of(end.0));
             match view.downtime.last_mut() {
@@ -181,33 +185,6 @@ impl TimelineBuilder {
             frontier: end,
         }
     }
-}
-
-/// Returns the periods to hatch: the outages, or those without a leader if the servers are external.
-/// An outage ends when a quorum acknowledges a heartbeat, which an external leader does not report.
-fn outages(run: &Run) -> Vec<Outage> {
-    let Some(capabilities) = run.world().capabilities() else {
-        return run.downtime().outages().collect();
-    };
-    let index = run.event_index().filter(|_| capabilities.reports_status);
-    let (mut leaders, mut periods) = (Vec::new(), Vec::<Outage>::new());
-    for change in index.iter().flat_map(|index| index.role_changes().iter()) {
-        leaders.retain(|&id| id != change.server);
-        if change.role == Some(Role::Leader) && !change.paused {
-            leaders.push(change.server);
-        }
-        match periods.last_mut().filter(|last| last.end.is_none()) {
-            Some(last) if !leaders.is_empty() => last.end = Some(change.time),
-            None if leaders.is_empty() => periods.push(Outage {
-                start: change.time,
-                end: None,
-            }),
-            _ => {}
-        }
-    }
-    // The wait for the first leader is no outage, unless it never ends.
-    periods.retain(|period| period.start.0 > 0 || period.end.is_none());
-    periods
 }
 
 #[cfg(test)]

@@ -41,7 +41,7 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
         let (at, size) = bar(px(outage.start), px(outage.end - outage.start).max(1.0));
         drawing.rectangle("band downtime", at, size, 0.0);
         drawing.rectangle("band nobody", at, size, 0.0);
-        let label = t!("player-unavailable");
+        let label = t!("player-no-working-leader");
         if size.0 > label.chars().count() as f64 * CHAR_WIDTH + 8.0 {
             let middle = at.offset(size.0 / 2.0, 14.5);
             drawing.text("outage-n", middle, 12.0, Anchor::Middle, label);

@@ -10,7 +10,6 @@ use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{Note, ServerId, Time};
 use raftworks_view::explain::run_history::{RunHistory, TenureEnd};
 
-use super::reports::Commits;
 use super::{Tally, status};
 
 /// The history under test, and the facts to compare it with.
@@ -48,20 +47,20 @@ impl Recorder {
         }
     }
 
-    pub(crate) fn check(&self, run: &Run, commits: &Commits, tally: &mut Tally) {
+    pub(crate) fn check(&self, run: &Run, tally: &mut Tally) {
         let world = run.world();
         let report = ImpactReport::measure(world, ReportStart::default(), world.now());
         let downtime_us = world.downtime().unwrap().between(Time(0), world.now());
         tally.check(&report, report.downtime_us() == downtime_us);
         if let Some(&outage) = report.outages.last() {
-            self.check_conditions(run, outage, commits, tally);
+            self.check_conditions(run, outage, tally);
         }
         self.check_tenures(world, tally);
         self.check_elections(tally);
     }
 
     /// Checks each statement at its time, and that the faults last until the next statement.
-    fn check_conditions(&self, run: &Run, outage: Outage, commits: &Commits, tally: &mut Tally) {
+    fn check_conditions(&self, run: &Run, outage: Outage, tally: &mut Tally) {
         let all = self.history.conditions_during(outage);
         tally.check(
             &format_args!("During {outage:?}"),
@@ -73,7 +72,7 @@ impl Recorder {
         for (position, conditions) in all.iter().enumerate() {
             replay.seek(index.moment_at(conditions.time));
             for claim in conditions.faults.iter().chain(&conditions.obstacles) {
-                let is_true = status::holds(replay.world(), commits, claim);
+                let is_true = status::holds(replay.world(), claim);
                 tally.check(&format_args!("During {outage:?}: {claim:?}"), is_true);
             }
 
@@ -84,7 +83,7 @@ impl Recorder {
                 && conditions
                     .faults
                     .iter()
-                    .all(|claim| status::holds(world, commits, claim));
+                    .all(|claim| status::holds(world, claim));
             tally.check(conditions, is_unchanged);
         }
     }

@@ -112,11 +112,11 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
         let mut journal = journal::Reports::default();
         let mut times: Vec<u64> = (0..MOMENTS).map(|_| rng.between(0, until.0)).collect();
         times.sort_unstable();
-        let mut commits = reports::Commits::default();
+        let mut waits = reports::Waits::default();
         let mut history = history::Recorder::new(run.world());
         for time in times {
             while run.next_event_by(Time(time)).is_some() {
-                commits.observe(run.world());
+                waits.observe(run.world());
                 journal.observe(run.world());
                 history.observe(run.world());
             }
@@ -127,9 +127,9 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
             let mut status = cluster_status(world);
             tamper(world, &mut status);
             let known = tally.failures.len();
-            status::check(world, &status, &commits, &mut tally);
-            reports::check(world, &commits, &mut tally);
-            history.check(&run, &commits, &mut tally);
+            status::check(world, &status, &mut tally);
+            reports::check(world, &waits, &mut tally);
+            history.check(&run, &mut tally);
             health_check::check(world, &runs::action(rng, world), &mut tally);
             journal.check(&run, &mut runs::Rng::new(time), &mut tally);
             requests::check(world, &mut runs::Rng::new(time), &mut tally);
@@ -175,12 +175,13 @@ fn every_statement_about_a_random_run_is_true() {
         "Available",
         "Running",
         "LeadsWithoutQuorum",
-        "NoLeaderFor",
-        "NothingCommittedFor",
+        "Outage",
+        "Working",
+        "Wait",
         "Undoes",
         "LeavesNo",
         "NoNote",
-        "WritesStalled",
+        "CannotStoreWrites",
         "Completed",
         "Refused",
         "During",

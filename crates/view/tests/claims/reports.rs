@@ -1,156 +1,89 @@
-//! The oracles for downtime and for the comparison of the replicas.
+//! The oracles for outages, the longest wait and the comparison of the replicas.
 
-use raftworks_check::history::OperationStatus;
+use std::collections::BTreeMap;
+
 use raftworks_scenario::ScenarioWorld;
+use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart};
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
-use raftworks_sim::{CommitReason, Configuration, Host, Index, Note, SimNode, Term, Time};
+use raftworks_sim::{ClientId, Configuration, Host, Index, SimNode, Time};
 
 use super::Tally;
-use super::fork::{Probe, probe, timeout_us};
+use super::fork::leaders;
+use super::status::{available_voters, stores_writes};
 
-/// The commits and leaders of a run.
+/// The waits of a run, measured by watching the clients instead of reading the history.
 #[derive(Default)]
-pub(crate) struct Commits {
-    advances: Vec<CommitAdvance>,
-    /// The times at which leaders applied entries of their own terms, and the last such entries.
-    applies: Vec<(Time, (Term, Index))>,
-    /// The leaders after each event, as a bit set of server IDs.
-    leaders: Vec<u128>,
-    /// The times of the events.
-    times: Vec<Time>,
+pub(crate) struct Waits {
+    /// The start of each request in flight, by client and sequence number.
+    pending: BTreeMap<(ClientId, u64), Time>,
+    longest_us: u64,
 }
 
-/// A moment at which a leader advanced its commit index.
-struct CommitAdvance {
-    time: Time,
-    /// The shortest heartbeat interval of any server at that time.
-    heartbeat_us: u64,
-}
-
-impl Commits {
+impl Waits {
     pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
-        let leaders = world.hosts().iter().filter(|host| host.is_leader());
-        self.leaders
-            .push(leaders.map(|host| 1 << host.id().0).sum());
-        self.times.push(world.now());
-        for leader in world.hosts().iter().filter(|host| host.is_leader()) {
-            let node = leader.node();
-            let entry = (node.term(), node.last_applied());
-            let is_new = self.applies.last().is_none_or(|(_, last)| *last < entry);
-            if is_new && node.log().term_at(node.last_applied()) == Some(node.term()) {
-                self.applies.push((world.now(), entry));
-            }
+        let before = std::mem::take(&mut self.pending);
+        if let Some(oldest) = before.values().min() {
+            self.longest_us = self.longest_us.max(world.now().0 - oldest.0);
         }
-        for (_, note) in &world.last_event().unwrap().notes {
-            if let Note::CommitAdvanced {
-                reason: CommitReason::Majority,
-                ..
-            } = note
-            {
-                let configs = world.hosts().iter().map(|host| host.node().config());
-                let intervals = configs.map(|config| config.heartbeat_interval_us);
-                self.advances.push(CommitAdvance {
-                    time: world.now(),
-                    heartbeat_us: intervals.min().unwrap(),
-                });
+
+        for client in world.clients() {
+            for operation in client.in_flight() {
+                let key = (client.id(), operation.invocation.sequence());
+                let start = before.get(&key).copied().unwrap_or(world.now());
+                self.pending.insert(key, start);
             }
-        }
-    }
-
-    pub(crate) fn last_advance(&self) -> Time {
-        self.advances.last().map_or(Time(0), |advance| advance.time)
-    }
-
-    /// Returns the time of the event that ended the last leadership, unless there is a leader.
-    pub(crate) fn leaderless_since(&self) -> Option<Time> {
-        match self.leaders.iter().rposition(|&leaders| leaders != 0) {
-            Some(last_led) => self.times.get(last_led + 1).copied(),
-            None => Some(Time(0)),
         }
     }
 }
 
-pub(crate) fn check(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
-    check_downtime(world, &probe(world, 10), commits, tally);
-    check_steady_commits(world, commits, tally);
+pub(crate) fn check(world: &ScenarioWorld, waits: &Waits, tally: &mut Tally) {
+    check_outage(world, tally);
     check_replicas(world, tally);
-}
 
-/// Checks that a long series of commits, a heartbeat interval apart at most, is not all downtime.
-fn check_steady_commits(world: &ScenarioWorld, commits: &Commits, tally: &mut Tally) {
-    // With a rule disabled, a leader may commit entries that no client is waiting for.
-    if !world.ever_disabled_rules().is_empty() {
-        return;
-    }
-    let is_steady = |one: &CommitAdvance, next: &CommitAdvance| {
-        next.time <= one.time.after_us(one.heartbeat_us)
-    };
-    for series in commits.advances.chunk_by(is_steady) {
-        let (from, to) = (series[0].time, series[series.len() - 1].time);
-        let heartbeat_us = series[0].heartbeat_us;
-        let length_us = to.0 - from.0;
-        // Commits answer no client unless the leader also applies entries.
-        let has_applied = commits
-            .applies
-            .iter()
-            .any(|(time, _)| (from..to).contains(time));
-        if has_applied && length_us > timeout_us(world).max(4 * heartbeat_us) {
-            tally.check(
-                &format_args!("Unavailable despite commits from {from:?} to {to:?}"),
-                world.downtime().unwrap().between(from, to) < length_us,
-            );
-        }
-    }
-}
-
-/// Compares the outages with the clients' history.
-fn check_downtime(world: &ScenarioWorld, probe: &Probe, commits: &Commits, tally: &mut Tally) {
-    let later = &probe.world;
-    let downtime = later.downtime().unwrap();
-    // No write is both submitted and completed by a leader within one outage.
-    let mut writes = world.history().records().filter_map(|record| {
-        let OperationStatus::Completed { at, by, .. } = record.status else {
-            return None;
-        };
-        let applied = record.effect.as_ref()?.at;
-        let leaders = commits
-            .leaders
-            .get(applied.event as usize..=at.event as usize)?;
-        let is_by_leader = leaders.iter().all(|leaders| leaders & 1 << by.0 != 0);
-        is_by_leader.then_some((record.invoked.time, at.time))
-    });
-    let is_within_outage = |&(invoked, returned): &(Time, Time)| {
-        let mut outages = downtime.outages();
-        outages.any(|outage| outage.start < invoked && outage.end.is_none_or(|end| returned < end))
-    };
-    // With a rule disabled, a server may acknowledge a write that it has not committed.
-    let write = writes
-        .find(is_within_outage)
-        .filter(|_| later.ever_disabled_rules().is_empty());
+    let report = ImpactReport::measure(world, ReportStart::default(), world.now());
+    let wait_us = report
+        .requests
+        .longest_wait
+        .map_or(0, |wait| wait.length_us);
     tally.check(
-        &format_args!("Outage despite the write {write:?}"),
-        write.is_none(),
+        &format_args!("Wait of {wait_us}us"),
+        wait_us == waits.longest_us,
     );
+}
 
-    // A long period in which a write is waiting and nothing is committed or applied is downtime.
-    let progress = |world: &ScenarioWorld| -> Vec<(Index, Index)> {
-        let nodes = world.hosts().iter().map(Host::node);
-        nodes
-            .map(|node| (node.commit_index(), node.last_applied()))
-            .collect()
-    };
-    // A write that waits in the queue of a slow server is late, although the leader makes progress.
-    let is_queued = world.hosts().iter().any(|host| host.slow_us() > 0);
-    if !probe.is_answered && progress(later) == progress(world) && !is_queued {
-        let (from, to) = (world.now(), later.now());
-        let uptime_us = to.0 - from.0 - downtime.between(from, to);
-        let latency_us = 4 * world.settings().link.latency.max_us;
-        let is_short = uptime_us <= 2 * timeout_us(world) + latency_us;
-        tally.check(
-            &format_args!("Uptime of {uptime_us}us without a write"),
-            is_short,
-        );
-    }
+/// Checks that an outage is in progress exactly if no leader is working.
+fn check_outage(world: &ScenarioWorld, tally: &mut Tally) {
+    let is_outage = world.downtime().unwrap().outage_start().is_some();
+    // A leader without a no-op may be working although it has committed nothing.
+    let may_lack_noop = world
+        .ever_disabled_rules()
+        .iter()
+        .any(|rule| rule.name() == "noop");
+    // A match index beyond a follower's log can also be forged or optimistic, and then is no loss.
+    let may_overstate_match = world.is_attacked() || !world.ever_disabled_rules().is_empty();
+
+    let has_working_leader = leaders(world).into_iter().any(|id| {
+        let leader = world.host(id).unwrap();
+        let node = leader.node();
+        let mut available = available_voters(world, id);
+        if may_overstate_match && !is_outage {
+            let is_overstated = |host: &&Host| {
+                let progress = node.follower(host.id());
+                progress
+                    .is_some_and(|progress| progress.match_index > host.node().log().last().index)
+            };
+            available.extend(world.hosts().iter().filter(is_overstated).map(Host::id));
+        }
+        let missing = node.configuration().missing(|id| available.contains(&id));
+        let has_committed = node.log().term_at(node.commit_index()) == Some(node.term());
+        stores_writes(leader)
+            && node.transfer_target().is_none()
+            && (has_committed || (may_lack_noop && !is_outage))
+            && missing.is_empty()
+    });
+
+    let statement = if is_outage { "Outage" } else { "Working" };
+    tally.check(&statement, is_outage != has_working_leader);
 }
 
 fn check_replicas(world: &ScenarioWorld, tally: &mut Tally) {

@@ -7,7 +7,6 @@ use raftworks_sim::{
 };
 use raftworks_view::explain::status::Claim;
 
-use super::reports::Commits;
 use super::runs::Rng;
 use super::{Tally, status};
 
@@ -99,11 +98,7 @@ pub(crate) fn holds(
         }
         (RequestStage::NoQuorum(server), _) => {
             pending.is_some_and(|pending| pending.target == *server)
-                && status::holds(
-                    world,
-                    &Commits::default(),
-                    &Claim::LeadsWithoutQuorum(*server),
-                )
+                && status::holds(world, &Claim::LeadsWithoutQuorum(*server))
         }
         (RequestStage::Sent(server), _) => is_sent_to(*server) && record.contacted.count() == 1,
         (RequestStage::Retried(server), _) => {

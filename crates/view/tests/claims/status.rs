@@ -4,6 +4,7 @@ use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{
     ActiveFault, LinkFault, ServerFault, active_faults, undo,
 };
+use raftworks_sim::kv::MIN_WRITE_BYTES;
 use raftworks_sim::{
     Configuration, DiskState, Host, Link, Mode, Payload, Role, Rule, ServerId, ServerOverride,
 };
@@ -12,38 +13,14 @@ use raftworks_view::explain::status::{Claim, ClusterStatus, Route};
 
 use super::Tally;
 use super::fork::{after, leaders};
-use super::reports::Commits;
 
-pub(crate) fn check(
-    world: &ScenarioWorld,
-    status: &ClusterStatus,
-    commits: &Commits,
-    tally: &mut Tally,
-) {
-    let oracle = Oracle { world, commits };
+pub(crate) fn check(world: &ScenarioWorld, status: &ClusterStatus, tally: &mut Tally) {
     for claim in &status.claims {
-        tally.check(claim, oracle.holds(claim));
-    }
-    // After a long time without a commit, the headline must do more than name the leader.
-    if status
-        .claims
-        .iter()
-        .any(|claim| matches!(claim, Claim::NothingCommittedFor(_)))
-    {
-        let looks_healthy = status
-            .claims
-            .iter()
-            .any(|claim| claim.names_leader() && status.headline.contains(&claim.text()));
-        tally.check(&"Headline of an outage", !looks_healthy);
+        tally.check(claim, holds(world, claim));
     }
     for fault in active_faults(world) {
         check_repair(world, &fault, tally);
     }
-}
-
-/// Returns whether `claim` is true of `world`.
-pub(crate) fn holds(world: &ScenarioWorld, commits: &Commits, claim: &Claim) -> bool {
-    Oracle { world, commits }.holds(claim)
 }
 
 fn check_repair(world: &ScenarioWorld, fault: &ActiveFault, tally: &mut Tally) {
@@ -62,174 +39,169 @@ fn check_repair(world: &ScenarioWorld, fault: &ActiveFault, tally: &mut Tally) {
     tally.check(&format_args!("Undoes {fault:?} by {actions:?}"), is_undone);
 }
 
-struct Oracle<'a> {
-    world: &'a ScenarioWorld,
-    commits: &'a Commits,
+/// Returns whether `claim` is true of `world`.
+pub(crate) fn holds(world: &ScenarioWorld, claim: &Claim) -> bool {
+    let node = |id: &ServerId| host(world, *id).node();
+    let leads = |id: &ServerId| leaders(world).contains(id);
+    // Servers can disagree about the members, so a claim may hold for any current view.
+    let for_members = |holds: &dyn Fn(&Configuration) -> bool| {
+        current_configurations(world).into_iter().any(holds)
+    };
+    let for_servers = |holds: &dyn Fn(&[ServerId]) -> bool| {
+        for_members(&|configuration| {
+            // A server that is being removed still takes part while it leads or campaigns.
+            let leaving = world.hosts().iter().filter(|host| {
+                let node = host.node();
+                (host.is_leader() || host.is_up() && node.may_campaign())
+                    && node.configuration() == configuration
+                    && !configuration.contains(host.id())
+            });
+            let leaving: Vec<ServerId> = leaving.map(Host::id).collect();
+            let with = |ids: &[ServerId]| holds(&[&configuration.all()[..], ids].concat());
+            with(&[]) || with(&leaving) || leaving.chunks(1).any(with)
+        })
+    };
+    let is_cut = |from, to| world.link(from, to).unwrap().cut;
+    match claim {
+        Claim::Servers(fault, ids) => ids.iter().all(|&id| has_fault(world, id, *fault)),
+        Claim::Links(fault, route) => for_servers(&|servers| {
+            let is_faulty = |from, to| link_has_fault(world, world.link(from, to).unwrap(), *fault);
+            let pairs = pairs(servers);
+            let matches = |expected: &dyn Fn(ServerId, ServerId) -> bool| {
+                pairs
+                    .iter()
+                    .all(|&(from, to)| is_faulty(from, to) == expected(from, to))
+            };
+            match route {
+                Route::From(a, b) => matches(&|from, to| a.contains(&from) && b.contains(&to)),
+                Route::Between(hub, others) => matches(&|from, to| {
+                    (from == *hub && others.contains(&to)) || (to == *hub && others.contains(&from))
+                }),
+                Route::All => matches(&|_, _| true),
+                Route::Pairs(count) => {
+                    let is_affected = |&&(a, b): &&_| a < b && (is_faulty(a, b) || is_faulty(b, a));
+                    *count > 1 && pairs.iter().filter(is_affected).count() == *count
+                }
+            }
+        }),
+        Claim::Isolated(ids) => for_servers(&|servers| {
+            let is_right = |&(a, b): &_| is_cut(a, b) == (ids.contains(&a) || ids.contains(&b));
+            ids.iter().all(|&id| servers.contains(&id)) && pairs(servers).iter().all(is_right)
+        }),
+        Claim::Partitioned(groups) => for_servers(&|servers| {
+            let are_together = |a, b| {
+                groups
+                    .iter()
+                    .any(|group| group.contains(&a) && group.contains(&b))
+            };
+            groups.concat().len() == servers.len()
+                && pairs(servers)
+                    .iter()
+                    .all(|&(a, b)| is_cut(a, b) != are_together(a, b))
+        }),
+
+        Claim::Attacked => world.is_attacked(),
+        Claim::RulesDisabled(rules) => rules.iter().all(|&rule| is_disabled(world, rule)),
+        Claim::RuleNotEnforced(rule) => is_disabled(world, *rule),
+        Claim::Violated(name) => world
+            .violations()
+            .iter()
+            .any(|violation| violation.property.name() == *name),
+
+        Claim::Leads(leader) => leads(leader),
+        Claim::SingleVoter(leader) => {
+            leads(leader) && voters_of(node(leader).configuration()) == [*leader]
+        }
+        Claim::LeadsWithoutQuorum(leader) => {
+            let available = available_voters(world, *leader);
+            let configuration = node(leader).configuration();
+            let missing = configuration.missing(|id| available.contains(&id));
+            leads(leader) && !missing.is_empty()
+        }
+        Claim::CannotStoreWrites(leader) => leads(leader) && !stores_writes(host(world, *leader)),
+        Claim::AwaitsFirstCommit(leader) => {
+            let node = node(leader);
+            leads(leader) && node.log().term_at(node.commit_index()) != Some(node.term())
+        }
+        Claim::Transferring(leader, target) => {
+            leads(leader) && node(leader).transfer_target() == Some(*target)
+        }
+        Claim::OtherLeader(leader, term) => {
+            leads(leader) && node(leader).term() == *term && leaders(world).len() > 1
+        }
+        Claim::NoLeader => !world.hosts().iter().any(Host::is_leader),
+        Claim::NoRunningLeader => leaders(world).is_empty(),
+        Claim::LeaderFailureUnnoticed(leader) => {
+            let follows = |id: &ServerId| {
+                !host(world, *id).is_running() || node(id).leader() == Some(*leader)
+            };
+            !host(world, *leader).is_running()
+                && for_members(&|configuration| configuration.all().iter().all(follows))
+        }
+        Claim::LockedOutLeader(leader, server) => {
+            let configuration = node(server).configuration();
+            leads(leader)
+                && !configuration.contains(*leader)
+                && configuration.locked_out().count() > 0
+        }
+        Claim::Rivals(ids, term) => ids
+            .iter()
+            .all(|id| node(id).role() == Role::Candidate && node(id).term() == *term),
+        Claim::MayNotCampaign(ids) => ids.iter().all(|id| !node(id).config().campaigns),
+
+        Claim::Available {
+            leader,
+            available,
+            voters,
+            needed,
+        } => {
+            let configuration = node(leader).configuration();
+            let members = configuration.members().unwrap();
+            leads(leader)
+                && !configuration.is_joint()
+                && members.quorums().commit == *needed
+                && members.voters().len() == *voters
+                && available_voters(world, *leader).len() == *available
+        }
+        Claim::Running {
+            running,
+            voters,
+            needed,
+        } => for_members(&|configuration| {
+            let all = voters_of(configuration);
+            let runs = all.iter().filter(|&&id| host(world, id).is_running());
+            !configuration.is_joint()
+                && configuration.votes_needed(|_| false) == *needed
+                && all.len() == *voters
+                && runs.count() == *running
+        }),
+        Claim::Joint(old, new) => for_members(&|configuration| {
+            let outgoing = configuration.outgoing();
+            outgoing.is_some_and(|members| members.voters() == old) && configuration.voters() == new
+        }),
+        Claim::ChangeUncommitted(leader, index) => {
+            let entry = node(leader).log().get(*index);
+            leads(leader)
+                && entry.is_some_and(|entry| matches!(entry.payload, Payload::Configuration(_)))
+                && node(leader).commit_index() < *index
+        }
+        Claim::Learners(ids) => for_members(&|configuration| {
+            ids.iter()
+                .all(|&id| configuration.contains(id) && !configuration.is_voter(id))
+        }),
+    }
 }
 
-impl Oracle<'_> {
-    fn holds(&self, claim: &Claim) -> bool {
-        let world = self.world;
-        let node = |id: &ServerId| host(world, *id).node();
-        let leads = |id: &ServerId| leaders(world).contains(id);
-        let tenths_since = |time_us: u64| (world.now().0 - time_us) / 100_000;
-        // Servers can disagree about the members, so a claim may hold for any current view.
-        let for_members = |holds: &dyn Fn(&Configuration) -> bool| {
-            current_configurations(world).into_iter().any(holds)
-        };
-        let for_servers = |holds: &dyn Fn(&[ServerId]) -> bool| {
-            for_members(&|configuration| {
-                // A server that is being removed still takes part while it leads or campaigns.
-                let leaving = world.hosts().iter().filter(|host| {
-                    let node = host.node();
-                    (host.is_leader() || host.is_up() && node.may_campaign())
-                        && node.configuration() == configuration
-                        && !configuration.contains(host.id())
-                });
-                let leaving: Vec<ServerId> = leaving.map(Host::id).collect();
-                let with = |ids: &[ServerId]| holds(&[&configuration.all()[..], ids].concat());
-                with(&[]) || with(&leaving) || leaving.chunks(1).any(with)
-            })
-        };
-        let is_cut = |from, to| world.link(from, to).unwrap().cut;
-        match claim {
-            Claim::Servers(fault, ids) => ids.iter().all(|&id| has_fault(world, id, *fault)),
-            Claim::Links(fault, route) => for_servers(&|servers| {
-                let is_faulty =
-                    |from, to| link_has_fault(world, world.link(from, to).unwrap(), *fault);
-                let pairs = pairs(servers);
-                let matches = |expected: &dyn Fn(ServerId, ServerId) -> bool| {
-                    pairs
-                        .iter()
-                        .all(|&(from, to)| is_faulty(from, to) == expected(from, to))
-                };
-                match route {
-                    Route::From(a, b) => matches(&|from, to| a.contains(&from) && b.contains(&to)),
-                    Route::Between(hub, others) => matches(&|from, to| {
-                        (from == *hub && others.contains(&to))
-                            || (to == *hub && others.contains(&from))
-                    }),
-                    Route::All => matches(&|_, _| true),
-                    Route::Pairs(count) => {
-                        let is_affected =
-                            |&&(a, b): &&_| a < b && (is_faulty(a, b) || is_faulty(b, a));
-                        *count > 1 && pairs.iter().filter(is_affected).count() == *count
-                    }
-                }
-            }),
-            Claim::Isolated(ids) => for_servers(&|servers| {
-                let is_right = |&(a, b): &_| is_cut(a, b) == (ids.contains(&a) || ids.contains(&b));
-                ids.iter().all(|&id| servers.contains(&id)) && pairs(servers).iter().all(is_right)
-            }),
-            Claim::Partitioned(groups) => for_servers(&|servers| {
-                let are_together = |a, b| {
-                    groups
-                        .iter()
-                        .any(|group| group.contains(&a) && group.contains(&b))
-                };
-                groups.concat().len() == servers.len()
-                    && pairs(servers)
-                        .iter()
-                        .all(|&(a, b)| is_cut(a, b) != are_together(a, b))
-            }),
-
-            Claim::Attacked => world.is_attacked(),
-            Claim::RulesDisabled(rules) => rules.iter().all(|&rule| is_disabled(world, rule)),
-            Claim::RuleNotEnforced(rule) => is_disabled(world, *rule),
-            Claim::Violated(name) => world
-                .violations()
-                .iter()
-                .any(|violation| violation.property.name() == *name),
-
-            Claim::Leads(leader) => leads(leader),
-            Claim::SingleVoter(leader) => {
-                leads(leader) && voters_of(node(leader).configuration()) == [*leader]
-            }
-            Claim::LeadsWithoutQuorum(leader) => {
-                let available = available_voters(world, *leader);
-                let configuration = node(leader).configuration();
-                let missing = configuration.missing(|id| available.contains(&id));
-                leads(leader) && !missing.is_empty()
-            }
-            Claim::Transferring(leader, target) => {
-                leads(leader) && node(leader).transfer_target() == Some(*target)
-            }
-            Claim::OtherLeader(leader, term) => {
-                leads(leader) && node(leader).term() == *term && leaders(world).len() > 1
-            }
-            Claim::NoLeader => !world.hosts().iter().any(Host::is_leader),
-            Claim::NoRunningLeader => leaders(world).is_empty(),
-            Claim::LeaderFailureUnnoticed(leader) => {
-                let follows = |id: &ServerId| {
-                    !host(world, *id).is_running() || node(id).leader() == Some(*leader)
-                };
-                !host(world, *leader).is_running()
-                    && for_members(&|configuration| configuration.all().iter().all(follows))
-            }
-            Claim::LockedOutLeader(leader, server) => {
-                let configuration = node(server).configuration();
-                leads(leader)
-                    && !configuration.contains(*leader)
-                    && configuration.locked_out().count() > 0
-            }
-            Claim::Rivals(ids, term) => ids
-                .iter()
-                .all(|id| node(id).role() == Role::Candidate && node(id).term() == *term),
-            Claim::MayNotCampaign(ids) => ids.iter().all(|id| !node(id).config().campaigns),
-
-            // `reports` checks the outages against the clients' history.
-            Claim::WritesStalled => world.downtime().unwrap().unavailable_since().is_some(),
-            Claim::NoLeaderFor(tenths) => self
-                .commits
-                .leaderless_since()
-                .is_some_and(|since| tenths_since(since.0) == *tenths),
-            Claim::NothingCommittedFor(tenths) => {
-                tenths_since(self.commits.last_advance().0) == *tenths
-            }
-
-            Claim::Available {
-                leader,
-                available,
-                voters,
-                needed,
-            } => {
-                let configuration = node(leader).configuration();
-                let members = configuration.members().unwrap();
-                leads(leader)
-                    && !configuration.is_joint()
-                    && members.quorums().commit == *needed
-                    && members.voters().len() == *voters
-                    && available_voters(world, *leader).len() == *available
-            }
-            Claim::Running {
-                running,
-                voters,
-                needed,
-            } => for_members(&|configuration| {
-                let all = voters_of(configuration);
-                let runs = all.iter().filter(|&&id| host(world, id).is_running());
-                !configuration.is_joint()
-                    && configuration.votes_needed(|_| false) == *needed
-                    && all.len() == *voters
-                    && runs.count() == *running
-            }),
-            Claim::Joint(old, new) => for_members(&|configuration| {
-                let outgoing = configuration.outgoing();
-                outgoing.is_some_and(|members| members.voters() == old)
-                    && configuration.voters() == new
-            }),
-            Claim::ChangeUncommitted(leader, index) => {
-                let entry = node(leader).log().get(*index);
-                leads(leader)
-                    && entry.is_some_and(|entry| matches!(entry.payload, Payload::Configuration(_)))
-                    && node(leader).commit_index() < *index
-            }
-            Claim::Learners(ids) => for_members(&|configuration| {
-                ids.iter()
-                    .all(|&id| configuration.contains(id) && !configuration.is_voter(id))
-            }),
-        }
-    }
+/// Returns whether the disk and the limits of `leader` let it store a write.
+pub(crate) fn stores_writes(leader: &Host) -> bool {
+    let node = leader.node();
+    let last = node.log().last();
+    let uncommitted = last.index.0.saturating_sub(node.commit_index().0);
+    matches!(
+        leader.disk().state(),
+        DiskState::Healthy | DiskState::Failing
+    ) && node.config().max_command_bytes >= MIN_WRITE_BYTES
+        && (last.term >= node.term() || uncommitted < node.config().max_uncommitted_entries)
 }
 
 fn host(world: &ScenarioWorld, id: ServerId) -> &Host {

@@ -250,7 +250,10 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
 fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_lab(browser, "security")?;
-    wait_for_answer(browser, "replays a heartbeat. The cluster is unavailable")?;
+    wait_for_answer(
+        browser,
+        "replays a heartbeat. The cluster has no working leader",
+    )?;
     fill(browser, "protection", "Replay protection")?;
     wait_for_answer(browser, "replays a heartbeat. The attack fails.")?;
     wait_for_count(browser, "[data-outcome=safe][aria-pressed=true]", 1)?;

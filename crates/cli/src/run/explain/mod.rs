@@ -1,5 +1,6 @@
 //! `raftworks run --explain`: reports the outages of a run with the faults that were active then,
-//! its leaders and elections, the state at its end, and its violations.
+//! the longest wait of a request, its leaders, elections and snapshot transfers, the state at its
+//! end, and its violations.
 //!
 //! The types here are the JSON form, which `docs/json.md` documents. `text` prints them.
 
@@ -7,13 +8,15 @@ mod text;
 
 use std::sync::Arc;
 
-use raftworks_check::downtime::Outage;
-use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart};
+use raftworks_check::downtime::{Downtime, Outage};
+use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart, RequestSummary};
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::Time;
 use raftworks_view::explain::action_report::replicas_text;
 use raftworks_view::explain::counterexample::find_counterexample;
-use raftworks_view::explain::run_history::{Conditions, ElectionSeries, RunHistory, Tenure};
+use raftworks_view::explain::run_history::{
+    Conditions, ElectionSeries, InstalledSnapshot, RunHistory, Tenure,
+};
 use raftworks_view::explain::status::{Claim, cluster_status, observed_status};
 use raftworks_view::i18n;
 use serde::Serialize;
@@ -22,11 +25,12 @@ use serde::Serialize;
 #[derive(Serialize)]
 pub(crate) struct Explanation {
     headline: String,
-    /// `None` if a program reports too little to measure it.
+    /// The time without a working leader. `None` if a program does not report who leads.
     downtime_us: Option<u64>,
     outages: Vec<OutageReport>,
     leaders: Vec<LeaderReport>,
     elections: Vec<ElectionsReport>,
+    snapshots: Vec<SnapshotReport>,
     /// The playground's status line at the end of the run.
     status: String,
     /// The comparison of the logs. `None` if a program does not report them.
@@ -76,10 +80,18 @@ struct ElectionsReport {
 }
 
 #[derive(Serialize)]
+struct SnapshotReport {
+    time_us: u64,
+    server: u64,
+    last_index: u64,
+}
+
+#[derive(Serialize)]
 struct Requests {
     answered: usize,
-    slowest_us: u64,
+    abandoned: usize,
     pending: usize,
+    longest_wait_us: Option<u64>,
 }
 
 #[derive(Serialize)]
@@ -116,23 +128,20 @@ impl Explanation {
                 .iter()
                 .map(ElectionsReport::from)
                 .collect(),
+            snapshots: history.snapshots.iter().map(SnapshotReport::from).collect(),
             status: status(world),
             replicas: has_logs.then(|| replicas_text(&impact.replicas)),
-            requests: Requests {
-                answered: impact.answered,
-                slowest_us: impact.max_latency_us,
-                pending: impact.pending,
-            },
+            requests: impact.requests.into(),
             assumptions: Vec::new(),
             steps: Vec::new(),
         };
-        // Without its log, a leader that is stuck cannot be told from one that is idle.
-        if has_logs
-            && world
-                .capabilities()
-                .is_none_or(|program| !program.elections_only)
-        {
+
+        if Downtime::is_measurable(world) {
             explanation.add_downtime(history, &impact);
+        }
+        if let Some(wait) = impact.requests.longest_wait {
+            explanation.headline.push(' ');
+            explanation.headline.push_str(&text::longest_wait(wait));
         }
         explanation.add_counterexample(run);
         explanation.add_violations(world);
@@ -225,6 +234,27 @@ impl From<&Conditions> for ConditionsReport {
             time_us: conditions.time.0,
             faults: conditions.faults.iter().map(Claim::text).collect(),
             obstacles: conditions.obstacles.iter().map(Claim::text).collect(),
+        }
+    }
+}
+
+impl From<RequestSummary> for Requests {
+    fn from(requests: RequestSummary) -> Requests {
+        Requests {
+            answered: requests.answered,
+            abandoned: requests.abandoned,
+            pending: requests.pending,
+            longest_wait_us: requests.longest_wait.map(|wait| wait.length_us),
+        }
+    }
+}
+
+impl From<&InstalledSnapshot> for SnapshotReport {
+    fn from(snapshot: &InstalledSnapshot) -> SnapshotReport {
+        SnapshotReport {
+            time_us: snapshot.time.0,
+            server: snapshot.server.0,
+            last_index: snapshot.last_index.0,
         }
     }
 }

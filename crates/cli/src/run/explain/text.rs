@@ -2,18 +2,19 @@
 
 use std::fmt;
 
+use raftworks_scenario::analysis::action_impact::Wait;
 use raftworks_sim::ServerId;
 use raftworks_view::describe::servers;
+use raftworks_view::explain::action_report::wait_text;
 use raftworks_view::explain::run_history::describe_step_down;
 use raftworks_view::explain::run_history::{ElectionSeries, Tenure, TenureEnd};
 use raftworks_view::i18n::{duration, time};
 
-use super::{ConditionsReport, Explanation, OutageReport, Requests};
+use super::{ConditionsReport, Explanation, OutageReport, SnapshotReport};
 use crate::output::counted;
 
 /// The headline for a program whose downtime is unknown.
-pub(super) const NOT_MEASURED: &str =
-    "Downtime was not measured, because the program does not report a replicated log.";
+pub(super) const NOT_MEASURED: &str = "The program does not report who leads.";
 
 /// Number of lines that are kept at each end of a long list.
 const KEPT_LINES: usize = 6;
@@ -30,24 +31,26 @@ pub(super) fn headline(outages: &[OutageReport]) -> String {
     let startup = duration(startup_us);
     let is_ongoing = outages.last().is_some_and(|last| last.end_us.is_none());
     if later.is_empty() && is_ongoing {
-        return format!("Writes were unavailable for the whole run of {startup}.");
+        return format!("There was no working leader for the whole run of {startup}.");
     }
     if later.is_empty() {
-        return format!(
-            "Writes were unavailable for the first {startup}, with no outage after that."
-        );
+        return format!("There was a working leader at all times after the first {startup}.");
     }
 
     let mut total = duration(later.iter().map(printed_length_us).sum());
     if later.len() > 1 {
-        total = format!("{total} in {} outages", later.len());
+        total = format!("{total} in {} periods", later.len());
     }
     let mut headline =
-        format!("Writes were unavailable for {total}, and for {startup} at startup.");
+        format!("There was no working leader for {total}, and for {startup} at startup.");
     if is_ongoing {
-        headline.push_str(" They were still unavailable at the end.");
+        headline.push_str(" There was still none at the end.");
     }
     headline
+}
+
+pub(super) fn longest_wait(wait: Wait) -> String {
+    format!("The longest wait of a request was {}.", wait_text(wait))
 }
 
 pub(super) fn tenure(tenure: &Tenure) -> String {
@@ -86,10 +89,14 @@ impl fmt::Display for Explanation {
         writeln!(f, "{}\n", self.headline)?;
         let sections = [
             (
-                "Downtime",
+                "Periods without a working leader",
                 self.outages.iter().flat_map(outage_lines).collect(),
             ),
             ("Leaders and elections", self.leader_lines()),
+            (
+                "Snapshot transfers",
+                abridge(self.snapshots.iter().map(snapshot_line).collect()),
+            ),
             ("At the end", self.end_lines()),
             ("Violations", self.violation_lines()),
         ];
@@ -121,18 +128,19 @@ impl Explanation {
         if let Some(replicas) = &self.replicas {
             lines.push(format!("Logs and values: {replicas}."));
         }
-        let Requests {
-            answered,
-            slowest_us,
-            pending,
-        } = self.requests;
-        if answered > 0 {
-            let slowest = duration(slowest_us);
-            lines.push(format!(
-                "Requests: {answered} answered, the slowest in {slowest}; {pending} pending."
-            ));
-        } else if pending > 0 {
-            lines.push(format!("Requests: none answered; {pending} pending."));
+
+        let mut counts = Vec::new();
+        for (count, outcome) in [
+            (self.requests.answered, "answered"),
+            (self.requests.abandoned, "given up"),
+            (self.requests.pending, "pending"),
+        ] {
+            if count > 0 {
+                counts.push(format!("{count} {outcome}"));
+            }
+        }
+        if !counts.is_empty() {
+            lines.push(format!("Requests: {}.", counts.join(", ")));
         }
         lines
     }
@@ -150,6 +158,18 @@ impl Explanation {
     }
 }
 
+fn snapshot_line(snapshot: &SnapshotReport) -> String {
+    let SnapshotReport {
+        time_us,
+        server,
+        last_index,
+    } = *snapshot;
+    timed(
+        time_us,
+        &format!("S{server} installed a snapshot up to entry {last_index}."),
+    )
+}
+
 fn outage_lines(outage: &OutageReport) -> Vec<String> {
     let start = time(outage.start_us);
     let length = duration(printed_length_us(outage));
@@ -157,20 +177,27 @@ fn outage_lines(outage: &OutageReport) -> Vec<String> {
         Some(end_us) => format!("{start} to {} ({length})", time(end_us)),
         None => format!("{start} to the end ({length} so far)"),
     };
+
+    // Not everything that can be wrong is a listed fault, so never say that there is none.
+    let mut changes = Vec::new();
+    for conditions in &outage.conditions {
+        let text = sentences(conditions);
+        if !text.is_empty() {
+            changes.push(timed(conditions.time_us, &text));
+        } else if !changes.is_empty() {
+            let text = "These faults no longer affect any member.";
+            changes.push(timed(conditions.time_us, text));
+        }
+    }
+    if changes.is_empty() {
+        return vec![period];
+    }
     if let [unchanged] = &outage.conditions[..] {
         return vec![format!("{period}: {}", sentences(unchanged))];
     }
 
-    let changes = outage
-        .conditions
-        .iter()
-        .map(|conditions| timed(conditions.time_us, &sentences(conditions)));
     let mut lines = vec![format!("{period}:")];
-    lines.extend(
-        abridge(changes.collect())
-            .iter()
-            .map(|line| format!("  {line}")),
-    );
+    lines.extend(abridge(changes).iter().map(|line| format!("  {line}")));
     lines
 }
 
@@ -187,9 +214,6 @@ fn printed_length_us(outage: &OutageReport) -> u64 {
 
 fn sentences(conditions: &ConditionsReport) -> String {
     let mut sentences = conditions.faults.clone();
-    if sentences.is_empty() {
-        sentences.push("No fault is active.".to_owned());
-    }
     sentences.extend_from_slice(&conditions.obstacles);
     sentences.join(" ")
 }

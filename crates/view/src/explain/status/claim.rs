@@ -34,6 +34,10 @@ pub enum Claim {
     /// This server considers itself leader, but the voters [available](Claim::Available) to it are
     /// not a commit quorum.
     LeadsWithoutQuorum(ServerId),
+    /// This leader cannot store writes, because of its disk or its limits.
+    CannotStoreWrites(ServerId),
+    /// This leader has not committed an entry of its term.
+    AwaitsFirstCommit(ServerId),
     /// This leader is transferring leadership to the second server, and refuses writes meanwhile.
     Transferring(ServerId, ServerId),
     /// This running server, which is not the one named as the leader, also considers itself leader.
@@ -51,13 +55,6 @@ pub enum Claim {
     Rivals(Vec<ServerId>, Term),
     /// These voters are configured not to start elections.
     MayNotCampaign(Vec<ServerId>),
-
-    /// An [outage](raftworks_check::downtime) is in progress.
-    WritesStalled,
-    /// No server has been leader for this many tenths of a second, rounded down.
-    NoLeaderFor(u64),
-    /// No leader has advanced its commit index for this many tenths of a second, rounded down.
-    NothingCommittedFor(u64),
 
     /// The number of voters that are available to a leader: they run, their disks accept entries,
     /// messages pass in both directions, and they have neither lost entries nor left its term.
@@ -112,6 +109,8 @@ impl Claim {
             Claim::Leads(leader) => t!("status-leads", leader),
             Claim::SingleVoter(leader) => t!("status-single-voter", leader),
             Claim::LeadsWithoutQuorum(leader) => t!("status-leads-without-quorum", leader),
+            Claim::CannotStoreWrites(leader) => t!("status-cannot-store", leader),
+            Claim::AwaitsFirstCommit(leader) => t!("status-awaits-first-commit", leader),
             Claim::Transferring(leader, target) => t!("status-transferring", leader, target),
             Claim::OtherLeader(leader, term) => t!("status-other-leader", leader, term),
             Claim::LockedOutLeader(leader, server) => {
@@ -122,11 +121,6 @@ impl Claim {
             Claim::LeaderFailureUnnoticed(leader) => t!("status-unnoticed", leader),
             Claim::Rivals(ids, term) => t!("status-rivals", servers = servers_or_count(ids), term),
             Claim::MayNotCampaign(ids) => about_servers!(ids, "status-may-not-campaign"),
-            Claim::WritesStalled => t!("status-writes-stalled").to_owned(),
-            Claim::NoLeaderFor(tenths) => t!("status-no-leader-for", duration = seconds(*tenths)),
-            Claim::NothingCommittedFor(tenths) => {
-                t!("status-nothing-committed-for", duration = seconds(*tenths))
-            }
             Claim::Available {
                 leader,
                 available,
@@ -175,13 +169,4 @@ impl Claim {
             Claim::Learners(ids) => about_servers!(ids, "status-learners"),
         })
     }
-
-    /// Returns whether the claim only names the leader.
-    pub fn names_leader(&self) -> bool {
-        matches!(self, Claim::Leads(_) | Claim::SingleVoter(_))
-    }
-}
-
-fn seconds(tenths: u64) -> String {
-    format!("{}.{} s", tenths / 10, tenths % 10)
 }

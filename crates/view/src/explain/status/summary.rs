@@ -1,7 +1,7 @@
 //! Chooses the claims that summarize a cluster's status: who leads, which faults are active, and
 //! how the working voters compare with a quorum.
 
-use raftworks_check::downtime::Downtime;
+use raftworks_check::downtime::{Downtime, awaits_first_commit};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::faults::{ActiveFault, LinkFault, ServerFault, active_faults};
 use raftworks_scenario::leadership::{acting_leader, has_quorum, is_available};
@@ -13,13 +13,13 @@ use super::faults::fault_claim;
 use crate::describe::number_word;
 use crate::{i18n, t};
 
-/// Number of election timeouts after which the status states how long an outage has lasted.
+/// Number of election timeouts after which an outage is longer than a normal failover.
 const LONG_OUTAGE_TIMEOUTS: u64 = 2;
 
 /// A plain-language summary of the cluster's status.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClusterStatus {
-    /// One sentence on a violation, on an outage, or else on who leads.
+    /// One sentence on a violation, or else on who leads.
     pub headline: String,
     /// The missing quorum, or else the active faults, or else the number of working voters.
     pub reason: String,
@@ -42,13 +42,7 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
     if let Some(violation) = world.violations().first() {
         claims.push(Claim::Violated(violation.property.name()));
     }
-
-    // Naming the leader alone would make a stalled cluster look healthy.
-    let leadership = cluster.leadership();
-    if leadership.names_leader() && !cluster.is_serving() && !cluster.is_completing_failover() {
-        claims.push(Claim::WritesStalled);
-    }
-    claims.push(leadership);
+    claims.push(cluster.leadership());
 
     let headline = claims[0].text();
     let reason = reason(&cluster, &fault_claims, arithmetic.as_ref());
@@ -57,7 +51,6 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
     if let Some(ActiveFault::RulesDisabled(rules)) = faults.last() {
         claims.extend(rules.first().copied().map(Claim::RuleNotEnforced));
     }
-    claims.extend(cluster.outage_length());
     claims.extend(arithmetic);
     claims.extend(cluster.uncommitted_change());
     claims.extend(cluster.other_leaders());
@@ -66,7 +59,7 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
         claims.extend(cluster.rivals());
         claims.extend(cluster.voters_that_may_not_campaign());
     }
-    if cluster.is_serving() {
+    if cluster.has_working_leader() {
         claims.extend(cluster.learners());
     }
     ClusterStatus {
@@ -155,22 +148,18 @@ impl<'a> Cluster<'a> {
     }
 
     /// Returns whether there is a leader, and no outage is in progress.
-    fn is_serving(&self) -> bool {
+    fn has_working_leader(&self) -> bool {
         self.leader.is_some() && self.outage_start().is_none()
     }
 
     fn outage_start(&self) -> Option<Time> {
-        self.world.downtime().and_then(Downtime::unavailable_since)
+        self.world.downtime().and_then(Downtime::outage_start)
     }
 
-    /// Returns whether a new leader is waiting for its first commit, at the end of a short outage.
-    fn is_completing_failover(&self) -> bool {
-        let Some(leader) = self.leader else {
-            return false;
-        };
-        let node = leader.node();
-        let has_committed = node.log().term_at(node.commit_index()) == Some(node.term());
-        !has_committed && leader.accepts_writes() && self.outage_length().is_none()
+    fn is_in_long_outage(&self) -> bool {
+        let normal_us = LONG_OUTAGE_TIMEOUTS * self.world.settings().election_timeout.max_us;
+        self.outage_start()
+            .is_some_and(|start| self.world.now() > start.after_us(normal_us))
     }
 
     /// Returns whether the leader is connected to a working voter in a later term.
@@ -186,7 +175,7 @@ impl<'a> Cluster<'a> {
         })
     }
 
-    /// States who leads.
+    /// States who leads, and what keeps that leader from [working](raftworks_check::downtime).
     fn leadership(&self) -> Claim {
         let Some(leader) = self.leader else {
             if self.world.hosts().iter().any(Host::is_leader) {
@@ -197,37 +186,24 @@ impl<'a> Cluster<'a> {
         if let Some(target) = leader.node().transfer_target() {
             return Claim::Transferring(leader.id(), target);
         }
-        if self.voters() == [leader.id()] {
-            return Claim::SingleVoter(leader.id());
-        }
-        if has_quorum(self.world, leader) {
-            Claim::Leads(leader.id())
-        } else {
-            Claim::LeadsWithoutQuorum(leader.id())
-        }
-    }
 
-    /// States for how long there has been no leader or no commit, if that is longer than a normal
-    /// failover takes.
-    fn outage_length(&self) -> Option<Claim> {
-        let downtime = self.world.downtime()?;
-        let now = self.world.now();
-        let tenths_since = |time: Time| (now.0 - time.0) / 100_000;
-        let timeout_us = self.world.settings().election_timeout.max_us;
-        let is_long_ago = |time: Time| {
-            now > time.after_us(LONG_OUTAGE_TIMEOUTS * timeout_us) && tenths_since(time) > 0
-        };
-        if let Some(since) = downtime.leaderless_since()
-            && is_long_ago(since)
-        {
-            return Some(Claim::NoLeaderFor(tenths_since(since)));
+        let is_single_voter = self.voters() == [leader.id()];
+        if !is_single_voter && !has_quorum(self.world, leader) {
+            return Claim::LeadsWithoutQuorum(leader.id());
         }
-        // An idle cluster commits nothing either, so this is worth saying only during an outage.
-        let last_commit = downtime.last_commit();
-        if !is_long_ago(self.outage_start()?.max(last_commit)) {
-            return None;
+        if !leader.accepts_writes() {
+            return Claim::CannotStoreWrites(leader.id());
         }
-        Some(Claim::NothingCommittedFor(tenths_since(last_commit)))
+        // Every new leader waits for a round trip, which is not worth a headline.
+        if awaits_first_commit(leader) && self.is_in_long_outage() {
+            return Claim::AwaitsFirstCommit(leader.id());
+        }
+
+        if is_single_voter {
+            Claim::SingleVoter(leader.id())
+        } else {
+            Claim::Leads(leader.id())
+        }
     }
 
     /// Compares the number of working voters with the quorum that the cluster needs next.
