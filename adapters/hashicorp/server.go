@@ -54,7 +54,9 @@ func (s *server) Handle(in *raftworks.Input) {
 	case "propose":
 		// After any other error, the command may still be committed.
 		err := s.raft.Apply(encode(in.Command), 0).Error()
-		if errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) {
+		if err == nil {
+			s.node.Outputs.Acknowledge(in.Command)
+		} else if errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 			s.node.Outputs.Reject(in.Command)
 		}
 	case "read":

@@ -181,6 +181,8 @@ class Server(Node):
     def on_result(self, command, _result, error):
         if error:
             self.reject(command)
+        else:
+            self.acknowledge(command)
 
     def on_election_timeout(self):
         self.raft._SyncObj__raftElectionDeadline = -1

@@ -61,6 +61,10 @@ class Node:
     def apply(self, index, command):
         self._output("apply", index=index, command=command)
 
+    def acknowledge(self, command):
+        """Reports that the library has told its caller that the command succeeded."""
+        self._output("acknowledge", command=command)
+
     def reject(self, request):
         self._output("reject", request=request)
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use noraft::{LogEntries, LogEntry, LogPosition, Message, Node, NodeId};
+use noraft::{CommitStatus, LogEntries, LogEntry, LogPosition, Message, Node, NodeId};
 use raftworks_harness::{
     Capabilities, Change, EntryInfo, EntryKind, Input, Io, MembershipModel, MessageInfo, RaftNode,
     Setup, Status,
@@ -16,6 +16,8 @@ pub struct NoRaft {
     node: Node,
     setup: Setup,
     commands: Commands,
+    /// The commands that were proposed here, and whose outcome the library has not reported yet.
+    proposals: Vec<(LogPosition, u64)>,
     /// The servers that have confirmed this leader since each pending read arrived.
     reads: BTreeMap<u64, BTreeSet<NodeId>>,
 }
@@ -57,6 +59,7 @@ impl RaftNode for NoRaft {
             node,
             setup: setup.clone(),
             commands,
+            proposals: Vec::new(),
             reads: BTreeMap::new(),
         };
         server.perform_actions(None, io);
@@ -71,7 +74,9 @@ impl RaftNode for NoRaft {
             Input::Message { message, .. } => read = self.receive(message, io),
             Input::Propose(request) | Input::Read(request) if !is_leader => io.reject(request),
             Input::Propose(command) => {
-                self.commands.insert(self.node.propose_command(), command);
+                let position = self.node.propose_command();
+                self.commands.insert(position, command);
+                self.proposals.push((position, command));
             }
             Input::Read(request) => {
                 self.node.heartbeat();
@@ -90,6 +95,7 @@ impl RaftNode for NoRaft {
         }
         self.perform_actions(read, io);
         self.apply_committed(io);
+        self.acknowledge_committed(io);
         self.answer_reads(io);
     }
 
@@ -230,6 +236,17 @@ impl NoRaft {
                 _ => io.apply(index, None),
             }
         }
+    }
+
+    /// Reports the proposals that have succeeded, according to [`Node::get_commit_status`].
+    fn acknowledge_committed(&mut self, io: &mut Io<Self>) {
+        self.proposals.retain(|&(position, command)| {
+            let status = self.node.get_commit_status(position);
+            if status == CommitStatus::Committed {
+                io.acknowledge(command);
+            }
+            status == CommitStatus::InProgress
+        });
     }
 
     /// Answers the reads that a quorum has confirmed, as [`Node::heartbeat`] describes.

@@ -11,10 +11,13 @@ use crate::Raft;
 use crate::host::Host;
 
 pub(crate) async fn propose(raft: Raft, host: Host, command: u64) {
-    // After any other error, the command may still be committed.
-    let result = raft.client_write(command).await;
-    if let Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) = result {
-        host.io(move |io| io.reject(command));
+    match raft.client_write(command).await {
+        Ok(_) => host.io(move |io| io.acknowledge(command)),
+        Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => {
+            host.io(move |io| io.reject(command));
+        }
+        // After any other error, the command may still be committed.
+        Err(_) => {}
     }
 }
 

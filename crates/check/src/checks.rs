@@ -94,6 +94,16 @@ impl Checks {
         self.safety.linearizability(budget)
     }
 
+    /// Returns whether an external node has reported the success of a command.
+    pub fn has_acknowledged_command(&self) -> bool {
+        self.safety.acknowledged.is_reported
+    }
+
+    /// Returns whether such a command is neither applied nor known to be lost.
+    pub fn awaits_acknowledged_command(&self) -> bool {
+        self.safety.acknowledged.has_unapplied()
+    }
+
     /// Returns whether a configuration has been forced on a server.
     pub fn has_forced_reconfiguration(&self) -> bool {
         self.has_forced_reconfiguration
@@ -377,6 +387,14 @@ impl Observer for Checks {
         let summary = result.map(ApplySummary::from).unwrap_or_default();
         self.safety
             .on_external_apply(node, entry, summary, store.digest());
+    }
+
+    fn on_external_command_applied(&mut self, command: u64) {
+        self.safety.on_external_command_applied(command);
+    }
+
+    fn on_external_acknowledge(&mut self, server: ServerId, command: u64, requests: u64) {
+        self.safety.acknowledged.add(server, command, requests);
     }
 
     fn on_external_read(&mut self, server: ServerId, sent_before: u64, has_leases: bool) {

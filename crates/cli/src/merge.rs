@@ -55,5 +55,6 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
     }
     print(&totals.to_text(range, arguments.coverage))?;
     print(&totals.checks_off_text())?;
+    print(totals.tally.replies_note(verdict))?;
     output::verdict(verdict, &totals.tally.summary(quota))
 }

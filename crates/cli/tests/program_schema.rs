@@ -32,7 +32,7 @@ class Other(Node):
     def on_message(self, sender, message):
         assert repr(message) == repr(ODD)
 
-    def on_propose(self, command): pass
+    def on_propose(self, command): self.acknowledge(command)
     def on_lease_read(self, read): self.reject(read)
     def on_change_membership(self, change): pass
     def on_pause_apply(self): pass
@@ -52,6 +52,7 @@ serve(Other, "other", "1")
 const OTHER_SCENARIO: &str = "servers 3\noption lease drift 1%\nuntil 1s\nat 100ms read x lease to 1\n\
     at 200ms remove 3 by 1\nat 210ms add learner 3 by 1\nat 220ms reconfigure 1 2 by 1\n\
     at 230ms pause-apply 1\nat 240ms resume-apply 1\nat 250ms stall 1 5ms points 3 to 9\n\
+    at 260ms abandon\nat 260ms write x=1 to 1\n\
     at 300ms crash 2\nat 400ms restart 2\nat 500ms transfer 2 by 1\n";
 
 const EXAMPLE_SCENARIO: &str = "servers 3\nuntil 700ms\nat 10ms timeout 1\nat 100ms crash 3\n\

@@ -39,6 +39,8 @@ type Reply struct {
 	Log     *Log              `json:"log,omitempty"`
 	Error   string            `json:"error,omitempty"`
 	Stack   []string          `json:"stack,omitempty"`
+	// ApplyOrder marks an Error of a state machine that got its entries out of order.
+	ApplyOrder bool `json:"apply_order,omitempty"`
 }
 
 // Send sends a message, which can be any JSON value. info describes it, and may be nil.
@@ -67,6 +69,9 @@ func (r *Reply) Apply(index, command uint64) {
 	}
 	r.output("apply", fields)
 }
+
+// Acknowledge reports that the library has told its caller that a command succeeded.
+func (r *Reply) Acknowledge(command uint64) { r.output("acknowledge", Object{"command": command}) }
 
 // Reject refuses a command or a read, so that its client retries.
 func (r *Reply) Reject(request uint64) { r.output("reject", Object{"request": request}) }

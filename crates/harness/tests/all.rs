@@ -1,5 +1,6 @@
 //! All integration tests of the harness, in one binary so that they are linked only once.
 
+mod acknowledged;
 mod conformance;
 mod core_adapter;
 mod declarations;

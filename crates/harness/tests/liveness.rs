@@ -41,7 +41,7 @@ fn a_liveness_failure_is_shrunk_explained_and_reproduced_from_its_files() {
         failure.kind == FailureKind::Liveness && failure.steps() <= 10,
         "{report}"
     );
-    assert_contains(&report, "Violated: Liveness Checked:");
+    assert_contains(&report, "FAILED: Liveness in 1 of");
     assert_contains(&report, "no leader within");
     assert_contains(&report, "assumes election timeouts of 150 to 300 ms");
     assert_contains(&report, "; sent nothing");
@@ -127,7 +127,7 @@ fn a_read_may_wait_forever_for_a_leader_without_a_no_op() {
         &RESTART_ALL.replace("write x=1", "read x"),
     );
     report.assert_passed();
-    assert_contains(&report, "Liveness Not checked:");
+    assert!(report.checked().contains(&"Liveness"));
 }
 
 #[test]
@@ -136,14 +136,17 @@ fn unanswered_reads_do_not_hold_up_the_last_reads() {
         drops: |_, input| matches!(input, Input::Read(_)),
         ..Tampered::new::<CoreNode>()
     });
+    let mut failures = 0;
     for outcome in (0..30).map(|seed| generate(&loses_reads, seed, &Filter::default())) {
-        let is_waiting = outcome.world.clients()[0].current().is_some();
-        let has_recovered = outcome
-            .liveness
-            .is_some_and(|it| it.holds() && it.excuse.is_none());
         let has_last_reads = outcome.world.scenario().to_string().contains(" log\n");
-        assert!(!(has_recovered && has_last_reads && is_waiting));
+        let is_held_up = outcome.world.clients()[0].queued().next().is_some();
+        let is_excused = outcome.liveness.is_some_and(|it| it.excuse.is_some());
+        assert!(is_excused || !(has_last_reads && is_held_up));
+        failures += u32::from(outcome.failure.is_some());
     }
+
+    // The read outside the log is owed unless the run is excused or its leader changes.
+    assert!(failures >= 25, "{failures}");
 }
 
 #[test]

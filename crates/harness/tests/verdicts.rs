@@ -127,8 +127,8 @@ fn a_guarantee_must_be_checked_or_turned_off() {
 }
 
 #[test]
-fn a_student_reads_the_remedies_in_the_terms_of_the_lab() {
-    let part_a = Capabilities {
+fn each_check_that_is_off_has_a_remedy() {
+    let elections = Capabilities {
         reports_status: true,
         elections_only: true,
         ..Capabilities::NONE
@@ -136,29 +136,42 @@ fn a_student_reads_the_remedies_in_the_terms_of_the_lab() {
     let with_rpcs = Capabilities {
         reports_messages: true,
         elections_only: false,
-        ..part_a
+        ..elections
     };
     let with_disk = Capabilities {
         persistence: true,
         ..with_rpcs
     };
-    for (capabilities, for_adapter, for_lab) in [
-        (with_rpcs, "`reports_log`", "`--field log=NAME`"),
-        (part_a, "`reports_messages`", "your RPCs were not read"),
-        (part_a, "`elections_only`", "`--part b`"),
-        (with_rpcs, "`persistence`", "`--part c`"),
-        (part_a, "`snapshots`", "`--part d`"),
-        (part_a, "`membership`", "Not part of the lab."),
-        (with_rpcs, "Not exercised", "name it with `--field`."),
-        (with_disk, "`voted_for`", "`--field vote=NAME`"),
+    for (capabilities, remedy) in [
+        (with_rpcs, "`reports_log`"),
+        (elections, "`reports_messages`"),
+        (elections, "`elections_only`"),
+        (with_rpcs, "`persistence`"),
+        (elections, "`snapshots`"),
+        (elections, "`membership`"),
+        (with_rpcs, "Not exercised"),
+        (with_disk, "`voted_for`"),
     ] {
-        let mut report = harness_for::<Textbook<false>>()
-            .capabilities(capabilities)
-            .empty_report();
-        assert_contains(&report.properties_text(), for_adapter);
-        report.use_lab_terms();
-        assert_contains(&report.properties_text(), for_lab);
-        assert!(!report.properties_text().contains("adapter"));
+        let hides_vote = Tampered {
+            capabilities,
+            result: |_, result| {
+                if let Some(status) = &mut result.status {
+                    status.voted_for = None;
+                }
+            },
+            ..Tampered::new::<Textbook<false>>()
+        };
+        let report = harness(hides_vote).run(&scenario("servers 3\nuntil 1s"));
+        assert_contains(&report, remedy);
+
+        // No adapter can turn these on.
+        assert!(!report.to_string().contains("Storage Rules"), "{report}");
+        assert!(
+            report
+                .unchecked()
+                .iter()
+                .any(|(name, _)| *name == "Storage Rules")
+        );
     }
 }
 
@@ -238,7 +251,7 @@ fn a_declared_feature_that_is_never_used_leaves_its_guarantee_unchecked() {
         },
         ..Tampered::new::<Textbook<false>>()
     };
-    let report = harness(library).seeds(0..50).fuzz();
+    let report = harness(library).ignore("liveness/read").seeds(0..50).fuzz();
     assert_eq!(report.verdict(), Verdict::Inconclusive, "{report}");
     for part in [
         "never checked Linearizability with `reads`",

@@ -199,6 +199,13 @@ pub trait Observer {
     ) {
     }
 
+    /// The entry that a node has just applied has the command with this number.
+    fn on_external_command_applied(&mut self, command: u64) {}
+
+    /// A library reports the success of a command. `requests` is the highest number that any
+    /// request has had so far.
+    fn on_external_acknowledge(&mut self, server: ServerId, command: u64, requests: u64) {}
+
     /// A node answers a read, which arrived when all nodes had sent `sent_before` messages.
     /// `has_leases` says whether the run has leases enabled.
     fn on_external_read(&mut self, server: ServerId, sent_before: u64, has_leases: bool) {}

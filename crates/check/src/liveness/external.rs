@@ -4,6 +4,9 @@
 //! a reply. The check therefore asks only for what any Raft can do. By one generous deadline, there
 //! must be a leader, the pending writes must have completed, and the members must have caught up.
 //!
+//! The user's linearizable read must complete too, but only under a leader that has committed a
+//! command of its own. Without a no-op entry, a leader cannot serve reads any earlier (§8).
+//!
 //! Terms and roles are only the adapter's description. A completed write proves that there is a
 //! leader, even if none is reported.
 //!
@@ -19,7 +22,9 @@
 
 use raftworks_core::{Config, Index, Role, ServerId, Term, Time};
 use raftworks_sim::host::ExternalNode;
-use raftworks_sim::{Client, ClientId, Host, Invocation, PendingOperation, SimNode, World};
+use raftworks_sim::{
+    Client, ClientId, Host, Invocation, PendingOperation, ReadMode, SimNode, World,
+};
 
 use super::guarantee::has_healthy_disk;
 use super::{
@@ -45,7 +50,7 @@ pub(super) struct ExternalLiveness {
     healthy: Vec<ServerId>,
     /// The sequence number of each client's latest operation at the start.
     sequences: Vec<u64>,
-    /// The number of operations that the user must have completed, if the last one is a command.
+    /// The number of operations that the user must have completed to prove that there is a leader.
     user_target: Option<u64>,
     /// The last time at which a quorum followed a leader.
     led_at: Option<Time>,
@@ -65,6 +70,7 @@ pub(super) struct ExternalLiveness {
     /// The time of the last action other than a request.
     quiet_since: Time,
     duty: Option<Duty>,
+    tenure: Option<Tenure>,
     verdict: Option<LivenessVerdict>,
 }
 
@@ -79,9 +85,22 @@ struct Duty {
     until: Option<u64>,
 }
 
+/// A period without a change of the leader.
+#[derive(Clone, Copy, Debug)]
+struct Tenure {
+    /// The reported leader and its term, or else only the sum of the healthy servers' terms.
+    leadership: (Option<ServerId>, u64),
+    /// The number of requests before it began. Any later command is in an entry of the leader's term.
+    after: u64,
+}
+
 impl ExternalLiveness {
     /// Starts the check, or returns `None` if the recovery phase has not begun.
     pub(super) fn new(world: &World) -> Option<ExternalLiveness> {
+        ExternalLiveness::with_target(world, user_target(world))
+    }
+
+    fn with_target(world: &World, user_target: Option<u64>) -> Option<ExternalLiveness> {
         let healthy = healthy_group(world, &world.healed_quorum()?.servers);
         let mut check = ExternalLiveness {
             since: world.now(),
@@ -92,7 +111,7 @@ impl ExternalLiveness {
                 .iter()
                 .map(|client| client.sequence)
                 .collect(),
-            user_target: user_target(world),
+            user_target,
             led_at: None,
             led_us: 0,
             observed_at: world.now(),
@@ -103,6 +122,7 @@ impl ExternalLiveness {
             disrupted_at: None,
             quiet_since: world.now(),
             duty: None,
+            tenure: None,
             verdict: None,
         };
         if !reports_status(world) && check.user_target.is_none() {
@@ -115,8 +135,11 @@ impl ExternalLiveness {
 
     /// Starts over after a client's request, so that the check waits for that one too.
     pub(super) fn restart(&mut self, world: &World) {
-        if let Some(check) = ExternalLiveness::new(world) {
+        // A read is owed only after a command, which has already proved that there is a leader.
+        let proved = self.owed_read(world).map(|_| user(world).completed());
+        if let Some(check) = ExternalLiveness::with_target(world, user_target(world).or(proved)) {
             *self = ExternalLiveness {
+                tenure: self.tenure,
                 quiet_since: self.quiet_since,
                 duty: self.duty.map(|duty| Duty {
                     until: None,
@@ -131,6 +154,26 @@ impl ExternalLiveness {
         self.verdict.as_ref()
     }
 
+    /// Returns whether the leader has committed a command of its own, and so can serve reads (§8).
+    pub(super) fn owes_reads(&self, world: &World) -> bool {
+        self.tenure
+            .is_some_and(|tenure| world.newest_applied_request() > tenure.after)
+    }
+
+    /// Returns the earliest time at which a new command can make the cluster owe reads.
+    pub(super) fn established_at(&self, world: &World) -> Time {
+        if self.leader(world).is_some() {
+            return world.now();
+        }
+
+        // An election may go unseen, so wait until the last action can no longer cause one.
+        let timeouts_us = self
+            .hosts(world)
+            .map(|host| host.node().config().election_timeout_max_us);
+        let quiet_us = QUIET_ROUNDS * timeouts_us.max().unwrap_or(0);
+        self.quiet_since.after_us(quiet_us).max(world.now())
+    }
+
     /// Inspects the cluster after an event.
     pub(super) fn observe(&mut self, world: &World) {
         if self.verdict.is_some() {
@@ -140,6 +183,7 @@ impl ExternalLiveness {
         self.watch_for_disruption(world);
         self.watch_elections(world);
         let reported = self.leader(world);
+        self.update_tenure(world, reported);
         if let Some(leader) = reported {
             self.led_at = Some(now);
             self.update_duty(leader, now);
@@ -154,6 +198,7 @@ impl ExternalLiveness {
             if let Some((written_at, index)) = self.written
                 && self.laggards(world, leader, index).next().is_none()
                 && self.unanswered(leader).is_none()
+                && self.owed_read(world).is_none()
             {
                 return self.decide(vec![
                     met(LivenessRequirement::Leader, written_at),
@@ -177,8 +222,9 @@ impl ExternalLiveness {
         if !self.has_quorum(world) {
             return self.excuse(Excuse::NoQuorum);
         }
-        // The user's write may be queued behind a read, which need not complete.
-        let shows_no_leader = !reports_status(world) && self.written.is_none();
+        // The user's write may be queued behind a read, which need not complete unless it is owed.
+        let shows_no_leader =
+            !reports_status(world) && self.written.is_none() && self.owed_read(world).is_none();
         if shows_no_leader && !self.has_pending_write(world) {
             return self.decide(Vec::new());
         }
@@ -201,6 +247,37 @@ impl ExternalLiveness {
             met_at: None,
             failure: Some(failure),
         }]);
+    }
+
+    /// Ends the tenure at any sign of an election, and begins the next as soon as possible.
+    fn update_tenure(&mut self, world: &World, reported: Option<&Host>) {
+        let leadership = match reported {
+            Some(leader) => (Some(leader.id()), leader.node().term().0),
+            None => (None, self.term_sum),
+        };
+        self.tenure
+            .take_if(|tenure| tenure.leadership != leadership);
+
+        if self.tenure.is_none() && self.established_at(world) <= world.now() {
+            let after = world.external_requests();
+            self.tenure = Some(Tenure { leadership, after });
+        }
+    }
+
+    /// Returns the user's pending read outside the log, if the cluster must complete it.
+    fn owed_read<'a>(&self, world: &'a World) -> Option<&'a PendingOperation> {
+        // A read that its client does not retry may have been lost or ignored before.
+        let operation = user(world).blocking_operation()?;
+        if operation.is_single_attempt || !self.owes_reads(world) {
+            return None;
+        }
+        match operation.invocation {
+            Invocation::Read {
+                mode: ReadMode::Index,
+                ..
+            } => Some(operation),
+            _ => None,
+        }
     }
 
     /// Begins the duty of `leader` once it is established, and ends that of any other.
@@ -388,7 +465,8 @@ impl ExternalLiveness {
 
     fn missed_requirement(&self, world: &World) -> (LivenessRequirement, LivenessFailure) {
         // Blame the earliest stage of recovery, because the later ones depend on it.
-        if reports_status(world) && !self.is_recent(self.led_at) {
+        let owed_read = self.owed_read(world);
+        if reports_status(world) && !self.is_recent(self.led_at) && owed_read.is_none() {
             let role = |host: &Host| (host.id(), host.node().role(), host.node().term());
             let failure = LivenessFailure::Leader {
                 within_us: world.now().0 - self.led_at.unwrap_or(self.since).0,
@@ -397,6 +475,13 @@ impl ExternalLiveness {
                 removed_voter: self.removed_voter(world),
             };
             return (LivenessRequirement::Leader, failure);
+        }
+        if let Some(read) = owed_read
+            && !self.has_pending_write(world)
+        {
+            let server = self.leader(world).map_or(read.target, Host::id);
+            let failure = LivenessFailure::Operation(Operation::Read(server));
+            return (LivenessRequirement::Responses, failure);
         }
         let Some((_, last)) = self.written else {
             let failure = LivenessFailure::Responses {

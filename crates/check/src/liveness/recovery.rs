@@ -5,6 +5,7 @@
 //! After `settle all`, a scenario can inject lasting faults. The check then starts over with each
 //! action, and applies if the options guarantee progress despite those faults.
 
+use raftworks_core::Time;
 use raftworks_sim::{Action, DiskFault, EventKind, Fault, World};
 
 use super::external::ExternalLiveness;
@@ -73,6 +74,19 @@ impl RecoveryMonitor {
         } else if self.verdict().is_none() || world.capabilities().is_some() {
             // The action may inject a new fault, which voids the guarantee.
             self.checker = None;
+        }
+    }
+
+    /// Returns whether an external implementation must now complete a read outside its log.
+    pub fn owes_reads(&self, world: &World) -> bool {
+        matches!(&self.checker, Some(Check::External(checker)) if checker.owes_reads(world))
+    }
+
+    /// Returns the earliest time at which a new command can make it [owe reads](Self::owes_reads).
+    pub fn established_at(&self, world: &World) -> Time {
+        match &self.checker {
+            Some(Check::External(checker)) => checker.established_at(world),
+            _ => world.now(),
         }
     }
 

@@ -54,6 +54,7 @@ pub use clients::{Linearizability, Suspicion};
 use election_history::ElectionHistory;
 pub(crate) use exactly_once::ApplySummary;
 use exactly_once::SessionChecker;
+use external::AcknowledgedCommands;
 use forced_reconfiguration::ForcedEntries;
 use ghost_log::GhostLog;
 use hashed_log::GhostEntries;
@@ -98,6 +99,7 @@ pub(crate) struct Checker {
     external: Option<Capabilities>,
     /// Present if the nodes are external, and a quorum must confirm their reads.
     reads: Option<ReadRecords>,
+    pub(crate) acknowledged: AcknowledgedCommands,
     /// Explanations of violations by external nodes, each with the violation's position.
     causes: Vec<(usize, CommitFault, String)>,
 }
@@ -145,6 +147,7 @@ impl Checker {
             results: CheckResults::new(),
             external: None,
             reads: None,
+            acknowledged: AcknowledgedCommands::default(),
             causes: Vec::new(),
         }
     }

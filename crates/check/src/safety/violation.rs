@@ -360,6 +360,15 @@ pub enum ViolationDetail {
         /// Index of the write that it should have followed.
         after: Index,
     },
+    /// A library reported the success of a command, but a later one was applied without it.
+    LostCommand {
+        /// Server that reported the success.
+        server: ServerId,
+        /// Number of the acknowledged command.
+        command: u64,
+        /// Number of the applied command, which was proposed after that report.
+        later: u64,
+    },
     /// A server answered a read that no quorum had confirmed.
     UnconfirmedRead {
         /// Server that answered.
@@ -837,6 +846,15 @@ impl fmt::Display for ViolationDetail {
                      changed the key, was acknowledged before the read began"
                 )
             }
+            ViolationDetail::LostCommand {
+                server,
+                command,
+                later,
+            } => write!(
+                f,
+                "S{server} acknowledged command {command}, but the later command {later} was \
+                 applied without it"
+            ),
             ViolationDetail::UnconfirmedRead { server } => write!(
                 f,
                 "S{server} answered a read that no quorum had confirmed since it arrived"

@@ -11,6 +11,7 @@ pub(crate) mod run_seed;
 pub(crate) mod seeds;
 pub(crate) mod shrink;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -192,8 +193,7 @@ impl Fuzzer<'_> {
         let program = self.program.as_ref().filter(|_| !is_excused);
         let error = program.and_then(|program| program.error(&arguments.program));
         if !arguments.json && (error.is_none() || self.totals.seeds() > 0) {
-            let totals = self.totals.to_text(seeds, arguments.coverage);
-            print(&(totals + &throughput.to_text()))?;
+            print(&self.totals_text(seeds, throughput))?;
         }
         if let Some(error) = error {
             return Err(error);
@@ -215,6 +215,7 @@ impl Fuzzer<'_> {
             if self.program.is_some() && verdict == Verdict::Passed && arguments.seeds.is_none() {
                 print(&program::longer_search(seeds.to))?;
             }
+            print(self.totals.tally.replies_note(verdict))?;
             return output::verdict(verdict, &self.totals.tally.summary(quota));
         }
 
@@ -229,6 +230,14 @@ impl Fuzzer<'_> {
         Ok(success_if(verdict == Verdict::Passed))
     }
 
+    fn totals_text(&self, seeds: SeedRange, throughput: &Throughput) -> String {
+        let coverage = self.arguments.coverage;
+        match &self.program {
+            Some(program) => self.totals.program_text(program.name(), seeds, coverage),
+            None => self.totals.to_text(seeds, coverage) + &throughput.to_text(),
+        }
+    }
+
     /// Shrinks and saves failures. Returns their reports if the servers ran a program, whose first
     /// failure is shrunk even without `--shrink`.
     fn shrink(&mut self, throughput: &Throughput) -> Result<Vec<Report>, String> {
@@ -239,37 +248,17 @@ impl Fuzzer<'_> {
             }
             return Ok(Vec::new());
         };
-        let print_text = |text: &str| {
-            if self.arguments.json {
-                Ok(())
-            } else {
-                print(text)
-            }
-        };
-        let limit = directory.map_or(1, |_| usize::MAX);
-        let is_lab = self.arguments.program.is_lab;
-        if is_lab && !failures.is_empty() {
+
+        if self.arguments.program.is_lab && !failures.is_empty() {
             status("Repeating and shrinking the failure. Press Ctrl-C to get the report sooner.");
         }
-        let mut explained = program.explain(&self.source, failures, limit);
-        if is_lab {
-            for report in &mut explained {
-                report.use_lab_terms();
-                report.cite_rules(program::related_rules);
-            }
+        let limit = directory.map_or(1, |_| usize::MAX);
+        let explained = program.explain(&self.source, &self.totals, limit);
+
+        if !self.arguments.json {
+            let is_resumed = throughput.seeds < self.totals.seeds();
+            print(&(program.body(&explained, is_resumed) + "\n"))?;
         }
-        print_text(
-            &explained
-                .iter()
-                .map(Report::failure_text)
-                .collect::<String>(),
-        )?;
-        // The lists of properties would push the failure off a student's screen.
-        if is_lab && !explained.is_empty() {
-            print_text("\n")?;
-            return Ok(explained);
-        }
-        print_text(&(program.properties(throughput.seeds < self.totals.seeds()) + "\n"))?;
         Ok(explained)
     }
 }
@@ -282,7 +271,7 @@ fn failure_count(count: usize) -> String {
     }
 }
 
-/// Shrinks the first failure of each kind and writes the scenarios to `dir`.
+/// Shrinks the first failure with each key and writes the scenarios to `dir`.
 fn shrink_all(
     source: &FuzzSource,
     failures: &[FuzzFailure],
@@ -290,12 +279,16 @@ fn shrink_all(
     stop: &AtomicBool,
 ) -> Result<(), String> {
     std::fs::create_dir_all(dir).map_err(|error| io_error("write", dir, &error))?;
-    let mut kinds: Vec<&str> = Vec::new();
+
+    let mut keys = BTreeSet::new();
+    let mut targets = BTreeSet::new();
     for failure in failures {
-        if kinds.contains(&failure.property.as_str()) || stop.load(Ordering::Relaxed) {
+        // The shrinker preserves only a run's first violation of a property.
+        let is_first = targets.insert((failure.seed, &failure.property));
+        if !is_first || !keys.insert(&failure.key) || stop.load(Ordering::Relaxed) {
             continue;
         }
-        kinds.push(&failure.property);
+
         let scenario = source.scenario(failure.seed);
         let target = failure.target();
         let Some(shrunk) = shrink::shrink(&scenario, failure.seed, target, shrink::MAX_RUNS, stop)

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use raftworks_check::PROPERTIES;
 use raftworks_fuzz::InconclusiveReason;
-use raftworks_fuzz::external::{Failure, FailureKind, Filter, Monitor, Outcome};
-use raftworks_harness::{Harness, Report, Trial};
+use raftworks_fuzz::external::{FailureKind, Filter, Monitor, Outcome};
+use raftworks_harness::{Failure, Harness, Report, Trial};
 use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{ExpectationResult, ScenarioWorld};
 use raftworks_sim::external::NodeErrorKind;
@@ -34,13 +34,7 @@ struct Watch<'a> {
 /// The result of a program's run.
 pub(crate) struct ProgramResult {
     report: Report,
-    pub(super) failure: Option<Failure>,
-    pub(super) inconclusive: Option<InconclusiveReason>,
-    /// The first rule that the run continued past.
-    broken_rule: Option<&'static str>,
-    /// See [`Trial::circumstances`].
-    circumstances: Vec<String>,
-    nondeterminism: Option<String>,
+    inconclusive: Option<InconclusiveReason>,
     recording: Option<Recording>,
     recording_path: Option<PathBuf>,
 }
@@ -123,17 +117,14 @@ impl<'a> ProgramMonitor<'a> {
         outcome.world = world.clone();
         outcome.evaluations = PROPERTIES.map(|property| world.evaluations(property));
         let mut report = self.harness.empty_report();
-        if report.name().starts_with(raftworks_go::LAB_NAME_PREFIX) {
-            report.use_lab_terms();
-        }
         report.add(&Trial::new(&outcome).result);
+        if let Some(mut failure) = Failure::of_trial(&trial) {
+            failure.nondeterminism = nondeterminism;
+            report.set_failure(failure);
+        }
         Ok(ProgramResult {
             report,
-            failure,
             inconclusive: outcome.inconclusive,
-            broken_rule: outcome.broken_rules.first().map(|rule| rule.kind.name()),
-            circumstances: trial.circumstances().to_vec(),
-            nondeterminism,
             recording,
             recording_path: None,
         })
@@ -141,6 +132,14 @@ impl<'a> ProgramMonitor<'a> {
 }
 
 impl ProgramResult {
+    /// Returns what the run left unchecked. As in a search, ending at a known failure is no pass.
+    pub(super) fn inconclusive_reason(&self) -> Option<String> {
+        match self.inconclusive {
+            Some(reason) => Some(reason.to_string()),
+            None => self.report.tally().nothing_checked(),
+        }
+    }
+
     /// Writes the recording to `directory`, under the name of the `scenario` file and the seed.
     pub(super) fn save(&mut self, directory: &Path, scenario: &Path) -> Result<(), String> {
         let Some((recording, json)) = self
@@ -155,19 +154,21 @@ impl ProgramResult {
         let stem = stem.map_or("stdin".into(), |stem| stem.to_string_lossy());
         let stem = format!("{stem}-{}", recording.seed());
         self.recording_path = Some(write_recording(directory, &stem, &json)?);
+
+        if let Some(mut failure) = self.failure().cloned() {
+            failure.recording_path.clone_from(&self.recording_path);
+            self.report.set_failure(failure);
+        }
         Ok(())
     }
 
-    /// Returns the text of the verdict line, if the run violated a property.
-    pub(super) fn summary(&self) -> Option<String> {
-        let kind = &self.failure.as_ref()?.kind;
-        let Some(rule) = self.broken_rule else {
-            return (kind.is_harm() || kind.is_broken_rule()).then(|| kind.name().to_owned());
-        };
-        if kind.is_harm() {
-            return Some(format!("{}, after the rule {rule} was broken", kind.name()));
-        }
-        Some(format!("{rule}{}", self.report.no_harm_suffix()))
+    pub(super) fn failure(&self) -> Option<&Failure> {
+        self.report.failure()
+    }
+
+    /// Returns the text of the verdict line of a failed run.
+    pub(super) fn summary(&self) -> String {
+        self.report.summary()
     }
 
     /// Returns whether the run had a failure that `--ignore` or `--set-aside` matches.
@@ -175,35 +176,24 @@ impl ProgramResult {
         !self.report.ignored_counts().is_empty()
     }
 
-    /// Formats the circumstances of a failure, the checked properties, any nondeterminism and the
-    /// path of the recording.
+    /// Formats the failure or else the checked properties, and the path of the recording.
     pub(super) fn text(&self) -> String {
-        let mut out = String::new();
-        if let Some(failure) = &self.failure
-            && !self.circumstances.is_empty()
+        let mut out = self.report.body();
+        if let Some(path) = &self.recording_path
+            && self.failure().is_none()
         {
-            let _ = writeln!(out, "\nAbout the failure at {}:", time(failure.time.0));
-            for sentence in &self.circumstances {
-                let _ = writeln!(out, "  {sentence}");
-            }
-        }
-        out += &self.report.properties_text();
-        if let Some(difference) = &self.nondeterminism {
-            let _ = writeln!(out, "\n{difference}");
-        }
-        if let Some(path) = &self.recording_path {
             let _ = writeln!(out, "\nRecording: {}", path.display());
         }
-        out + "\n"
+        out + "\n" + self.report.tally().replies_note(self.report.verdict())
     }
 
     pub(super) fn to_json(&self, seed: u64) -> Value {
-        let failure = self.failure.iter().map(|failure| {
+        let failure = self.failure().into_iter().map(|failure| {
             json!({
                 "seed": seed,
                 "property": failure.kind.name(),
                 "detail": failure.detail,
-                "nondeterminism": self.nondeterminism,
+                "nondeterminism": failure.nondeterminism,
             })
         });
         let mut value = program::report_json(&self.report, failure.collect());

@@ -1,7 +1,7 @@
 //! Tests that the harness accepts correct but unusual designs, and fails bugs that resemble them.
 
-use crate::common::file;
 use crate::common::python::{assert_contains, command, example, exits_with, install};
+use crate::common::{file, raftworks, temp_path};
 
 /// Commits with half of the servers, a conflicting suffix, snapshots and restarts.
 const FAULTS: &str = "servers 4\nuntil 2500ms\noption snapshots 4\n\
@@ -45,6 +45,16 @@ const CHANGE_IN_TERM_2: &str = "servers 3\nuntil 400ms\nat 10ms timeout 1\nat 10
 /// Server 4 learns of a change from a snapshot.
 const CHANGE_IN_SNAPSHOT: &str = "servers 5\nuntil 600ms\nelection-timeout 1s..2s\n\
     at 0s isolate 4\nat 10ms timeout 1\nat 100ms remove 5\nat 300ms snapshot 1\nat 350ms heal";
+
+/// A new leader replaces a write that the old leader had accepted.
+const REPLACED_WRITE: &str = "servers 3\nuntil 3s\nat 1s name leader as old\nat 1s isolate old\n\
+    at 1010ms write x=1 to old\nat 1100ms abandon\nat 2s heal";
+
+/// All servers crash between the commit of a write and the next heartbeat.
+const CRASH_AFTER_COMMIT: &str = "servers 3\nuntil 300ms\nlatency 1ms\ndisk 1ms\nheartbeat 100ms\n\
+    at 10ms timeout 1\nat 130ms write x=1 to 1\nat 160ms crash all\nat 160ms abandon";
+
+const UNSEEN_REPLIES: &str = "The library's own replies were not seen.";
 
 const UNCONFIRMED: &str = "S1 answered a read that no quorum had confirmed since it arrived";
 
@@ -157,8 +167,92 @@ fn the_table_shows_only_what_a_server_has_reported() {
     assert_contains(&report, &["leader            1    -          1        0"]);
 }
 
+#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
+fn a_library_that_acknowledges_a_replaced_write_fails() {
+    let without_roles = REPLACED_WRITE.replace("name leader", "name 1") + "\nat 10ms timeout 1";
+    let retried = REPLACED_WRITE.replace("at 1100ms abandon\n", "");
+    for (variant, scenario) in [
+        ("AnswersByIndex", REPLACED_WRITE),
+        ("AnswersByIndex", &retried),
+        ("AnswersByIndexUnseen", &without_roles),
+        ("AnswersByIndexAndMisreportsVotes", REPLACED_WRITE),
+        ("AnswersAtAppend", REPLACED_WRITE),
+    ] {
+        let report = run(1, "run a.raft", variant, scenario);
+        assert_contains(
+            &report,
+            &["acknowledged command 1, but", "FAILED: Linearizability"],
+        );
+    }
+
+    run(0, "run a.raft --until 3s", "AnswersByIndex", REPLACED_WRITE);
+}
+
+#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
+fn a_command_may_be_applied_long_after_its_acknowledgement_or_be_wiped() {
+    let wiped = format!("{CRASH_AFTER_COMMIT}\nat 200ms wipe all");
+    for scenario in [CRASH_AFTER_COMMIT, &wiped] {
+        let report = run(0, "run a.raft", "AnswersAtCommit", scenario);
+        assert!(!report.contains(UNSEEN_REPLIES), "{report}");
+    }
+}
+
+#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
+fn a_pass_says_whether_the_replies_were_seen() {
+    for (variant, lines) in [("Raft", 1), ("AnswersAtCommit", 0)] {
+        let search = "fuzz --seeds 0..1 --json-lines a.jsonl";
+        for report in [
+            run(0, "run a.raft", variant, CRASH_AFTER_COMMIT),
+            run(0, search, variant, ""),
+            run(0, &format!("{search} --resume"), variant, ""),
+            exits_with(0, &raftworks(&["merge", &temp_path("a.jsonl")])),
+        ] {
+            assert_eq!(report.matches(UNSEEN_REPLIES).count(), lines, "{report}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs Python; run by `cargo xtask test`"]
+fn a_leader_must_serve_a_read_once_it_has_committed_a_command() {
+    let only_read = "servers 3\nuntil 1s\nat 10ms timeout 1\nat 100ms write x=1\n\
+        at 500ms timeout 2\nat 900ms settle all\nat 1s read x";
+    let after_write = only_read.replace("at 1s read", "at 1s write y=1\nat 1s read");
+
+    run(0, "run a.raft", "ReadsAfterFirstCommand", only_read);
+    run(0, "run a.raft", "ReadsAfterFirstCommand", &after_write);
+    let report = run(1, "run a.raft", "NoReadsAfterFailover", &after_write);
+    assert_contains(&report, &["a read on S2 did not complete"]);
+}
+
 mod slow {
     use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_search_finds_lost_commands_and_reads_that_never_complete() {
+        for (variant, key) in [
+            ("AnswersByIndex", "linearizability/lost-command"),
+            ("NoReadsAfterFailover", "liveness/read"),
+            ("NoReadsAfterFailoverUnseen", "liveness/read"),
+            ("NoReadsAfterSnapshot", "liveness/read"),
+            ("IgnoresReadsAfterFailover", "liveness/read"),
+        ] {
+            let report = run(1, "fuzz --shrink-time-limit 1ms", variant, "");
+            assert_contains(&report, &[key]);
+        }
+
+        for variant in [
+            "AnswersAtCommit",
+            "ReadsAfterFirstCommand",
+            "ReportsNothing",
+        ] {
+            run(0, "fuzz --seeds 0..10", variant, "");
+        }
+    }
 
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
@@ -220,7 +314,7 @@ mod slow {
             let search = format!("fuzz --seeds {seeds} --shrink-time-limit 1ms");
             assert_contains(
                 &run(1, &search, variant, ""),
-                &[&format!("s: {property}: ")],
+                &[&format!("FAILED: {property} in")],
             );
         }
     }
@@ -229,22 +323,27 @@ mod slow {
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn bugs_that_resemble_the_variants_fail() {
         for (variant, scenario, detail) in [
-            ("NeverSyncsAtStart", SOLE_VOTER, "Commit Justified: S1"),
+            ("NeverSyncsAtStart", SOLE_VOTER, "S1 considers entry"),
             ("JoinsRound", READS, UNCONFIRMED),
             ("ConfirmsWithLearners", ONLY_LEARNER, UNCONFIRMED),
-            ("CommitsAlone", FAULTS, "Commit Justified: S1"),
-            ("CompactsAlone", FAULTS, "Commit Justified: S1"),
+            ("CommitsAlone", FAULTS, "S1 considers entry"),
+            ("CompactsAlone", FAULTS, "S1 considers entry"),
             ("CompactsTooFar", SOLE_VOTER, "no such entry is committed"),
             ("ElectsWithMajority", THREE_OF_FIVE, "with valid votes from"),
             ("SharesWrongSnapshots", FAULTS, "no such entry is committed"),
-            ("RestoresTooFar", SOLE_VOTER, "Order of Indices: S1"),
+            (
+                "RestoresTooFar",
+                SOLE_VOTER,
+                r#""property": "Order of Indices""#,
+            ),
             ("NeverAppendsNoOp", CHANGE_IN_TERM_2, "from its own term"),
             ("IgnoresSnapshotMembers", CHANGE_IN_SNAPSHOT, "latest in"),
             ("ChangesVotersAnyTime", CHANGES, "is not committed"),
             ("NeverReusesIds undeclared", CHANGES, "reused ID"),
         ] {
+            // The text shows only the first violation.
             assert_contains(
-                &run(1, "run a.raft --fail-fast", variant, scenario),
+                &run(1, "run a.raft --fail-fast --json", variant, scenario),
                 &[detail],
             );
         }

@@ -134,6 +134,38 @@ class ReadsThroughLog(Raft):
     capabilities = {**Raft.capabilities, "reads": False}
 
 
+# Replies
+
+
+class AnswersAtCommit(Raft):
+    """A caller learns of the commit at once. The leader applies entries with its next heartbeat."""
+
+    capabilities = {**Raft.capabilities, "snapshots": False}
+
+    def on_start(self, disk):
+        self.callers, self.backlog = set(), []
+        super().on_start(disk)
+
+    def on_propose(self, command):
+        self.callers.add(command)
+        super().on_propose(command)
+
+    def apply(self, index, command):
+        if command in self.callers:
+            self.acknowledge(command)
+        self.backlog.append((index, command))
+        if self.role != "leader":
+            self.apply_backlog()
+
+    def heartbeat(self):
+        self.apply_backlog()
+        super().heartbeat()
+
+    def apply_backlog(self):
+        while self.backlog:
+            super().apply(*self.backlog.pop(0))
+
+
 # Reads
 
 
@@ -176,6 +208,19 @@ class ReadsOnFollowers(BatchesReads):
     def reject(self, request):
         if not isinstance(request, tuple):
             super().reject(request)
+
+
+class ReadsAfterFirstCommand(Raft):
+    """Without a no-op entry, a leader refuses reads until it has committed a command."""
+
+    def append(self, command):
+        if command is not None:
+            super().append(command)
+
+    def on_read(self, read):
+        if self.term_at(self.commit_index) != self.term:
+            return self.reject(read)
+        super().on_read(read)
 
 
 class Leases(Raft):
@@ -525,6 +570,68 @@ class StopsVoting(Raft):
     def on_vote(self, candidate, request):
         if not self.setup.incarnation:
             super().on_vote(candidate, request)
+
+
+class AnswersByIndex(Raft):
+    def on_start(self, disk):
+        self.callers = {}
+        super().on_start(disk)
+
+    def on_propose(self, command):
+        if self.role == "leader":
+            self.callers[self.last_index() + 1] = command
+        super().on_propose(command)
+
+    def apply(self, index, command):
+        super().apply(index, command)
+        if index in self.callers:
+            self.acknowledge(self.callers.pop(index))
+
+
+class AnswersAtAppend(Raft):
+    def append(self, command):
+        super().append(command)
+        if command is not None:
+            self.acknowledge(command)
+
+
+class ReportsNothing(Raft):
+    capabilities = {"persistence": True, "forced_elections": True, "reads": True}
+
+
+class AnswersByIndexAndMisreportsVotes(AnswersByIndex):
+    """Breaks a rule before it loses a write."""
+
+    def status(self):
+        return dict(super().status(), voted_for=self.setup.id)
+
+
+class AnswersByIndexUnseen(ReportsNothing, AnswersByIndex):
+    pass
+
+
+class NoReadsAfterFailover(Raft):
+    def on_read(self, read):
+        if self.term > 1:
+            return self.reject(read)
+        super().on_read(read)
+
+
+class NoReadsAfterFailoverUnseen(ReportsNothing, NoReadsAfterFailover):
+    pass
+
+
+class NoReadsAfterSnapshot(Raft):
+    def on_read(self, read):
+        if {"term": self.term, "command": None} not in self.log:
+            return self.reject(read)
+        super().on_read(read)
+
+
+class IgnoresReadsAfterFailover(Raft):
+    def on_read(self, read):
+        if self.term == 1:
+            super().on_read(read)
 
 
 class CountsOnlyCommands(Raft):

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use raftworks_check::liveness::{LivenessFailure, Operation};
+use raftworks_check::liveness::{LivenessFailure, LivenessVerdict, Operation};
 use raftworks_check::{
     CommitFault, ConfigurationRule, Property, SnapshotFault, Violation, ViolationDetail,
 };
@@ -27,7 +27,9 @@ impl Cause {
         self == Cause::NO_LEADER || self == Cause::REMOVED_VOTER
     }
 
-    pub(super) fn of_violation(violation: &Violation, commit: Option<CommitFault>) -> Cause {
+    /// Returns the cause of `violation`. For an external implementation, the checker may also know
+    /// what is wrong with a `commit`.
+    pub fn of_violation(violation: &Violation, commit: Option<CommitFault>) -> Cause {
         let name = match commit {
             Some(CommitFault::MissingEntry) => "missing-entry",
             Some(CommitFault::Conflict) => "conflict",
@@ -41,7 +43,12 @@ impl Cause {
         }
     }
 
-    pub(super) fn of_liveness(failure: &LivenessFailure) -> Cause {
+    /// Returns the way in which a cluster failed to recover, if it did.
+    pub fn of_recovery(verdict: &LivenessVerdict) -> Option<Cause> {
+        verdict.missed()?.failure.as_ref().map(Cause::of_liveness)
+    }
+
+    fn of_liveness(failure: &LivenessFailure) -> Cause {
         match failure {
             LivenessFailure::Leader {
                 removed_voter: Some(_),
@@ -127,6 +134,7 @@ fn violation_name(detail: &ViolationDetail) -> &'static str {
         ViolationDetail::ResponsesDiffer { .. } => "responses-differ",
         ViolationDetail::AcknowledgedButNotApplied { .. } => "acknowledged-but-not-applied",
         ViolationDetail::WriteOutOfOrder { .. } => "write-out-of-order",
+        ViolationDetail::LostCommand { .. } => "lost-command",
         ViolationDetail::UnconfirmedRead { .. } => "unconfirmed-read",
         ViolationDetail::PromiseBroken { .. } => "promise-broken",
         ViolationDetail::ContractBroken { .. } => "contract-broken",

@@ -10,11 +10,13 @@
 mod cause;
 mod evidence;
 mod failure;
+pub(crate) mod last_requests;
 
 use std::sync::Arc;
 
 pub use cause::Cause;
 pub use failure::{Failure, FailureKind, Filter, PanicOrigin};
+pub use last_requests::reveal_lost_command;
 use raftworks_check::PROPERTIES;
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_core::Time;
@@ -75,12 +77,20 @@ impl Outcome {
 }
 
 /// Runs `scenario` with its own seed and implementation, up to the first failure that `filter`
-/// reports. The run continues past the scenario's end while the liveness check is undecided.
+/// reports. The run continues past the scenario's end while the liveness check is undecided,
+/// or to [reveal a lost command](reveal_lost_command).
 pub fn run(scenario: &Arc<Scenario>, filter: &Filter) -> Outcome {
-    run_until(scenario, filter, |_, _| false)
+    let outcome = run_until(scenario, filter, |_, _| false);
+    if outcome.failure.is_none()
+        && !outcome.ended_at_known_failure
+        && let Some(extended) = reveal_lost_command(&outcome.world)
+    {
+        return run_until(&extended, filter, |_, _| false);
+    }
+    outcome
 }
 
-/// Like [`run`], but also ends the run as soon as `stop` returns `true`.
+/// Like [`run`], but adds no steps, and ends the run as soon as `stop` returns `true`.
 pub(super) fn run_until(
     scenario: &Arc<Scenario>,
     filter: &Filter,

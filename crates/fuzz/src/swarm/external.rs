@@ -4,10 +4,8 @@
 //! tolerates. Runs are short and dense: a few servers, and a few seconds of faults. Such runs reach
 //! the most distinct states per event, and their failures shrink to a few steps.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raftworks_check::history::OperationStatus;
 use raftworks_core::{ServerId, Time};
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::external::{Capabilities, External, MembershipModel, Timeouts};
@@ -20,6 +18,7 @@ use super::injector::FaultInjector;
 use super::openings::opening;
 use super::rng::SwarmRng;
 use super::{cluster_settings, inject_faults};
+use crate::external::last_requests::{RECOVERY_KEY, read_back, recovery_write};
 use crate::external::{Filter, Monitor, Outcome};
 
 /// Cluster sizes to sample from.
@@ -30,9 +29,6 @@ const MAX_CHAOS_US: u64 = 4_000_000;
 
 /// The time without faults before the last requests, in microseconds.
 const QUIET_US: u64 = 1_500_000;
-
-/// The key that the recovery phase writes. No workload uses it, so those writes hide no lost one.
-const RECOVERY_KEY: &str = "w";
 
 /// Event limit for one run. It bounds the cost of an implementation that amplifies duplicates.
 const MAX_EVENTS: u64 = 300_000;
@@ -110,38 +106,6 @@ fn run_random_faults(
         monitor.is_over()
     });
     (world, settle_at, recovery_rng)
-}
-
-/// Reads each key on which an operation was acknowledged, so that a client sees a lost write.
-fn read_back(world: &mut ScenarioWorld, monitor: &mut Monitor<'_>) {
-    let history = world.history();
-    let keys: BTreeSet<String> = (history.evicted()..history.len())
-        .filter_map(|number| history.get(number))
-        .filter(|record| matches!(record.status, OperationStatus::Completed { .. }))
-        .map(|record| record.invocation.key().to_owned())
-        .collect();
-    if keys.is_empty() {
-        return;
-    }
-
-    // Every implementation serves reads through its log, and the liveness check waits for them.
-    let start = world.now().after_us(1);
-    let user = &world.clients()[ClientId::USER.0 as usize];
-    for _ in 0..user.current().into_iter().chain(user.queued()).count() {
-        // A read outside the log may be refused forever, and would hold up these.
-        world.append_step(start, Action::Abandon(ClientId::USER));
-    }
-    for key in keys {
-        world.append_step(
-            start,
-            Action::Read {
-                key,
-                mode: ReadMode::Log,
-                to: None,
-            },
-        );
-    }
-    while monitor.step(world, start) {}
 }
 
 fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool {
@@ -275,13 +239,8 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
     if capabilities.is_some_and(|capabilities| capabilities.elections_only) {
         return time;
     }
-    let write = |value: &str| Action::Write {
-        key: RECOVERY_KEY.to_owned(),
-        value: value.to_owned(),
-        to: None,
-    };
     world.append_step(time, Action::Abandon(ClientId::USER));
-    world.append_step(time, write("last"));
+    world.append_step(time, recovery_write("last"));
     if rng.percent(15) {
         let read = Action::Read {
             key: RECOVERY_KEY.to_owned(),
@@ -291,7 +250,7 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
         time = time.after_us(QUIET_US);
         world.append_step(time, read);
         time = time.after_us(200_000);
-        world.append_step(time, write("probe"));
+        world.append_step(time, recovery_write("probe"));
     }
     time
 }

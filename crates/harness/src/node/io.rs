@@ -139,6 +139,14 @@ impl<N: RaftNode> Io<N> {
         self.push(Output::ReadAt { read, index });
     }
 
+    /// Reports that the library has told its caller that `command` succeeded, for example through
+    /// a callback or a future. If that command is lost, the run violates Linearizability.
+    ///
+    /// Call this before or after [`apply`](Io::apply), which is still needed.
+    pub fn acknowledge(&mut self, command: u64) {
+        self.push(Output::Acknowledge(command));
+    }
+
     /// Refuses the proposal or read with the number `request`. Its client retries, at the leader if
     /// this server knows one. A request that is ignored instead times out.
     pub fn reject(&mut self, request: u64) {

@@ -371,6 +371,7 @@ pub(super) fn step_result(
 ) -> Result<Result<StepResult, NodeError>, String> {
     if let Some(error) = reply.optional::<String>("error")? {
         let mut error = exception(&error);
+        error.is_apply_order = reply.optional("apply_order")?.unwrap_or(false);
         for line in stack(reply)? {
             error.message.extend(["\n", &line]);
         }
@@ -423,6 +424,7 @@ enum OutputType {
     Send,
     WakeAt,
     Apply,
+    Acknowledge,
     Reject,
     Write,
     Sync,
@@ -449,6 +451,7 @@ fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, 
             index: object.required("index")?,
             command: object.optional("command")?,
         },
+        OutputType::Acknowledge => Output::Acknowledge(object.required("command")?),
         OutputType::Reject => Output::Reject(object.required("request")?),
         OutputType::Write => Output::Write(Json::wrap(object.required("record")?, None)),
         OutputType::Sync => Output::Sync,

@@ -4,6 +4,7 @@ mod consequence;
 mod coverage;
 mod rules;
 mod text;
+mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -18,14 +19,11 @@ use raftworks_fuzz::{Verdict, VerdictCounts, external};
 use raftworks_scenario::Scenario;
 use raftworks_sim::external::{Capabilities, Implementation};
 
-use crate::tally::{Gaps, SeedQuota, Tally};
+pub(crate) use self::wording::AdapterWording;
+pub use self::wording::{Unchecked, Wording};
+use crate::tally::{FailingRuns, Gaps, SeedQuota, Tally};
+use crate::trial::ServerSummary;
 use crate::{SeedResult, Trial};
-
-/// The number of characters of a message or other foreign text that a report quotes.
-const MAX_QUOTED_CHARS: usize = 400;
-
-/// The property that a warning is about, and its explanation.
-type WarningKind = (Property, Option<&'static str>);
 
 /// What a test does when a run breaks a rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -64,12 +62,12 @@ pub struct Report {
     excused: BTreeMap<Excuse, u64>,
     /// The failures that the user has excluded.
     pub(crate) filter: Filter,
-    is_lab: bool,
+    wording: &'static dyn Wording,
     expectations: (usize, usize),
     counts: Vec<FailureCount>,
     ignored: Vec<FailureCount>,
-    /// The number of runs with each kind of warning, and the first such warning.
-    warnings: BTreeMap<WarningKind, (u64, String)>,
+    /// The warnings, by the key of their cause.
+    warnings: BTreeMap<String, Warning>,
     /// The conformance checks that have passed.
     pub(crate) checks: Vec<&'static str>,
     /// The conformance check that ended the test by being inconclusive.
@@ -90,6 +88,8 @@ pub struct Failure {
     pub kind: FailureKind,
     /// The way in which a safety property or liveness is violated.
     pub cause: Option<Cause>,
+    /// The text by which failures are grouped: the key of the cause, or the origin of a panic.
+    pub key: String,
     /// A description, such as a panic message.
     pub detail: String,
     /// The reason for a violation, if more is known than `detail` says.
@@ -109,8 +109,6 @@ pub struct Failure {
     pub recording_path: Option<PathBuf>,
     /// The likely mistake in the adapter, if the conformance test failed.
     pub advice: Option<String>,
-    /// The rules of Raft that [`Report::cite_rules`] has added.
-    pub(crate) rules: Vec<&'static str>,
     /// Whether the run has a duplicated or reordered message, and the scenario passed over ordered
     /// connections. This is tested only after shrinking.
     pub needs_disorder: bool,
@@ -121,7 +119,7 @@ pub struct Failure {
     /// The names of the ignored failures that came first in the same run.
     pub(crate) earlier: Vec<&'static str>,
     /// A description of each server at the time of the failure.
-    pub(crate) servers: Vec<String>,
+    pub(crate) servers: Vec<ServerSummary>,
 }
 
 /// The runs that had one kind of failure. Each cause of a violation, and each way to miss
@@ -143,7 +141,43 @@ pub struct FailureCount {
     pub first_explanation: Option<String>,
 }
 
+/// The runs that had one kind of warning, which does not fail a test.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Warning {
+    /// The property that the warning is about.
+    pub property: Property,
+    /// The number of runs.
+    pub runs: u64,
+    /// The seed of the first of these runs.
+    pub first_seed: u64,
+    /// The description in that run.
+    pub first_detail: String,
+    /// Whether it can only cost time. The text of a report omits such a warning.
+    is_safe: bool,
+}
+
+impl Warning {
+    fn new(seed: u64, first: &Violation) -> Warning {
+        Warning {
+            property: first.property,
+            runs: 0,
+            first_seed: seed,
+            first_detail: first.detail.to_string(),
+            is_safe: matches!(
+                first.detail,
+                ViolationDetail::NextOutOfRange { .. } | ViolationDetail::MatchDecreased { .. }
+            ),
+        }
+    }
+}
+
 impl Failure {
+    /// Describes the failure of a run, without confirming, shrinking or saving it.
+    pub fn of_trial(trial: &Trial) -> Option<Failure> {
+        Some(Failure::new(trial, trial.result.failure.as_ref()?))
+    }
+
     /// Describes the failure `found` in `trial`, before it is shrunk or saved.
     pub(crate) fn new(trial: &Trial, found: &external::Failure) -> Failure {
         // The search for harm may have gone on after this failure.
@@ -162,6 +196,7 @@ impl Failure {
             kind: found.kind.clone(),
             detail: found.detail.clone(),
             cause: found.cause,
+            key: found.key(),
             explanation: found.explanation.clone(),
             time_us: found.time.0,
             scenario: Scenario {
@@ -173,7 +208,6 @@ impl Failure {
             scenario_path: None,
             recording_path: None,
             advice: None,
-            rules: Vec::new(),
             needs_disorder: false,
             circumstances: trial.circumstances.clone(),
             broken_rules: broken_rules.cloned().collect(),
@@ -221,14 +255,6 @@ impl Report {
         self.error.is_none() && !self.counts.is_empty() && kinds.all(FailureKind::is_broken_rule)
     }
 
-    /// Returns the end of the last line if a search for harm found only broken rules, or else nothing.
-    pub fn no_harm_suffix(&self) -> &'static str {
-        if self.error.is_some() {
-            return "";
-        }
-        self.tally.no_harm_suffix()
-    }
-
     /// Returns the number of runs with each verdict, not counting shrinking.
     pub fn verdict_counts(&self) -> VerdictCounts {
         self.tally.counts()
@@ -255,11 +281,15 @@ impl Report {
         self.failure.as_ref()
     }
 
-    /// Adds the rules that `rules_for` returns for the violated property to the failure's text.
-    pub fn cite_rules(&mut self, rules_for: fn(Property) -> Vec<&'static str>) {
-        if let Some(failure) = &mut self.failure {
-            failure.rules = failure.kind.property().map(rules_for).unwrap_or_default();
-        }
+    /// Sets the failure to show, for a caller that confirms and saves it itself. See
+    /// [`Failure::of_trial`].
+    pub fn set_failure(&mut self, failure: Failure) {
+        self.failure = Some(failure);
+    }
+
+    /// Returns the warnings by kind, including those that the text omits.
+    pub fn warnings(&self) -> impl Iterator<Item = &Warning> {
+        self.warnings.values()
     }
 
     /// Returns the reason why the test could not run, such as an unreadable scenario file.
@@ -298,7 +328,10 @@ impl Report {
         self.elapsed
     }
 
-    pub(crate) fn new(implementation: &dyn Implementation) -> Report {
+    pub(crate) fn new(
+        implementation: &dyn Implementation,
+        wording: &'static dyn Wording,
+    ) -> Report {
         Report {
             name: implementation.name().to_owned(),
             capabilities: implementation.capabilities(),
@@ -317,7 +350,7 @@ impl Report {
             changed_voters: false,
             excused: BTreeMap::new(),
             filter: Filter::default(),
-            is_lab: false,
+            wording,
             expectations: (0, 0),
             counts: Vec::new(),
             ignored: Vec::new(),
@@ -348,17 +381,33 @@ impl Report {
             _ => None,
         };
 
+        let is_harmless = seeks_harm && kind.is_some_and(FailureKind::is_broken_rule);
+        let failure = result.failure.as_ref().map(|failure| FailingRuns {
+            harmless: is_harmless,
+            ..FailingRuns::one(result.seed, &failure.key(), failure.kind.name())
+        });
+
+        let mut caveats = BTreeSet::new();
+        if self.capabilities.elections_only {
+            caveats.insert(self.wording.elections_only().to_owned());
+        }
+
         Tally {
+            caveats,
             excused: u64::from(is_excused),
             set_aside: u64::from(result.ended_at_known_failure),
-            harmless: u64::from(seeks_harm && kind.is_some_and(FailureKind::is_broken_rule)),
+            harmless: u64::from(is_harmless),
             harm: harm.iter().map(|kind| kind.name().to_owned()).collect(),
             known_failures: !result.ignored.is_empty(),
             known_harm: result.ignored.iter().any(|known| known.kind.is_harm()),
             unexercised,
+            // A library without commands has no such replies.
+            unseen_replies: !result.acknowledged_command
+                && self.wording.can_acknowledge()
+                && !self.capabilities.elections_only,
             never_checked: Gaps::new(&self.guarantee_gaps()),
             checks_off: Gaps::new(&self.description_gaps()),
-            ..Tally::of_run(result.seed, kind.is_some(), result.inconclusive)
+            ..Tally::of_run(result.seed, failure, result.inconclusive)
         }
     }
 
@@ -392,10 +441,12 @@ impl Report {
 
         let mut seen = BTreeSet::new();
         for warning in &result.warnings {
-            let kind = warning_kind(warning);
-            if seen.insert(kind) {
-                let first = || (0, format!("seed {}: {}", result.seed, warning.detail));
-                self.warnings.entry(kind).or_insert_with(first).0 += 1;
+            let key = Cause::of_violation(warning, None).to_string();
+            if seen.insert(key.clone()) {
+                self.warnings
+                    .entry(key)
+                    .or_insert_with(|| Warning::new(result.seed, warning))
+                    .runs += 1;
             }
         }
     }
@@ -422,20 +473,6 @@ impl fmt::Debug for Report {
     }
 }
 
-fn warning_kind(warning: &Violation) -> WarningKind {
-    let explanation = match warning.detail {
-        ViolationDetail::NextOutOfRange { .. } => Some(
-            "nextIndex should be above matchIndex. Otherwise, the leader may resend entries that \
-             the follower already has, which is wasteful but safe.",
-        ),
-        ViolationDetail::MatchDecreased { .. } => Some(
-            "The leader has forgotten an acknowledgement, which can delay a commit but is safe.",
-        ),
-        _ => None,
-    };
-    (warning.property, explanation)
-}
-
 fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
     for failure in failures {
         let is_same =
@@ -451,13 +488,5 @@ fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failur
                 first_explanation: failure.explanation.clone(),
             }),
         }
-    }
-}
-
-/// Truncates `text`, which comes from the library, to a length that a report can quote.
-pub(crate) fn shorten(text: &str) -> String {
-    match text.char_indices().nth(MAX_QUOTED_CHARS) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
     }
 }

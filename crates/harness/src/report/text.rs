@@ -1,4 +1,4 @@
-//! Formats a [`Report`] as text: the totals, the failure, the properties and the verdict.
+//! Formats a [`Report`] as text: the totals, then the failure or what was checked, and the verdict.
 
 use std::fmt::{self, Formatter};
 
@@ -8,12 +8,10 @@ use raftworks_scenario::Scenario;
 
 use super::consequence::consequence;
 use super::rules::{assumption, declaration};
-use super::{Failure, FailureCount, OnBrokenRule, Report, shorten};
+use super::{Failure, FailureCount, OnBrokenRule, Report, Unchecked};
+use crate::layout::{shorten, wrap, write_wrapped};
 use crate::shell::shell_quote;
 use crate::tally::{InconclusiveRun, counted};
-
-/// The column at which prose is wrapped.
-const WIDTH: usize = 100;
 
 const NEEDS_DISORDER: &str = "This failure appears to need a duplicated or reordered message: one led to \
     the failing step, and the scenario did not fail in this way over ordered connections. Another \
@@ -25,17 +23,13 @@ impl fmt::Display for Report {
         if self.seeds() > 0 {
             self.write_totals(f)?;
         }
-        match &self.failure {
-            Some(failure) => self.write_failure(f, failure)?,
-            None => write_counts(f, "Failures", &self.counts)?,
-        }
         self.write_inconclusive(f)?;
-        self.write_remarks(f)?;
-        if self.seeds() > 0 {
-            self.write_properties(f)?;
+        if self.failure.is_some() {
+            f.write_str(&self.tally.failures_text())?;
         }
-        self.write_assumptions(f)?;
-        write!(f, "\n{}: {}", self.verdict(), self.summary())
+        self.write_body(f)?;
+        let note = self.tally.replies_note(self.verdict());
+        write!(f, "\n{note}{}: {}", self.verdict(), self.summary())
     }
 }
 
@@ -50,39 +44,27 @@ impl<F: Fn(&mut Formatter<'_>) -> fmt::Result> fmt::Display for Section<F> {
 
 /// Parts of the report, for programs that print their own totals and verdict.
 impl Report {
-    /// Formats each kind of failure, the known failures, the warnings, and the checked and unchecked
-    /// properties.
-    pub fn properties_text(&self) -> String {
-        let write = |f: &mut Formatter<'_>| {
-            if self.seeds() > 1 {
-                write_counts(f, "Failures", &self.counts)?;
-            }
-            self.write_remarks(f)?;
-            self.write_properties(f)?;
-            self.write_assumptions(f)
-        };
-        Section(write).to_string()
+    /// Formats the failure if there is one, and otherwise what the runs have checked.
+    pub fn body(&self) -> String {
+        Section(|f: &mut Formatter<'_>| self.write_body(f)).to_string()
     }
 
-    /// Formats the [failure](Report::failure), its scenario and its files.
-    pub fn failure_text(&self) -> String {
-        let write = |f: &mut Formatter<'_>| {
-            let mut failure = self.failure.iter();
-            failure.try_for_each(|failure| self.write_failure(f, failure))?;
-            self.write_notes(f)
-        };
-        Section(write).to_string()
+    /// Replaces the failure with the one that `explained` shows, which is from one of these runs.
+    pub fn show_failure_of(&mut self, explained: &Report) {
+        self.failure.clone_from(&explained.failure);
+        self.notes.clone_from(&explained.notes);
+        self.first_seed = explained.first_seed;
     }
-}
 
-impl Report {
     /// Returns the text that follows the verdict on the last line.
-    fn summary(&self) -> String {
+    pub fn summary(&self) -> String {
         if let Some(error) = &self.error {
             return error.clone();
         }
-        if let Some(failure) = &self.failure {
-            return failure.kind.name().to_owned() + self.no_harm_suffix();
+        if let Some(failure) = &self.failure
+            && self.first_seed.is_none()
+        {
+            return failure.kind.name().to_owned() + self.tally.no_harm_suffix();
         }
         if let Some(check) = self.inconclusive_check {
             return format!("the check \"{check}\" did not finish");
@@ -99,13 +81,32 @@ impl Report {
             count => format!("{failures}; {count} of {runs} inconclusive"),
         }
     }
+}
+
+impl Report {
+    fn write_body(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        // Lists of what else happened would push a failure off the screen.
+        if let Some(failure) = &self.failure {
+            self.write_failure(f, failure)?;
+            return self.write_assumptions(f);
+        }
+
+        write_counts(f, "Failures", &self.counts)?;
+        write_counts(f, "Known failures", &self.ignored)?;
+        self.write_warnings(f)?;
+        self.write_notes(f)?;
+        if self.seeds() > 0 && self.counts.is_empty() {
+            self.write_properties(f)?;
+        }
+        self.write_assumptions(f)
+    }
 
     fn write_inconclusive(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Some(InconclusiveRun { seed, reason }) = &self.tally.first_inconclusive else {
             return Ok(());
         };
         let runs = counted(self.tally.inconclusive, "inconclusive run");
-        writeln!(f, "\n{runs}, first with seed {seed}: {reason}")
+        f.write_str(&wrap(&format!("{runs}, first with seed {seed}: {reason}")))
     }
 
     fn write_totals(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -127,19 +128,25 @@ impl Report {
         }
     }
 
-    fn write_remarks(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write_counts(f, "Known failures", &self.ignored)?;
-        if !self.warnings.is_empty() {
+    fn write_warnings(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let warnings: Vec<_> = self.warnings().filter(|warning| !warning.is_safe).collect();
+        if !warnings.is_empty() {
             writeln!(f, "\nWarnings, which do not fail the test:")?;
         }
-        for ((property, explanation), (runs, first)) in &self.warnings {
-            writeln!(f, "  {} in {}", property.name(), counted(*runs, "run"))?;
-            write_wrapped(f, "    ", first)?;
-            if let Some(explanation) = explanation {
-                write_wrapped(f, "    ", explanation)?;
-            }
+        for warning in warnings {
+            writeln!(
+                f,
+                "  {} in {}",
+                warning.property.name(),
+                counted(warning.runs, "run")
+            )?;
+            write_wrapped(
+                f,
+                "    ",
+                &format!("seed {}: {}", warning.first_seed, warning.first_detail),
+            )?;
         }
-        self.write_notes(f)
+        Ok(())
     }
 
     /// Says what the broken rules assume and how to accept the design, unless there was harm.
@@ -171,7 +178,7 @@ impl Report {
         }
         // Ignoring the rules would leave no run to check the guarantees.
         if self.runs_misled == self.seeds() {
-            return Ok(());
+            return f.write_str(&wrap(&self.wording.unchecked(Unchecked::Misled)));
         }
         writeln!(f, "To accept the design, add `{}`", line.trim_start())
     }
@@ -179,93 +186,86 @@ impl Report {
     fn assumed_timeouts(&self, failure: &Failure) -> String {
         let range = failure.scenario.cluster.election_timeout;
         let [min, max] = [range.min_us, range.max_us].map(|us| us / 1000);
-        let advice = if self.is_lab {
-            "Your measured timeouts are scaled to that range."
-        } else {
-            "If the library can wait longer, as with backoff, declare its full range in `timeouts`."
-        };
+        let advice = self.wording.timeouts_advice();
         format!("The deadline assumes election timeouts of {min} to {max} ms. {advice}")
     }
 
     fn write_notes(&self, f: &mut Formatter<'_>) -> fmt::Result {
         self.notes
             .iter()
-            .try_for_each(|note| writeln!(f, "\nNote: {note}"))
+            .try_for_each(|note| write_wrapped(f, "", &format!("Note: {note}")))
     }
 
     fn write_failure(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
-        writeln!(f, "\n{}", headline(failure))?;
-        write_indented(f, &failure.detail)?;
-        for sentence in failure.explanation.iter().chain(&failure.circumstances) {
-            write_wrapped(f, "  ", sentence)?;
-        }
-        let may_lack_leader =
-            !self.capabilities.reports_status || failure.cause.is_some_and(Cause::lacks_leader);
-        if failure.kind == FailureKind::Liveness && may_lack_leader {
-            write_wrapped(f, "  ", &self.assumed_timeouts(failure))?;
-        }
-        write_broken_rules(f, &failure.broken_rules)?;
-        if let Some(consequence) = failure.kind.property().and_then(consequence) {
-            writeln!(f)?;
-            write_wrapped(f, "", &format!("Why it matters: {consequence}"))?;
-        }
-        if !failure.rules.is_empty() {
-            writeln!(f, "\nRelated rules:")?;
-        }
-        for rule in &failure.rules {
-            write_wrapped(f, "  ", &format!("- {rule}"))?;
-        }
-        if failure.needs_disorder {
-            writeln!(f)?;
-            write_wrapped(f, "", NEEDS_DISORDER)?;
-        }
-        if !failure.earlier.is_empty() {
-            let names = failure.earlier.join("; ");
-            writeln!(f)?;
-            write_wrapped(f, "", &format!("Ignored earlier in the run: {names}."))?;
-        }
-        for text in failure.advice.iter().chain(&failure.nondeterminism) {
-            writeln!(f)?;
-            for line in text.lines() {
-                if line.starts_with(' ') {
-                    writeln!(f, "{line}")?;
-                } else {
-                    write_wrapped(f, "", line)?;
-                }
-            }
-        }
+        self.write_observations(f, failure)?;
+        self.write_advice(f, failure)?;
         if failure.kind == FailureKind::Unsupported {
-            return Ok(());
+            return self.write_notes(f);
         }
-        writeln!(
-            f,
-            "\nServers after their last complete step, and messages of the last second since any restart:"
-        )?;
-        write_indented(f, &failure.servers.join("\n"))?;
+
+        write_servers(f, failure)?;
         write_scenario(f, failure)?;
         let found = failure.seed;
         let shrunk = failure.scenario.seed;
         if found != shrunk {
             writeln!(
                 f,
-                "\nThe failure was found with seed {found}. Shrinking changed the seed to {shrunk}."
+                "The failure was found with seed {found}. Shrinking changed the seed to {shrunk}."
             )?;
         }
-        self.write_files(f, failure)
+        self.write_notes(f)?;
+
+        write_files(f, failure)?;
+        self.write_commands(f, failure)
     }
 
-    fn write_files(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
+    fn write_observations(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
+        writeln!(f, "\n{}", headline(failure))?;
+        write_indented(f, &failure.detail)?;
+        for sentence in failure.explanation.iter().chain(&failure.circumstances) {
+            write_indented(f, sentence)?;
+        }
+
+        let may_lack_leader =
+            !self.capabilities.reports_status || failure.cause.is_some_and(Cause::lacks_leader);
+        if failure.kind == FailureKind::Liveness && may_lack_leader {
+            write_indented(f, &self.assumed_timeouts(failure))?;
+        }
+
+        if !failure.earlier.is_empty() {
+            let names = failure.earlier.join("; ");
+            write_indented(f, &format!("Ignored earlier in the run: {names}."))?;
+        }
+        write_broken_rules(f, &failure.broken_rules)
+    }
+
+    fn write_advice(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
+        if let Some(property) = failure.kind.property() {
+            if let Some(consequence) = consequence(property) {
+                f.write_str(&wrap(&format!("Why it matters: {consequence}")))?;
+            }
+            let rules = self.wording.related_rules(property);
+            if !rules.is_empty() {
+                writeln!(f, "Related rules:")?;
+            }
+            for rule in rules {
+                write_indented(f, &format!("- {rule}"))?;
+            }
+        }
+
+        if failure.needs_disorder {
+            f.write_str(&wrap(NEEDS_DISORDER))?;
+        }
+        for text in failure.advice.iter().chain(&failure.nondeterminism) {
+            write!(f, "\n{}", wrap(text))?;
+        }
+        Ok(())
+    }
+
+    fn write_commands(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         let Some(path) = &failure.scenario_path else {
             return Ok(());
         };
-        writeln!(f, "\nScenario:  {}", path.display())?;
-        if let Some(recording) = &failure.recording_path {
-            writeln!(f, "Recording: {}", recording.display())?;
-            writeln!(
-                f,
-                "           Drop it on the playground, or draw it with `raftworks render`."
-            )?;
-        }
         // The conformance test finds some mistakes that the scenario alone does not show.
         if failure.nondeterminism.is_some() || failure.advice.is_some() {
             return Ok(());
@@ -281,20 +281,21 @@ impl Report {
             }
         }
         writeln!(f)?;
-        let pattern = match (&failure.kind, failure.cause) {
-            (_, Some(cause)) => cause.to_string(),
-            (FailureKind::Panic(PanicOrigin::Location(location)), _) => location.clone(),
-            (FailureKind::Panic(PanicOrigin::ApplyOrder), _) => "wrong order".to_owned(),
-            _ => return Ok(()),
-        };
-        if self.first_seed.is_none() {
+
+        let pattern = &failure.key;
+        let is_precise = failure.cause.is_some()
+            || matches!(
+                failure.kind,
+                FailureKind::Panic(PanicOrigin::Location(_) | PanicOrigin::ApplyOrder)
+            );
+        if !is_precise || self.first_seed.is_none() {
             return Ok(());
         }
         let option = match self.run_command {
             Some(_) => format!("--set-aside '{}'", pattern.replace('\'', r"'\''")),
             None => format!(".set_aside({pattern:?})"),
         };
-        writeln!(f, "Continue:  add `{option}` to search for other failures")
+        writeln!(f, "Continue:  add `{option}` to search past it")
     }
 }
 
@@ -321,19 +322,68 @@ fn headline(failure: &Failure) -> String {
     format!("{what} at {time} (seed {seed}):")
 }
 
+/// Describes the first of `rules`, which is usually closest to the bug, and names the others.
 fn write_broken_rules(f: &mut Formatter<'_>, rules: &[external::Failure]) -> fmt::Result {
-    if !rules.is_empty() {
-        writeln!(f, "\nRules broken earlier in this run:")?;
+    let Some((first, later)) = rules.split_first() else {
+        return Ok(());
+    };
+
+    let number = first.kind.property().map_or("", Property::number);
+    let seconds = first.time.0 as f64 / 1e6;
+    writeln!(f, "Rules broken earlier in this run:")?;
+    writeln!(f, "  {} ({number}) at {seconds:.3} s", first.kind.name())?;
+    for sentence in [&first.detail].into_iter().chain(&first.explanation) {
+        write_wrapped(f, "    ", sentence)?;
     }
-    for rule in rules {
-        let number = rule.kind.property().map_or("", Property::number);
-        let seconds = rule.time.0 as f64 / 1e6;
-        writeln!(f, "  {} ({number}) at {seconds:.3} s", rule.kind.name())?;
-        for sentence in [&rule.detail].into_iter().chain(&rule.explanation) {
-            write_wrapped(f, "    ", sentence)?;
-        }
+
+    let names: Vec<&str> = later.iter().map(|rule| rule.kind.name()).collect();
+    write_indented(f, &names.join("; "))
+}
+
+fn write_servers(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
+    // A stuck or flooded cluster shows its cause in who still sends what. Other failures have one
+    // input, which the report has already named.
+    let shows_messages = match failure.kind {
+        FailureKind::Violation(property) => property == Property::RunsOn,
+        FailureKind::Panic(_) => false,
+        _ => true,
+    };
+
+    write!(f, "\nServers after their last complete step")?;
+    if shows_messages {
+        write!(f, ", and messages of the last second since any restart")?;
+    }
+    writeln!(f, ":")?;
+    failure
+        .servers
+        .iter()
+        .try_for_each(|server| match &server.sent {
+            Some(sent) if shows_messages => {
+                write_indented(f, &format!("{}; sent {sent}", server.state))
+            }
+            _ => write_indented(f, &server.state),
+        })
+}
+
+fn write_files(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
+    if is_saved(failure) {
+        writeln!(f)?;
+    }
+    if let Some(path) = &failure.scenario_path {
+        writeln!(f, "Scenario:  {}", path.display())?;
+    }
+    if let Some(path) = &failure.recording_path {
+        writeln!(f, "Recording: {}", path.display())?;
+        writeln!(
+            f,
+            "           Drop it on the playground, or draw it with `raftworks render`."
+        )?;
     }
     Ok(())
+}
+
+fn is_saved(failure: &Failure) -> bool {
+    failure.scenario_path.is_some() || failure.recording_path.is_some()
 }
 
 fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
@@ -341,7 +391,7 @@ fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
     const MAX_STEPS: usize = 40;
     let steps = counted(failure.steps() as u64, "step");
     match failure.original_steps {
-        _ if failure.steps() > MAX_STEPS && failure.scenario_path.is_some() => {
+        _ if failure.steps() > MAX_STEPS && is_saved(failure) => {
             return writeln!(f, "\nThe scenario has {steps}.");
         }
         Some(original) if original > failure.steps() => {
@@ -384,21 +434,7 @@ fn write_counts(f: &mut Formatter<'_>, heading: &str, counts: &[FailureCount]) -
 }
 
 fn write_indented(f: &mut Formatter<'_>, text: &str) -> fmt::Result {
-    let mut lines = text.lines().filter(|line| !line.is_empty());
-    lines.try_for_each(|line| writeln!(f, "  {line}"))
-}
-
-/// Writes `text` in lines that fit the width and start with `indent`. A list is broken only after a
-/// semicolon, so that each name stays in one piece.
-pub(super) fn write_wrapped(f: &mut Formatter<'_>, indent: &str, text: &str) -> fmt::Result {
-    let is_list = text.contains("; ") && text.split("; ").all(|item| item.len() < WIDTH / 2);
-    let mut line = String::new();
-    for piece in text.split_inclusive(if is_list { "; " } else { " " }) {
-        if !line.is_empty() && indent.len() + line.len() + piece.trim_end().len() > WIDTH {
-            writeln!(f, "{indent}{}", line.trim_end())?;
-            line.clear();
-        }
-        line.push_str(piece);
-    }
-    writeln!(f, "{indent}{line}")
+    text.lines()
+        .filter(|line| !line.is_empty())
+        .try_for_each(|line| f.write_str(&wrap(&format!("  {line}"))))
 }

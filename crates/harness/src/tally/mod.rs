@@ -11,6 +11,7 @@ use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
 use serde::{Deserialize, Serialize};
 
 pub use self::gaps::Gaps;
+use crate::layout::{shorten, wrap};
 
 /// The totals of any number of runs.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -20,6 +21,9 @@ pub struct Tally {
     pub seeds: u64,
     /// The number of runs that failed.
     pub failing: u64,
+    /// Those runs by the key of their failure. The first is the one that the last line names: harm
+    /// comes before broken rules, and then the lowest seed decides.
+    pub failing_by_key: Vec<FailingRuns>,
     /// The number of runs that were inconclusive.
     pub inconclusive: u64,
     /// The inconclusive run with the lowest seed.
@@ -42,8 +46,38 @@ pub struct Tally {
     pub never_checked: Gaps,
     /// The checks that were off for lack of a description.
     pub checks_off: Gaps,
-    /// Whether the adapter could describe only a part of the RPCs.
-    pub unchecked_rpcs: bool,
+    /// Limits of the test that the last line of a pass must mention.
+    pub caveats: BTreeSet<String>,
+    /// Whether no run showed the library's own replies, through [`acknowledge`](crate::Io::acknowledge).
+    pub unseen_replies: bool,
+}
+
+/// The runs whose failures have one key.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct FailingRuns {
+    /// The key, such as `commit-justified/no-quorum`.
+    pub key: String,
+    /// The name of the failure, such as `Commit Justified`.
+    pub name: String,
+    /// The number of runs.
+    pub runs: u64,
+    /// The lowest of their seeds.
+    pub seed: u64,
+    /// Whether they only broke a rule, although they searched for harm.
+    pub harmless: bool,
+}
+
+impl FailingRuns {
+    /// Returns the entry for a single run.
+    pub fn one(seed: u64, key: &str, name: &str) -> FailingRuns {
+        FailingRuns {
+            key: key.to_owned(),
+            name: name.to_owned(),
+            runs: 1,
+            seed,
+            harmless: false,
+        }
+    }
 }
 
 /// An inconclusive run. The order is that of the seeds.
@@ -66,13 +100,19 @@ pub struct SeedQuota {
 
 impl Tally {
     /// Returns the tally of one run, without any caveats.
-    pub fn of_run(seed: u64, has_failed: bool, inconclusive: Option<InconclusiveReason>) -> Tally {
+    pub fn of_run(
+        seed: u64,
+        failure: Option<FailingRuns>,
+        inconclusive: Option<InconclusiveReason>,
+    ) -> Tally {
         // A failure counts even if the run left something undone.
+        let has_failed = failure.is_some();
         let inconclusive = if has_failed { None } else { inconclusive };
 
         Tally {
             seeds: 1,
             failing: u64::from(has_failed),
+            failing_by_key: Vec::from_iter(failure),
             inconclusive: u64::from(inconclusive.is_some()),
             first_inconclusive: inconclusive.map(|reason| InconclusiveRun {
                 seed,
@@ -99,11 +139,12 @@ impl Tally {
         self.excused += other.excused;
         self.set_aside += other.set_aside;
         self.harmless += other.harmless;
+        self.merge_failing(&other.failing_by_key);
 
         self.harm.extend(other.harm.iter().cloned());
         self.known_failures |= other.known_failures;
         self.known_harm |= other.known_harm;
-        self.unchecked_rpcs |= other.unchecked_rpcs;
+        self.caveats.extend(other.caveats.iter().cloned());
         self.first_inconclusive = self
             .first_inconclusive
             .iter()
@@ -114,14 +155,38 @@ impl Tally {
         // One run that makes a check closes the gap.
         self.never_checked.intersect(&other.never_checked);
         self.checks_off.intersect(&other.checks_off);
+        self.unseen_replies &= other.unseen_replies;
         if other.unexercised.is_none() {
             self.unexercised = None;
         }
     }
 
+    fn merge_failing(&mut self, others: &[FailingRuns]) {
+        for other in others {
+            match self
+                .failing_by_key
+                .iter_mut()
+                .find(|own| own.key == other.key)
+            {
+                Some(own) => {
+                    own.runs += other.runs;
+                    own.seed = own.seed.min(other.seed);
+                }
+                None => self.failing_by_key.push(other.clone()),
+            }
+        }
+        self.failing_by_key
+            .sort_by_key(|runs| (runs.harmless, runs.seed));
+    }
+
     /// Returns whether the counts fit together, as they may not in a damaged file.
     pub fn is_consistent(&self) -> bool {
+        let by_key = self
+            .failing_by_key
+            .iter()
+            .try_fold(0_u64, |sum, entry| sum.checked_add(entry.runs));
         self.failing <= self.seeds
+            && by_key == Some(self.failing)
             && self.inconclusive <= self.seeds - self.failing
             && self.set_aside <= self.seeds - self.failing
             && self.excused <= self.seeds
@@ -156,10 +221,19 @@ impl Tally {
         }
 
         let seeds = counted(self.seeds, "seed");
-        let mut parts = vec![match self.failing {
-            0 => format!("{seeds}, {}", self.no_failures_text()),
-            failing => format!("{failing} of {seeds}"),
+        let mut parts = vec![match self.failing_by_key.first() {
+            None => format!("{seeds}, {}", self.no_failures_text()),
+            Some(first) => format!("{} in {} of {seeds}", first.name, first.runs),
         }];
+        let other_runs: u64 = self
+            .failing_by_key
+            .iter()
+            .skip(1)
+            .map(|other| other.runs)
+            .sum();
+        if other_runs > 0 {
+            parts.push(format!("other failures in {other_runs}"));
+        }
         if self.inconclusive > 0 {
             parts.push(format!("{} inconclusive", self.inconclusive));
         }
@@ -167,28 +241,50 @@ impl Tally {
         if quota.missing > 0 {
             parts.push(format!("{} missing", counted(quota.missing, "seed")));
         }
-        if self.has_harm_among_rules() {
-            let names: Vec<&str> = self.harm.iter().map(String::as_str).collect();
-            parts.push(format!("harm was shown: {}", names.join(" and ")));
-        }
 
         // Only a pass could be taken to promise more than was checked.
         if self.verdict(quota) == Verdict::Passed {
+            parts.extend(self.caveats.iter().cloned());
             let checks_off = self.checks_off.names(self.seeds).len() as u64;
             if checks_off > 0 {
                 parts.push(format!("{} off", counted(checks_off, "check")));
-            }
-            if self.unchecked_rpcs {
-                parts.push("some checks of RPCs were off".to_owned());
             }
         }
 
         parts.join("; ") + self.no_harm_suffix()
     }
 
+    /// Lists the failures by key, unless the last line already says everything.
+    pub fn failures_text(&self) -> String {
+        if self.failing_by_key.len() < 2 {
+            return String::new();
+        }
+
+        let mut text = "Failures:\n".to_owned();
+        for FailingRuns {
+            key, runs, seed, ..
+        } in &self.failing_by_key
+        {
+            let runs = counted(*runs, "run");
+            text += &wrap(&format!(
+                "  {} in {runs}, first with seed {seed}",
+                shorten(key)
+            ));
+        }
+        text
+    }
+
     /// Returns whether some runs showed harm, while others only broke a rule.
     pub fn has_harm_among_rules(&self) -> bool {
         self.harmless > 0 && !self.harm.is_empty()
+    }
+
+    /// Returns the line that precedes `verdict`, if that is a pass without the library's own replies.
+    pub fn replies_note(&self, verdict: Verdict) -> &'static str {
+        if verdict != Verdict::Passed || !self.unseen_replies {
+            return "";
+        }
+        "The library's own replies were not seen. If it answers clients, call `acknowledge`.\n"
     }
 
     /// Returns why the runs say nothing about what the search was meant to check, if they do not.

@@ -13,6 +13,8 @@ use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::external::{Output, Setup, TapeStep};
 
+pub(crate) use self::servers::ServerSummary;
+
 /// The summary of one run. See [`Trial`].
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -43,6 +45,7 @@ pub struct SeedResult {
     pub(crate) checked_liveness: bool,
     pub(crate) is_misled: bool,
     pub(crate) changed_voters: bool,
+    pub(crate) acknowledged_command: bool,
     pub(crate) ended_at_known_failure: bool,
     /// The number of expectations that were met, and of all expectations.
     pub(crate) expectations: (usize, usize),
@@ -57,7 +60,7 @@ pub struct Trial {
     pub(crate) lives: Vec<Life>,
     pub(crate) recording: Option<Recording>,
     /// A description of each server at the end.
-    pub(crate) servers: Vec<String>,
+    pub(crate) servers: Vec<ServerSummary>,
     /// Sentences about the input and the values at the time of the failure.
     pub(crate) circumstances: Vec<String>,
     /// Whether a duplicated or reordered message has led to the step that failed.
@@ -106,6 +109,7 @@ impl SeedResult {
                 .as_ref()
                 .is_some_and(|liveness| liveness.guaranteed),
             changed_voters: has_changed_voters(world),
+            acknowledged_command: world.has_acknowledged_command(),
             excuse: outcome
                 .liveness
                 .as_ref()
@@ -121,12 +125,6 @@ impl Trial {
     /// Returns the scenario that replays the run.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
-    }
-
-    /// Returns sentences about the failure, such as the input that caused it and the pauses of
-    /// threads before it. There are none if the run has not failed.
-    pub fn circumstances(&self) -> &[String] {
-        &self.circumstances
     }
 
     /// Copies the relevant parts of a run that has ended.

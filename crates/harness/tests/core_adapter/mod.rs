@@ -203,6 +203,9 @@ impl CoreNode {
             Output::Restore(snapshot) => io.restore(storage::decode(self.storage.image(&snapshot))),
             Output::Apply { first, last } => {
                 for entry in self.server.log().range(first, last) {
+                    if let Some(command) = entry.command() {
+                        io.acknowledge(command.0);
+                    }
                     io.apply(entry.index.0, entry.command().map(|command| command.0));
                 }
             }

@@ -125,6 +125,7 @@ pub(super) enum RecordedOutput {
     Restore(u64),
     /// The read and its index.
     ReadAt(u64, u64),
+    Acknowledge(u64),
     Reject(u64),
     /// The duration in microseconds, and the place.
     Stalled(u64, Text<100>),
@@ -324,6 +325,7 @@ impl RecordedOutput {
             Output::Apply { index, command } => RecordedOutput::Apply(*index, *command),
             Output::Restore(index) => RecordedOutput::Restore(*index),
             Output::ReadAt { read, index } => RecordedOutput::ReadAt(*read, *index),
+            Output::Acknowledge(command) => RecordedOutput::Acknowledge(*command),
             Output::Reject(request) => RecordedOutput::Reject(*request),
             Output::Stalled { duration_us, place } => {
                 RecordedOutput::Stalled(*duration_us, Text::new(place))

@@ -119,6 +119,7 @@ fn output(recorded: &RecordedOutput, contents: &Contents) -> Option<Output> {
         RecordedOutput::Apply(index, command) => Output::Apply { index, command },
         RecordedOutput::Restore(index) => Output::Restore(index),
         RecordedOutput::ReadAt(read, index) => Output::ReadAt { read, index },
+        RecordedOutput::Acknowledge(command) => Output::Acknowledge(command),
         RecordedOutput::Reject(request) => Output::Reject(request),
         RecordedOutput::Stalled(duration_us, ref place) => Output::Stalled {
             duration_us,

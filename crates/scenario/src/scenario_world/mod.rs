@@ -274,6 +274,18 @@ impl ScenarioWorld {
         self.checks.violation_cause(position)
     }
 
+    /// See [`Checks::has_acknowledged_command`].
+    #[inline]
+    pub fn has_acknowledged_command(&self) -> bool {
+        self.checks.has_acknowledged_command()
+    }
+
+    /// See [`Checks::awaits_acknowledged_command`].
+    #[inline]
+    pub fn awaits_acknowledged_command(&self) -> bool {
+        self.checks.awaits_acknowledged_command()
+    }
+
     /// See [`Checks::warnings`].
     #[inline]
     pub fn warnings(&self) -> &[Violation] {

@@ -176,6 +176,9 @@ pub enum Output {
         /// The read index.
         index: u64,
     },
+    /// Reports that the library has told its caller that the command with this number succeeded.
+    /// Only the checker sees this. The simulated client gets its response from [`Output::Apply`].
+    Acknowledge(u64),
     /// Refuses the proposal or read with this number. Its client retries, at the leader if this
     /// node knows one.
     Reject(u64),

@@ -24,6 +24,8 @@ pub(crate) struct ExternalCluster {
     pub(crate) events: u64,
     /// The command of each client request, by its number minus one. Reads have none.
     pub(crate) requests: ChunkedVec<Option<Command>>,
+    /// The highest number of a command that any node has applied, or 0.
+    pub(crate) newest_applied_request: u64,
     /// The command that was first applied at each index, from which snapshots are rebuilt.
     pub(crate) applied: ChunkedVec<Option<Command>>,
     /// The indexes of the no-op entries that a snapshot covered before any server had applied them.
@@ -87,6 +89,7 @@ impl ExternalCluster {
             recorded_events: implementation.recorded_events(),
             implementation,
             requests: ChunkedVec::default(),
+            newest_applied_request: 0,
             applied: ChunkedVec::default(),
             compacted_no_ops: BTreeSet::new(),
             finished_tapes: ChunkedVec::default(),

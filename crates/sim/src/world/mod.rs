@@ -399,6 +399,20 @@ impl World {
             .flat_map(|cluster| cluster.stalls.iter())
     }
 
+    /// Returns the number of client requests that have reached external nodes. They are numbered
+    /// from 1 in that order, and a retry gets a new number.
+    pub fn external_requests(&self) -> u64 {
+        let cluster = self.external.as_ref();
+        cluster.map_or(0, |cluster| cluster.requests.len() as u64)
+    }
+
+    /// Returns the highest [number](World::external_requests) of a command that an external node
+    /// has applied, or 0.
+    pub fn newest_applied_request(&self) -> u64 {
+        let cluster = self.external.as_ref();
+        cluster.map_or(0, |cluster| cluster.newest_applied_request)
+    }
+
     /// Returns the tape of each external node that has run so far, one per server and incarnation.
     pub fn tapes(&self) -> impl Iterator<Item = &Tape> {
         self.tapes_with_held_outputs().map(|(tape, _)| tape)

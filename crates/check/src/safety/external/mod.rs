@@ -29,6 +29,7 @@
 //! - A node reports its log and its applied entries separately, so the two are compared.
 //! - Snapshots are opaque, so only their last index and term are checked.
 
+mod acknowledged;
 mod commit;
 mod membership;
 mod messages;
@@ -38,6 +39,7 @@ mod storage;
 
 use raftworks_core::{Index, Position, ServerId, Term};
 
+pub(super) use self::acknowledged::AcknowledgedCommands;
 use super::hashed_log::{HashedEntry, HashedLog};
 use super::quorum::QuorumConfig;
 use super::reads::VectorClock;

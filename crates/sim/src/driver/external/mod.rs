@@ -399,6 +399,7 @@ impl Driver<'_> {
             }
             Output::Restore(index) => self.restore_external(*index)?,
             Output::ReadAt { read, index } => self.confirm_read(*read, Index(*index)),
+            Output::Acknowledge(command) => self.acknowledge(*command)?,
             Output::Reject(request) => self.reject_request(*request),
             Output::Stalled { duration_us, place } => {
                 let stall = StalledThread {

@@ -80,6 +80,18 @@ impl Driver<'_> {
         requests.len() as u64
     }
 
+    pub(super) fn acknowledge(&mut self, number: u64) -> Result<(), NodeError> {
+        // Only a command that a client has proposed can succeed.
+        self.cluster().command(number)?;
+
+        let server = self.hosts[self.index].id;
+        let requests = self.cluster().requests.len() as u64;
+        self.show_observer();
+        self.observer
+            .on_external_acknowledge(server, number, requests);
+        Ok(())
+    }
+
     pub(super) fn reject_request(&mut self, number: u64) {
         let node = self.external_node();
         let proposal = node.io.proposals.remove(&number);
@@ -194,6 +206,12 @@ impl Driver<'_> {
         }
         let outcome = self.apply_entry(index, command);
         self.record_applied(index.min(applied.next()), index);
+        if let Some(number) = number {
+            let cluster = self.cluster_mut();
+            cluster.newest_applied_request = cluster.newest_applied_request.max(number);
+            self.observer.on_external_command_applied(number);
+        }
+
         let proposals = &mut self.external_node().io.proposals;
         let request = number.and_then(|number| proposals.remove(&number));
         if let Some((request, outcome)) = request.zip(outcome) {
