@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use clap::{ArgAction, Args, ValueEnum};
 use indicatif::ProgressBar;
 use raftworks_fuzz::Verdict;
-use raftworks_go::{FIELDS_DISAGREE, LabOptions, Package, Program, TestResult, Toolchain};
-use raftworks_harness::Pool;
+use raftworks_go::{LabOptions, Package, Program, TestResult, Toolchain};
+use raftworks_harness::{Pool, wrap};
 
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::input::io_error;
@@ -139,22 +139,22 @@ pub(crate) struct TestArguments {
 
 pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
     let package = PathBuf::from(&arguments.fuzz.program.command[0]);
-    match fuzz_package(&package, &mut arguments) {
-        Err(error) if error.contains(FIELDS_DISAGREE) => {
-            let reason = error.lines().find(|line| line.contains(FIELDS_DISAGREE));
-            warning(reason.unwrap_or_default().trim());
-            arguments.lab.fields.push("log=none".to_owned());
-            fuzz_package(&package, &mut arguments)
-        }
-        result => result.map_err(raftworks_go::with_advice),
+    let mut result = fuzz_package(&package, &mut arguments);
+    if let Err(error) = &result
+        && let Some(reason) = raftworks_go::unreadable_log(error)
+    {
+        warning(reason);
+        arguments.lab.fields.push("log=none".to_owned());
+        result = fuzz_package(&package, &mut arguments);
     }
+    result.map_err(raftworks_go::with_advice)
 }
 
 fn fuzz_package(package: &Path, arguments: &mut FuzzArguments) -> Result<u8, String> {
     let program = build_program(package, &arguments.lab)?;
     let description = program.describe()?;
-    description.lines().for_each(status);
-    arguments.fuzz.program.has_unchecked_rpcs = raftworks_go::has_unchecked_rpcs(&description);
+    wrap(&description.text).lines().for_each(status);
+    arguments.fuzz.program.has_unchecked_rpcs = description.has_unchecked_rpcs;
     arguments.fuzz.program.command = vec![program.path().into()];
     arguments.fuzz.program.shell_code = Some(arguments.lab.shell_code(package));
     arguments.fuzz.program.is_lab = program.is_lab();

@@ -8,6 +8,7 @@ mod diagnostic;
 mod fmt;
 mod fuzz;
 mod go;
+mod go_wording;
 mod help;
 mod input;
 mod json_lines;

@@ -14,6 +14,7 @@ use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 
 use crate::diagnostic::with_help;
+use crate::go_wording::LabWording;
 use crate::input;
 use crate::time_argument::parse_duration;
 
@@ -46,7 +47,7 @@ pub(crate) struct ProgramArguments {
     /// The shell code that stands for the program in a command that reproduces a failure.
     #[arg(skip)]
     pub(crate) shell_code: Option<String>,
-    /// Whether the program is a student's lab, whose reports teach more and list less.
+    /// Whether `go fuzz` has built the program from a student's lab.
     #[arg(skip)]
     pub(crate) is_lab: bool,
     /// Whether some RPCs of that lab are not fully checked, which its capabilities cannot express.
@@ -81,6 +82,17 @@ impl ProgramArguments {
         if let Some(reason) = harness.implementation().capabilities().invalid_number() {
             return Err(reason.to_owned());
         }
+
+        // The command that reproduces a failure knows the lab only by its handshake.
+        let implementation = harness.implementation();
+        if implementation
+            .name()
+            .starts_with(raftworks_go::LAB_NAME_PREFIX)
+            && implementation.capabilities().stalls
+        {
+            harness = harness.wording(&LabWording);
+        }
+
         if let Some(limit) = self.shrink_time_limit {
             harness = harness.shrink_time_limit(limit);
         }
@@ -219,9 +231,21 @@ pub(crate) fn report_json(report: &Report, failures: Vec<Value>) -> Value {
             "detail": count.first_detail,
         })
     });
+    let warnings = report.warnings().map(|warning| {
+        json!({
+            "property": warning.property.name(),
+            "runs": warning.runs,
+            "seed": warning.first_seed,
+            "detail": warning.first_detail,
+        })
+    });
+
     let mut value = json!({
         "name": report.name(),
         "only_rules_broken": report.broke_only_rules(),
+        "checked": report.checked(),
+        "violated": report.violated(),
+        "warnings": warnings.collect::<Vec<_>>(),
         "not_checked": unchecked.collect::<Vec<_>>(),
         "ignored": ignored.collect::<Vec<_>>(),
     });

@@ -188,7 +188,7 @@ fn merge_fails_on_missing_seeds_and_invalid_files() {
     let output = raftworks(&["merge", &invalid]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        stderr(&output).contains("(format version 4)"),
+        stderr(&output).contains("(format version 5)"),
         "{}",
         stderr(&output)
     );
@@ -362,6 +362,38 @@ fn shrunk_failures_reproduce_the_violation() {
             "{}",
             stdout(&output)
         );
+    }
+}
+
+#[test]
+fn each_cause_of_one_property_is_shrunk_and_preserved() {
+    let folder = temp_path("small");
+    let _ = fs::remove_dir_all(&folder);
+    let property = "--property=configuration-preconditions";
+    let result = fuzz(&[
+        "--seeds=0..60",
+        "--disable-rule=one-change",
+        property,
+        "--shrink",
+        &folder,
+    ]);
+    let groups = result["failing_by_key"].as_array().expect("a list");
+    assert!(groups.len() > 1, "{result}");
+
+    for group in groups {
+        let path = format!(
+            "{folder}/configuration-preconditions-{}.raft",
+            group["seed"]
+        );
+        let text = fs::read_to_string(&path).expect(&path);
+
+        // The violation is a failure only if the scenario does not expect it.
+        let mut scenario = raftworks_scenario::Scenario::parse(&text).expect("a scenario");
+        scenario.expectations.clear();
+        let unexpected = file("unexpected.raft", scenario.to_string().as_bytes());
+        let seeds = format!("--seeds={}..{}", scenario.seed, scenario.seed + 1);
+        let again = fuzz(&[&unexpected, &seeds, property]);
+        assert_eq!(again["failures"][0]["key"], group["key"]);
     }
 }
 

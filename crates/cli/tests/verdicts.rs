@@ -157,7 +157,7 @@ fn fmt_counts_files() {
 fn fuzz_and_merge_count_seeds() {
     let results = temp_path("results.jsonl");
     for (text, code, verdict) in [
-        (FAILING, 1, "FAILED: 3 of 3 seeds"),
+        (FAILING, 1, "FAILED: Expectation in 3 of 3 seeds"),
         (PASSING, 0, "PASSED: 3 seeds, no failures"),
     ] {
         let scenario = file("a.raft", text);

@@ -252,7 +252,7 @@ func (l *layout) readLog(s *server) {
 	}
 	// The protocol has no way to say that a term is unknown, and the checks would take 0 for a fact.
 	if !s.knowsTermAt(state.SnapshotIndex) {
-		sim.Fatal("the private fields disagree with the snapshots: the log starts after index %d, "+
+		sim.Fatal(unreadableLog+" the private fields disagree with the snapshots: the log starts after index %d, "+
 			"but no snapshot with that index was seen", state.SnapshotIndex)
 	}
 	state.SnapshotTerm = s.snapshotTerms[state.SnapshotIndex]

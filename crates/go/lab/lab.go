@@ -16,6 +16,14 @@ import (
 	"strings"
 )
 
+// These codes are for `raftworks go`, which removes them from the output. src/lab.rs has them too.
+const (
+	// unreadableLog starts a fatal error after which the search can continue without the log.
+	unreadableLog = "[raftworks:unreadable-log]"
+	// uncheckedRPC starts a line of the description that costs a check of an RPC.
+	uncheckedRPC = "[raftworks:unchecked-rpc]"
+)
+
 // Options describes a solution. `raftworks go` generates a main package that fills it in.
 type Options struct {
 	// Make is the solution's function Make, and Package the import path of its package.

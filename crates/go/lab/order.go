@@ -46,8 +46,8 @@ func (s *server) failOrder(command applyMessage) {
 	for _, m := range append(s.history, s.nextMessages()...) {
 		lines = append(lines, "  "+m.String())
 	}
-	text := fmt.Sprintf("wrong order: the reader of applyCh got index %d after index %d", command.index, s.applied)
-	s.node.Fail(text, command.sender, append(lines, orderAdvice...))
+	text := fmt.Sprintf("the reader of applyCh got index %d after index %d", command.index, s.applied)
+	s.node.FailOrder(text, command.sender, append(lines, orderAdvice...))
 }
 
 // nextMessages receives the messages that are about to arrive, which may include the overtaken one.

@@ -26,7 +26,7 @@ type parameter struct {
 	isResult bool
 	// A field matches if it has one of the names, or one of the endings. Both are normalized.
 	names, endings string
-	// loss is the consequence if no field does.
+	// loss names the check that is off if no field does. It is empty if no check needs the parameter.
 	loss string
 }
 
@@ -39,7 +39,7 @@ const (
 
 var (
 	requestTerm = parameter{name: "term", names: "currentterm leaderterm candidateterm", endings: "term", loss: "this RPC is not checked"}
-	replyTerm   = parameter{name: "replyTerm", isResult: true, names: "currentterm", endings: "term", loss: notShown}
+	replyTerm   = parameter{name: "replyTerm", isResult: true, names: "currentterm", endings: "term"}
 
 	requestVote = &rpcKind{"RequestVote", []string{"requestvote", "requestvotes"}, []parameter{
 		{name: "lastLogTerm", endings: "lastlogterm lastentryterm", loss: withoutLastEntry},
@@ -51,13 +51,13 @@ var (
 		{name: "entries", names: "log logs", endings: "entries", loss: withoutEntries},
 		{name: "prevLogIndex", endings: "prevlogindex prelogindex previndex previouslogindex", loss: withoutEntries},
 		{name: "prevLogTerm", endings: "prevlogterm prelogterm prevterm previouslogterm", loss: withoutEntries},
-		{name: "leaderCommit", endings: "leadercommit commitindex committedindex commit", loss: notShown},
+		{name: "leaderCommit", endings: "leadercommit commitindex committedindex commit"},
 		{name: "success", isResult: true, names: "ok", endings: "success succeeded accepted", loss: "acknowledgements are not checked"},
 		requestTerm, replyTerm,
 	}}
 	installSnapshot = &rpcKind{"InstallSnapshot", []string{"installsnapshot"}, []parameter{
-		{name: "lastIncludedIndex", endings: "includedindex includeindex snapshotindex", loss: notShown},
-		{name: "lastIncludedTerm", endings: "includedterm includeterm snapshotterm", loss: notShown},
+		{name: "lastIncludedIndex", endings: "includedindex includeindex snapshotindex"},
+		{name: "lastIncludedTerm", endings: "includedterm includeterm snapshotterm"},
 		requestTerm, replyTerm,
 	}}
 	rpcKinds = []*rpcKind{appendEntries, requestVote, installSnapshot}
@@ -256,7 +256,7 @@ func (r *rpc) isPreVote(args any) bool {
 // describe says what cannot be read, and how to name it. Without the log, no check needs the fields about it.
 func (r *rpc) describe(hasLog bool) (text string) {
 	if r.kind == nil {
-		return fmt.Sprintf("The RPC %[1]s is not recognized, so it is not checked. "+
+		return uncheckedRPC + fmt.Sprintf("The RPC %[1]s is not recognized, so it is not checked. "+
 			"If it is RequestVote, AppendEntries or InstallSnapshot, say so, as in --field AppendEntries=%[1]s.\n", r.method)
 	}
 	for _, p := range r.kind.parameters {
@@ -265,7 +265,12 @@ func (r *rpc) describe(hasLog bool) (text string) {
 		if problem == "" || r.isOnlyPreVote || !isUseful {
 			continue
 		}
-		text += fmt.Sprintf("Cannot read %s in the RPC %s, so %s: %s. Name it with --field %s.%s=NAME", p.name, r.method, p.loss, problem, r.kind.name, p.name)
+		loss := notShown
+		if p.loss != "" {
+			loss = p.loss
+			text += uncheckedRPC
+		}
+		text += fmt.Sprintf("Cannot read %s in the RPC %s, so %s: %s. Name it with --field %s.%s=NAME", p.name, r.method, loss, problem, r.kind.name, p.name)
 		if p.isOutcome() {
 			text += ", or NAME:VALUE for a code that means yes"
 		}

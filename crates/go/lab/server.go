@@ -347,7 +347,7 @@ func (s *server) checkClaims() {
 		entry, isKnown := s.state.entry(claim.index)
 		// An entry from Start may have been replaced already.
 		if isKnown && entry.Command != claim.command && (claim.term == 0 || claim.term == entry.Term) {
-			sim.Fatal("the private fields disagree with Start or applyCh about index %d, so the log cannot be read", claim.index)
+			sim.Fatal(unreadableLog+" the private fields disagree with Start or applyCh about index %d, so the log cannot be read", claim.index)
 		}
 	}
 	s.claims = s.claims[:0]

@@ -26,8 +26,9 @@ const (
 // failure is the reason why a node has stopped. Its text is the same in every process.
 type failure struct {
 	// text ends with the position in the implementation, if there is one.
-	text  string
-	stack []string
+	text         string
+	stack        []string
+	isApplyOrder bool
 }
 
 var addresses = regexp.MustCompile(`0x[0-9a-f]{8,}`)
@@ -69,7 +70,7 @@ func (s *scheduler) newFailure(text string, pcs []uintptr, lines []string) *fail
 		first := max(slices.IndexFunc(own, s.isInImplementation), 0)
 		text = fmt.Sprintf("%s (%s)", text, position(own[first]))
 	}
-	return &failure{addresses.ReplaceAllString(text, "0x…"), lines}
+	return &failure{text: addresses.ReplaceAllString(text, "0x…"), stack: lines}
 }
 
 // Fail implements runtime.RwHooks.
@@ -109,6 +110,13 @@ func Select(cases []reflect.SelectCase) (chosen int, value reflect.Value, isOpen
 // Fail stops the node because of a value from sender, and adds lines to the report. It does not return.
 func (n *Node) Fail(text string, sender Sender, lines []string) {
 	runtime.RwFail(n.scheduler.newFailure(text, sender, lines))
+}
+
+// FailOrder is like Fail, for an entry that reaches the state machine out of order.
+func (n *Node) FailOrder(text string, sender Sender, lines []string) {
+	failure := n.scheduler.newFailure(text, sender, lines)
+	failure.isApplyOrder = true
+	runtime.RwFail(failure)
 }
 
 // exitInterrupted ends the process after a step that did not end. The limit on a step is in real time,
@@ -183,7 +191,7 @@ func (s *scheduler) checkDeadlock(now int64, interval time.Duration, isExcused b
 	// A deadlock on channels involves no lock, but blocks the observation.
 	if s.observers > 0 && len(waiters) == 0 && !isExcused {
 		if watch.blockedObservations++; watch.blockedObservations >= deadlockChecks && s.failure == nil {
-			s.failure = &failure{"deadlock: the server no longer reports its state", s.blockedStacks()}
+			s.failure = &failure{text: "deadlock: the server no longer reports its state", stack: s.blockedStacks()}
 		}
 	}
 	if len(waiters) == 0 || isExcused {

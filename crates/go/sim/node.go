@@ -185,7 +185,7 @@ func (n *Node) Step(in *raftworks.Input, out *raftworks.Reply) {
 	}
 	next := n.scheduler.run(n.now)
 	if failure := n.scheduler.failure; failure != nil {
-		*out = raftworks.Reply{Seq: out.Seq, Error: failure.text, Stack: failure.stack}
+		*out = raftworks.Reply{Seq: out.Seq, Error: failure.text, Stack: failure.stack, ApplyOrder: failure.isApplyOrder}
 		return
 	}
 	if check := n.scheduler.deadlock.nextCheck; next == 0 || next > check+int64(electionTimeout) {

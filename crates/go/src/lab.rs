@@ -12,8 +12,9 @@ use crate::{Overlay, hash, io_error, read};
 /// The folder of the generated main package.
 pub(crate) const MAIN_FOLDER: &str = "./raftworks_main";
 
-/// The start of the message with which a lab's program exits if it has misread a private field.
-pub const FIELDS_DISAGREE: &str = "the private fields disagree";
+// The codes with which `lab/lab.go` marks a line of its output.
+const UNREADABLE_LOG: &str = "[raftworks:unreadable-log]";
+const UNCHECKED_RPC: &str = "[raftworks:unchecked-rpc]";
 
 /// The start of the name of a lab's program. A hash of its source follows.
 pub const LAB_NAME_PREFIX: &str = "lab ";
@@ -29,11 +30,28 @@ pub struct LabOptions {
     pub public_api: bool,
 }
 
-/// Returns whether a lab's description says that a check of one RPC is off. `lab/rpcs.go` writes
-/// those sentences.
-pub fn has_unchecked_rpcs(description: &str) -> bool {
-    let mut lines = description.lines();
-    lines.any(|line| line.contains(" RPC ") && line.contains("not checked"))
+/// The facts that were detected in a lab.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct LabDescription {
+    /// Sentences for the student.
+    pub text: String,
+    /// Whether a check of some RPC is off, which the program's capabilities cannot express.
+    pub has_unchecked_rpcs: bool,
+}
+
+impl LabDescription {
+    pub(crate) fn parse(output: &str) -> LabDescription {
+        LabDescription {
+            text: output.replace(UNCHECKED_RPC, ""),
+            has_unchecked_rpcs: output.contains(UNCHECKED_RPC),
+        }
+    }
+}
+
+/// Returns the reason why a lab's program gave up reading the log, if `error` quotes one.
+pub fn unreadable_log(error: &str) -> Option<&str> {
+    let (_, reason) = error.split_once(UNREADABLE_LOG)?;
+    reason.trim_start().lines().next()
 }
 
 /// Some students add parameters for their own logging.

@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 use std::path::{Path, PathBuf};
 
-pub use lab::{FIELDS_DISAGREE, LAB_NAME_PREFIX, LabOptions, has_unchecked_rpcs};
+pub use lab::{LAB_NAME_PREFIX, LabDescription, LabOptions, unreadable_log};
 pub use package::Package;
 pub use programs::{Program, TestProgram, TestResult, with_advice};
 pub use toolchain::{RELEASES, Toolchain};

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
-use crate::io_error;
+use crate::{LabDescription, io_error};
 
 /// The exit status of tests that need something that is not simulated. `sim/failure.go` has it too.
 const UNSUPPORTED_STATUS: i32 = 3;
@@ -31,20 +31,22 @@ impl Program {
         self.is_lab
     }
 
-    /// Returns sentences about what was detected in a lab, or nothing for an adapter.
+    /// Returns what was detected in a lab, or nothing for an adapter.
     ///
     /// # Errors
     ///
     /// Returns an error if the lab cannot be tested, for example because it has an endless loop.
-    pub fn describe(&self) -> Result<String, String> {
+    pub fn describe(&self) -> Result<LabDescription, String> {
         if !self.is_lab {
-            return Ok(String::new());
+            return Ok(LabDescription::default());
         }
         let output = run(Command::new(&self.path).arg("describe"))?;
         if !output.status.success() {
             return Err(text(&output).trim().to_owned());
         }
-        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+        Ok(LabDescription::parse(&String::from_utf8_lossy(
+            &output.stdout,
+        )))
     }
 }
 

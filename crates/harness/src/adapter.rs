@@ -8,7 +8,7 @@ use raftworks_sim::external::{
     Opaque, Setup, Status, StepResult,
 };
 
-use crate::report::shorten;
+use crate::layout::shorten;
 use crate::{Io, RaftNode, panics, watchdog};
 
 /// The number of uncommitted entries at the end of the log that are compared after every step. A

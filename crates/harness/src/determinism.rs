@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use raftworks_sim::external::{StepResult, TapeStep};
 use raftworks_sim::notation::DisplayMicros;
 
-use crate::report::shorten;
+use crate::layout::shorten;
 use crate::trial::{Life, Trial};
 
 const USUAL_CAUSES: &str = "The usual causes are iteration over a hash map or set, a random number \

@@ -18,6 +18,7 @@ mod conformance;
 mod declared;
 mod determinism;
 mod harness;
+mod layout;
 mod node;
 mod panics;
 mod pool;
@@ -31,10 +32,12 @@ mod watchdog;
 
 pub use adapter::Adapter;
 pub use harness::Harness;
+#[doc(hidden)]
+pub use layout::wrap;
 pub use node::{Io, RaftNode};
 pub use pool::{Pool, Workers};
 pub use process::{HandlerProcess, Program, ProgramCommand, StartError};
-pub use raftworks_check::{Property, PropertyClass};
+pub use raftworks_check::{Property, PropertyClass, Requirement};
 pub use raftworks_fuzz::external::{Cause, FailureKind, PanicOrigin};
 pub use raftworks_fuzz::shrink::ShrinkTarget;
 pub use raftworks_fuzz::{InconclusiveReason, Verdict, VerdictCounts};
@@ -43,9 +46,9 @@ pub use raftworks_sim::external::{
     Capabilities, Change, CommitQuorum, EntryInfo, EntryKind, Input, Membership, MembershipModel,
     MessageInfo, NodeRole, Progress, Setup, Stall, Status, Timeouts,
 };
-pub use report::{Failure, FailureCount, Report};
+pub use report::{Failure, FailureCount, Report, Unchecked, Warning, Wording};
 #[doc(hidden)]
 pub use shell::shell_quote;
-pub use tally::{Gaps, InconclusiveRun, SeedQuota, Tally};
+pub use tally::{FailingRuns, Gaps, InconclusiveRun, SeedQuota, Tally};
 pub use trial::{SeedResult, Trial};
 pub use watchdog::{Hang, watch};

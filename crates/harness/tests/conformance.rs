@@ -66,7 +66,7 @@ fn correct_adapters_pass_the_checks_that_apply_to_them() {
     textbook.assert_passed();
     assert_contains(
         &textbook,
-        "timers, replication, failover, restart, forced elections Checked",
+        "timers, replication, failover, restart, forced elections Properties checked",
     );
 }
 
@@ -84,7 +84,7 @@ fn an_adapter_that_reports_nothing_passes() {
 fn catches_timer_mistakes() {
     let never_set =
         textbook(|_, result| remove(result, |output| matches!(output, Output::WakeAt(_))));
-    assert_caught(never_set, "timers", "Call `Io::wake_at` in `start`");
+    assert_caught(never_set, "timers", "Use `Io::wake_at` in `start`");
     let set_once = textbook(|input, result| {
         if input.is_some() {
             remove(result, |output| matches!(output, Output::WakeAt(_)));
@@ -126,11 +126,7 @@ fn catches_declared_reports_that_are_empty() {
     });
     assert_caught(no_progress, "replication", "must set `Status::followers`");
     let no_status = textbook(|_, result| (result.status, result.log) = (None, None));
-    assert_caught(
-        no_status,
-        "timers",
-        "`status` must return the role and term",
-    );
+    assert_caught(no_status, "timers", "`status` must give the role and term");
     let no_log = textbook(|_, result| {
         result.log = None;
         result
@@ -275,7 +271,7 @@ fn catches_declared_capabilities_that_do_nothing() {
         (
             dropping(|_, input| matches!(input, Input::Read(_))),
             "reads",
-            "Call `Io::read_at`",
+            "Use `Io::read_at`",
         ),
         (
             dropping(|_, input| matches!(input, Input::LeaseRead(_))),

@@ -42,7 +42,7 @@ fn harm_leads_the_report_and_survives_shrinking_and_replay() {
         &report,
         ".set_aside(\"state-machine-safety/applied-differently",
     );
-    assert!(report.to_string().ends_with(failure.kind.name()));
+    assert_contains(&report, &format!("FAILED: {} in 1 of", failure.kind.name()));
     assert!(!report.to_string().contains("assumes"), "{report}");
 
     let replay = harness.run_file(failure.scenario_path.as_ref().unwrap());

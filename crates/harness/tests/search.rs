@@ -36,7 +36,7 @@ fn correct_implementations_pass() {
         let report = harness.seeds(0..400).fuzz();
         report.assert_passed();
         assert_eq!(report.seeds(), 400);
-        assert_contains(&report, "; Liveness Not checked:");
+        assert!(report.checked().contains(&"Liveness"));
     }
 }
 
@@ -124,7 +124,7 @@ fn a_bug_is_found_shrunk_saved_and_recorded() {
     );
     assert_eq!(report.seeds(), failure.seed + 1);
     let path = failure.scenario_path.as_ref().unwrap();
-    assert_contains(&report, "Violated: Up-to-Date Vote Checked:");
+    assert_eq!(report.violated(), ["Up-to-Date Vote"]);
     assert_contains(&report, &format!("Scenario: {}", path.display()));
     assert_contains(&report, &format!("RAFTWORKS_SEEDS={}", failure.seed));
     assert!(
@@ -169,31 +169,6 @@ fn bugs_in_every_feature_are_found_and_shrunk_to_ten_steps() {
 }
 
 #[test]
-fn a_later_seed_replaces_one_that_does_not_shrink_to_ten_steps() {
-    let harness = core_without("vote-by-last-term").ignore("up-to-date-vote");
-    // Most failures shrink well, but the first one in this range does not.
-    let report = harness.clone().seeds(3100..3700).fuzz();
-    assert_contains(&report, "The scenario comes from seed");
-    assert_contains(&report, "and shrinks further.");
-    let failure = report.failure().unwrap();
-    assert!(failure.steps() <= 10, "{report}");
-    let explained = harness.explain_seed(&harness.run_seed(failure.seed));
-    assert_eq!(explained.failure().unwrap().steps(), failure.steps());
-
-    let (found, shrunk) = (failure.seed, failure.scenario.seed);
-    assert_contains(&report, &format!("(seed {shrunk}):"));
-    assert_contains(
-        &report,
-        &format!("found with seed {found}. Shrinking changed the seed to {shrunk}."),
-    );
-    let replay = harness.run_file(failure.scenario_path.as_ref().unwrap());
-    assert_eq!(
-        replay.failure().unwrap().scenario_path,
-        failure.scenario_path
-    );
-}
-
-#[test]
 fn the_lowest_failing_seed_is_reported_with_any_number_of_threads() {
     let harness = harness_for::<Textbook<true>>().seeds(0..200).shrink_runs(0);
     let counted = harness.count_failures();
@@ -201,7 +176,10 @@ fn the_lowest_failing_seed_is_reported_with_any_number_of_threads() {
         panic!("{counted}")
     };
     assert!(count.runs > 1 && counted.seeds() == 200 && counted.failure().is_none());
-    assert_contains(&counted, &format!("FAILED: {} of 200 seeds", count.runs));
+    assert_contains(
+        &counted,
+        &format!("FAILED: Up-to-Date Vote in {} of 200 seeds", count.runs),
+    );
     for threads in [1, 8] {
         let report = harness.clone().threads(threads).fuzz();
         assert_eq!(report.failure().unwrap().seed, count.first_seed);
@@ -221,7 +199,7 @@ fn a_run_continues_past_an_ignored_failure_but_ends_at_one_that_is_set_aside() {
     let setting_aside = harness.set_aside("up-to-date-vote").fuzz();
     setting_aside.assert_passed();
     assert!(setting_aside.ignored_counts()[0].runs > 0);
-    assert_contains(&setting_aside, "Violated: Up-to-Date Vote Checked:");
+    assert_eq!(setting_aside.violated(), ["Up-to-Date Vote"]);
     assert_contains(&setting_aside, " seeds, only known failures");
 
     // Neither can a run that ends at a known failure miss its expectations.
@@ -253,21 +231,45 @@ fn a_search_ends_at_its_time_limit_and_rejects_an_empty_range() {
 }
 
 #[test]
-fn a_warning_is_reported_but_does_not_fail() {
+fn a_warning_about_wasted_work_is_counted_but_not_printed() {
     let report = core_without("ignore-old-refusals").seeds(0..60).fuzz();
+    report.assert_passed();
+    assert!(
+        report
+            .warnings()
+            .any(|warning| warning.property == Property::MatchTruthful)
+    );
+    assert!(!report.to_string().contains("Warnings"), "{report}");
+}
+
+#[test]
+fn a_warning_is_reported_but_does_not_fail() {
+    let forgets_commits = Tampered {
+        result: |input, result| {
+            if let (Some(Input::ElectionTimeout), Some(status)) = (input, &mut result.status) {
+                status.commit_index = 0;
+            }
+        },
+        ..Tampered::new::<Textbook<false>>()
+    };
+    let text = "servers 3\nuntil 1s\nat 1ms timeout 1\nat 200ms write x=1\nat 800ms timeout 2";
+    let report = harness(forgets_commits).run(&scenario(text));
     report.assert_passed();
     assert_contains(
         &report,
-        "Warnings, which do not fail the test: Match Index Truthful in",
+        "Warnings, which do not fail the test: Order of Indices in 1 run",
     );
-    assert_contains(&report, "nextIndex should be above matchIndex.");
 }
 
 #[test]
 fn a_property_is_checked_only_if_it_was_evaluated() {
     let report = harness_for::<Textbook<false>>().run(&scenario("servers 3\nuntil 1s"));
     assert!(report.evaluations(Property::ElectionSafety) > 0);
-    assert_contains(&report, "Checked: Election Safety;");
+    assert!(report.checked().contains(&"Election Safety"));
+    assert_contains(
+        &report,
+        &format!("Properties checked: {} ", report.checked().len()),
+    );
     assert_contains(
         &report,
         "Linearizability; Liveness Not exercised by these runs.",
@@ -358,7 +360,7 @@ fn an_adapter_error_is_not_a_violation_and_cannot_be_ignored() {
         &report,
         "which is not a violation of Raft: server 1: reported command 99",
     );
-    assert!(!report.to_string().contains("Violated"), "{report}");
+    assert!(report.violated().is_empty(), "{report}");
 }
 
 #[test]
@@ -433,7 +435,7 @@ fn shrinking_keeps_the_location_of_a_panic() {
         "server 1: too soon (crates/harness/tests/search.rs:",
     );
     assert_eq!(report.failure().unwrap().steps(), 3);
-    assert_contains(&report, "Violated: No Panic, No Storm, No Zeno");
+    assert_eq!(report.violated(), ["No Panic, No Storm, No Zeno"]);
 
     let other = |ignored| harness.clone().ignore(ignored).fuzz();
     assert_contains(&other("too soon").failure().unwrap().detail, "too late");
@@ -606,4 +608,34 @@ fn violations_of_one_property_are_counted_by_cause() {
     let runs = report.failure_counts().iter().map(|count| count.runs);
     assert_eq!(runs.collect::<Vec<_>>(), [2, 1]);
     assert_contains(&report, "No majority has entry 1.");
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn a_later_seed_replaces_one_that_does_not_shrink_to_ten_steps() {
+        let harness = core_without("vote-by-last-term").ignore("up-to-date-vote");
+        // Most failures shrink well, but that of this seed does not.
+        let report = harness.clone().seeds(486..487).fuzz();
+        assert_contains(&report, "The scenario comes from seed");
+        assert_contains(&report, "and shrinks further.");
+        let failure = report.failure().unwrap();
+        assert!(failure.steps() <= 10, "{report}");
+        let explained = harness.explain_seed(&harness.run_seed(failure.seed));
+        assert_eq!(explained.failure().unwrap().steps(), failure.steps());
+
+        let (found, shrunk) = (failure.seed, failure.scenario.seed);
+        assert_contains(&report, &format!("(seed {shrunk}):"));
+        assert_contains(
+            &report,
+            &format!("found with seed {found}. Shrinking changed the seed to {shrunk}."),
+        );
+        let replay = harness.run_file(failure.scenario_path.as_ref().unwrap());
+        assert_eq!(
+            replay.failure().unwrap().scenario_path,
+            failure.scenario_path
+        );
+    }
 }

@@ -3,32 +3,21 @@
 use std::time::Instant;
 
 use indicatif::ProgressBar;
-use raftworks_check::Property;
 use raftworks_harness::{FailureKind, Gaps, Harness, Report, Trial, Verdict};
 use raftworks_sim::external::NodeErrorKind;
 use serde_json::{Value, json};
 
 use super::FuzzArguments;
 use super::chunks::Next;
-use super::run_seed::{FuzzFailure, FuzzSource, SeedResult, is_rule};
+use super::result_file::FuzzTotals;
+use super::run_seed::{FuzzSource, SeedResult};
 use crate::output::{print, print_json, status, success_if, warning};
 use crate::program::{self, ProgramArguments};
-
-const SNAPSHOT_RULE: &str = "A follower that installs a snapshot keeps the entries after it if and \
-    only if it has the snapshot's last entry, with the same term (Figure 13).";
-const START_RULE: &str = "`Start` appends a command only if the server is still the leader \
-    when it does so (§5.3).";
-const OWN_VOTE_RULE: &str = "Becoming leader counts as a vote for itself, so a server must still be \
-    a candidate in the term of its votes at that time (§5.2).";
-const PERSIST_RULE: &str = "A server calls `persist` after changing `currentTerm`, `votedFor` or \
-    `log`, before it sends a request or a reply. `Make` restores them with `readPersist` (Figure 2).";
 
 /// Collects the results of a program's seeds that a result file does not keep.
 pub(super) struct ProgramSearch {
     harness: Harness,
     report: Report,
-    /// The report before any run, in the terms of the user.
-    empty_report: Report,
     /// The first run with each kind of failure.
     failed: Vec<Trial>,
     /// The run in which the program broke the protocol, which ends the search.
@@ -42,13 +31,8 @@ pub(super) struct ProgramSearch {
 
 impl ProgramSearch {
     pub(super) fn new(harness: Harness, arguments: &FuzzArguments) -> ProgramSearch {
-        let mut report = harness.empty_report();
-        if arguments.program.is_lab {
-            report.use_lab_terms();
-        }
         ProgramSearch {
-            empty_report: report.clone(),
-            report,
+            report: harness.empty_report(),
             harness,
             failed: Vec::new(),
             broken: None,
@@ -75,10 +59,15 @@ impl ProgramSearch {
             return Next::DiscardAndStop;
         }
 
-        let mut own = self.empty_report.clone();
+        let mut own = self.harness.empty_report();
         own.add(&summary);
         result.tally.clone_from(own.tally());
-        result.tally.unchecked_rpcs = self.has_unchecked_rpcs;
+        if self.has_unchecked_rpcs {
+            result
+                .tally
+                .caveats
+                .insert("some checks of RPCs were off".to_owned());
+        }
         // The user's own scenario need not test every guarantee.
         if !self.is_random {
             result.tally.never_checked = Gaps::default();
@@ -107,45 +96,63 @@ impl ProgramSearch {
         report.failure().map(|failure| arguments.error(failure))
     }
 
-    /// Returns the properties that the new seeds have checked, as text.
-    pub(super) fn properties(&self, is_resumed: bool) -> String {
-        match self.report.seeds() {
-            0 => String::new(),
-            _ if is_resumed => format!("\nIn the new seeds:{}", self.report.properties_text()),
-            _ => self.report.properties_text(),
+    /// Formats the `explained` failures, or else the properties that the new seeds have checked.
+    pub(super) fn body(&self, explained: &[Report], is_resumed: bool) -> String {
+        match explained {
+            [] if self.report.seeds() == 0 => String::new(),
+            [] if is_resumed => format!("\nIn the new seeds:{}", self.report.body()),
+            [] => self.report.body(),
+            // To accept a design, the user needs the rules that any of the runs has broken.
+            [only] if !is_resumed => {
+                let mut report = self.report.clone();
+                report.show_failure_of(only);
+                report.body()
+            }
+            // The failure that the last line names comes last.
+            _ => explained.iter().rev().map(Report::body).collect(),
         }
     }
 
-    /// Confirms, shrinks and saves the first failure of up to `limit` kinds. `failures` includes
-    /// those of resumed seeds. Harm comes before broken rules.
+    /// Confirms, shrinks and saves the first failure of up to `limit` keys, in the order of the
+    /// tally, which includes resumed seeds.
     pub(super) fn explain(
         &mut self,
         source: &FuzzSource,
-        failures: &[FuzzFailure],
+        totals: &FuzzTotals,
         limit: usize,
     ) -> Vec<Report> {
-        let kinds = self.failed.iter().filter_map(failure_kind);
-        let mut names: Vec<String> = kinds.map(|kind| kind.name().to_owned()).collect();
-        let seeks_harm = self.harness.seeks_harm();
-        let is_minor = |name: &str| seeks_harm && is_rule(name);
-        for failure in failures {
-            let rank = is_minor(&failure.property);
-            let ahead = names.iter().filter(|name| is_minor(name) <= rank).count();
-            // A resumed seed may no longer fail. The next seed of its kind is then tried.
-            if ahead < limit
-                && !names.contains(&failure.property)
-                && let Some(trial) = repeat(source, failure.seed)
-            {
-                names.push(failure.property.clone());
-                self.failed.push(trial);
+        let mut explained = Vec::new();
+        for group in &totals.tally.failing_by_key {
+            if explained.len() == limit {
+                break;
+            }
+
+            // A resumed seed may no longer fail. The next seed with its key is then tried.
+            let trial = totals
+                .failures
+                .iter()
+                .filter(|failure| failure.key == group.key)
+                .find_map(|failure| self.take_trial(source, failure.seed));
+            if let Some(trial) = trial {
+                explained.push(program::explain(&self.harness, &trial, source.is_random()));
             }
         }
-        self.failed
-            .sort_by_key(|trial| failure_kind(trial).is_some_and(|kind| is_minor(kind.name())));
-        let trials = self.failed.iter().take(limit);
-        trials
-            .map(|trial| program::explain(&self.harness, trial, source.is_random()))
-            .collect()
+        explained
+    }
+
+    fn take_trial(&mut self, source: &FuzzSource, seed: u64) -> Option<Trial> {
+        match self
+            .failed
+            .iter()
+            .position(|trial| trial.result.seed == seed)
+        {
+            Some(position) => Some(self.failed.swap_remove(position)),
+            None => repeat(source, seed),
+        }
+    }
+
+    pub(super) fn name(&self) -> &str {
+        self.report.name()
     }
 
     pub(super) fn to_json(&self, explained: &[Report]) -> Value {
@@ -160,28 +167,6 @@ pub(super) fn longer_search(next: u64) -> String {
         "Rare bugs need more seeds. To continue, add `--seeds {next}..{}`.\n",
         10 * next
     )
-}
-
-/// Returns the rules that Build teaches for `property`, and those that only the lab needs.
-pub(super) fn related_rules(property: Property) -> Vec<&'static str> {
-    let mut rules = raftworks_stages::explain::related_rules(property);
-    if let Property::VoteDurable | Property::TermMonotonicity = property {
-        rules.push(PERSIST_RULE);
-    }
-    if let Property::LogMatching | Property::NoCommittedTruncation = property {
-        rules.push(SNAPSHOT_RULE);
-    }
-    if property == Property::OneVotePerTerm {
-        rules.push(OWN_VOTE_RULE);
-    }
-    if property == Property::LogMatching {
-        rules.push(START_RULE);
-    }
-    rules
-}
-
-fn failure_kind(trial: &Trial) -> Option<&FailureKind> {
-    trial.result.failure.as_ref().map(|failure| &failure.kind)
 }
 
 /// Runs a seed again that failed before the search was resumed.

@@ -6,7 +6,7 @@ use std::fmt::{self, Write as _};
 use std::path::Path;
 
 use raftworks_fuzz::Verdict;
-use raftworks_harness::{InconclusiveRun, SeedQuota, Tally};
+use raftworks_harness::{InconclusiveRun, SeedQuota, Tally, wrap};
 use raftworks_scenario::replay::fingerprint::engine_digest;
 use raftworks_view::i18n::time;
 use serde::Deserialize;
@@ -19,7 +19,7 @@ use crate::json_lines::LineReader;
 use crate::output::counted;
 
 /// The version of the record format.
-const VERSION: u64 = 4;
+const VERSION: u64 = 5;
 /// After this many failures, a record stores only new kinds. `failing` still counts every seed.
 const MAX_FAILURES: usize = 100;
 /// After this many failures, only new kinds are printed as text.
@@ -95,7 +95,7 @@ impl FuzzRecord {
             MAX_FAILURES
         };
         for failure in result.failures {
-            let is_alike = |other: &FuzzFailure| other.property == failure.property;
+            let is_alike = |other: &FuzzFailure| other.key == failure.key;
             if self.failures.len() < limit || !self.failures.iter().any(is_alike) {
                 self.failures.push(failure);
             }
@@ -308,6 +308,31 @@ impl FuzzTotals {
             .setup
             .as_ref()
             .map_or("no results", |setup| &setup.source);
+        let mut out = self.heading(source, range);
+        let _ = writeln!(out, "digest {:016x}", self.digest);
+        if coverage {
+            self.add_coverage(&mut out);
+        }
+        self.add_failing_seeds(&mut out);
+        self.add_excused(&mut out);
+        self.add_inconclusive(&mut out);
+        out
+    }
+
+    /// Formats the lines above the report on the program called `name`.
+    pub(crate) fn program_text(&self, name: &str, range: SeedRange, coverage: bool) -> String {
+        let mut out = self.heading(name, range);
+        if coverage {
+            self.add_coverage(&mut out);
+        }
+        if self.tally.failing == 0 {
+            self.add_excused(&mut out);
+        }
+        self.add_inconclusive(&mut out);
+        wrap(&out) + &self.tally.failures_text()
+    }
+
+    fn heading(&self, source: &str, range: SeedRange) -> String {
         let runs = counted(self.seeds() as usize, "run");
         let mut out = format!("{source}, seeds {range}: {runs}, {} events\n", self.events);
         for gap in self.missing(range) {
@@ -317,13 +342,17 @@ impl FuzzTotals {
             let duplicates = counted(self.duplicates as usize, "duplicate result");
             let _ = writeln!(out, "ignored {duplicates}");
         }
-        let _ = writeln!(out, "digest {:016x}", self.digest);
-        if coverage {
-            out.push_str("coverage:\n");
-            for (name, count) in &self.coverage {
-                let _ = writeln!(out, "{count:>12}  {name}");
-            }
+        out
+    }
+
+    fn add_coverage(&self, out: &mut String) {
+        out.push_str("coverage:\n");
+        for (name, count) in &self.coverage {
+            let _ = writeln!(out, "{count:>12}  {name}");
         }
+    }
+
+    fn add_failing_seeds(&self, out: &mut String) {
         // Harm leads the report, so the seeds that only broke a rule must not bury it.
         let lists_rules = !self.tally.has_harm_among_rules();
         let mut kinds = BTreeSet::new();
@@ -332,7 +361,7 @@ impl FuzzTotals {
             .iter()
             .filter(|failure| lists_rules || !is_rule(&failure.property))
             .enumerate()
-            .filter(move |&(i, failure)| kinds.insert(&failure.property) || i < MAX_SHOWN)
+            .filter(move |&(i, failure)| kinds.insert(&failure.key) || i < MAX_SHOWN)
             .map(|(_, failure)| failure);
         for failure in listed.clone() {
             let FuzzFailure {
@@ -341,6 +370,7 @@ impl FuzzTotals {
                 event,
                 time_us,
                 detail,
+                ..
             } = failure;
             // The description of an expectation already includes the time.
             let _ = if property == EXPECTATION {
@@ -362,26 +392,34 @@ impl FuzzTotals {
         if hidden > 0 {
             let _ = writeln!(out, "and {}", counted(hidden as usize, "more seed"));
         }
+    }
+
+    fn add_excused(&self, out: &mut String) {
         if self.tally.excused > 0 {
+            let runs = counted(self.seeds() as usize, "run");
             let _ = writeln!(
                 out,
                 "recovery waived in {} of {runs}: the settings or faults do not guarantee it",
                 self.tally.excused
             );
         }
+    }
+
+    fn add_inconclusive(&self, out: &mut String) {
         if let Some(InconclusiveRun { seed, reason }) = &self.tally.first_inconclusive {
             let runs = counted(self.tally.inconclusive as usize, "inconclusive run");
             let _ = writeln!(out, "{runs}, first with seed {seed}: {reason}");
         }
-        out
     }
 
     /// Lists the checks that were off, for results that come from a file.
     pub(crate) fn checks_off_text(&self) -> String {
         let names = self.tally.checks_off.names(self.seeds()).join("; ");
-        if names.is_empty() {
-            return names;
+        if names.is_empty() || self.tally.failing > 0 {
+            return String::new();
         }
-        format!("checks off: {names}\na new search says why, and how to turn them on\n")
+        wrap(&format!(
+            "checks off: {names}\na new search says why, and how to turn them on"
+        ))
     }
 }

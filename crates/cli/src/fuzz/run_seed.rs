@@ -5,12 +5,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
-use raftworks_check::liveness::RecoveryMonitor;
-use raftworks_check::{Coverage, PROPERTIES, Property, PropertyClass, Requirement, liveness};
+use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
+use raftworks_check::{
+    Coverage, PROPERTIES, Property, PropertyClass, Requirement, Violation, liveness,
+};
 use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::swarm::SwarmResult;
 use raftworks_fuzz::{InconclusiveReason, SwarmProfile, Verdict, swarm};
-use raftworks_harness::{Harness, Tally, Trial};
+use raftworks_harness::{Cause, FailingRuns, Harness, Tally, Trial};
 use raftworks_scenario::{Directive, ExpectationChecker, Run, Scenario, ScenarioWorld};
 use raftworks_sim::{Action, Protection, Rule, Setting};
 use serde::{Deserialize, Serialize};
@@ -129,6 +131,8 @@ enum SourceKind {
 pub(crate) struct FuzzFailure {
     pub(crate) seed: u64,
     pub(crate) property: String,
+    /// The text by which failures are grouped, such as the key of a [`Cause`].
+    pub(crate) key: String,
     pub(crate) event: u64,
     pub(crate) time_us: u64,
     pub(crate) detail: String,
@@ -274,7 +278,11 @@ impl FuzzSource {
                 .take_if(|reason| !reason.matters_to(self.target));
         }
 
-        result.tally = Tally::of_run(seed, !result.failures.is_empty(), result.inconclusive);
+        let first = result
+            .failures
+            .first()
+            .map(|first| FailingRuns::one(seed, &first.key, &first.property));
+        result.tally = Tally::of_run(seed, first, result.inconclusive);
         result.tally.excused = u64::from(result.is_excused);
         if let Some(property) = self.property()
             && !exercises(&result.coverage, property)
@@ -302,6 +310,7 @@ fn program_result(trial: Trial) -> SeedResult {
     let failures = result.failure.iter().map(|failure| FuzzFailure {
         seed: result.seed,
         property: failure.kind.name().to_owned(),
+        key: failure.key(),
         event: failure.event,
         time_us: failure.time.0,
         detail: failure.detail.clone(),
@@ -325,17 +334,12 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
     let mut failures: Vec<FuzzFailure> = outcome
         .violations
         .iter()
-        .map(|violation| FuzzFailure {
-            seed,
-            property: violation.property.name().to_owned(),
-            event: violation.event,
-            time_us: violation.time.0,
-            detail: violation.detail.to_string(),
-        })
+        .map(|violation| FuzzFailure::of_violation(seed, violation))
         .collect();
-    let failure_at_end = |property: &str, detail: String| FuzzFailure {
+    let failure_at_end = |property: &str, key: String, detail: String| FuzzFailure {
         seed,
         property: property.to_owned(),
+        key,
         event: outcome.events,
         time_us: outcome.time.0,
         detail,
@@ -343,13 +347,21 @@ fn seed_result(outcome: SwarmResult) -> SeedResult {
     if let Some(verdict) = &outcome.liveness
         && !verdict.holds()
     {
-        failures.push(failure_at_end(liveness::NAME, verdict.to_string()));
+        failures.push(failure_at_end(
+            liveness::NAME,
+            liveness_key(verdict),
+            verdict.to_string(),
+        ));
     }
     // An abort normally comes with a violation, which describes it better.
     if let Some(reason) = &outcome.abort_reason
         && failures.is_empty()
     {
-        failures.push(failure_at_end("Aborted", reason.to_string()));
+        failures.push(failure_at_end(
+            "Aborted",
+            "aborted".to_owned(),
+            reason.to_string(),
+        ));
     }
     SeedResult {
         events: outcome.events,
@@ -374,29 +386,26 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
         checker.observe(&world);
         recovery.observe(&world);
     }
-    let mut failures: Vec<FuzzFailure> = Vec::new();
-    let mut fail = |property: &str, event: u64, time_us: u64, detail: String| {
+
+    // Violations that the scenario expects are not failures.
+    let mut failures: Vec<FuzzFailure> = scenario
+        .unexpected_violations(world.violations())
+        .map(|violation| FuzzFailure::of_violation(seed, violation))
+        .collect();
+    let mut fail = |property: &str, key: String, event: u64, time_us: u64, detail: String| {
         failures.push(FuzzFailure {
             seed,
             property: property.to_owned(),
+            key,
             event,
             time_us,
             detail,
         });
     };
-    // Violations that the scenario expects are not failures.
-    for violation in scenario.unexpected_violations(world.violations()) {
-        let (event, time_us) = (violation.event, violation.time.0);
-        fail(
-            violation.property.name(),
-            event,
-            time_us,
-            violation.detail.to_string(),
-        );
-    }
     if let Some(verdict) = recovery.verdict().filter(|verdict| !verdict.holds()) {
         fail(
             liveness::NAME,
+            liveness_key(verdict),
             world.events(),
             world.now().0,
             verdict.to_string(),
@@ -415,7 +424,13 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
             expectation.text,
             expectation.detail()
         );
-        fail(EXPECTATION, world.events(), time_us, detail);
+        fail(
+            EXPECTATION,
+            "expectation".to_owned(),
+            world.events(),
+            time_us,
+            detail,
+        );
     }
     SeedResult {
         events: world.events(),
@@ -435,7 +450,22 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
     }
 }
 
+fn liveness_key(verdict: &LivenessVerdict) -> String {
+    Cause::of_recovery(verdict).map_or("liveness".to_owned(), |cause| cause.to_string())
+}
+
 impl FuzzFailure {
+    fn of_violation(seed: u64, violation: &Violation) -> FuzzFailure {
+        FuzzFailure {
+            seed,
+            property: violation.property.name().to_owned(),
+            key: Cause::of_violation(violation, None).to_string(),
+            event: violation.event,
+            time_us: violation.time.0,
+            detail: violation.detail.to_string(),
+        }
+    }
+
     /// Returns the target that preserves this failure, or `None` if it cannot be shrunk.
     pub(crate) fn target(&self) -> Option<ShrinkTarget> {
         ShrinkTarget::from_name(&self.property)

@@ -98,7 +98,7 @@ fn shrink_program(
         return Err(arguments.program.error(failure));
     }
     if failure.nondeterminism.is_some() {
-        status(report.failure_text().trim());
+        status(report.body().trim());
         status("FAILED: cannot shrink, because the program is nondeterministic");
         return Ok(FAILURE);
     }
@@ -108,7 +108,7 @@ fn shrink_program(
         arguments,
         &format!("# {name}: {detail}\n{}", failure.scenario),
     )?;
-    status(report.failure_text().trim());
+    status(report.body().trim());
     Ok(SUCCESS)
 }
 

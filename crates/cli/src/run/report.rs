@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use raftworks_check::liveness::NAME;
 use raftworks_fuzz::Verdict;
+use raftworks_harness::FailureKind;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
@@ -107,9 +108,7 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
         digest: world.digest().to_string(),
         ok: result.verdict() == Verdict::Passed,
         verdict: result.verdict().key(),
-        inconclusive_reason: result
-            .inconclusive_reason()
-            .map(|reason| reason.to_string()),
+        inconclusive_reason: result.inconclusive_reason(),
         rules_off: world
             .ever_disabled_rules()
             .into_iter()
@@ -157,7 +156,7 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
 /// Summarizes the result for the verdict line. A failed run lists only its failures.
 pub(crate) fn summary(result: &RunResult) -> String {
     if let Some(reason) = result.inconclusive_reason() {
-        return reason.to_string();
+        return reason;
     }
     let world = result.run.world();
     let total = result.expectations.len();
@@ -178,8 +177,8 @@ pub(crate) fn summary(result: &RunResult) -> String {
         });
         return parts.join(", ");
     }
-    if let Some(summary) = result.program.as_ref().and_then(ProgramResult::summary) {
-        return summary;
+    if let Some(program) = &result.program {
+        return program.summary();
     }
     let failed = result.unmet_expectations();
     parts.extend((failed > 0).then(|| expectations(failed)));
@@ -224,6 +223,22 @@ pub(crate) fn text(result: &RunResult) -> String {
     if let Some(explanation) = &result.explanation {
         out.push_str(&explanation.to_string());
     }
+
+    // A program's failure looks as it does in the search that found it.
+    if let Some(program) = &result.program
+        && let Some(failure) = program.failure()
+    {
+        out.truncate(out.trim_end().len());
+        out.push('\n');
+
+        // A step that was skipped is a common reason for an unmet expectation.
+        if failure.kind == FailureKind::Expectation {
+            add_expectations(&mut out, result);
+            add_steps(&mut out, result);
+        }
+        return out + &program.text();
+    }
+
     out.extend(
         result
             .crdt
@@ -257,19 +272,7 @@ pub(crate) fn text(result: &RunResult) -> String {
         );
         let _ = writeln!(out, "{}", row.trim_end());
     }
-    if !result.expectations.is_empty() {
-        out.push('\n');
-    }
-    for verdict in &result.expectations {
-        let mark = mark(Verdict::of_expectation(verdict));
-        let _ = write!(out, "{mark} line {}: {}", verdict.line, verdict.text);
-        let detail = verdict.detail();
-        if detail.is_empty() {
-            out.push('\n');
-        } else {
-            let _ = writeln!(out, "\n    {detail}");
-        }
-    }
+    add_expectations(&mut out, result);
     add_recovery(&mut out, result);
     add_steps(&mut out, result);
     out.push('\n');
@@ -277,7 +280,8 @@ pub(crate) fn text(result: &RunResult) -> String {
     if result.explanation.is_none() {
         add_violations(&mut out, world);
     }
-    for warning in world.warnings() {
+    // A program's report has its own list.
+    for warning in world.warnings().iter().filter(|_| result.program.is_none()) {
         let (event, time) = (warning.event, time(warning.time.0));
         let _ = writeln!(out, "warning after event {event} at {time}: {warning}");
     }
@@ -330,6 +334,22 @@ fn numbers_in_table(world: &ScenarioWorld, host: &Host) -> [Option<u64>; 4] {
         (declared.reports_status && host.is_up()).then_some(external.status.commit_index),
         Some(external.reported_applied().0),
     ]
+}
+
+fn add_expectations(out: &mut String, result: &RunResult) {
+    if !result.expectations.is_empty() {
+        out.push('\n');
+    }
+    for verdict in &result.expectations {
+        let mark = mark(Verdict::of_expectation(verdict));
+        let _ = write!(out, "{mark} line {}: {}", verdict.line, verdict.text);
+        let detail = verdict.detail();
+        if detail.is_empty() {
+            out.push('\n');
+        } else {
+            let _ = writeln!(out, "\n    {detail}");
+        }
+    }
 }
 
 fn add_violations(out: &mut String, world: &ScenarioWorld) {

@@ -1,5 +1,6 @@
 //! Helpers for the CLI tests.
 
+pub(crate) mod layout;
 pub(crate) mod python;
 
 use std::path::PathBuf;

@@ -50,7 +50,12 @@ pub(crate) fn exits_with(code: i32, output: &Output) -> String {
 /// Checks that `text` contains each of the `parts`.
 #[track_caller]
 pub(crate) fn assert_contains(text: &str, parts: &[&str]) {
+    // A report may wrap a sentence anywhere.
+    let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
     for part in parts {
-        assert!(text.contains(part), "{part:?} is not in\n{text}");
+        assert!(
+            text.contains(part) || unwrapped.contains(part),
+            "{part:?} is not in\n{text}"
+        );
     }
 }

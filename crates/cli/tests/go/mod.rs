@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use crate::common::layout::failure_lines;
 use crate::common::{stderr, stdout, temp_path};
 
 const TESTDATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../go/testdata");
@@ -101,16 +102,68 @@ mod quick {
 
     #[test]
     #[ignore = "needs Go"]
-    fn go_fuzz_and_merge_end_with_the_same_line() {
-        let lab = Lab::with_flaw("none");
-        let fuzzed = lab.expect(
-            0,
-            "raftworks go fuzz . --public-api --seeds 0..2 --json-lines a.jsonl",
-        );
-        let merged = lab.expect(0, "raftworks merge a.jsonl");
+    fn go_fuzz_json_resume_and_merge_end_with_the_same_line() {
+        for (flaw, options, status, phrase) in [
+            ("none", "--public-api", 0, " checks off"),
+            (
+                "none",
+                "--field AppendEntries.success=Missing",
+                0,
+                "; some checks of RPCs were off",
+            ),
+            ("none", "--scenario short.raft", 1, "INCONCLUSIVE: 2 seeds"),
+            ("panic", "", 1, "FAILED: Panic in "),
+        ] {
+            let lab = Lab::with_flaw(flaw);
+            let too_short = "servers 3\nuntil 100ms\nat 1s settle";
+            std::fs::write(lab.package.join("short.raft"), too_short).expect("a file");
 
-        assert_says(after(&fuzzed, "PASSED:"), &["2 seeds", "checks off"]);
-        assert_eq!(fuzzed.lines().last(), merged.lines().last());
+            let fuzz = format!(
+                "raftworks go fuzz . {options} --shrink-time-limit 1ms --json-lines a.jsonl"
+            );
+            let report = lab.expect(status, &format!("{fuzz} --seeds 0..2"));
+            let line = report.lines().last().expect("a verdict");
+            assert_says(line, &[phrase]);
+            assert!(!report.contains("[raftworks:"), "{report}");
+
+            lab.shell(&format!("{fuzz} --seeds 1..2"));
+            for command in [
+                &format!("{fuzz} --seeds 0..2 --resume"),
+                "raftworks merge a.jsonl",
+            ] {
+                assert_eq!(lab.expect(status, command).lines().last(), Some(line));
+
+                let output = lab.shell(&format!("{command} --json"));
+                let json: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
+                let (verdict, summary) = line.split_once(": ").expect("a summary");
+                assert_eq!(json["verdict"], verdict.to_lowercase());
+                assert_eq!(json["summary"], summary);
+            }
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn pass_lists_only_what_a_student_can_turn_on() {
+        let fuzz = "raftworks go fuzz . --seeds 0..2";
+        let part_a = Lab::with_flaw("ends-with-a").expect(0, fuzz);
+        assert_eq!(
+            after(&part_a, "PASSED:"),
+            "2 seeds, no failures; part A only"
+        );
+        assert_says(&part_a, &["`--part b`", "`--part c`", "`--part d`"]);
+
+        let lab = Lab::with_flaw("none");
+        let public = lab.expect(0, &format!("{fuzz} --public-api"));
+        assert_says(&public, &["`--field log=NAME`", "your RPCs were not read"]);
+        let no_vote = lab.expect(0, &format!("{fuzz} --field vote=Replica.self"));
+        assert_says(&no_vote, &["If votedFor was not read"]);
+
+        for report in [part_a, public, no_vote] {
+            for word in ["adapter", "Match Index", "Not part of", "digest", "replies"] {
+                assert!(!report.contains(word), "{word} in:\n{report}");
+            }
+        }
     }
 
     #[test]
@@ -118,7 +171,10 @@ mod quick {
     fn race_is_found_named_and_reproduced_until_it_is_fixed() {
         let lab = Lab::new(2025, "mutex", "race-sends-in-later-term");
         let before = lab.files();
-        let report = lab.expect(1, "raftworks go fuzz . --shrink-time-limit 600s");
+        let report = lab.expect(
+            1,
+            "raftworks go fuzz . --shrink-time-limit 600s 2>/dev/null",
+        );
         let phrases = [
             "is violated",
             "Related rules: - Only the leader of a term sends AppendEntries.",
@@ -136,7 +192,9 @@ mod quick {
         assert_eq!(files, before);
 
         let reproduce = after(&report, "Reproduce:");
-        let repeated = lab.expect(1, reproduce);
+        let repeated = lab.expect(1, &format!("{reproduce} 2>/dev/null"));
+        let name = "Appends Come from Leaders";
+        assert_eq!(failure_lines(&repeated, name), failure_lines(&report, name));
         assert_says(&repeated, &["Input of S", "called from replica.go:"]);
         lab.expect(0, "sed -i.old s/race-sends-in-later-term/none/ flaw.go");
         lab.expect(0, reproduce);
@@ -276,7 +334,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             until 1s";
         std::fs::write(lab.package.join("race.raft"), scenario).expect("a file");
         let report = lab.expect(1, "raftworks go fuzz . --scenario race.raft --seeds 5..6");
-        assert_says(&report, &["Input of S2", "a thread of S1 paused"]);
+        assert_says(&report, &["Input of S2", "Paused threads", " s on S1 for "]);
     }
 
     #[test]
@@ -550,9 +608,9 @@ mod campaign {
             "raftworks go fuzz . --fail-fast {KNOWN_READS} --seeds 0..400 --output-dir '{directory}'"
         );
         let symptoms = [
-            "Term Monotonicity in",
-            "Log Matching in",
-            "a client received no response",
+            "term-monotonicity/",
+            "log-matching/",
+            "liveness/no-response",
         ];
         assert_says(&hashicorp::adapter().expect(1, &code), &symptoms);
     }
@@ -587,14 +645,17 @@ mod campaign {
 fn benchmark() {
     for style in STYLES {
         let lab = Lab::new(2025, style, "none");
-        let fuzz = lab.expect(0, "raftworks go fuzz . --seeds 0..100 --threads 1");
-        let speed = fuzz.lines().find(|line| line.contains("events/s"));
-        let tests = lab.expect(0, "raftworks go test . --threads 1");
-        println!(
-            "{style}: {}; {}",
-            speed.expect("a speed"),
-            after(&tests, "PASSED:")
+        lab.expect(0, "raftworks go build . -o program");
+        let start = std::time::Instant::now();
+        let fuzz = lab.expect(
+            0,
+            "raftworks fuzz --seeds 0..100 --threads 1 --json -- ./program",
         );
+        let json: serde_json::Value = serde_json::from_str(&fuzz).expect("JSON");
+        let speed = json["events"].as_f64().expect("a number") / start.elapsed().as_secs_f64();
+
+        let tests = lab.expect(0, "raftworks go test . --threads 1");
+        println!("{style}: {speed:.0} events/s; {}", after(&tests, "PASSED:"));
     }
 }
 
@@ -623,7 +684,9 @@ mod hashicorp {
         let scenario = "servers 2\nmembers 1\nuntil 3s\nat 1s add voter 2\n";
         std::fs::write(&path, scenario).expect("a file");
         let code = format!("raftworks run '{path}' --fail-fast -- \"$(raftworks go build .)\"");
-        assert_says(&adapter().expect(0, &code), &["Commit Justified"]);
+        let report = adapter().expect(0, &code);
+        // A pass names only the properties that were not checked.
+        assert!(!report.contains("Commit Justified"), "{report}");
     }
 
     #[test]

@@ -1,9 +1,12 @@
-//! The library, `fuzz`, its JSON, `--resume` and `merge` give one verdict on the same runs.
+//! The library, `fuzz`, its JSON, `--resume` and `merge` give one verdict on the same runs, and
+//! a failure has one layout.
 
 use std::process::Output;
+use std::time::Duration;
 
 use raftworks_harness::{Harness, ProgramCommand};
 
+use crate::common::layout::failure_lines;
 use crate::common::python::{assert_contains, command, example, exits_with, install, with_python};
 use crate::common::{file, raftworks, stdout, temp_path};
 
@@ -13,13 +16,15 @@ const STOPS_SERVING: &str = "
             super().on_propose(command)
 ";
 
-const NO_VOTES_WITH_NARROW_TIMEOUTS: &str = "
+const NARROW_TIMEOUTS: &str = "
     timeouts = dict(election_min_us=150_000, election_max_us=160_000, heartbeat_us=50_000)
     capabilities = dict(Raft.capabilities, timeouts=timeouts)
 
     def reset_election_timer(self):
         self.wake_at(self.now_us + self.random.randint(150_000, 160_000))
+";
 
+const NO_VOTES: &str = "
     def on_vote(self, candidate, request):
         self.post(candidate, 'vote_reply', granted=False)
 ";
@@ -32,6 +37,31 @@ const MINORITY_COMMIT: &str = "
             self.commit(index)
 ";
 
+const NO_VOTES_AFTER_RESTART: &str = "
+    def on_start(self, disk):
+        super().on_start(disk)
+        self.restarted = bool(disk)
+
+    def on_vote(self, candidate, request):
+        if self.restarted:
+            return self.post(candidate, 'vote_reply', granted=False)
+        super().on_vote(candidate, request)
+";
+
+/// Breaks a rule without harm, because only the description of the vote is wrong.
+const HIDES_VOTE: &str = "
+    def status(self):
+        return dict(super().status(), voted_for=self.setup.id)
+";
+
+/// Panics on one of two lines, depending on the run.
+const TWO_PANICS: &str = "
+    def on_start(self, disk):
+        if self.setup.cluster_seed % 2:
+            raise KeyError('odd ' * 40)
+        raise KeyError('even ' * 40)
+";
+
 /// Installs a subclass of the example Raft with this `body`.
 fn install_variant(body: &str) {
     install(&format!(
@@ -41,13 +71,15 @@ fn install_variant(body: &str) {
     file("example.py", example(&[]).as_bytes());
 }
 
-/// Searches two seeds in every way, with `known` set aside, and returns the common last line.
-fn agreed_last_line(known: &str) -> String {
+fn library() -> Harness {
     let program = ProgramCommand::new("python3", ["-S", &temp_path("raft.py")]);
-    let report = Harness::with_implementation(program.start().expect("it starts"))
-        .set_aside(known)
-        .seeds(0..2)
-        .fuzz();
+    Harness::with_implementation(program.start().expect("it starts"))
+        .output_dir(temp_path("library"))
+}
+
+/// Searches the first `seeds` in every way, with `known` set aside, and returns the common last line.
+fn agreed_last_line(seeds: u64, known: &str) -> String {
+    let report = library().set_aside(known).seeds(0..seeds).count_failures();
     let text = report.to_string();
     let line = text.lines().last().expect("a verdict");
     let code = i32::from(!line.starts_with("PASSED"));
@@ -64,15 +96,15 @@ fn agreed_last_line(known: &str) -> String {
     };
     let fuzz = |options| {
         with_python(&format!(
-            "fuzz --set-aside {known} --json-lines a.jsonl {options}"
+            "fuzz --set-aside {known} --shrink-time-limit 1ms --json-lines a.jsonl {options}"
         ))
     };
 
-    assert_text(fuzz("--seeds 0..2"));
+    assert_text(fuzz(format!("--seeds 0..{seeds}")));
 
-    fuzz("--seeds 1..2");
-    assert_text(fuzz("--seeds 0..2 --resume"));
-    assert_json(fuzz("--seeds 0..2 --resume --json"));
+    fuzz(format!("--seeds 1..{seeds}"));
+    assert_text(fuzz(format!("--seeds 0..{seeds} --resume")));
+    assert_json(fuzz(format!("--seeds 0..{seeds} --resume --json")));
 
     let results = temp_path("a.jsonl");
     assert_text(raftworks(&["merge", &results]));
@@ -85,7 +117,7 @@ fn agreed_last_line(known: &str) -> String {
 fn a_correct_program_passes() {
     install_variant(" pass");
     assert_contains(
-        &agreed_last_line("ValueError"),
+        &agreed_last_line(2, "ValueError"),
         &["PASSED: 2 seeds, no failures"],
     );
 }
@@ -95,7 +127,7 @@ fn a_correct_program_passes() {
 fn dead_clusters_that_are_set_aside_are_inconclusive() {
     install_variant(STOPS_SERVING);
     assert_eq!(
-        agreed_last_line("liveness"),
+        agreed_last_line(2, "liveness"),
         "INCONCLUSIVE: every run ended at a known failure"
     );
 }
@@ -103,9 +135,9 @@ fn dead_clusters_that_are_set_aside_are_inconclusive() {
 #[test]
 #[ignore = "needs Python"]
 fn excused_elections_are_inconclusive() {
-    install_variant(NO_VOTES_WITH_NARROW_TIMEOUTS);
+    install_variant(&[NARROW_TIMEOUTS, NO_VOTES].concat());
     assert_contains(
-        &agreed_last_line("ValueError"),
+        &agreed_last_line(2, "ValueError"),
         &["INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive"],
     );
 }
@@ -130,7 +162,7 @@ fn one_bug_has_one_key_however_its_failures_are_worded() {
     let key = "commit-justified/no-quorum";
 
     let report = exits_with(1, &with_python(search));
-    assert_eq!(report.matches("key: ").count(), 1, "{report}");
+    assert!(!report.contains("Failures:"), "{report}");
     assert_contains(&report, &[&format!("--set-aside '{key}'")]);
 
     let rest = with_python(&format!("{search} --set-aside {key} --json-lines a.jsonl"));
@@ -140,5 +172,81 @@ fn one_bug_has_one_key_however_its_failures_are_worded() {
             &exits_with(0, &output),
             &["PASSED: 20 seeds, only known failures"],
         );
+    }
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn harm_fails_and_is_named() {
+    install_variant(STOPS_SERVING);
+    assert_eq!(
+        agreed_last_line(2, "ValueError"),
+        "FAILED: Liveness in 2 of 2 seeds"
+    );
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_broken_rule_fails_with_its_caveat() {
+    install_variant(HIDES_VOTE);
+    assert_eq!(
+        agreed_last_line(2, "ValueError"),
+        "FAILED: Vote Durable in 2 of 2 seeds; a rule was broken, but no harm was shown"
+    );
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn resumed_failures_with_one_name_are_told_apart_by_their_keys() {
+    install_variant(TWO_PANICS);
+    assert_contains(
+        &agreed_last_line(8, "ValueError"),
+        &["FAILED: Panic in ", "; other failures in "],
+    );
+
+    let resumed = with_python(
+        "fuzz --set-aside ValueError --seeds 0..8 --json-lines a.jsonl --resume --shrink all \
+         --shrink-time-limit 1ms",
+    );
+    let report = exits_with(1, &resumed);
+    assert_eq!(report.matches("Reproduce:").count(), 2, "{report}");
+    assert_contains(&report, &["KeyError: 'odd", "KeyError: 'even"]);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn narrow_timeouts_pass_only_if_restarted_servers_vote() {
+    install_variant(NARROW_TIMEOUTS);
+    exits_with(0, &with_python("fuzz --seeds 0..10"));
+
+    install_variant(&[NARROW_TIMEOUTS, NO_VOTES_AFTER_RESTART].concat());
+    assert_contains(
+        &agreed_last_line(10, "ValueError"),
+        &["INCONCLUSIVE: 10 seeds"],
+    );
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_failure_looks_the_same_in_the_library_the_search_and_its_reproduction() {
+    for (variant, name) in [
+        (HIDES_VOTE, "Vote Durable"),
+        (NO_VOTES, "Liveness"),
+        (TWO_PANICS, "Panic"),
+    ] {
+        install_variant(variant);
+        let library = library()
+            .seeds(0..1)
+            .shrink_time_limit(Duration::ZERO)
+            .fuzz()
+            .to_string();
+        let search = stdout(&with_python("fuzz --seeds 0..1 --shrink-time-limit 1us"));
+        assert_eq!(failure_lines(&search, name), failure_lines(&library, name));
+        assert_eq!(search.lines().last(), library.lines().last());
+
+        let (_, reproduce) = search.split_once("Reproduce: raftworks ").expect(&search);
+        let (arguments, _) = reproduce.split_once(" -- ").expect(&search);
+        let run = stdout(&with_python(arguments));
+        assert_eq!(failure_lines(&run, name), failure_lines(&search, name));
     }
 }

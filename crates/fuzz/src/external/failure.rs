@@ -54,7 +54,7 @@ pub enum PanicOrigin {
     Location(String),
     /// The first line of the message without its digits, for a panic whose location is unknown.
     Message(String),
-    /// A state machine that got its entries out of order. The message starts with `wrong order:`.
+    /// A state machine that got its entries out of order.
     ApplyOrder,
 }
 
@@ -121,10 +121,28 @@ impl Failure {
 
     /// Creates the failure for a `verdict` that does not hold.
     pub(super) fn from_liveness(world: &ScenarioWorld, verdict: &LivenessVerdict) -> Failure {
-        let missed = verdict.missed().and_then(|result| result.failure.as_ref());
         Failure {
-            cause: missed.map(Cause::of_liveness),
+            cause: Cause::of_recovery(verdict),
             ..Failure::now(world, FailureKind::Liveness, verdict.to_string())
+        }
+    }
+
+    /// Returns a text that two failures share if they [count as the same bug](Failure::is_like).
+    pub fn key(&self) -> String {
+        match (&self.kind, self.cause) {
+            (_, Some(cause)) => cause.to_string(),
+            (FailureKind::Panic(PanicOrigin::Location(text) | PanicOrigin::Message(text)), _) => {
+                text.clone()
+            }
+            (FailureKind::Panic(PanicOrigin::ApplyOrder), _) => "apply-order".to_owned(),
+            (FailureKind::Violation(property), _) => property.key().to_owned(),
+            (FailureKind::Liveness, _) => "liveness".to_owned(),
+            (FailureKind::Hang, _) => "hang".to_owned(),
+            (FailureKind::Expectation, _) => "expectation".to_owned(),
+            (FailureKind::Unsupported, _) => "unsupported".to_owned(),
+            (FailureKind::Error(NodeErrorKind::Process), _) => "process".to_owned(),
+            (FailureKind::Error(NodeErrorKind::Nondeterminism), _) => "nondeterminism".to_owned(),
+            (FailureKind::Error(_), _) => "adapter".to_owned(),
         }
     }
 
@@ -158,11 +176,12 @@ impl Failure {
                 self.kind == FailureKind::Liveness
             }
             None if pattern.is_empty() => false,
+            None if self.key() == pattern => true,
             // Only a panic has a text that Raftworks does not word itself.
             None if matches!(self.kind, FailureKind::Panic(_)) => {
                 self.detail.contains(pattern) || Failure::signature(&self.detail).contains(pattern)
             }
-            None => self.cause.is_some_and(|cause| cause.to_string() == pattern),
+            None => false,
         }
     }
 }
@@ -249,7 +268,7 @@ impl Filter {
 
 impl PanicOrigin {
     fn of(panic: &NodeError) -> PanicOrigin {
-        if panic.message.starts_with("wrong order:") {
+        if panic.is_apply_order {
             return PanicOrigin::ApplyOrder;
         }
         if let Some(location) = &panic.location {

@@ -30,7 +30,7 @@ pub struct FailurePoint {
     pub forced_unsafely: bool,
     /// The kind of failure, if the servers run an external implementation.
     pub kind: Option<FailureKind>,
-    /// The cause of such a failure, if it has one.
+    /// The way in which a safety property or liveness is violated.
     pub cause: Option<Cause>,
 }
 
@@ -188,7 +188,7 @@ impl ShrinkTarget {
                 missed: None,
                 forced_unsafely: is_forced_unsafely(world),
                 kind: None,
-                cause: None,
+                cause: Some(Cause::of_violation(violation, None)),
             });
         }
         let abort_reason = world.abort_reason()?;
@@ -241,6 +241,6 @@ fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint>
         missed: verdict.missed().map(|result| result.requirement),
         forced_unsafely: false,
         kind: None,
-        cause: None,
+        cause: Cause::of_recovery(&verdict),
     })
 }

@@ -81,7 +81,7 @@ pub(super) const CHECKS: [Check; 18] = [
         inspect: inspect::replication,
         repeats: true,
         advice: "Pass every message and proposal to the library, send all of its messages, and \
-                 call `Io::apply` on every server for each committed command.",
+                 use `Io::apply` on every server for each committed command.",
         ..DEFAULT
     },
     Check {
@@ -150,7 +150,7 @@ pub(super) const CHECKS: [Check; 18] = [
                 ],
             )
         },
-        advice: "Call `Io::read_at` with the number from `Input::Read` \
+        advice: "Use `Io::read_at` with the number from `Input::Read` \
                  once the library has confirmed the read index.",
         ..DEFAULT
     },
@@ -174,7 +174,7 @@ pub(super) const CHECKS: [Check; 18] = [
                 ],
             )
         },
-        advice: "Call `Io::read_at` with the number from \
+        advice: "Use `Io::read_at` with the number from \
                  `Input::LeaseRead`.",
         ..DEFAULT
     },

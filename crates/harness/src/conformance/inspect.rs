@@ -10,7 +10,7 @@ use crate::trial::{Life, Trial, outputs};
 pub(super) type Mistake = (&'static str, &'static str);
 
 const REPORT_STATUS: &str =
-    "The adapter declares `reports_status`, so `status` must return the role and term.";
+    "The adapter declares `reports_status`, so `status` must give the role and term.";
 
 /// Checks three servers that are isolated from the start, and so can only time out.
 pub(super) fn timers(trials: &[Trial], declared: &Capabilities) -> Option<Mistake> {
@@ -43,7 +43,7 @@ pub(super) fn timers(trials: &[Trial], declared: &Capabilities) -> Option<Mistak
         (
             any_life(&|life| timers(life) == 0),
             "a server's timer never fired",
-            "Call `Io::wake_at` in `start`. Times are in microseconds.",
+            "Use `Io::wake_at` in `start`. Times are in microseconds.",
         ),
         (
             any_life(&|life| timers(life) == 1),
@@ -97,7 +97,7 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
     if !has_applied {
         return Some((
             "no server applied a command",
-            "Pass messages and `Input::Propose` to the library. For each committed command, call \
+            "Pass messages and `Input::Propose` to the library. For each committed command, use \
              `Io::apply` with the number that was proposed.",
         ));
     }
@@ -125,7 +125,7 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
                 && !entries.any(|entry| matches!(entry.kind, EntryKind::Command(_))),
             "no reported log ever contained a command",
             "The adapter declares `reports_log`, so it must set `Status::last_index`, and `entry` \
-             must return `EntryKind::Command` for a client's command.",
+             must give `EntryKind::Command` for a client's command.",
         ),
         (
             declared.reports_progress
@@ -145,14 +145,14 @@ pub(super) fn replication(trials: &[Trial], declared: &Capabilities) -> Option<M
                     matches!(output, Output::Sync | Output::Flush(_))
                 }),
             "no server ever synced its records",
-            "Call `Io::sync` or `Io::flush`. A crash loses all other records.",
+            "Use `Io::sync` or `Io::flush`. A crash loses all other records.",
         ),
     ])
 }
 
 /// Checks that the messages that every election and write needs are described.
 fn messages(trials: &[Trial]) -> Option<Mistake> {
-    const ADVICE: &str = "The adapter declares `reports_messages`, so `describe` must return the \
+    const ADVICE: &str = "The adapter declares `reports_messages`, so `describe` must give the \
                           meaning of this message. The checks that need it would pass unseen.";
     let lacks = |is_wanted: fn(&MessageInfo) -> bool| {
         !has_output(

@@ -137,11 +137,7 @@ fn in_own_names(harness: &Harness, text: &str) -> String {
     if harness.run_command.is_none() {
         return text.to_owned();
     }
-    let text = text
-        .replace("Call `Io::", "Output `Io::")
-        .replace("call `Io::", "output `Io::")
-        .replace("must return", "must contain")
-        .replace("`Io::applied`", "the last applied index");
+    let text = text.replace("`Io::applied`", "the last applied index");
     let parts: Vec<String> = text.split('`').map(protocol_name).collect();
     parts.join("`")
 }

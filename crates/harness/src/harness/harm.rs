@@ -6,7 +6,8 @@
 use raftworks_fuzz::external::{FailureKind, Filter, Outcome};
 
 use super::Harness;
-use crate::report::{OnBrokenRule, shorten};
+use crate::layout::{shorten, wrap};
+use crate::report::OnBrokenRule;
 use crate::trial::SeedResult;
 
 impl Harness {
@@ -25,9 +26,10 @@ impl Harness {
     pub fn announcement(result: &SeedResult) -> Option<String> {
         let rule = shorten(&result.broken_rules.first()?.to_string());
         let seed = result.seed;
-        Some(format!(
-            "seed {seed} breaks the rule {rule}\nsearching for a violated guarantee"
-        ))
+        Some(
+            wrap(&format!("seed {seed} breaks the rule {rule}"))
+                + "searching for a violated guarantee",
+        )
     }
 
     /// Returns a harness that stops at a broken rule, but still says what the rule assumes.

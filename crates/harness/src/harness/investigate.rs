@@ -16,7 +16,8 @@ use raftworks_sim::external::{Capabilities, External, NodeErrorKind};
 
 use super::{Harness, environment};
 use crate::declared::Declared;
-use crate::report::{Failure, Report, shorten};
+use crate::layout::shorten;
+use crate::report::{Failure, Report};
 use crate::sync::lock;
 use crate::trial::Trial;
 use crate::{Hang, determinism, watchdog};

@@ -23,7 +23,7 @@ use raftworks_scenario::{MAX_TEXT_BYTES, Scenario};
 use raftworks_sim::external::{Capabilities, External, Implementation};
 
 use crate::declared::Declared;
-use crate::report::{OnBrokenRule, Report};
+use crate::report::{AdapterWording, OnBrokenRule, Report, Wording};
 use crate::trial::{SeedResult, Trial};
 use crate::{Adapter, Pool, RaftNode};
 
@@ -53,6 +53,7 @@ pub struct Harness {
     pub(crate) output_dir: Option<PathBuf>,
     pub(crate) run_command: Option<String>,
     on_broken_rule: OnBrokenRule,
+    wording: &'static dyn Wording,
     stop: Arc<AtomicBool>,
 }
 
@@ -85,6 +86,7 @@ impl Harness {
             output_dir: None,
             run_command: None,
             on_broken_rule: OnBrokenRule::SeekHarm,
+            wording: &AdapterWording,
             stop: Arc::default(),
         }
     }
@@ -189,6 +191,12 @@ impl Harness {
     /// path of the scenario.
     pub fn run_command(mut self, command: impl Into<String>) -> Harness {
         self.run_command = Some(command.into());
+        self
+    }
+
+    /// Sets the advice in reports, for a tool whose users do not write the adapter themselves.
+    pub fn wording(mut self, wording: &'static dyn Wording) -> Harness {
+        self.wording = wording;
         self
     }
 
@@ -370,7 +378,7 @@ impl Harness {
 
     /// Returns a report without runs. [`Report::add`] adds them.
     pub fn empty_report(&self) -> Report {
-        let mut report = Report::new(&*self.implementation);
+        let mut report = Report::new(&*self.implementation, self.wording);
         report.on_broken_rule = self.on_broken_rule;
         report.run_command.clone_from(&self.run_command);
         report.filter = self.filter.clone();

@@ -8,8 +8,8 @@ use raftworks_check::{PROPERTIES, Property, Requirement};
 use raftworks_fuzz::external::FailureKind;
 use raftworks_sim::external::MembershipModel;
 
-use super::Report;
-use super::text::write_wrapped;
+use super::{Report, Unchecked};
+use crate::layout::write_wrapped;
 use crate::tally::counted;
 use crate::trial::needs_state_machines;
 
@@ -39,31 +39,45 @@ const FEATURE_SEEDS: u64 = 50;
 /// The name of a check that no run made, and the number of seeds from which that is no accident.
 type Gap = (&'static str, u64);
 
-const NOT_SEEN_IN_LAB: &str = "Not seen in these runs. If the first lines of the output list a field \
-    that was not read, name it with `--field`.";
-const NO_PART_B: &str = "Part B was not tested. Once it is finished, add `--part b`.";
-
 impl Report {
-    /// Explains the missing checks in the terms of the Go lab, whose students have no adapter.
-    pub fn use_lab_terms(&mut self) {
-        self.is_lab = true;
+    /// Returns the name of each property that was evaluated at least once.
+    pub fn checked(&self) -> Vec<&'static str> {
+        all_checks()
+            .filter(|&check| self.is_checked(check))
+            .map(name)
+            .collect()
+    }
+
+    /// Returns the name of each property that was violated, even if that was known or expected.
+    pub fn violated(&self) -> Vec<&'static str> {
+        all_checks()
+            .filter(|&check| self.is_violated(check))
+            .map(name)
+            .collect()
     }
 
     /// Returns the name of each property that was not checked, and the reason with its remedy.
     pub fn unchecked(&self) -> Vec<(&'static str, String)> {
+        self.unchecked_among(all_checks())
+    }
+
+    fn unchecked_among(&self, checks: impl Iterator<Item = Check>) -> Vec<(&'static str, String)> {
         let features = self
             .unused_features()
             .filter(|_| self.seeds() >= FEATURE_SEEDS);
-        let remedy = if self.is_lab {
-            "Finish part D, or add `--part c`."
-        } else {
-            "Implement that, or remove the capability."
-        };
-        all_checks()
+        checks
             .filter(|&check| !self.is_checked(check))
             .map(|check| (name(check), self.reason_not_checked(check)))
-            .chain(features.map(|(name, reason)| (name, format!("{reason} {remedy}"))))
+            .chain(features)
+            .map(|(name, reason)| (name, self.wording.unchecked(reason)))
             .collect()
+    }
+
+    /// Returns the checks that the reader can turn on.
+    fn available_checks(&self) -> impl Iterator<Item = Check> {
+        all_checks()
+            .filter(|&check| self.missing_requirement(check) != Some(Requirement::Core))
+            .filter(|check| check.is_none_or(|property| self.wording.can_check(property)))
     }
 
     /// Returns the names of the guarantees that no run checked, although they apply and were not
@@ -88,7 +102,7 @@ impl Report {
     }
 
     /// Returns the unchecked guarantee and the reason for each declared feature that no run used.
-    fn unused_features(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
+    fn unused_features(&self) -> impl Iterator<Item = (&'static str, Unchecked)> {
         let declared = &self.capabilities;
         let shows_changes =
             declared.membership != MembershipModel::Fixed && declared.reports_status;
@@ -97,21 +111,18 @@ impl Report {
 
         let mut unused = Vec::new();
         if needs(Property::Linearizability) && declared.reads && lacks("read-answered") {
-            unused.push((
-                "Linearizability with `reads`",
-                "No read was answered outside the log.",
-            ));
+            unused.push(("Linearizability with `reads`", Unchecked::UnusedReads));
         }
         if needs(Property::StateMachineSafety) && declared.snapshots && lacks("restored") {
             unused.push((
                 "State Machine Safety with `snapshots`",
-                "No snapshot was restored.",
+                Unchecked::UnusedSnapshots,
             ));
         }
         if needs(Property::StateMachineSafety) && shows_changes && !self.changed_voters {
             unused.push((
                 "State Machine Safety with `membership`",
-                "No run ended with changed voters.",
+                Unchecked::UnusedMembership,
             ));
         }
         unused.into_iter()
@@ -121,8 +132,8 @@ impl Report {
     /// need a fuller description of the servers.
     pub(super) fn description_gaps(&self) -> Vec<Gap> {
         let min_seeds = |check: Check| match self.missing_requirement(check) {
-            // A student cannot turn this check on.
-            _ if self.is_lab && check == Some(Property::MatchTruthful) => None,
+            // The last line says this once, and does not count the checks.
+            _ if self.reason_not_checked(check) == Unchecked::ElectionsOnly => None,
             Some(
                 Requirement::Status
                 | Requirement::Log
@@ -135,30 +146,21 @@ impl Report {
             }
             _ => None,
         };
-        all_checks()
+        self.available_checks()
             .filter_map(|check| Some((name(check), min_seeds(check)?)))
             .collect()
     }
 
     pub(super) fn write_properties(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (violated, checked): (Vec<Check>, Vec<Check>) = all_checks()
-            .filter(|&check| self.is_checked(check))
-            .partition(|&check| self.is_violated(check));
-        writeln!(f)?;
-        for (heading, checks) in [("Violated", violated), ("Checked", checked)] {
-            if !checks.is_empty() {
-                let names: Vec<&str> = checks.into_iter().map(name).collect();
-                writeln!(f, "{heading}:")?;
-                // One name contains commas.
-                write_wrapped(f, "  ", &names.join("; "))?;
-            }
-        }
+        writeln!(f, "\nProperties checked: {}", self.checked().len())?;
 
         let mut by_reason: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-        for (name, reason) in self.unchecked() {
+        for (name, reason) in self.unchecked_among(self.available_checks()) {
             by_reason.entry(reason).or_default().push(name);
         }
-        writeln!(f, "Not checked:")?;
+        if !by_reason.is_empty() {
+            writeln!(f, "Not checked:")?;
+        }
         for (reason, names) in by_reason {
             write_wrapped(f, "  ", &names.join("; "))?;
             write_wrapped(f, "    ", &reason)?;
@@ -235,56 +237,31 @@ impl Report {
         }
     }
 
-    fn reason_not_checked(&self, check: Check) -> String {
+    fn reason_not_checked(&self, check: Check) -> Unchecked {
         match self.missing_requirement(check) {
-            Some(_) if self.is_lab && check == Some(Property::MatchTruthful) => {
-                "Raftworks does not read a lab's matchIndex.".to_owned()
-            }
-            Some(Requirement::Log) if self.is_lab && self.capabilities.elections_only => {
-                NO_PART_B.to_owned()
-            }
-            Some(requirement) if self.is_lab => lab_reason(requirement).to_owned(),
-            Some(requirement) => match capability(requirement) {
-                Some(capability) => format!("{requirement} Add that, and declare `{capability}`."),
-                None => requirement.to_string(),
-            },
-            None => self.reason_not_exercised(check).to_owned(),
+            Some(Requirement::Log) if self.capabilities.elections_only => Unchecked::ElectionsOnly,
+            Some(requirement) => Unchecked::Missing(requirement),
+            None => self.reason_not_exercised(check),
         }
     }
 
-    fn reason_not_exercised(&self, check: Check) -> &'static str {
-        let lacks_votes = self.seeds() > 0 && self.evaluations(Property::OneVotePerTerm) == 0;
-        let lacks_commands = self.capabilities.elections_only && check.is_some();
+    fn reason_not_exercised(&self, check: Check) -> Unchecked {
+        let lacks_votes = self.evaluations(Property::OneVotePerTerm) == 0;
         match check {
             _ if self.runs_misled > 0 && check.is_none_or(needs_state_machines) => {
-                "After a broken rule, the simulator could not follow what the servers applied. \
-                 Ignoring the rule does not help. Apply committed entries in order, at their log indexes."
+                Unchecked::Misled
             }
-            None if !self.excused.is_empty() => "Recovery was waived, for the reasons below.",
+            None if !self.excused.is_empty() => Unchecked::RecoveryWaived,
             Some(
                 Property::OneVotePerTerm
                 | Property::VoteDurable
                 | Property::UpToDateVote
                 | Property::LeadershipQuorum,
-            ) if lacks_votes => {
-                if self.is_lab {
-                    return NOT_SEEN_IN_LAB;
-                }
-                "No granted vote was seen. Describe each one as a `RequestVoteReply`."
-            }
-            Some(Property::VoteDurable) if self.is_lab => {
-                "No vote was seen to be saved. If votedFor was not read, add `--field vote=NAME`."
-            }
-            Some(Property::VoteDurable) => {
-                "No vote was seen to be saved. The status must include `voted_for`."
-            }
-            Some(Property::ReadRules) => "No read was answered outside the log with leases off.",
-            _ if lacks_commands && self.is_lab => NO_PART_B,
-            _ if lacks_commands => {
-                "Not exercised by these runs. Remove `elections_only` once commands are replicated."
-            }
-            Some(_) if self.is_lab => NOT_SEEN_IN_LAB,
-            _ => "Not exercised by these runs.",
+            ) if lacks_votes => Unchecked::NoVote,
+            Some(Property::VoteDurable) => Unchecked::NoSavedVote,
+            Some(Property::ReadRules) => Unchecked::NoReadWithoutLease,
+            Some(_) if self.capabilities.elections_only => Unchecked::ElectionsOnly,
+            _ => Unchecked::NotExercised,
         }
     }
 }
@@ -295,36 +272,6 @@ fn all_checks() -> impl Iterator<Item = Check> {
 
 fn name(check: Check) -> &'static str {
     check.map_or(liveness::NAME, Property::name)
-}
-
-/// Returns the capability that provides `requirement`, if an adapter can add it.
-fn capability(requirement: Requirement) -> Option<&'static str> {
-    Some(match requirement {
-        Requirement::Status => "reports_status",
-        Requirement::Log => "reports_log",
-        Requirement::Messages => "reports_messages",
-        Requirement::Progress => "reports_progress",
-        Requirement::Persistence => "persistence",
-        Requirement::Snapshots => "snapshots",
-        Requirement::Reads => "reads",
-        Requirement::MembershipChanges => "membership",
-        _ => return None,
-    })
-}
-
-fn lab_reason(requirement: Requirement) -> &'static str {
-    match requirement {
-        Requirement::Log => {
-            "Your log and commitIndex were not read. Run without `--public-api`, and if necessary \
-             name them with `--field log=NAME` and `--field commit=NAME`."
-        }
-        Requirement::Messages => {
-            "The fields of your RPCs were not read. The first lines of the output say why."
-        }
-        Requirement::Persistence => "Part C was not tested. Once it is finished, add `--part c`.",
-        Requirement::Snapshots => "Part D was not tested. Once it is finished, add `--part d`.",
-        _ => "Not part of the lab.",
-    }
 }
 
 fn explain(excuse: Excuse) -> &'static str {

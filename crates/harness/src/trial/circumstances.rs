@@ -1,7 +1,7 @@
 //! Describes the input that caused a failure, and the values that the checker cannot name.
 
 use raftworks_check::ViolationDetail;
-use raftworks_fuzz::external::{Failure, FailureKind};
+use raftworks_fuzz::external::{Cause, Failure, FailureKind};
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::external::{Input, MessageInfo, Output, StalledThread, TapeStep};
 use raftworks_sim::{Host, ServerId};
@@ -35,18 +35,19 @@ pub(super) fn describe(world: &ScenarioWorld, lives: &[Life], failure: &Failure)
         }
     }
 
-    let mut details = world.violations().iter().map(|violation| &violation.detail);
-    sentences.extend(
-        match details.find(|detail| detail.to_string() == failure.detail) {
-            Some(ViolationDetail::AppliedDifferently { server, index }) => {
-                applied_commands(world, server.0, index.0)
-            }
-            Some(ViolationDetail::TwoVotes {
-                voter, term, first, ..
-            }) => restart_after_vote(lives, voter.0, term.0, first.0),
-            _ => None,
-        },
-    );
+    let violation = world.violations().iter().find(|violation| {
+        violation.event == failure.event
+            && Some(Cause::of_violation(violation, None)) == failure.cause
+    });
+    sentences.extend(match violation.map(|violation| &violation.detail) {
+        Some(ViolationDetail::AppliedDifferently { server, index }) => {
+            applied_commands(world, server.0, index.0)
+        }
+        Some(ViolationDetail::TwoVotes {
+            voter, term, first, ..
+        }) => restart_after_vote(lives, voter.0, term.0, first.0),
+        _ => None,
+    });
 
     // Without a stuck server, nothing links a pause to the missing recovery.
     if failure.kind != FailureKind::Liveness || !suspects.is_empty() {
@@ -71,10 +72,17 @@ fn pauses(world: &ScenarioWorld, suspects: &[ServerId]) -> Vec<String> {
     let count = world.stalls().count();
     let mut sentences = Vec::new();
     if count > MAX_STALLS {
-        sentences.push(format!("{MAX_STALLS} of the {count} pauses:"));
+        sentences.push(format!("Paused threads ({MAX_STALLS} of {count} pauses):"));
+    } else if count > 0 {
+        sentences.push("Paused threads:".to_owned());
     }
     for stall in own.into_iter().chain(others) {
-        sentences.push(format!("At {:.3} s, {stall}.", stall.time.0 as f64 / 1e6));
+        let StalledThread { server, place, .. } = stall;
+        let seconds = stall.time.0 as f64 / 1e6;
+        let ms = stall.duration_us.saturating_add(500) / 1_000;
+        sentences.push(format!(
+            "  at {seconds:.3} s on S{server} for {ms} ms {place}"
+        ));
     }
     sentences
 }

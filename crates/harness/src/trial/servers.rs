@@ -13,16 +13,27 @@ use crate::process::message_name;
 /// The period before the failure whose messages are listed, in microseconds.
 const RECENT_US: u64 = 1_000_000;
 
-/// Returns one line per server. A cluster that is stuck shows its cause in who still sends what.
-pub(super) fn describe(world: &ScenarioWorld, lives: &[Life]) -> Vec<String> {
+/// The state of one server, and the messages that it has sent lately, unless it is down.
+#[derive(Clone, Debug)]
+pub(crate) struct ServerSummary {
+    pub(crate) state: String,
+    pub(crate) sent: Option<String>,
+}
+
+pub(super) fn describe(world: &ScenarioWorld, lives: &[Life]) -> Vec<ServerSummary> {
     let describe = |host: &Host| {
         let id = host.id();
         if !host.is_up() {
-            return format!("{id}: down");
+            return ServerSummary {
+                state: format!("{id}: down"),
+                sent: None,
+            };
         }
         let sent = recent_messages(world, lives, host);
-        let sent = sent.as_deref().unwrap_or("nothing");
-        format!("{id}: {}; sent {sent}", state(world, host))
+        ServerSummary {
+            state: format!("{id}: {}", state(world, host)),
+            sent: Some(sent.unwrap_or_else(|| "nothing".to_owned())),
+        }
     };
     world.hosts().iter().map(describe).collect()
 }

@@ -148,6 +148,8 @@ pub struct NodeError {
     pub message: String,
     /// The `file:line` of a panic, if known. Recordings keep only the message.
     pub location: Option<String>,
+    /// Whether a panic is that of a state machine which got its entries out of order.
+    pub is_apply_order: bool,
     /// The server whose node failed. The simulator sets it when it ends the run.
     pub server: Option<ServerId>,
 }
@@ -176,6 +178,7 @@ impl NodeError {
             kind,
             message: message.into(),
             location: None,
+            is_apply_order: false,
             server: None,
         }
     }

@@ -1,7 +1,5 @@
 //! The pauses that a node reports after a [`Stall`](super::Stall).
 
-use std::fmt;
-
 use raftworks_core::{ServerId, Time};
 
 /// A pause of one thread of an external node.
@@ -37,14 +35,6 @@ impl StalledThread {
             }
         }
         nearest
-    }
-}
-
-impl fmt::Display for StalledThread {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ms = self.duration_us.saturating_add(500) / 1_000;
-        let (server, place) = (self.server, &self.place);
-        write!(f, "a thread of S{server} paused for {ms} ms {place}")
     }
 }
 

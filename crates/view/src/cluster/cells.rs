@@ -40,6 +40,7 @@ pub(super) struct Cell {
     pub(super) term: Term,
     /// The command, such as `x=1`. Empty if it is of no interest.
     pub(super) text: String,
+    pub(super) is_noop: bool,
     pub(super) state: CellState,
 }
 
@@ -72,7 +73,7 @@ impl CellStyle {
     /// Returns the outline of `cell`. That of a no-op entry is rounder.
     pub(super) fn outline(self, at: Point, cell: &Cell) -> RoundedBox {
         let mut area = self.area(at);
-        if cell.text == t!("label-noop") {
+        if cell.is_noop {
             area.radius = 0.32 * self.height.min(self.width);
         }
         area

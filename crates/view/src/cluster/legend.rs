@@ -112,6 +112,7 @@ fn cell(state: CellState) -> Cell {
     Cell {
         term: TERM,
         text: "x=1".to_owned(),
+        is_noop: false,
         state,
     }
 }

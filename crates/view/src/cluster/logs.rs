@@ -312,6 +312,7 @@ fn cell(cx: &Context<'_>, entry: &Entry<Command>, state: CellState) -> Cell {
     Cell {
         term: entry.term,
         text,
+        is_noop: matches!(entry.payload, Payload::Noop),
         state,
     }
 }

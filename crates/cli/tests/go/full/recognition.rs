@@ -273,7 +273,7 @@ fn wrong_order_on_the_apply_channel_is_explained() {
                 "sent at raft.go:",
                 "Why it matters",
                 "Apply Order",
-                "Continue:",
+                "--set-aside 'apply-order'",
             ],
         );
     }
@@ -434,4 +434,13 @@ fn lost_snapshot_gets_no_invented_term() {
     let search = "raftworks go fuzz . --seeds 0..40 --shrink-time-limit 1s";
     let phrases = ["no snapshot with that index was seen", "reader of applyCh"];
     assert_says(&lab.expect(1, search), &phrases);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn wrong_order_is_set_aside_by_its_key() {
+    let command = "r.host.DeliverCommand(index, command)";
+    let lab = Lab::with_flaw("none").with(command, &format!("{command}; {command}"));
+    let report = lab.expect(1, &format!("{SEARCH} --part d --set-aside apply-order"));
+    assert_says(&report, &["every run ended at a known failure"]);
 }

@@ -400,6 +400,7 @@ fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
         let cells = entries.iter().map(|entry| Cell {
             term: entry.term,
             text: entry.text.clone(),
+            is_noop: entry.is_noop,
             state: CellState::Open,
         });
         wordings.push(Contents::Cells {

@@ -24,6 +24,8 @@ pub struct EntryCell {
     pub term: Term,
     /// See [`cell_text`].
     pub text: String,
+    /// Whether it is a no-op entry.
+    pub is_noop: bool,
     /// Whether no other entry of the message is of more interest.
     pub is_main: bool,
 }

@@ -10,10 +10,11 @@ use raftworks_sim::external::MessageInfo;
 use raftworks_sim::host::host_index;
 use raftworks_sim::{
     Address, Body, Command, CommandResult, DeliveryOutcome, Entry, EventKind, Host,
-    InFlightMessage, Index, Packet, ResponseBody, Role, Round, ServerId, Tampering, Term,
+    InFlightMessage, Index, Packet, Payload, ResponseBody, Role, Round, ServerId, Tampering, Term,
 };
 
 use super::entries::{EntryCell, Interest, cell_text, main_entry, range_text};
+use super::refusals::Refusal;
 use super::requests::{MAX_VALUE_CHARS, has_manual_read, request_text};
 use super::{Narrator, Tone, WordsKind as Kind};
 use crate::markup::shorten;
@@ -258,7 +259,10 @@ impl<'a> Exchange<'a> {
 
     fn refusal(&self, kind: Kind) -> MessageWords {
         match self.narrator.refusals.behind(self.message) {
-            Some(refusal) if refusal.is_routine => refuse(Kind::LoadReply, t!("says-no")),
+            Some(Refusal {
+                routine: Some(kind),
+                ..
+            }) => refuse(kind, t!("says-no")),
             Some(refusal) if self.message.tampering.is_none() => {
                 let reason = refusal.reason_text(self.world.details());
                 refuse(kind, t!("says-no-because", reason)).or_short(refusal.short_text())
@@ -475,6 +479,7 @@ fn entry_words(world: &ScenarioWorld, entries: &[Entry<Command>]) -> MessageWord
         index: entry.index,
         term: entry.term,
         text: cell_text(world, entry),
+        is_noop: matches!(entry.payload, Payload::Noop),
         is_main: is_main(entry),
     });
     let cells: Vec<_> = cells.collect();

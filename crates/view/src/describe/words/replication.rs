@@ -34,10 +34,9 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
     let counted = node.log().get(index);
     let entry = entry.filter(|entry| entry.term == node.term()).or(counted);
     let name = entry.and_then(|entry| write_name(step, entry));
-    let noop = entry.filter(|entry| Interest::of(step.world, entry) == Interest::Noop);
-    let name = name.or(noop.map(|entry| cell_text(step.world, entry)));
+    let is_noop = entry.is_some_and(|entry| Interest::of(step.world, entry) == Interest::Noop);
     let outlined = match entry {
-        Some(entry) if name.is_some() => entry.index,
+        Some(entry) if name.is_some() || is_noop => entry.index,
         _ => index,
     };
     let holders = holders(step, outlined);
@@ -46,7 +45,7 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
         (Some(entry), Some(what)) if is_duplicate(node.log(), entry) => {
             t!("does-commit.duplicate", what)
         }
-        (_, name) => commit_text(step, &holders, name),
+        (_, name) => commit_text(step, &holders, name, is_noop),
     };
     Some(Label {
         outlined: holders.iter().map(|&id| (id, outlined)).collect(),
@@ -54,7 +53,12 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
     })
 }
 
-fn commit_text(step: &Step<'_>, holders: &[ServerId], name: Option<String>) -> String {
+fn commit_text(
+    step: &Step<'_>,
+    holders: &[ServerId],
+    name: Option<String>,
+    is_noop: bool,
+) -> String {
     let configuration = step.host.node().configuration();
     let mut groups = configuration
         .members()
@@ -75,7 +79,7 @@ fn commit_text(step: &Step<'_>, holders: &[ServerId], name: Option<String>) -> S
     }
     match name {
         _ if configuration.is_joint() => t!("does-commit.joint").into(),
-        Some(what) if what == t!("cell-noop") => t!("does-commit.noop").into(),
+        _ if is_noop => t!("does-commit.noop").into(),
         Some(what) => t!("does-commit.named", what),
         None => t!("does-commit.majority").into(),
     }

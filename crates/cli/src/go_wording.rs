@@ -1,0 +1,94 @@
+//! Words reports for the students of the Go lab, who have parts and fields instead of an adapter.
+
+use raftworks_harness::{Property, Requirement, Unchecked, Wording};
+
+const SNAPSHOT_RULE: &str = "A follower that installs a snapshot keeps the entries after it if and \
+    only if it has the snapshot's last entry, with the same term (Figure 13).";
+const START_RULE: &str = "`Start` appends a command only if the server is still the leader \
+    when it does so (§5.3).";
+const OWN_VOTE_RULE: &str = "Becoming leader counts as a vote for itself, so a server must still be \
+    a candidate in the term of its votes at that time (§5.2).";
+const PERSIST_RULE: &str = "A server calls `persist` after changing `currentTerm`, `votedFor` or \
+    `log`, before it sends a request or a reply. `Make` restores them with `readPersist` (Figure 2).";
+
+#[derive(Debug)]
+pub(crate) struct LabWording;
+
+impl Wording for LabWording {
+    fn unchecked(&self, reason: Unchecked) -> String {
+        match reason {
+            Unchecked::ElectionsOnly => untested_part('B'),
+            Unchecked::Missing(Requirement::Persistence) => untested_part('C'),
+            Unchecked::Missing(Requirement::Snapshots) => untested_part('D'),
+            Unchecked::Missing(requirement) => unread(requirement).to_owned(),
+            Unchecked::UnusedSnapshots => format!("{reason} Finish part D, or add `--part c`."),
+            Unchecked::NoSavedVote => {
+                format!("{reason} If votedFor was not read, add `--field vote=NAME`.")
+            }
+            Unchecked::NoVote | Unchecked::NotExercised => format!(
+                "{reason} If the first lines of the output list a field that was not read, name it \
+                 with `--field`."
+            ),
+            _ => reason.to_string(),
+        }
+    }
+
+    fn can_check(&self, property: Property) -> bool {
+        !matches!(
+            property,
+            Property::MatchTruthful
+                | Property::ReadRules
+                | Property::ConfigurationRules
+                | Property::OverlapHazard
+        )
+    }
+
+    fn can_acknowledge(&self) -> bool {
+        false
+    }
+
+    fn elections_only(&self) -> &'static str {
+        "part A only"
+    }
+
+    fn timeouts_advice(&self) -> &'static str {
+        "Your measured timeouts are scaled to that range."
+    }
+
+    /// Returns the rules that Build teaches for `property`, and those that only the lab needs.
+    fn related_rules(&self, property: Property) -> Vec<&'static str> {
+        let mut rules = raftworks_stages::explain::related_rules(property);
+        if let Property::VoteDurable | Property::TermMonotonicity = property {
+            rules.push(PERSIST_RULE);
+        }
+        if let Property::LogMatching | Property::NoCommittedTruncation = property {
+            rules.push(SNAPSHOT_RULE);
+        }
+        if property == Property::OneVotePerTerm {
+            rules.push(OWN_VOTE_RULE);
+        }
+        if property == Property::LogMatching {
+            rules.push(START_RULE);
+        }
+        rules
+    }
+}
+
+fn untested_part(part: char) -> String {
+    let option = part.to_ascii_lowercase();
+    format!("Part {part} was not tested. Once it is finished, add `--part {option}`.")
+}
+
+fn unread(requirement: Requirement) -> &'static str {
+    match requirement {
+        Requirement::Log => {
+            "Your log and commitIndex were not read. Run without `--public-api`, and if necessary \
+             name them with `--field log=NAME` and `--field commit=NAME`."
+        }
+        Requirement::Messages => {
+            "The fields of your RPCs were not read. The first lines of the output say why."
+        }
+        Requirement::Progress => "Raftworks does not read a lab's matchIndex.",
+        _ => "Not part of the lab.",
+    }
+}
