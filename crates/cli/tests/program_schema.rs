@@ -182,7 +182,7 @@ mod python {
         let leaderless = OTHER_FEATURES.replace("id == 1", "id == 0");
         let known = " --ignore NotImplementedError";
         for [more_inputs, more_replies] in [
-            traffic(OTHER_FEATURES, OTHER_SCENARIO, known, 0),
+            traffic(OTHER_FEATURES, OTHER_SCENARIO, known, 1),
             traffic(
                 &leaderless,
                 "servers 3\nat 0s write x=1\nat 1s settle all",
