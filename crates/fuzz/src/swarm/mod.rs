@@ -41,7 +41,7 @@ mod rng;
 use std::sync::Arc;
 
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
-use raftworks_check::{Coverage, Property, Violation, ViolationDetail};
+use raftworks_check::{Coverage, Property, SnapshotFault, Violation, ViolationDetail};
 use raftworks_core::{ServerId, Time};
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{AbortReason, Action, Digest, EventKind, Setting};
@@ -235,7 +235,8 @@ struct Goal {
 impl Goal {
     /// Returns the violations of what is promised. After an accepted loss, the servers must still
     /// agree on all other entries, but clients may miss writes that were acknowledged. A survivor
-    /// that had committed the lost entries may still apply them, or replace them with a snapshot.
+    /// that had committed the lost entries may still apply them, take a snapshot of them, or replace
+    /// them with the leader's snapshot.
     fn violations(self, world: &ScenarioWorld) -> impl Iterator<Item = &Violation> {
         let mut lost = None;
         let violations = world.violations().iter();
@@ -254,6 +255,14 @@ impl Goal {
                 | ViolationDetail::AcknowledgedButNotApplied { index, .. },
                 Some(lost),
             ) => !lost.contains(index),
+            (
+                ViolationDetail::SnapshotWrong {
+                    last,
+                    fault: SnapshotFault::LastEntry,
+                    ..
+                },
+                Some(lost),
+            ) => !lost.contains(&last.index),
             (_, Some(_)) => !matches!(
                 violation.property,
                 Property::Linearizability | Property::RealTimeOrder
@@ -381,10 +390,10 @@ at 600ms restart 2 3
 at 610ms force members 1 2 3 on 2
 ";
 
-    #[test]
-    fn a_survivor_may_apply_an_entry_whose_loss_the_operator_accepted() {
-        let scenario = Arc::new(Scenario::parse(SLOW_SURVIVOR).unwrap());
-        let target = Property::StateMachineSafety;
+    /// Asserts that `text` violates `target`, unless the loss of entries was accepted.
+    #[track_caller]
+    fn assert_excused_by_accepted_loss(text: &str, target: Property) {
+        let scenario = Arc::new(Scenario::parse(text).unwrap());
         let violations = |may_lose_entries| {
             let world = ScenarioWorld::new(Arc::clone(&scenario), scenario.seed);
             let goal = Goal {
@@ -400,5 +409,16 @@ at 610ms force members 1 2 3 on 2
                 .any(|found| found.property == target)
         );
         assert_eq!(violations(true), []);
+    }
+
+    #[test]
+    fn a_survivor_may_apply_an_entry_whose_loss_the_operator_accepted() {
+        assert_excused_by_accepted_loss(SLOW_SURVIVOR, Property::StateMachineSafety);
+    }
+
+    #[test]
+    fn a_survivor_may_take_a_snapshot_of_such_an_entry() {
+        let text = format!("{SLOW_SURVIVOR}at 4s snapshot 1\n");
+        assert_excused_by_accepted_loss(&text, Property::SnapshotConsistency);
     }
 }
