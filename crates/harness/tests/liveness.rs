@@ -82,7 +82,7 @@ fn a_write_must_complete_and_members_must_catch_up() {
 fn a_bare_quorum_must_recover_but_a_minority_need_not() {
     let harness = harness(never_campaigns_again());
     let quorum = run(&harness, &format!("{RESTART_ALL}\nat 2s crash 3"));
-    assert_contains(&quorum, "servers 1 2 have been healthy since 2s");
+    assert_contains(&quorum, "servers 1 2 are healthy; ");
     assert_waived(
         &run(&harness, &format!("{RESTART_ALL}\nat 2s crash 2 3")),
         "The lasting faults",

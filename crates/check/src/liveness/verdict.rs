@@ -193,7 +193,8 @@ pub enum Excuse {
 /// Result of the liveness check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LivenessVerdict {
-    /// Time at which the quorum was healed, or of the last lasting fault.
+    /// Time at which the quorum was healed, or of the last lasting fault. For an external
+    /// implementation, a later request also restarts the check.
     pub since: Time,
     /// Servers in the healed quorum.
     pub quorum: Vec<ServerId>,
@@ -223,10 +224,9 @@ impl fmt::Display for LivenessVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let quorum: Vec<String> = self.quorum.iter().map(ToString::to_string).collect();
         match quorum.as_slice() {
-            [id] => write!(f, "server {id} has")?,
-            ids => write!(f, "servers {} have", ids.join(" "))?,
+            [id] => write!(f, "server {id} is healthy; ")?,
+            ids => write!(f, "servers {} are healthy; ", ids.join(" "))?,
         }
-        write!(f, " been healthy since {}; ", DisplayMicros(self.since.0))?;
 
         match self.missed() {
             None if !self.guaranteed => f.write_str("these settings do not guarantee recovery"),
