@@ -104,6 +104,11 @@ impl Checks {
         self.safety.acknowledged.has_unapplied()
     }
 
+    /// Returns whether the loss of such a command is excused, because a disk has lost durable data.
+    pub fn waives_acknowledged_commands(&self) -> bool {
+        self.safety.waives_acknowledged_commands()
+    }
+
     /// Returns whether a configuration has been forced on a server.
     pub fn has_forced_reconfiguration(&self) -> bool {
         self.has_forced_reconfiguration

@@ -70,6 +70,25 @@ fn a_scenario_is_extended_only_to_show_a_loss() {
 }
 
 #[test]
+fn a_wipe_is_listed_as_a_waiver_but_a_crash_is_not() {
+    let harness = harness(answers_at_once());
+    let run = |action: &str| {
+        let text = format!("{}\nat 1s {action}", LAST_WRITE.replace("215ms", "2s"));
+        let mut report = harness.empty_report();
+        report.add(&harness.run_with_seed(&scenario(&text), 1).result);
+        report
+    };
+
+    assert_contains(
+        &run("wipe 3"),
+        "Waived: Acknowledged commands in 1 of 1 run",
+    );
+
+    let crashed = run("crash 3");
+    assert!(!crashed.to_string().contains("Waived"), "{crashed}");
+}
+
+#[test]
 fn true_acknowledgements_pass_under_all_faults() {
     let report = harness_for::<CoreNode>().seeds(0..200).fuzz();
     report.assert_passed();

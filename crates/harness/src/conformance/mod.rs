@@ -138,7 +138,12 @@ fn in_own_names(harness: &Harness, text: &str) -> String {
         return text.to_owned();
     }
     let text = text.replace("`Io::applied`", "the last applied index");
-    let parts: Vec<String> = text.split('`').map(protocol_name).collect();
+
+    // Every second part is an identifier in backticks. The prose between them stays as it is.
+    let mut parts: Vec<String> = text.split('`').map(str::to_owned).collect();
+    for identifier in parts.iter_mut().skip(1).step_by(2) {
+        *identifier = protocol_name(identifier);
+    }
     parts.join("`")
 }
 

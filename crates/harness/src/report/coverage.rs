@@ -168,7 +168,8 @@ impl Report {
         self.write_waivers(f)
     }
 
-    /// Lists the failures that the user has excluded, and the runs that did not have to recover.
+    /// Lists the failures that the user has excluded, and the checks that some runs did not have to
+    /// pass.
     fn write_waivers(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let mut waivers = Vec::new();
         if let Some(only) = self.filter.only {
@@ -182,6 +183,16 @@ impl Report {
         for (&excuse, count) in &self.excused {
             let runs = counted(self.seeds(), "run");
             waivers.push((format!("Recovery in {count} of {runs}"), explain(excuse)));
+        }
+        if self.runs_with_data_loss > 0 {
+            let count = self.runs_with_data_loss;
+            let runs = counted(self.seeds(), "run");
+            let reason = "The scenario wiped or rolled back a disk. Even a correct Raft can then \
+                          lose an acknowledged command. Remove that step to check for such a loss.";
+            waivers.push((
+                format!("Acknowledged commands in {count} of {runs}"),
+                reason,
+            ));
         }
 
         if !waivers.is_empty() {

@@ -48,6 +48,8 @@ pub struct Report {
     pub(crate) quota: SeedQuota,
     /// The number of runs in which a broken rule kept the guarantees from being checked.
     runs_misled: u64,
+    /// The number of runs in which a disk fault ended the check of acknowledged commands.
+    runs_with_data_loss: u64,
     events: u64,
     pub(crate) elapsed: Duration,
     evaluations: [u64; PROPERTIES.len()],
@@ -339,6 +341,7 @@ impl Report {
             tally: Tally::default(),
             quota: SeedQuota::default(),
             runs_misled: 0,
+            runs_with_data_loss: 0,
             events: 0,
             elapsed: Duration::ZERO,
             evaluations: [0; PROPERTIES.len()],
@@ -414,6 +417,7 @@ impl Report {
     /// Adds a run to the totals.
     pub fn add(&mut self, result: &SeedResult) {
         self.runs_misled += u64::from(result.is_misled);
+        self.runs_with_data_loss += u64::from(result.waived_acknowledged_commands);
         self.events += result.events;
         for (total, count) in self.evaluations.iter_mut().zip(result.evaluations) {
             *total += count;

@@ -46,6 +46,7 @@ pub struct SeedResult {
     pub(crate) is_misled: bool,
     pub(crate) changed_voters: bool,
     pub(crate) acknowledged_command: bool,
+    pub(crate) waived_acknowledged_commands: bool,
     pub(crate) ended_at_known_failure: bool,
     /// The number of expectations that were met, and of all expectations.
     pub(crate) expectations: (usize, usize),
@@ -110,6 +111,7 @@ impl SeedResult {
                 .is_some_and(|liveness| liveness.guaranteed),
             changed_voters: has_changed_voters(world),
             acknowledged_command: world.has_acknowledged_command(),
+            waived_acknowledged_commands: world.waives_acknowledged_commands(),
             excuse: outcome
                 .liveness
                 .as_ref()

@@ -286,6 +286,12 @@ impl ScenarioWorld {
         self.checks.awaits_acknowledged_command()
     }
 
+    /// See [`Checks::waives_acknowledged_commands`].
+    #[inline]
+    pub fn waives_acknowledged_commands(&self) -> bool {
+        self.checks.waives_acknowledged_commands()
+    }
+
     /// See [`Checks::warnings`].
     #[inline]
     pub fn warnings(&self) -> &[Violation] {

@@ -69,13 +69,19 @@ impl AcknowledgedCommands {
 }
 
 impl Checker {
+    /// Returns whether the library reports successes, but a fault would excuse their loss.
+    pub(crate) fn waives_acknowledged_commands(&self) -> bool {
+        self.acknowledged.is_reported && self.faults.data_lost
+    }
+
     /// Checks that everything that was acknowledged before `command` was proposed has been applied.
     pub(crate) fn on_external_command_applied(&mut self, command: u64) {
         let Some(lost) = self.acknowledged.apply(command) else {
             return;
         };
-        // A disk that loses durable data can take a committed command with it.
-        if self.faults.data_lost {
+        // A disk that loses durable data can take a committed command with it. It need not
+        // have held that command: a forgotten vote is enough to elect a second leader.
+        if self.waives_acknowledged_commands() {
             return;
         }
 
