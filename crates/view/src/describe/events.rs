@@ -447,6 +447,17 @@ mod tests {
     }
 
     #[test]
+    fn an_empty_chunk_is_a_query_about_the_snapshot() {
+        // The slow disk makes the transfer last for several heartbeats, each an empty chunk.
+        let all = sentences(
+            "servers 3\nat 10ms timeout 1\nat 200ms crash 3\nat 300ms write x=1 to 1\n\
+             at 1s snapshot 1\nat 1500ms restart 3\nat 1500ms disk 3 latency 200ms\n",
+        );
+        let query = "S1 asks how much of the snapshot S3 has received.";
+        assert!(count(&all, query) > 0, "{all:#?}");
+    }
+
+    #[test]
     fn every_event_of_every_scenario_has_a_sentence() {
         for file in crate::scenarios::LIST {
             let mut run = run_of(file.text(), 0);
