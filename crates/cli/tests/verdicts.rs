@@ -43,7 +43,7 @@ fn run_reports_each_kind_of_failure() {
         (&b"servers 3\n"[..], 0, "PASSED: no violations"),
         (PASSING, 0, "PASSED: 1 of 1 expectation, no violations"),
         (FAILING, 1, "FAILED: 1 of 2 expectations"),
-        (conflict.as_bytes(), 1, "FAILED: 1 violation"),
+        (conflict.as_bytes(), 1, "FAILED: Log Matching"),
         (
             expected.as_bytes(),
             0,
@@ -278,7 +278,11 @@ fn other_errors_start_with_the_same_prefix() {
 fn a_lost_write_is_a_violation_even_if_its_leader_wins_the_same_term_again() {
     let text = b"servers 3\nuntil 5s\nelection-timeout 10s..11s\nat 1ms timeout 1\n\
         at 300ms write x=1\nat 1s wipe 1 2\nat 2s restart 1 2\nat 2100ms timeout 1\n";
-    assert_verdict(&["run", &file("lost.raft", text)], 1, "FAILED: 1 violation");
+    assert_verdict(
+        &["run", &file("lost.raft", text)],
+        1,
+        "FAILED: Leader Completeness",
+    );
 }
 
 #[test]

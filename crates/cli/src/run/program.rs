@@ -35,6 +35,8 @@ struct Watch<'a> {
 pub(crate) struct ProgramResult {
     report: Report,
     inconclusive: Option<InconclusiveReason>,
+    /// Whether the library has acknowledged a command that no server has applied.
+    awaits_acknowledged_command: bool,
     recording: Option<Recording>,
     recording_path: Option<PathBuf>,
 }
@@ -125,6 +127,7 @@ impl<'a> ProgramMonitor<'a> {
         Ok(ProgramResult {
             report,
             inconclusive: outcome.inconclusive,
+            awaits_acknowledged_command: world.awaits_acknowledged_command(),
             recording,
             recording_path: None,
         })
@@ -179,6 +182,12 @@ impl ProgramResult {
     /// Formats the failure or else the checked properties, and the path of the recording.
     pub(super) fn text(&self) -> String {
         let mut out = self.report.body();
+        if let Some(cause) = self.failure().and_then(|failure| failure.cause) {
+            let _ = writeln!(out, "Key:       {cause}");
+        }
+        if self.awaits_acknowledged_command && self.failure().is_none() {
+            out += "\nThe run ended before an acknowledged command was applied. It may be lost.\n";
+        }
         if let Some(path) = &self.recording_path
             && self.failure().is_none()
         {
@@ -192,6 +201,7 @@ impl ProgramResult {
             json!({
                 "seed": seed,
                 "property": failure.kind.name(),
+                "cause": failure.cause.map(|cause| cause.to_string()),
                 "detail": failure.detail,
                 "nondeterminism": failure.nondeterminism,
             })

@@ -182,11 +182,7 @@ pub(crate) fn summary(result: &RunResult) -> String {
     }
     let failed = result.unmet_expectations();
     parts.extend((failed > 0).then(|| expectations(failed)));
-    let violations = world
-        .scenario()
-        .unexpected_violations(world.violations())
-        .count();
-    parts.extend((violations > 0).then(|| counted(violations, "violation")));
+    parts.extend(unexpected_violations(world));
     if result
         .recovery
         .verdict()
@@ -201,6 +197,16 @@ pub(crate) fn summary(result: &RunResult) -> String {
     );
     parts.extend(result.solution.clone().err());
     parts.join(", ")
+}
+
+/// Names the first unexpected violation, and counts the others.
+fn unexpected_violations(world: &ScenarioWorld) -> Option<String> {
+    let mut violations = world.scenario().unexpected_violations(world.violations());
+    let name = violations.next()?.property.name();
+    Some(match violations.count() {
+        0 => name.to_owned(),
+        later => format!("{name} and {}", counted(later, "later violation")),
+    })
 }
 
 /// Formats everything that precedes the verdict line.

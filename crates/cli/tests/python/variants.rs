@@ -182,11 +182,16 @@ fn a_library_that_acknowledges_a_replaced_write_fails() {
         let report = run(1, "run a.raft", variant, scenario);
         assert_contains(
             &report,
-            &["acknowledged command 1, but", "FAILED: Linearizability"],
+            &[
+                "acknowledged command 1, but",
+                "linearizability/lost-command",
+                "FAILED: Linearizability",
+            ],
         );
     }
 
-    run(0, "run a.raft --until 3s", "AnswersByIndex", REPLACED_WRITE);
+    let unfinished = run(0, "run a.raft --until 3s", "AnswersByIndex", REPLACED_WRITE);
+    assert_contains(&unfinished, &["before an acknowledged command was applied"]);
 }
 
 #[test]
