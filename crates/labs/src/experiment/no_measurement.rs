@@ -29,7 +29,7 @@ pub enum NoMeasurement {
     NoFault,
     /// The scenario has such steps, but none took effect.
     FaultNotInjected,
-    /// Faults were injected, but none interrupted a working leader.
+    /// Faults were injected, but none led to a failover.
     NoOutage,
     /// Every outage lasted until the end of its run.
     NoRecovery,
