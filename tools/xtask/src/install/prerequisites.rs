@@ -74,6 +74,18 @@ pub(crate) const LIBRSVG: Prerequisite = program(
     "librsvg2-bin",
     "run `brew install librsvg`",
 );
+/// A font with the metrics of Arial, as on Debian, Fedora, Arch Linux and macOS. Without one, a
+/// browser falls back to DejaVu Sans, which is much wider than the font of any phone.
+pub(crate) const ARIAL: Prerequisite = program(
+    &[
+        "/usr/share/fonts/truetype/liberation/LiberationSans-Regular.ttf",
+        "/usr/share/fonts/liberation-sans-fonts/LiberationSans-Regular.ttf",
+        "/usr/share/fonts/liberation/LiberationSans-Regular.ttf",
+        "/System/Library/Fonts/Supplemental/Arial.ttf",
+    ],
+    "fonts-liberation",
+    "restore Arial in Font Book",
+);
 pub(crate) const VALGRIND: Prerequisite = linux_only(&["valgrind"], "valgrind");
 pub(crate) const SHELLCHECK: Prerequisite = program(
     &["shellcheck"],

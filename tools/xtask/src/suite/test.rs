@@ -13,7 +13,7 @@ use crate::build::{playground, serve, site, size};
 use crate::ci::{adapters, layers, release, static_checks, tidy};
 use crate::install::browsers::Browser::{Chromium, Firefox};
 use crate::install::prerequisites::Prerequisite::{PythonVenv, ReferenceRust};
-use crate::install::prerequisites::{GIT, GO, LIBRSVG, NPM, PYTHON, SHELLCHECK};
+use crate::install::prerequisites::{ARIAL, GIT, GO, LIBRSVG, NPM, PYTHON, SHELLCHECK};
 use crate::install::tools;
 use crate::measure::mutants;
 use crate::process::{cargo, run as run_command};
@@ -179,6 +179,7 @@ fn full_steps() -> Vec<Step> {
             on_site(Chromium, "views")
         })
         .needs(Chromium.prerequisites())
+        .needs(&[ARIAL])
         .after("site"),
     ]
 }
