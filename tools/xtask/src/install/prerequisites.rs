@@ -75,7 +75,7 @@ pub(crate) const LIBRSVG: Prerequisite = program(
     "run `brew install librsvg`",
 );
 /// A font with the metrics of Arial, as on Debian, Fedora, Arch Linux and macOS. Without one, a
-/// browser falls back to DejaVu Sans, which is much wider than the font of any phone.
+/// browser on Linux falls back to a font that is much wider than that of any phone.
 pub(crate) const ARIAL: Prerequisite = program(
     &[
         "/usr/share/fonts/truetype/liberation/LiberationSans-Regular.ttf",
