@@ -357,9 +357,14 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// No leader will contact such a server, so it must give up when its election times out.
     /// Otherwise it would disrupt the cluster forever (dissertation 4.2.3).
     pub(crate) fn campaigns_as_non_member(&self) -> bool {
-        self.counted_as_voter
-            && !matches!(self.role, RoleState::Follower { .. })
-            && !self.configuration().contains(self.config.id)
+        if !self.counted_as_voter || matches!(self.role, RoleState::Follower { .. }) {
+            return false;
+        }
+
+        // A voter whose removal is not yet committed has another reason to campaign.
+        let me = self.config.id;
+        let mut active = self.configurations.active(self.commit);
+        !self.configuration().contains(me) && !active.any(|members| members.is_voter(me))
     }
 
     /// Reverses [`Self::consider_campaigning`].

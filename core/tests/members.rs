@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use raftworks_core::{
-    Change, ChangeRefusal, Config, Configuration, Members, Payload, Quorums, Saved, ServerId,
+    Change, ChangeRefusal, Config, Configuration, Members, Payload, Quorums, Role, Saved, ServerId,
+    Term,
 };
 
 use crate::common::cluster::Cluster;
-use crate::common::{Host, accepted, append, at, saved, voters};
+use crate::common::{Host, accepted, append, at, request_vote, saved, voters};
 
 const ALL: [u64; 3] = [1, 2, 3];
 
@@ -43,6 +44,33 @@ fn a_removed_server_learns_that_it_may_stop() {
     let config = Config::new(ServerId(4));
     let new = Host::with_configuration(config, Configuration::joining(), Saved::default(), 4);
     assert!(!new.server.was_removed());
+}
+
+#[test]
+fn a_server_keeps_campaigning_until_its_removal_is_committed() {
+    let mut cluster = elected_cluster();
+    let host = cluster.host(1);
+    let set_campaigns = |host: &mut Host, campaigns| {
+        let mut config = host.server.config().clone();
+        config.campaigns = campaigns;
+        host.server.set_config(config).unwrap();
+    };
+    host.server
+        .change_configuration(host.now, Change::Remove(ServerId(1)))
+        .unwrap();
+
+    // Refusing a candidate with a diverging log lets a non-member run for one election. That must
+    // not limit a server that may campaign anyway.
+    set_campaigns(host, false);
+    host.receive(2, 3, request_vote(at(1, 1)));
+    set_campaigns(host, true);
+
+    for term in [4, 5] {
+        host.flush();
+        host.time_out();
+        assert_eq!(host.server.role(), Role::Candidate);
+        assert_eq!(host.server.term(), Term(term));
+    }
 }
 
 #[test]
