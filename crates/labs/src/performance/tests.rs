@@ -112,7 +112,7 @@ fn an_experiment_that_measures_nothing_says_why() {
             "servers 2; until 2s; at 1s crash leader",
             "lasted until the end",
         ),
-        ("until 1s; at 900ms crash follower", "disrupted"),
+        ("until 1s; at 900ms crash follower", "led to a failover"),
     ] {
         let text = measure(Metric::Failover, lines).failures[0]
             .unwrap()
