@@ -10,9 +10,18 @@ use crate::process::{cargo, path_with, run};
 const BUILD_JOURNEY: &str = "build_";
 
 /// Runs the wasm-bindgen tests, which reuse the crates of the development build.
+///
+/// The runner has one timeout for all the tests of a run, and on a slow machine the whole suite
+/// comes close to it. Explore's long random tests therefore get a run of their own.
 pub(super) fn wasm(browser: Browser) -> TaskResult {
+    let explore = run_wasm_tests(browser, &["explore::"]);
+    let others = run_wasm_tests(browser, &["--skip", "explore::"]);
+    explore.and(others)
+}
+
+fn run_wasm_tests(browser: Browser, filters: &[&str]) -> TaskResult {
     let mut test = cargo(&["test", "--package", "raftworks-web", "--test", "all"]);
-    test.args(["--target", tools::WASM]);
+    test.args(["--target", tools::WASM, "--"]).args(filters);
     test.env("PATH", path_with(&[tools::for_wasm_tests()?])?);
 
     // The test runner uses the first driver variable that it finds.
