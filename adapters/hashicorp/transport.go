@@ -240,7 +240,7 @@ func describeRequest(r *request) info {
 	return info{"type": "TimeoutNow"}
 }
 
-// describeResponse attributes a vote or an acknowledgement to the request's term, as its receiver does. The
+// describeResponse attributes a vote or an acknowledgment to the request's term, as its receiver does. The
 // response has an older term if a heartbeat has raised the server's term since the handler began.
 func describeResponse(r *request, response any) info {
 	switch m := response.(type) {

@@ -138,7 +138,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             // Do not echo a round from an earlier term. The reply carries our current term and
             // rounds restart in each term, so a re-elected leader could mistake it for an
-            // acknowledgement of a newer round.
+            // acknowledgment of a newer round.
             round = Round(0);
         }
         self.ablate_snapshot_match(previous);
@@ -171,7 +171,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
             self.check_configuration_committed();
         }
-        // The acknowledgement promises that the entries are durable, so hold it until they are.
+        // The acknowledgment promises that the entries are durable, so hold it until they are.
         let early = !self.config.rule_enabled(Rule::AckAfterWrite);
         let after = if early || verified <= self.durability.stable() {
             self.durability.hard_state_barrier()

@@ -372,7 +372,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             0
         };
         if config.lease_reads && config.lease_us() > old_lease_us {
-            // Earlier acknowledgements promised a shorter lease, and an expired lease must not be
+            // Earlier acknowledgments promised a shorter lease, and an expired lease must not be
             // revived. Count only rounds that start from now on.
             if let RoleState::Leader(leader) = &mut self.role {
                 leader.confirmed.1 = None;

@@ -363,7 +363,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Queues a snapshot change and returns its barrier, or `None` if the queue is full.
     ///
-    /// Unwritten entries go with the last queued snapshot change, so the acknowledgements that wait
+    /// Unwritten entries go with the last queued snapshot change, so the acknowledgments that wait
     /// for them must now wait for this one.
     pub(crate) fn queue_snapshot_write(
         &mut self,

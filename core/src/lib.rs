@@ -50,7 +50,7 @@
 //!
 //! Writes are asynchronous, so you can keep passing in inputs while the disk is busy, and one
 //! `fsync` can cover many writes. The server holds back anything that depends on a write, such as a
-//! vote, an acknowledgement or the leader's own share of a quorum, until you report that write as
+//! vote, an acknowledgment or the leader's own share of a quorum, until you report that write as
 //! durable. [`Server::held`] lists the messages that are waiting.
 //!
 //! # Example: a three-server cluster

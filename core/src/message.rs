@@ -27,7 +27,7 @@ pub struct Message<C> {
 }
 
 impl<C> Message<C> {
-    /// Makes this acknowledgement cover `other` too. Returns `false` unless both accept entries
+    /// Makes this acknowledgment cover `other` too. Returns `false` unless both accept entries
     /// from the same leader in the same term.
     pub(crate) fn merge_ack(&mut self, other: &Message<C>) -> bool {
         if let Body::AppendEntriesAccepted { match_index, round } = &mut self.body

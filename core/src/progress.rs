@@ -28,7 +28,7 @@ pub enum Mode {
     Replicate,
     /// The follower needs compacted entries, so the leader is sending it a snapshot.
     Snapshot,
-    /// The follower has lost entries that it acknowledged, so its acknowledgements are ignored. It
+    /// The follower has lost entries that it acknowledged, so its acknowledgments are ignored. It
     /// receives only heartbeats until it is [readmitted](crate::Server::readmit).
     Regressed,
 }
@@ -310,13 +310,13 @@ impl Progress {
         Some((Arc::clone(&sent.snapshot), offset, done))
     }
 
-    /// Handles an acknowledgement up to `index` and returns whether the match index advanced.
+    /// Handles an acknowledgment up to `index` and returns whether the match index advanced.
     pub(crate) fn on_accepted(&mut self, index: Index, round: Round) -> bool {
         if self.mode == Mode::Regressed {
             return false;
         }
         let advanced = index > self.match_index;
-        // Acknowledgements can arrive out of order, so never lower the match index.
+        // Acknowledgments can arrive out of order, so never lower the match index.
         if advanced {
             self.match_index = index;
             self.match_round = self.match_round.max(round);
@@ -421,7 +421,7 @@ impl Progress {
         self.mode != Mode::Regressed && round > self.match_round && probed <= self.match_index
     }
 
-    /// Stops counting the follower's acknowledgements.
+    /// Stops counting the follower's acknowledgments.
     pub(crate) fn regress(&mut self) {
         self.match_index = Index::ZERO;
         self.reset(Mode::Regressed);
@@ -481,7 +481,7 @@ impl Progress {
         sent.map_or(self.last_heard, |sent| sent.last_heard)
     }
 
-    /// Handles an acknowledgement of `received` bytes of the snapshot that ends at `last`, and
+    /// Handles an acknowledgment of `received` bytes of the snapshot that ends at `last`, and
     /// returns whether it changed the transfer's state.
     pub(crate) fn on_snapshot_ack(
         &mut self,

@@ -313,7 +313,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             sent.max(match_index)
         };
-        // If a disabled rule lets stale acknowledgements count, they may refer to truncated
+        // If a disabled rule lets stale acknowledgments count, they may refer to truncated
         // entries.
         self.update_match_index(from, known.min(last));
     }

@@ -133,11 +133,11 @@ rules! {
         /// sent later (Figure 2). Without this rule, the leader counts entries that were sent
         /// later and lost.
         MatchAcknowledged = "match-acknowledged",
-        /// The leader ignores acknowledgements from earlier terms (§5.1). Without this rule, a
-        /// delayed acknowledgement counts for entries that have since been replaced.
+        /// The leader ignores acknowledgments from earlier terms (§5.1). Without this rule, a
+        /// delayed acknowledgment counts for entries that have since been replaced.
         AcksOfThisTerm = "acks-of-this-term",
         /// A new leader resets matchIndex to 0 for every follower (Figure 2). Without this
-        /// rule, a re-elected leader relies on acknowledgements from its earlier term.
+        /// rule, a re-elected leader relies on acknowledgments from its earlier term.
         ForgetMatch = "forget-match",
         /// The leader ignores stale refusals, and always keeps nextIndex above matchIndex
         /// (§5.3). Without this rule, a delayed rejection makes the leader resend acknowledged

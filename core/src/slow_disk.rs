@@ -44,7 +44,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Acknowledges the durable part of the log up to `verified`, if a slow write is holding back the
-    /// full acknowledgement. A stuck follower stays silent, because its leader may need replacing.
+    /// full acknowledgment. A stuck follower stays silent, because its leader may need replacing.
     pub(crate) fn send_interim_ack(&mut self, leader: ServerId, verified: Index, round: Round) {
         let config = &self.config;
         let stuck_us = config

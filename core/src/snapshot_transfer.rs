@@ -156,7 +156,7 @@ impl OutgoingSnapshot {
         (offset, end >= size)
     }
 
-    /// Handles an acknowledgement of `received` bytes and returns whether it changed the transfer's
+    /// Handles an acknowledgment of `received` bytes and returns whether it changed the transfer's
     /// state.
     ///
     /// `round` is the round that the reply echoes, and `current` is the leader's current round.

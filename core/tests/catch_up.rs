@@ -36,7 +36,7 @@ fn catch_up(host: &Host) -> CatchUp {
     learner.expect("a learner").catch_up()
 }
 
-/// Advances the clock by `delay_us` and delivers the learner's acknowledgement of `index`. Returns
+/// Advances the clock by `delay_us` and delivers the learner's acknowledgment of `index`. Returns
 /// the current round and whether catch-up is complete.
 fn ack_after(host: &mut Host, index: u64, delay_us: u64) -> (u32, bool) {
     host.now = Time(host.now.0 + delay_us);

@@ -207,7 +207,7 @@ fn unknown_write_ids_are_refused_and_duplicate_reports_ignored() {
     assert_eq!(host.flush_and_take_sent(), [(1, 2, vote(true))]);
 }
 
-/// Returns whether a server restarted from `disk` would honor the vote or acknowledgement in
+/// Returns whether a server restarted from `disk` would honor the vote or acknowledgment in
 /// `message`.
 fn honors(disk: &Saved<Bytes>, message: &TestMessage) -> bool {
     let state = disk.hard_state;

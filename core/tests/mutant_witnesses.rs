@@ -81,7 +81,7 @@ fn is_vote(message: &Message<Bytes>) -> bool {
     )
 }
 
-fn is_acknowledgement(message: &Message<Bytes>) -> bool {
+fn is_acknowledgment(message: &Message<Bytes>) -> bool {
     matches!(message.body, Body::AppendEntriesAccepted { .. })
 }
 
@@ -602,7 +602,7 @@ fn inherited_joint_never_left() {
 fn old_round_starts_longer_lease() {
     let mut cluster = Cluster::new(with_leases);
     cluster.heartbeat(1);
-    cluster.exchange(|message| !is_acknowledgement(message));
+    cluster.exchange(|message| !is_acknowledgment(message));
     cluster.wait(200);
     cluster.elect(2, &[2, 3]);
     cluster.write(2, b"a", &[2, 3]);
@@ -615,7 +615,7 @@ fn old_round_starts_longer_lease() {
         let reconfigured = cluster.server(id).set_config(config);
         reconfigured.expect("valid settings");
     }
-    cluster.release(is_acknowledgement);
+    cluster.release(is_acknowledgment);
     cluster.read(1, ReadKind::Lease);
 }
 
@@ -626,7 +626,7 @@ fn lease_read_before_first_commit() {
     cluster.wait(200);
     // Server 3 rejects the first probe, which gives the new leader a lease but commits nothing.
     cluster.campaign(2);
-    cluster.exchange(|message| is_among(message, &[2, 3]) && !is_acknowledgement(message));
+    cluster.exchange(|message| is_among(message, &[2, 3]) && !is_acknowledgment(message));
     assert!(cluster.server(2).lease_until().is_some());
     cluster.read(2, ReadKind::Lease);
     cluster.run(&[2, 3]);
@@ -636,14 +636,14 @@ fn lease_read_before_first_commit() {
 fn idle_pass_reopens_round() {
     let mut cluster = Cluster::new(|config| config.max_messages_in_flight = 1);
     cluster.heartbeat(1);
-    cluster.exchange(|message| !is_acknowledgement(message));
+    cluster.exchange(|message| !is_acknowledgment(message));
     cluster.elect(2, &[2, 3]);
     cluster.write(2, b"a", &[2, 3]);
     // The first command fills the old leader's window, so it sends nothing for the second.
     cluster.write(1, b"x", &[]);
     cluster.write(1, b"y", &[]);
     cluster.read(1, ReadKind::Index);
-    cluster.release(is_acknowledgement);
+    cluster.release(is_acknowledgment);
     cluster.exchange_among(&[]);
 }
 
@@ -867,12 +867,12 @@ fn read_reply_matches_oldest_read() {
 fn lease_starts_one_round_late() {
     let mut cluster = Cluster::new(with_leases);
     cluster.heartbeat(1);
-    cluster.exchange(|message| !is_acknowledgement(message));
+    cluster.exchange(|message| !is_acknowledgment(message));
     cluster.wait(200);
     cluster.elect(2, &[2, 3]);
     cluster.write(2, b"a", &[2, 3]);
     cluster.heartbeat(1);
-    cluster.release(is_acknowledgement);
+    cluster.release(is_acknowledgment);
     cluster.read(1, ReadKind::Lease);
 }
 
@@ -982,8 +982,8 @@ fn installed_reply_credits_newest_snapshot() {
     cluster.assert_state(1, "abcdefgh");
 }
 
-fn is_acknowledgement_from(message: &Message<Bytes>, id: u64) -> bool {
-    is_acknowledgement(message) && message.from.0 == id
+fn is_acknowledgment_from(message: &Message<Bytes>, id: u64) -> bool {
+    is_acknowledgment(message) && message.from.0 == id
 }
 
 impl Cluster {
@@ -1248,9 +1248,9 @@ fn catch_up_clock_not_restarted() {
     // After a slow first round, the learner is never more than one command behind.
     for _ in 0..100 {
         cluster.heartbeat(1);
-        cluster.exchange(|message| !is_acknowledgement_from(message, 4));
+        cluster.exchange(|message| !is_acknowledgment_from(message, 4));
         cluster.propose(1, b"a");
-        cluster.release(|message| is_acknowledgement_from(message, 4));
+        cluster.release(|message| is_acknowledgment_from(message, 4));
     }
     cluster.change(1, Change::AddVoter(ServerId(4)));
 }

@@ -211,7 +211,7 @@ fn replies_from_before_a_removal_are_ignored() {
 
 #[test]
 fn held_replies_never_silence_a_slow_follower() {
-    // Acknowledgements of entries can be merged, but those of chunks cannot.
+    // Acknowledgments of entries can be merged, but those of chunks cannot.
     for request in [append(at(1, 1), &[], 0), chunk_of(&snapshot(1, 9, 3), 0, 1)] {
         let mut host = Host::new(Config::recommended(ServerId(2)), 3, saved(1, &[]), 2);
         host.receive(1, 1, append(at(0, 0), &[1], 0));

@@ -294,7 +294,7 @@ fn snapshot_of_unwritten_entries_leaves_no_gap_on_disk() {
 
 /// The entries are written together with the last queued chunk, not with the first write.
 #[test]
-fn acknowledgement_waits_for_entries_that_are_batched_with_chunks() {
+fn acknowledgment_waits_for_entries_that_are_batched_with_chunks() {
     let mut host = follower();
     let snapshot = snapshot(2, 9, SIZE);
     let chunks = [0, 1].map(|offset| chunk_of(&snapshot, offset, 1));

@@ -38,7 +38,7 @@ fn leader_that_is_removing_itself_serves_a_stale_read() {
     cluster.step(1, Event::RemoveServer(1));
     cluster.deliver(1, 2);
 
-    // The acknowledgement is lost, and server 2 continues as the only voter.
+    // The acknowledgment is lost, and server 2 continues as the only voter.
     cluster.elect(2, &[2]);
     cluster.propose(2, "a");
     assert_eq!(cluster.applied(2), [(3, "a")]);
@@ -87,7 +87,7 @@ fn commit_index_decreases_and_a_snapshot_then_rolls_back_the_state_machine() {
     cluster.receive(3, second.clone());
     let rejection = cluster.take(3, 1);
 
-    // It then receives and applies three entries, but its acknowledgements are lost.
+    // It then receives and applies three entries, but its acknowledgments are lost.
     cluster.receive(3, [first, second].concat());
     cluster.propose(1, "c");
     cluster.deliver(1, 3);

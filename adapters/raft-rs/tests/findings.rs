@@ -68,7 +68,7 @@ impl Server {
         messages
     }
 
-    /// Handles one `Ready` with a write that is still in progress afterwards. Returns the messages
+    /// Handles one `Ready` with a write that is still in progress afterward. Returns the messages
     /// that may be sent before it completes.
     fn process_in_background(&mut self) -> Vec<Message> {
         let mut ready = self.begin_ready();
@@ -209,10 +209,10 @@ fn election_timeout_panics_while_a_snapshot_is_being_written() {
 fn sole_voter_panics_if_elected_while_entries_are_being_written() {
     let [mut leader, mut follower] = cluster();
     leader.propose_removal(1);
-    let acknowledgement = follower.receive(leader.process()).process();
+    let acknowledgment = follower.receive(leader.process()).process();
     leader.propose("x");
     let mut messages = leader.process();
-    messages.extend(leader.receive(acknowledgement).process());
+    messages.extend(leader.receive(acknowledgment).process());
 
     // The follower applies the removal at index 2, and starts to write `x` at index 3.
     follower.receive(messages).process_in_background();
@@ -224,8 +224,8 @@ fn sole_voter_panics_if_elected_while_entries_are_being_written() {
 fn learner_diverges_from_a_sole_voter_that_crashes_before_its_term_is_durable() {
     let [mut voter, mut learner] = [1, 2].map(|id| Server::new(id, &[1], &[2]));
     voter.raw.campaign().unwrap();
-    let acknowledgement = learner.receive(voter.process_in_background()).process();
-    voter.receive(acknowledgement).propose("lost");
+    let acknowledgment = learner.receive(voter.process_in_background()).process();
+    voter.receive(acknowledgment).propose("lost");
     learner.receive(voter.process_in_background()).process();
 
     // None of the voter's writes has completed, so it restarts with an empty disk.

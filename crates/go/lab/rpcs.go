@@ -52,7 +52,7 @@ var (
 		{name: "prevLogIndex", endings: "prevlogindex prelogindex previndex previouslogindex", loss: withoutEntries},
 		{name: "prevLogTerm", endings: "prevlogterm prelogterm prevterm previouslogterm", loss: withoutEntries},
 		{name: "leaderCommit", endings: "leadercommit commitindex committedindex commit"},
-		{name: "success", isResult: true, names: "ok", endings: "success succeeded accepted", loss: "acknowledgements are not checked"},
+		{name: "success", isResult: true, names: "ok", endings: "success succeeded accepted", loss: "acknowledgments are not checked"},
 		requestTerm, replyTerm,
 	}}
 	installSnapshot = &rpcKind{"InstallSnapshot", []string{"installsnapshot"}, []parameter{

@@ -89,14 +89,14 @@ fn a_wipe_is_listed_as_a_waiver_but_a_crash_is_not() {
 }
 
 #[test]
-fn true_acknowledgements_pass_under_all_faults() {
+fn true_acknowledgments_pass_under_all_faults() {
     let report = harness_for::<CoreNode>().seeds(0..200).fuzz();
     report.assert_passed();
     assert!(!report.to_string().contains(UNSEEN), "{report}");
 }
 
 #[test]
-fn one_acknowledgement_in_any_run_shows_the_replies() {
+fn one_acknowledgment_in_any_run_shows_the_replies() {
     let harness = harness(answers_at_once());
     let run = |text| harness.run_with_seed(&scenario(text), 1).result;
     let idle = run("servers 3\nuntil 1s");

@@ -171,7 +171,7 @@ fn catches_misdescribed_messages() {
         "replication",
         "`describe` fills in `AppendEntries`",
     );
-    let no_acknowledgement = textbook(|_, result| {
+    let no_acknowledgment = textbook(|_, result| {
         redescribe(result, |info| {
             if let MessageInfo::AppendEntriesReply { success, .. } = info {
                 *success = false;
@@ -179,7 +179,7 @@ fn catches_misdescribed_messages() {
         });
     });
     assert_caught(
-        no_acknowledgement,
+        no_acknowledgment,
         "replication",
         "a successful `AppendEntriesReply`",
     );

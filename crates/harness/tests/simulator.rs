@@ -336,7 +336,7 @@ fn acknowledge_late(index: u64) -> ScenarioWorld {
         at 310ms timeout 3
         at 500ms partition 1 | rest
         until 1s";
-    let acknowledgement = |term, index| MessageInfo::AppendEntriesReply {
+    let acknowledgment = |term, index| MessageInfo::AppendEntriesReply {
         term,
         success: true,
         match_index: Some(index),
@@ -346,12 +346,12 @@ fn acknowledge_late(index: u64) -> ScenarioWorld {
         let mut held = held.lock().unwrap();
         for output in std::mem::take(&mut result.outputs) {
             match output {
-                Output::Send { to, message, info } if info == acknowledgement(1, 2) => {
+                Output::Send { to, message, info } if info == acknowledgment(1, 2) => {
                     assert_eq!(setup.id, 2);
-                    let info = acknowledgement(1, index);
+                    let info = acknowledgment(1, index);
                     *held = Some(Output::Send { to, message, info });
                 }
-                Output::Send { info, .. } if setup.id == 2 && info == acknowledgement(2, 2) => {
+                Output::Send { info, .. } if setup.id == 2 && info == acknowledgment(2, 2) => {
                     result.outputs.push(output);
                     result.outputs.extend(held.take());
                 }
@@ -366,7 +366,7 @@ fn acknowledge_late(index: u64) -> ScenarioWorld {
 }
 
 #[test]
-fn a_late_acknowledgement_may_name_a_replaced_entry_but_not_one_that_never_arrived() {
+fn a_late_acknowledgment_may_name_a_replaced_entry_but_not_one_that_never_arrived() {
     assert_eq!(acknowledge_late(2).violations(), []);
     let detail = first_violation(&acknowledge_late(3));
     assert!(matches!(detail, ViolationDetail::FalseAck { .. }));

@@ -306,7 +306,7 @@ fn write_to_a_follower_is_redirected_and_applied_once() {
         .map(ServerId)
         .find(|other| *other != id)
         .expect("a follower");
-    act(&mut run, &format!("write colour=blue to {follower}"));
+    act(&mut run, &format!("write color=blue to {follower}"));
     let mut redirected = false;
     for _ in 0..200 {
         let event = run.step_forward().expect("an event");
@@ -317,7 +317,7 @@ fn write_to_a_follower_is_redirected_and_applied_once() {
     assert!(redirected);
     run.seek_time(Time(2_000_000));
     for host in run.world().hosts() {
-        assert_eq!(host.store().get("colour"), Some("blue"));
+        assert_eq!(host.store().get("color"), Some("blue"));
         assert_eq!(
             host.node().last_applied(),
             Index(2),

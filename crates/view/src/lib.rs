@@ -11,7 +11,7 @@
 //! - `app`: UI state, commands and their keyboard shortcuts, share links and branches.
 //! - `recording`: the verdicts and captions of a recorded run of another implementation.
 //! - `explain`: status text, captions, counterexamples and the causes of an event.
-//! - `cluster`: the drawing of the cluster, its colours and its export as SVG.
+//! - `cluster`: the drawing of the cluster, its colors and its export as SVG.
 //! - `controls`: the table of named scenario lines that act on the cluster.
 //! - `panels`: events, state and the other panels.
 //! - `editor`: error highlighting and completion for the scenario editor.

@@ -4,7 +4,7 @@ use raftworks_sim::Term;
 use raftworks_stages::api::Call;
 use raftworks_stages::explain::{ConsoleLine, Field, PanelRow, StateRow, StateValue};
 use raftworks_stages::t;
-use raftworks_view::markup::term_colours::term_class;
+use raftworks_view::markup::term_colors::term_class;
 use yew::prelude::*;
 
 use super::tested_run::{ShownCall, TestedRun};

@@ -177,7 +177,7 @@ fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Ht
         .zip(call.as_ref())
         .filter(|_| !frame.position.is_playing);
     let mark = marked.and_then(|(run, call)| run.mark(call));
-    // Withdrawing the error during a test makes the cursor move to it again afterwards.
+    // Withdrawing the error during a test makes the cursor move to it again afterward.
     let outcome = state.result().filter(|_| state.test().is_none());
     let outcome = outcome.map(|result| &*result.outcome);
     // Yew matches children by position, so an absent one would make it create the editor again.

@@ -121,7 +121,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     }
 }
 
-/// Seeks towards a time. Dragging past the simulated part of the run extends it gradually, instead
+/// Seeks toward a time. Dragging past the simulated part of the run extends it gradually, instead
 /// of blocking the page.
 fn scrub_to(player: &Player, time_us: u64) {
     player.cancel_replay();

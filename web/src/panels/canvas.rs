@@ -71,7 +71,7 @@ pub(super) fn paint(
     context.set_line_join("round");
     context.set_stroke_style_str(color(Paint::Surface));
     for label in &list.labels {
-        context.set_text_align(if label.centred { "center" } else { "start" });
+        context.set_text_align(if label.centered { "center" } else { "start" });
         if label.has_halo {
             let _ = context.stroke_text(&label.text, label.x, label.y);
         }

@@ -85,7 +85,7 @@ pub(super) fn button_row(ui: &UiContext, all: &[ButtonView], prominence: Promine
 }
 
 /// Renders a button. If it would be refused, it is disabled rather than hidden, so that its
-/// neighbours do not move during playback.
+/// neighbors do not move during playback.
 fn button(ui: &UiContext, view: &ButtonView, class: &'static str, notes_id: &'static str) -> Html {
     let button = &view.button;
     let is_enabled = view.refusal.is_none();

@@ -2,7 +2,7 @@
 //! page stays responsive.
 //!
 //! A link can point two million events into a run. The replay moves the real playhead, so
-//! the user sees it advance, and cancelling leaves the run at the event it has reached.
+//! the user sees it advance, and canceling leaves the run at the event it has reached.
 
 use super::{Change, Playback, Player, Position};
 use crate::platform::{self, TaskTimer};
@@ -29,7 +29,7 @@ enum Task {
     /// The current playback is heading for its [seek target](Playback::seek_target).
     Replay {
         on_arrival: Continuation,
-        /// Called when the replay ends, also if it is cancelled.
+        /// Called when the replay ends, also if it is canceled.
         on_end: Vec<Continuation>,
     },
 }
@@ -70,7 +70,7 @@ impl Player {
         loader.recordings
     }
 
-    /// Updates the progress. Returns `false` if the loading with this ID has been cancelled.
+    /// Updates the progress. Returns `false` if the loading with this ID has been canceled.
     pub fn continue_loading(&self, id: u64, percent: u64) -> bool {
         let mut loader = self.0.loader.borrow_mut();
         if loader.recordings != id || !matches!(loader.task, Some(Task::Recording { .. })) {

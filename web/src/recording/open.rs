@@ -85,7 +85,7 @@ async fn read(source: &Source) -> Result<String, String> {
 }
 
 /// Plays `review` to its end, and loads the styles that showing it needs. Returns `false` if the
-/// user has cancelled.
+/// user has canceled.
 async fn play(player: &Player, id: u64, review: &mut Review) -> Result<bool, String> {
     let styled = platform::load_style_sheet(STYLE_SHEET).await;
     styled.ok_or_else(|| t!("recording-error-read").to_owned())?;

@@ -110,7 +110,7 @@ fn recovers_from(disk: &Disk, settings: &ClusterSettings, id: ServerId) -> bool 
     if !has_state_of(&server, disk, &saved) {
         return false;
     }
-    // Snapshot chunks need writes of their own, which must not release the acknowledgement early.
+    // Snapshot chunks need writes of their own, which must not release the acknowledgment early.
     for chunks in [(0, 0), (0, 2), (1, 1)] {
         if !acknowledges_after_writing(server.clone(), saved.clone(), chunks) {
             return false;

@@ -22,7 +22,7 @@ pub(super) struct WonElection {
 
 impl WonElection {
     /// Returns whether this term's leader has, or once had, the log prefix that ends with this
-    /// entry. It either held the entry when elected, or created it afterwards.
+    /// entry. It either held the entry when elected, or created it afterward.
     pub(super) fn leader_had(&self, index: Index, entry: HashedEntry) -> bool {
         if index.0 <= self.log.len() {
             self.log.get(index) == Some(entry)

@@ -49,7 +49,7 @@ impl FirstPending {
         self.0.last().map_or(0, |&(_, sequence)| sequence)
     }
 
-    /// Records the acknowledgements that `command`, the entry at `index`, carries.
+    /// Records the acknowledgments that `command`, the entry at `index`, carries.
     pub(super) fn raise(&mut self, index: Index, command: &Command) {
         if command.first_pending() > self.get() {
             self.0.push((index, command.first_pending()));

@@ -22,13 +22,13 @@ impl Checker {
                 previous, entries, ..
             } => self.check_append_sent("AppendEntries", from, term, *previous, entries),
             Body::AppendEntriesAccepted { match_index, .. } => {
-                self.check_acknowledgement(from, to, term, *match_index);
+                self.check_acknowledgment(from, to, term, *match_index);
             }
             Body::InstallSnapshotReply {
                 last,
                 installed: true,
                 ..
-            } => self.check_acknowledgement(from, to, term, last.index),
+            } => self.check_acknowledgment(from, to, term, last.index),
             Body::RequestVote { .. } => self.check_vote_sent(from, term, from),
             Body::RequestVoteReply { granted: true } => self.check_vote_sent(from, term, to),
             _ => {}
@@ -103,7 +103,7 @@ impl Checker {
 
     /// Checks a follower's claim that it has persisted the leader's log up to `claimed`.
     #[inline]
-    pub(super) fn check_acknowledgement(
+    pub(super) fn check_acknowledgment(
         &mut self,
         server: ServerId,
         leader: ServerId,

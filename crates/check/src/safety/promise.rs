@@ -45,8 +45,8 @@ promises! {
     ReplicationRules {
         Log: "has the wrong log after processing an input",
         FollowerCommit: "has a commit index that is inconsistent with the leader's AppendEntries request",
-        LeaderCommit: "has a commit index that is inconsistent with the acknowledgements it received",
-        MatchIndex: "has a matchIndex that is inconsistent with the acknowledgements it received",
+        LeaderCommit: "has a commit index that is inconsistent with the acknowledgments it received",
+        MatchIndex: "has a matchIndex that is inconsistent with the acknowledgments it received",
         Response: "sent a response that matches no request, or left a request unanswered",
         Regression: "incorrectly determined whether a follower has lost data",
         SnapshotProgress: "tracked a follower's snapshot progress incorrectly",

@@ -52,7 +52,7 @@ pub(crate) struct ObservedProgress {
     /// Index of the next entry to send.
     pub(crate) next_index: Index,
     /// Whether the follower has lost entries that it had acknowledged, which voids those
-    /// acknowledgements.
+    /// acknowledgments.
     pub(crate) regressed: bool,
 }
 
@@ -115,7 +115,7 @@ impl ReceivedVotes {
     }
 }
 
-/// Acknowledgements sent to a leader during its term, used to validate its match indexes.
+/// Acknowledgments sent to a leader during its term, used to validate its match indexes.
 #[derive(Clone, Debug)]
 pub(super) struct LeaderRecord {
     pub(super) term: Term,
@@ -126,7 +126,7 @@ pub(super) struct LeaderRecord {
     pass: u64,
 }
 
-/// Acknowledgement state of one follower.
+/// Acknowledgment state of one follower.
 #[derive(Clone, Copy, Debug, Default)]
 struct FollowerRecord {
     /// Highest index that the follower has truthfully acknowledged.

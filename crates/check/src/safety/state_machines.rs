@@ -26,7 +26,7 @@ pub(super) struct AppliedEntry {
 /// State machines and snapshots.
 impl Checker {
     /// Records that a server applied an entry. `digest` is the hash of its state machine
-    /// afterwards.
+    /// afterward.
     pub(crate) fn on_applied(
         &mut self,
         server: ServerId,

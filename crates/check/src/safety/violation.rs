@@ -210,11 +210,11 @@ pub enum ViolationDetail {
     },
     /// A follower acknowledged entries that it has not persisted, or that differ from the leader's.
     FalseAck {
-        /// Follower that sent the acknowledgement.
+        /// Follower that sent the acknowledgment.
         server: ServerId,
         /// Leader that it was sent to.
         leader: ServerId,
-        /// Term of the acknowledgement.
+        /// Term of the acknowledgment.
         term: Term,
         /// Index up to which the follower claimed to match.
         claimed: Index,

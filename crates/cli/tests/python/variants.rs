@@ -196,7 +196,7 @@ fn a_library_that_acknowledges_a_replaced_write_fails() {
 
 #[test]
 #[ignore = "needs Python; run by `cargo xtask test`"]
-fn a_command_may_be_applied_long_after_its_acknowledgement_or_be_wiped() {
+fn a_command_may_be_applied_long_after_its_acknowledgment_or_be_wiped() {
     let wiped = format!("{CRASH_AFTER_COMMIT}\nat 200ms wipe all");
     for scenario in [CRASH_AFTER_COMMIT, &wiped] {
         let report = run(0, "run a.raft", "AnswersAtCommit", scenario);

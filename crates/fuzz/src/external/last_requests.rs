@@ -18,7 +18,7 @@ pub(crate) const RECOVERY_KEY: &str = "w";
 /// Returns the scenario of a finished run with a recovery phase added, if that shows the loss of an
 /// acknowledged command.
 ///
-/// A scenario can end between the acknowledgement of a command and its application. Only a later
+/// A scenario can end between the acknowledgment of a command and its application. Only a later
 /// command tells whether it is slow or lost, so a copy of the cluster is healed and gets one.
 pub fn reveal_lost_command(world: &ScenarioWorld) -> Option<Arc<Scenario>> {
     if !world.awaits_acknowledged_command() || world.abort_reason().is_some() {

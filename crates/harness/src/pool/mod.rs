@@ -86,7 +86,7 @@ impl Pool {
             move |(_position, job)| perform(job)
         });
         let result = deliver_in_order(&mut workers, jobs.into_iter(), on_result);
-        // Running jobs may own child processes, which the caller expects to be free afterwards.
+        // Running jobs may own child processes, which the caller expects to be free afterward.
         workers.cancel_queued();
         while workers.next_result().is_some() {}
         result

@@ -31,7 +31,7 @@ pub(super) fn assumption(rule: Property) -> Option<&'static str> {
              in its reported log"
         }
         Property::AckTruthful | Property::MatchTruthful => {
-            "the leader counts every acknowledgement and matchIndex as a durable copy"
+            "the leader counts every acknowledgment and matchIndex as a durable copy"
         }
         Property::AppendsFromLeaders => "no server relays entries for the leader",
         Property::ConfigurationRules => {

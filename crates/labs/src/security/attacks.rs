@@ -81,7 +81,7 @@ threats! {
     /// Votes for two candidates in the same term.
     DoubleVote: "double-vote", Insider, Unsafe, None;
     /// Acknowledges entries that it has not stored.
-    FalseAcknowledgement: "false-ack", Insider, Unsafe, None;
+    FalseAcknowledgment: "false-ack", Insider, Unsafe, None;
     /// Equivocates as leader, by sending different entries to different followers.
     Equivocate: "equivocate", Insider, Unsafe, None;
     /// Votes for candidates whose logs are behind its own.

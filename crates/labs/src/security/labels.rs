@@ -22,7 +22,7 @@ pub fn threat_name(threat: Threat) -> &'static str {
         Threat::Sybil => t!("security-names-sybil"),
         Threat::StaleKeys => t!("security-names-removed"),
         Threat::DoubleVote => t!("security-names-votes-twice"),
-        Threat::FalseAcknowledgement => t!("security-names-false-acknowledgement"),
+        Threat::FalseAcknowledgment => t!("security-names-false-acknowledgment"),
         Threat::Equivocate => t!("security-names-equivocate"),
         Threat::IgnoreLogs => t!("security-names-ignores-logs"),
         Threat::InflateTerms => t!("security-names-inflates-terms"),

@@ -2,7 +2,7 @@
 //!
 //! The parser is line-oriented and uses recursive descent. Each line is parsed independently and
 //! yields at most one syntax error, with its position and the expected input. References between
-//! lines are validated afterwards. The printer consists of `Display` implementations, whose output
+//! lines are validated afterward. The printer consists of `Display` implementations, whose output
 //! parses back to an equivalent value.
 //!
 //! This file contains the entry points and the cluster settings. Each submodule parses and prints

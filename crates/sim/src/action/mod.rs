@@ -210,7 +210,7 @@ pub enum Action {
     Fault(Fault),
     /// Performs an attack or a countermeasure.
     Attack(Attack),
-    /// Hands control to the user by cancelling the scenario's remaining actions and captions. As a
+    /// Hands control to the user by canceling the scenario's remaining actions and captions. As a
     /// line in a scenario, it cancels only the lines above it.
     TakeOver,
 }

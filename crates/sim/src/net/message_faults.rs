@@ -23,7 +23,7 @@ impl Network {
         true
     }
 
-    /// Loses the messages that are travelling between sites for which `is_cut` returns true. Returns
+    /// Loses the messages that are traveling between sites for which `is_cut` returns true. Returns
     /// whether there were any.
     ///
     /// Each loss is an event of its own, like that of a message sent on a cut link.
@@ -44,8 +44,8 @@ impl Network {
             };
             let has_arrived = is_buffered || message.was_queued;
             // The outcome of a held message is decided when it is released.
-            let is_travelling = !has_arrived && message.held_at.is_none();
-            if crosses_cut && is_travelling && message.outcome == DeliveryOutcome::Arrives {
+            let is_traveling = !has_arrived && message.held_at.is_none();
+            if crosses_cut && is_traveling && message.outcome == DeliveryOutcome::Arrives {
                 message.outcome = DeliveryOutcome::Cut;
                 message.ends_at = halfway_time(message).max(cx.now);
                 self.queue.reschedule(slot);

@@ -113,7 +113,7 @@ impl<'a> QuorumAnalysis<'a> {
         }
 
         // A log can also look short because another implementation does not report it, a later
-        // leader has truncated it, or the acknowledgement was forged.
+        // leader has truncated it, or the acknowledgment was forged.
         let node = follower.node();
         follower.is_up()
             && node.as_core().is_some()

@@ -60,10 +60,10 @@ impl Operator {
         Some(Action::Change { change, by: None })
     }
 
-    /// Gives up on the joining servers that match `is_cancelled`. Returns whether there were any.
-    pub(super) fn cancel(&mut self, is_cancelled: impl Fn(ServerId) -> bool) -> bool {
+    /// Gives up on the joining servers that match `is_canceled`. Returns whether there were any.
+    pub(super) fn cancel(&mut self, is_canceled: impl Fn(ServerId) -> bool) -> bool {
         let count = self.joins.len();
-        self.joins.retain(|&server| !is_cancelled(server));
+        self.joins.retain(|&server| !is_canceled(server));
         self.next.take_if(|_| self.joins.len() < count);
         self.joins.len() < count
     }

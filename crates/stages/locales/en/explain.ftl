@@ -1209,7 +1209,7 @@ cause-logs = Its own log { $own }, and the candidate's { $theirs }.
 
 # Optional: $handler $rpc $server
 no-campaign = S{ $server } timed out, but no election followed.
-    .details = `{ $handler }` sent { $rpc }, and no server became a candidate afterwards.
+    .details = `{ $handler }` sent { $rpc }, and no server became a candidate afterward.
     .step = It does not become a candidate.
     .mark = no election
     .question = Step forward from here. What do the other servers reply, and which replies does your code need before it starts an election?

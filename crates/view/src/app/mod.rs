@@ -1,4 +1,4 @@
-//! State and behaviour of the playground as a whole, independent of the UI framework.
+//! State and behavior of the playground as a whole, independent of the UI framework.
 //!
 //! - `state`: the UI state and its reducer.
 //! - `commands`: everything that the user can trigger, with keyboard shortcuts and the command

@@ -8,7 +8,7 @@ use super::links::free_place;
 use super::text::{self, TextBox};
 use super::{SvgPart, classes};
 use crate::markup::svg::{Anchor, Drawing, Point, polyline};
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::{i18n, t};
 
 /// Distance between two corners of a wall, and of each corner from its middle.
@@ -114,7 +114,7 @@ pub(super) fn violation_arrows(cx: &Context<'_>) -> Vec<SvgPart> {
             && let Some(plate) = free_place(plate, route, &taken, layout.status_left)
         {
             plate.draw(&mut drawing, "plate");
-            TextBox::centred(plate.centre, layout.font, plate.width - 6.0).draw(
+            TextBox::centered(plate.center, layout.font, plate.width - 6.0).draw(
                 &mut drawing,
                 "words",
                 label,

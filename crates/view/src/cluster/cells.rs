@@ -1,6 +1,6 @@
 //! Draws a log entry as a cell, in a log or in flight.
 //!
-//! A cell has the colour and the number of its entry's term, and the command below it, as in Figure 6
+//! A cell has the color and the number of its entry's term, and the command below it, as in Figure 6
 //! of the paper. It is filled if the server knows that the entry is committed, and hollow otherwise.
 
 use raftworks_sim::Term;
@@ -10,7 +10,7 @@ use super::layout::TWO_LINE_HEIGHT;
 use super::text::{self, MIN_FONT, TextBox};
 use super::{classes, translate};
 use crate::markup::svg::{Drawing, Point};
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::t;
 
 /// The paths of the marks for a leader's `matchIndex` (●) and `nextIndex` (▼).
@@ -80,19 +80,19 @@ impl CellStyle {
     }
 
     pub(super) fn draw(self, drawing: &mut Drawing, at: Point, cell: &Cell) {
-        let colour = term_class(cell.term);
+        let color = term_class(cell.term);
         let states = [
             (cell.state != CellState::Committed, "open"),
             (cell.state == CellState::Unsynced, "unsynced"),
         ];
-        let class = |name| classes(&[name, &colour], &states);
+        let class = |name| classes(&[name, &color], &states);
         self.outline(at, cell).draw(drawing, &class("cell"));
         if self.height < MIN_FONT - 1.0 {
             return;
         }
 
         let line = |dy: f64, size| {
-            TextBox::centred(at.offset(0.0, dy * self.height), size, self.width - 4.0)
+            TextBox::centered(at.offset(0.0, dy * self.height), size, self.width - 4.0)
         };
         let size = (0.33 * self.height).min(0.28 * self.width);
         let is_legible = self.width >= MIN_TRUNCATED_WIDTH || line(0.0, size).fits(&cell.text);
@@ -120,8 +120,8 @@ impl CellStyle {
 
     /// Draws an entry that has been overwritten, struck out, in the `room` below the cell at `at`.
     pub(super) fn draw_overwritten(self, drawing: &mut Drawing, at: Point, room: f64, cell: &Cell) {
-        let colour = term_class(cell.term);
-        let class = |name| classes(&[name, &colour, "open overwritten"], &[]);
+        let color = term_class(cell.term);
+        let class = |name| classes(&[name, &color, "open overwritten"], &[]);
         let size = (0.28 * self.height).max(MIN_FONT);
         let has_text = room >= 0.6 * size;
         let height = if has_text { 1.25 * size } else { 5.0 };
@@ -130,7 +130,7 @@ impl CellStyle {
         let overlap = (height - room - LABEL_PADDING).max(MIN_OVERLAP);
         let at = at.offset(0.0, self.height.midpoint(height) - overlap);
 
-        let line = TextBox::centred(at, size, self.width - 4.0);
+        let line = TextBox::centered(at, size, self.width - 4.0);
         let term = cell.term.to_string();
         let words = if cell.text.is_empty() || !line.fits(&cell.text) {
             &term
@@ -142,7 +142,7 @@ impl CellStyle {
             .min(self.width);
         RoundedBox::new(at, width, height, 4.0).draw(drawing, &class("cell"));
         if has_text {
-            TextBox::centred(at, size, width - 3.0).draw(drawing, &class("cell-n"), words);
+            TextBox::centered(at, size, width - 3.0).draw(drawing, &class("cell-n"), words);
         }
         let reach = width / 2.0 + 2.0;
         drawing.line(
@@ -169,7 +169,7 @@ impl CellStyle {
                 t!("drawing-snapshot"),
                 &format!("≤{index}"),
             ];
-            let line = TextBox::centred(area.centre, 0.32 * self.height, area.width - 6.0);
+            let line = TextBox::centered(area.center, 0.32 * self.height, area.width - 6.0);
             line.draw_first(drawing, "cell-n snapshot", &choices);
         }
     }

@@ -15,7 +15,7 @@ use super::{SvgPart, classes};
 use crate::describe::{LabelKind, SHORT_KEY_CHARS, Tone};
 use crate::markup::shorten;
 use crate::markup::svg::Drawing;
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::selection::Selection;
 use crate::t;
 
@@ -176,7 +176,7 @@ impl CardView {
         let tone = label
             .filter(|_| is_waiting == is_retrying)
             .map(|label| label.tone);
-        let colour = tone
+        let color = tone
             .and_then(|_| cx.world.host(client?.leader_hint()))
             .map(|host| host.node().term())
             .unwrap_or_default();
@@ -209,7 +209,7 @@ impl CardView {
         CardView {
             client: Some(id),
             name,
-            class: classes(&["client", &term_class(colour)], &states),
+            class: classes(&["client", &term_class(color)], &states),
             lines,
         }
     }
@@ -220,8 +220,8 @@ impl CardView {
         area.draw(&mut drawing, "plate");
 
         let line = |dy: f64| {
-            TextBox::centred(
-                area.centre.offset(0.0, dy * area.height),
+            TextBox::centered(
+                area.center.offset(0.0, dy * area.height),
                 0.32 * area.height,
                 area.width - 8.0,
             )

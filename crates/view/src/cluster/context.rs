@@ -66,9 +66,9 @@ impl Context<'_> {
             .filter(|host| host.is_up() && host.node().is_leader())
     }
 
-    /// Returns the term whose colour stands for `term`. Elections that only repeat are grey.
-    pub(super) fn colour(&self, term: Term) -> Term {
-        if self.pacer.is_grey(term) {
+    /// Returns the term whose color stands for `term`. Elections that only repeat are gray.
+    pub(super) fn color(&self, term: Term) -> Term {
+        if self.pacer.is_gray(term) {
             Term(0)
         } else {
             term

@@ -17,36 +17,36 @@ pub(super) const fn point(x: f64, y: f64) -> Point {
 /// A rectangle with rounded corners. Discs, pills and points are special cases.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub(super) struct RoundedBox {
-    pub(super) centre: Point,
+    pub(super) center: Point,
     pub(super) width: f64,
     pub(super) height: f64,
     pub(super) radius: f64,
 }
 
 impl RoundedBox {
-    pub(super) fn new(centre: Point, width: f64, height: f64, radius: f64) -> RoundedBox {
+    pub(super) fn new(center: Point, width: f64, height: f64, radius: f64) -> RoundedBox {
         let radius = radius.min(width / 2.0).min(height / 2.0);
         RoundedBox {
-            centre,
+            center,
             width,
             height,
             radius,
         }
     }
 
-    pub(super) fn disc(centre: Point, radius: f64) -> RoundedBox {
-        RoundedBox::new(centre, 2.0 * radius, 2.0 * radius, radius)
+    pub(super) fn disc(center: Point, radius: f64) -> RoundedBox {
+        RoundedBox::new(center, 2.0 * radius, 2.0 * radius, radius)
     }
 
-    pub(super) fn at(self, centre: Point) -> RoundedBox {
-        RoundedBox { centre, ..self }
+    pub(super) fn at(self, center: Point) -> RoundedBox {
+        RoundedBox { center, ..self }
     }
 
     /// Returns the box with `margin` added on every side.
     pub(super) fn grown(self, margin: f64) -> RoundedBox {
         let width = self.width + 2.0 * margin;
         RoundedBox::new(
-            self.centre,
+            self.center,
             width,
             self.height + 2.0 * margin,
             self.radius + margin,
@@ -57,14 +57,14 @@ impl RoundedBox {
     pub(super) fn gap(self, other: RoundedBox) -> f64 {
         // Measure between the rectangles that remain without the rounding.
         let radii = self.radius + other.radius;
-        let dx = (self.centre.x - other.centre.x).abs() - self.width.midpoint(other.width) + radii;
+        let dx = (self.center.x - other.center.x).abs() - self.width.midpoint(other.width) + radii;
         let dy =
-            (self.centre.y - other.centre.y).abs() - self.height.midpoint(other.height) + radii;
+            (self.center.y - other.center.y).abs() - self.height.midpoint(other.height) + radii;
         ORIGIN.distance(point(dx.max(0.0), dy.max(0.0))) + dx.max(dy).min(0.0) - radii
     }
 
     pub(super) fn draw(self, drawing: &mut Drawing, class: &str) {
-        let corner = self.centre.offset(-self.width / 2.0, -self.height / 2.0);
+        let corner = self.center.offset(-self.width / 2.0, -self.height / 2.0);
         drawing.rectangle(class, corner, (self.width, self.height), self.radius);
     }
 }

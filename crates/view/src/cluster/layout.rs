@@ -79,7 +79,7 @@ pub(super) struct Layout {
     pub(super) cards: Vec<Card>,
     /// Upper edge of the first row.
     top: f64,
-    /// The centre of each row's server.
+    /// The center of each row's server.
     seats: Vec<Point>,
 }
 
@@ -182,8 +182,8 @@ impl Layout {
         self.radius = (perimeter / (2.7 * count as f64 + 8.0))
             .min(0.085 * width)
             .min(26.0);
-        let centre = point(self.status_left / 2.0, self.top + rows_height / 2.0);
-        let ring = RoundedBox::new(centre, width, height, width).grown(-1.2 * self.radius);
+        let center = point(self.status_left / 2.0, self.top + rows_height / 2.0);
+        let ring = RoundedBox::new(center, width, height, width).grown(-1.2 * self.radius);
         self.ring = Some(ring);
         self.seats = (0..count)
             .map(|row| on_ring(ring, row, count, row % 2 == 0))
@@ -305,7 +305,7 @@ impl Layout {
             if card.row != row || self.ring.is_some() {
                 continue;
             }
-            let offset = card.area.centre.x - x;
+            let offset = card.area.center.x - x;
             let reach = card.area.width / 2.0 + 1.0;
             if offset < 0.0 {
                 room.start = offset + reach;
@@ -328,9 +328,9 @@ impl Layout {
             None => (self.seats[row].x - self.lane_height / 2.0).max(self.margin),
         };
         let right = self.width - self.margin;
-        let centre = point(left.midpoint(right), self.row_y(row));
+        let center = point(left.midpoint(right), self.row_y(row));
         RoundedBox::new(
-            centre,
+            center,
             right - left,
             self.lane_height,
             0.14 * self.lane_height,
@@ -388,7 +388,7 @@ impl Layout {
         best.1
     }
 
-    /// Returns the distance from `route` to the centre of the nearest server that is not at its
+    /// Returns the distance from `route` to the center of the nearest server that is not at its
     /// ends. The edges of the network count like the edge of a server.
     fn clearance(&self, route: Route) -> f64 {
         let ends = [route.at(0.0), route.at(1.0)];
@@ -403,9 +403,9 @@ impl Layout {
             .fold(to_edge, f64::min)
     }
 
-    /// Returns the route of the link between two servers, from centre to centre.
+    /// Returns the route of the link between two servers, from center to center.
     pub(super) fn link(&self, from: ServerId, to: ServerId) -> Route {
-        self.route(self.server(from).centre, self.server(to).centre)
+        self.route(self.server(from).center, self.server(to).center)
     }
 
     /// Returns the corners of the wall above `row` from left to right, as far as the logs.
@@ -461,6 +461,6 @@ fn on_ring(ring: RoundedBox, row: usize, count: usize, is_right: bool) -> Point 
     let (sin, cos) = (angle + stretch / 2.0 * (2.0 * angle).sin()).sin_cos();
 
     let side = if is_right { 0.5 } else { -0.5 };
-    ring.centre
+    ring.center
         .offset(side * ring.width * sin, -0.5 * ring.height * cos)
 }

@@ -153,7 +153,7 @@ fn messages() -> Vec<LegendEntry> {
     let shape = |tone, contents| MessageShape {
         contents,
         tone,
-        colour: TERM,
+        color: TERM,
         font: FONT,
     };
     let words = |tone, text: &str| shape(tone, Contents::Words(text.to_owned()));

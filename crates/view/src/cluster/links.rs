@@ -23,7 +23,7 @@ use crate::t;
 const SLOW_FACTOR: u64 = 2;
 /// Probability of loss from which a link is drawn as lossy even if all links are, in parts per million.
 const NOTABLE_LOSS_PPM: u32 = 50_000;
-/// Maximum number of faulty links that are labelled.
+/// Maximum number of faulty links that are labeled.
 const MAX_LABELS: usize = 4;
 
 /// The faults of one direction of a link.
@@ -330,7 +330,7 @@ pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPa
         );
         if let Some(plate) = free_place(plate, route, &taken, layout.status_left) {
             plate.draw(&mut drawing, "behind");
-            TextBox::centred(plate.centre, size, plate.width - 4.0).draw(
+            TextBox::centered(plate.center, size, plate.width - 4.0).draw(
                 &mut drawing,
                 "note",
                 &words,

@@ -12,7 +12,7 @@ use super::window::LogWindow;
 use super::{Control, SvgPart, classes};
 use crate::describe::{cell_text, is_filler};
 use crate::markup::svg::{Anchor, Drawing, Point};
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::t;
 
 /// The least height of a pointer target, in CSS pixels.
@@ -41,7 +41,7 @@ impl Columns {
         }
     }
 
-    fn centre(self, column: usize, y: f64) -> Point {
+    fn center(self, column: usize, y: f64) -> Point {
         point(
             self.left + column as f64 * self.pitch + self.cell.width / 2.0,
             y,
@@ -141,13 +141,13 @@ impl LogView {
             .slots
             .partition_point(|slot| slot.index <= self.compacted.0);
         if compacted > 0 {
-            let [first, last] = [0, compacted - 1].map(|column| self.columns.centre(column, y));
+            let [first, last] = [0, compacted - 1].map(|column| self.columns.center(column, y));
             style.draw_snapshot(&mut drawing, first, last, self.compacted.1);
         }
 
         let room_below = layout.pitch + status_y - y - layout.label_height().midpoint(style.height);
         for (column, slot) in self.slots.iter().enumerate().skip(compacted) {
-            let at = self.columns.centre(column, y);
+            let at = self.columns.center(column, y);
             self.draw_slot(&mut drawing, at, slot);
             if let Some(overwritten) = &slot.overwritten {
                 style.draw_overwritten(&mut drawing, at, room_below, overwritten);
@@ -167,7 +167,7 @@ impl LogView {
     fn draw_annotations(&self, drawing: &mut Drawing, layout: &Layout, y: f64) {
         for (column, slot) in self.slots.iter().enumerate() {
             if let Some(mark) = slot.mark {
-                let at = self.columns.centre(column, y);
+                let at = self.columns.center(column, y);
                 self.columns.cell.draw_mark(drawing, at, mark);
             }
         }
@@ -327,7 +327,7 @@ pub(super) fn marked_columns(cx: &Context<'_>, window: LogWindow) -> SvgPart {
     let mut drawing = Drawing::default();
     for (column, index) in heading_indexes(cx, window).enumerate() {
         let band = RoundedBox::new(
-            columns.centre(column, top.midpoint(bottom)),
+            columns.center(column, top.midpoint(bottom)),
             columns.pitch,
             bottom - top,
             7.0,
@@ -366,7 +366,7 @@ pub(super) fn heading(cx: &Context<'_>, window: LogWindow) -> SvgPart {
     if window.is_pinned {
         let button = follow_button(layout);
         button.draw(&mut drawing, "plate");
-        TextBox::centred(button.centre, layout.small_font(), button.width - 8.0).draw(
+        TextBox::centered(button.center, layout.small_font(), button.width - 8.0).draw(
             &mut drawing,
             "words",
             t!("drawing-follow"),
@@ -384,11 +384,11 @@ pub(super) fn heading(cx: &Context<'_>, window: LogWindow) -> SvgPart {
 
 /// Returns the area of the heading.
 pub(super) fn slider(layout: &Layout) -> RoundedBox {
-    let centre = point(
+    let center = point(
         layout.logs_left.midpoint(layout.logs_right()),
         layout.heading_y() + 1.0,
     );
-    RoundedBox::new(centre, layout.logs_width(), MIN_TARGET, 6.0)
+    RoundedBox::new(center, layout.logs_width(), MIN_TARGET, 6.0)
 }
 
 /// Returns the area of the button that lets the window follow the run again.
@@ -422,7 +422,7 @@ fn draw_indexes(drawing: &mut Drawing, cx: &Context<'_>, window: LogWindow) {
     let step = (widest / columns.pitch).ceil();
     for (column, index) in heading_indexes(cx, window).enumerate() {
         if index.is_multiple_of(step as u64) {
-            TextBox::centred(columns.centre(column, y), size, step * columns.pitch).draw(
+            TextBox::centered(columns.center(column, y), size, step * columns.pitch).draw(
                 drawing,
                 "index",
                 &index.to_string(),
@@ -455,7 +455,7 @@ fn draw_writes_heading(drawing: &mut Drawing, cx: &Context<'_>, window: LogWindo
         );
     };
 
-    let x = columns.centre(column, 0.0).x - columns.pitch / 2.0;
+    let x = columns.center(column, 0.0).x - columns.pitch / 2.0;
     line(Anchor::End, x - 7.0, x).draw(drawing, "index", t!("drawing-before-crash"));
     line(Anchor::Start, x + 7.0, layout.width - x - 9.0).draw(
         drawing,
@@ -480,7 +480,7 @@ fn draw_scroll_bar(drawing: &mut Drawing, layout: &Layout, window: LogWindow) {
     area.draw(drawing, "mark");
 
     let track = RoundedBox::new(
-        point(area.centre.x, layout.lanes_extent().0 - 2.5),
+        point(area.center.x, layout.lanes_extent().0 - 2.5),
         area.width,
         2.0,
         1.0,
@@ -492,7 +492,7 @@ fn draw_scroll_bar(drawing: &mut Drawing, layout: &Layout, window: LogWindow) {
     let shift = (track.width - width) * ((window.first - 1) as f64 / hidden - 0.5);
     RoundedBox {
         width,
-        ..track.at(track.centre.offset(shift, 0.0))
+        ..track.at(track.center.offset(shift, 0.0))
     }
     .draw(drawing, "scroll-thumb");
 }

@@ -10,7 +10,7 @@ use super::geometry::{ORIGIN, RoundedBox, point};
 use super::text::{self, MIN_FONT, TextBox};
 use crate::describe::Tone;
 use crate::markup::svg::{Drawing, polyline};
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 
 /// Distance between two cells of a message, and between the sheets of a stack.
 const CELL_GAP: f64 = 3.0;
@@ -35,7 +35,7 @@ pub(super) enum Contents {
 pub(super) struct MessageShape {
     pub(super) contents: Contents,
     pub(super) tone: Tone,
-    pub(super) colour: Term,
+    pub(super) color: Term,
     pub(super) font: f64,
 }
 
@@ -48,7 +48,7 @@ impl MessageShape {
         let size = if self.has_words() { "worded" } else { "dot" };
         [
             "message",
-            &term_class(self.colour),
+            &term_class(self.color),
             size,
             tone_class(self.tone),
         ]
@@ -85,7 +85,7 @@ impl MessageShape {
         match &self.contents {
             Contents::Words(words) => {
                 body.draw(drawing, "plate");
-                TextBox::centred(ORIGIN, self.font, body.width - 0.5 * self.font)
+                TextBox::centered(ORIGIN, self.font, body.width - 0.5 * self.font)
                     .draw(drawing, "words", words);
             }
             Contents::Cells { cells, style, more } => {
@@ -101,7 +101,7 @@ impl MessageShape {
                 }
                 if *more > 0 {
                     let corner = point(body.width / 2.0, 2.0 - body.height / 2.0);
-                    TextBox::centred(corner, 0.8 * self.font, f64::MAX).draw(
+                    TextBox::centered(corner, 0.8 * self.font, f64::MAX).draw(
                         drawing,
                         "remark",
                         &format!("+{more}"),
@@ -116,7 +116,7 @@ impl MessageShape {
     pub(super) fn draw_note(&self, drawing: &mut Drawing, note: &str) {
         let size = (0.8 * self.font).max(MIN_FONT);
         let at = point(0.0, -self.body().height / 2.0 - 0.75 * size);
-        TextBox::centred(at, size, f64::MAX).draw(drawing, "remark", note);
+        TextBox::centered(at, size, f64::MAX).draw(drawing, "remark", note);
     }
 
     /// Draws the cross over a message that is lost.

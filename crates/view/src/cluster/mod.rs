@@ -20,7 +20,7 @@
 //! - `server`, `status`, `timers`, `cells`, `logs`, `links`, `message`, `client`, `annotations`: the
 //!   drawn elements.
 //! - `painter`, `context`: assembly, caching and hit testing.
-//! - `cluster.css`: the colour palette and the styles of all drawn elements.
+//! - `cluster.css`: the color palette and the styles of all drawn elements.
 //! - `legend`: the key to the shapes.
 //! - `animated_svg`, `export_style`: self-contained SVG files.
 

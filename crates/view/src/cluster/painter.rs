@@ -101,7 +101,7 @@ impl View {
             View::Log(log) => log.draw(layout),
             View::Status(status) => status.draw(layout),
             View::Timer(id, class) => {
-                server::timer(*id, layout.server(*id).centre, layout.radius, class)
+                server::timer(*id, layout.server(*id).center, layout.radius, class)
             }
             View::Server(server) => server.draw(layout.radius),
             View::Card(card, area) => card.draw(*area),
@@ -356,10 +356,10 @@ impl Painter {
             Some(match motion {
                 Motion::Fixed => Pose::Fixed,
                 Motion::Seat(id) => self.reseated(pacer, self.layout.radius, &|layout| {
-                    layout.server(id).centre
+                    layout.server(id).center
                 }),
                 Motion::Row(id) => {
-                    self.reseated(pacer, 0.0, &|layout| point(0.0, layout.lane(id).centre.y))
+                    self.reseated(pacer, 0.0, &|layout| point(0.0, layout.lane(id).center.y))
                 }
                 Motion::Timer(id) => {
                     self.timer_pose(self.timers.left(world.host(id)?, pacer.now().0))
@@ -491,7 +491,7 @@ impl Painter {
         if self.column_width_at(at).is_none() || slider.gap(pointer) > 0.0 {
             return None;
         }
-        Some(LogScroll::Pages(if at.x < slider.centre.x {
+        Some(LogScroll::Pages(if at.x < slider.center.x {
             -1
         } else {
             1

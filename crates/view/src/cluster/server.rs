@@ -1,6 +1,6 @@
 //! Draws a server, its election timer and its lane.
 //!
-//! The shape shows the role, and the colour and the number show the term. Badges mark faults, and
+//! The shape shows the role, and the color and the number show the term. Badges mark faults, and
 //! a tag has the author's label for the server, and its part in a joint configuration.
 
 use std::f64::consts::TAU;
@@ -17,7 +17,7 @@ use super::text::{self, MIN_FONT, TextBox};
 use super::{SvgPart, classes, translate};
 use crate::markup::number::{Fixed, tenths};
 use crate::markup::svg::{Drawing, Point, polyline};
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::panels::members::MemberRole;
 use crate::selection::Selection;
 use crate::t;
@@ -106,7 +106,7 @@ impl ServerView {
         ServerView {
             id,
             class: classes(
-                &["server", &term_class(cx.colour(node.term())), role_class],
+                &["server", &term_class(cx.color(node.term())), role_class],
                 &states,
             ),
             term: status.term.filter(|_| cx.layout.radius >= min_radius),
@@ -152,7 +152,7 @@ impl ServerView {
 
     fn draw_name(&self, drawing: &mut Drawing, radius: f64) {
         let line = |y: f64, size: f64| {
-            TextBox::centred(point(0.0, y * radius), size * radius, 1.55 * radius)
+            TextBox::centered(point(0.0, y * radius), size * radius, 1.55 * radius)
         };
         let name = format!("S{}", self.id);
         if let Some(term) = self.term {
@@ -200,7 +200,7 @@ impl ServerView {
 
         let plate = RoundedBox::new(point(x, 1.08 * radius), width, 1.3 * size, size);
         plate.draw(drawing, "plate");
-        TextBox::centred(plate.centre, size, width - 4.0).draw(drawing, "words", &self.tag);
+        TextBox::centered(plate.center, size, width - 4.0).draw(drawing, "words", &self.tag);
     }
 }
 
@@ -233,7 +233,7 @@ pub(super) fn timer_class(cx: &Context<'_>, host: &Host) -> Option<&'static str>
     .is_some();
     let is_running = host.is_up() && !node.is_leader() && is_known;
     // While repeated elections are skipped, the rings would only flicker.
-    let flickers = cx.pacer.is_skipping() && cx.pacer.is_grey(node.term());
+    let flickers = cx.pacer.is_skipping() && cx.pacer.is_gray(node.term());
     if !cx.shows(Details::TIMERS) || !is_running || flickers {
         return None;
     }
@@ -288,7 +288,7 @@ pub(super) fn lane(layout: &Layout, id: ServerId, class: &str) -> SvgPart {
         area.draw(&mut drawing, "band");
     } else {
         let start = area
-            .centre
+            .center
             .offset((area.height - area.width) / 2.0, -area.height / 2.0);
         let length = area.width - area.height / 2.0 - area.radius;
         let side = area.height - 2.0 * area.radius;

@@ -16,7 +16,7 @@ use super::{SvgPart, classes};
 use crate::describe::{Tone, cell_text, one_way_cuts, role_name};
 use crate::markup::shorten;
 use crate::markup::svg::{Anchor, Drawing};
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::panels::members::{MemberRole, effective_configuration, member_role};
 use crate::t;
 
@@ -222,7 +222,7 @@ enum Line {
         fact: String,
         is_leader: bool,
     },
-    /// A label on a plate, whose colours `class` gives.
+    /// A label on a plate, whose colors `class` gives.
     Label {
         text: String,
         class: String,
@@ -312,7 +312,7 @@ impl StatusView {
                 // Beside a ring, a label that has no column of its own covers the log.
                 if is_beside_log && !line.fits(text) {
                     let lane = layout.lane(self.id);
-                    lane.at(point(lane.centre.x, 0.0))
+                    lane.at(point(lane.center.x, 0.0))
                         .draw(&mut drawing, "behind");
                     line.max_width = layout.width - layout.margin - layout.status_left;
                 }
@@ -401,7 +401,7 @@ impl StatusView {
             radius,
         );
         plate.draw(drawing, "plate");
-        TextBox::centred(plate.centre, line.size, width - 0.7 * line.size).draw(
+        TextBox::centered(plate.center, line.size, width - 0.7 * line.size).draw(
             drawing,
             "words decision",
             words,
@@ -440,11 +440,7 @@ fn label_line(cx: &Context<'_>, host: &Host, is_topic: bool) -> Option<Line> {
         (true, false) => "refusal",
     };
     let class = classes(
-        &[
-            "status-line",
-            &term_class(cx.colour(shown.label.term)),
-            look,
-        ],
+        &["status-line", &term_class(cx.color(shown.label.term)), look],
         &[],
     );
     Some(Line::Label {

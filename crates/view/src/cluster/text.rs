@@ -52,7 +52,7 @@ impl TextBox {
         }
     }
 
-    pub(super) fn centred(at: Point, size: f64, max_width: f64) -> TextBox {
+    pub(super) fn centered(at: Point, size: f64, max_width: f64) -> TextBox {
         TextBox::new(Anchor::Middle, at, size, max_width)
     }
 

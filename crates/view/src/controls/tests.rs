@@ -183,7 +183,7 @@ const TYPED: &[&str] = &[
     "latency 5ms~15ms;loss 5%;duplicate 5%;link 1 <-> 2 jitter 5ms;link 1 -> 2 corrupt 1%",
     "set 1 -> 2 stragglers 5% 1s;set 1 -> 2 bandwidth 20000;set all -> all capacity 5",
     "duplicate {message};delay {message} by 1s;hold {message};release {message};drop {message}",
-    "deliver {message};write colour=\"deep blue\" to 2;duplicate request;abandon;cas x 1 2",
+    "deliver {message};write color=\"deep blue\" to 2;duplicate request;abandon;cas x 1 2",
     "read x stale to 2;read x log;option lease drift 1%;read x lease",
     "add server;add learner 2",
     "remove 2;force members 1 2 on 1",

@@ -12,7 +12,7 @@ use raftworks_sim::{EventKind, Term};
 use crate::explain::journal::newest_line;
 use crate::explain::status::{cluster_status, observed_status};
 use crate::markup::emphasis;
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::timeline::Playhead;
 use crate::timeline::split_first_sentence;
 use crate::{describe, t};

@@ -5,14 +5,14 @@
 //! - `line_breaks`: phrases that stay on one line.
 //! - `svg`: a minimal SVG writer.
 //! - `number`: fixed-precision numbers.
-//! - `term_colours`: the CSS class for each term.
+//! - `term_colors`: the CSS class for each term.
 
 pub mod emphasis;
 pub mod escape;
 pub mod line_breaks;
 pub mod number;
 pub mod svg;
-pub mod term_colours;
+pub mod term_colors;
 
 /// Truncates `text` to `max_chars` characters, the last of which is an ellipsis if anything was
 /// removed.

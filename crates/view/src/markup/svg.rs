@@ -56,7 +56,7 @@ impl Point {
 pub enum Anchor {
     /// The text starts at the position.
     Start,
-    /// The text is centred on the position.
+    /// The text is centered on the position.
     Middle,
     /// The text ends at the position.
     End,

@@ -9,7 +9,7 @@ use raftworks_sim::{
 
 use crate::describe::{self, client_name, lane, message_name};
 use crate::i18n::{self, duration};
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::selection::Selection;
 use crate::t;
 

@@ -54,8 +54,8 @@ impl VirtualList {
         first as f64 / self.max_first_row().max(1) as f64 * max_offset_px
     }
 
-    /// Returns the first visible row that centres `row` in the viewport.
-    pub fn centre_on(self, row: u64) -> u64 {
+    /// Returns the first visible row that centers `row` in the viewport.
+    pub fn center_on(self, row: u64) -> u64 {
         let above = self.visible.saturating_sub(2) / 2;
         row.saturating_sub(above).min(self.max_first_row())
     }
@@ -94,14 +94,14 @@ mod tests {
     }
 
     #[test]
-    fn centring_and_revealing_keep_the_row_visible() {
+    fn centering_and_revealing_keep_the_row_visible() {
         let rows = VirtualList {
             total: 1_000,
             visible: 10,
             row_px: 28.0,
         };
-        assert_eq!((rows.centre_on(2), rows.centre_on(500)), (0, 496));
-        assert_eq!(rows.centre_on(999), 991);
+        assert_eq!((rows.center_on(2), rows.center_on(500)), (0, 496));
+        assert_eq!(rows.center_on(999), 991);
         assert_eq!((rows.reveal(10, 12), rows.reveal(10, 5)), (10, 5));
         assert_eq!(rows.reveal(10, 30), 22);
     }

@@ -66,7 +66,7 @@ impl<'a> Plot<'a> {
         (0..self.lane_count).filter_map(|lane| Some((lane, self.y_of(lane)?)))
     }
 
-    /// Returns the y coordinate of a lane's centre line, or `None` if it does not exist yet.
+    /// Returns the y coordinate of a lane's center line, or `None` if it does not exist yet.
     pub fn y_of(&self, lane: usize) -> Option<f64> {
         (lane < self.lane_count).then(|| AXIS_HEIGHT + (lane as f64 + 0.5) * self.row_height())
     }

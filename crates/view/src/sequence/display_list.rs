@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 
 use crate::markup::number::tenths;
 
-/// A semantic colour. The theme maps it to an actual colour.
+/// A semantic color. The theme maps it to an actual color.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Paint {
     /// Grid and lane lines.
@@ -25,18 +25,18 @@ pub enum Paint {
     Bad,
     /// Background of the diagram.
     Surface,
-    /// A term colour, from 0 to 8.
+    /// A term color, from 0 to 8.
     Term(u8),
 }
 
-/// The CSS custom property for each colour, indexed by [`Paint::index`].
+/// The CSS custom property for each color, indexed by [`Paint::index`].
 pub const PAINTS: [&str; 16] = [
     "--line", "--soft", "--muted", "--ink", "--ink", "--bad", "--page", "--t0", "--t1", "--t2",
     "--t3", "--t4", "--t5", "--t6", "--t7", "--t8",
 ];
 
 impl Paint {
-    /// Returns this colour's index in [`PAINTS`].
+    /// Returns this color's index in [`PAINTS`].
     pub fn index(self) -> usize {
         match self {
             Paint::Line => 0,
@@ -56,7 +56,7 @@ impl Paint {
 pub struct ShapeStyle {
     /// Stacking order. Higher levels are drawn over lower ones.
     pub level: u8,
-    /// Fill or stroke colour.
+    /// Fill or stroke color.
     pub paint: Paint,
     /// Stroke width in tenths of a pixel, or 0 to fill the shape.
     pub width_tenths: u8,
@@ -114,16 +114,16 @@ pub enum DiagramShape {
 /// A positioned text label.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TextLabel {
-    /// Horizontal position of the text's centre if `centred` is set, otherwise of its start.
+    /// Horizontal position of the text's center if `centered` is set, otherwise of its start.
     pub x: f64,
     /// Vertical position of the baseline.
     pub y: f64,
     /// The text, unescaped.
     pub text: String,
-    /// Text colour.
+    /// Text color.
     pub paint: Paint,
-    /// Whether the text is centred on `x`.
-    pub centred: bool,
+    /// Whether the text is centered on `x`.
+    pub centered: bool,
     /// Whether an outline keeps the text legible on top of other shapes.
     pub has_halo: bool,
 }
@@ -168,7 +168,7 @@ impl DisplayList {
         self.add(style, DiagramShape::Rect(rect));
     }
 
-    /// Adds a circle with centre (`x`, `y`) and radius `r`.
+    /// Adds a circle with center (`x`, `y`) and radius `r`.
     pub fn dot(&mut self, style: ShapeStyle, x: f64, y: f64, r: f64) {
         self.add(style, DiagramShape::Dot([x, y, r]));
     }
@@ -181,7 +181,7 @@ impl DisplayList {
             y,
             text,
             paint,
-            centred: false,
+            centered: false,
             has_halo: false,
         });
         &mut self.labels[index]
@@ -203,13 +203,13 @@ impl DisplayList {
         self.batches.iter().map(|(_, shapes)| shapes.len()).sum()
     }
 
-    /// Renders the shapes and labels as SVG elements, without the enclosing `<svg>`. `colours` holds
-    /// a CSS colour for each entry of [`PAINTS`].
-    pub fn to_svg_fragment(&self, colours: &[String]) -> String {
-        let colour = |paint: Paint| colours.get(paint.index()).map_or("black", String::as_str);
+    /// Renders the shapes and labels as SVG elements, without the enclosing `<svg>`. `colors` holds
+    /// a CSS color for each entry of [`PAINTS`].
+    pub fn to_svg_fragment(&self, colors: &[String]) -> String {
+        let color = |paint: Paint| colors.get(paint.index()).map_or("black", String::as_str);
         let mut svg = String::new();
         for (style, shapes) in &self.batches {
-            let paint = colour(style.paint);
+            let paint = color(style.paint);
             let _ = match style.width_tenths {
                 0 => write!(svg, "<path fill=\"{paint}\""),
                 width => write!(
@@ -231,7 +231,7 @@ impl DisplayList {
             svg.push_str("\"/>\n");
         }
         for label in &self.labels {
-            write_label(&mut svg, label, colour(label.paint), colour(Paint::Surface));
+            write_label(&mut svg, label, color(label.paint), color(Paint::Surface));
         }
         svg
     }
@@ -264,7 +264,7 @@ fn write_path(svg: &mut String, shape: &DiagramShape) {
 
 fn write_label(svg: &mut String, label: &TextLabel, paint: &str, surface: &str) {
     let (x, y) = (tenths(label.x), tenths(label.y));
-    let anchor = if label.centred { "middle" } else { "start" };
+    let anchor = if label.centered { "middle" } else { "start" };
     let _ = write!(
         svg,
         "<text x=\"{x}\" y=\"{y}\" font-size=\"11\" text-anchor=\"{anchor}\" fill=\"{paint}\""

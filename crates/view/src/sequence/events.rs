@@ -15,7 +15,7 @@ use crate::selection::{Selection, lane_of, lane_of_address};
 use crate::t;
 
 /// Maximum number of arrows in view that get their words.
-const MAX_LABELLED_ARROWS: usize = 200;
+const MAX_LABELED_ARROWS: usize = 200;
 /// Distance from a lane to the middle of a decision's label, in pixels.
 const LABEL_OFFSET: f64 = 17.0;
 
@@ -99,7 +99,7 @@ fn draw_events<'a>(
     arrows
 }
 
-/// Returns the colour of a message or label. Refusals and clients have that of no term.
+/// Returns the color of a message or label. Refusals and clients have that of no term.
 fn paint_of(tone: Tone, term: Term) -> Paint {
     if tone == Tone::Refusal || term == Term(0) {
         Paint::Ink
@@ -193,7 +193,7 @@ fn draw_divider(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary)
     list.line(style, [x, AXIS_HEIGHT, x, plot.height]);
 }
 
-/// Draws the part of its way that a message has travelled by `now`.
+/// Draws the part of its way that a message has traveled by `now`.
 fn draw_in_flight<'a>(
     list: &mut DisplayList,
     plot: &Plot<'_>,
@@ -295,15 +295,15 @@ fn label_arrows(
     let heartbeats = arrows
         .iter()
         .filter(|arrow| arrow.words.kind == WordsKind::Heartbeat);
-    let mut labelled = Vec::new();
+    let mut labeled = Vec::new();
     for &Arrow {
         words,
         sent_in,
         from,
         to,
-    } in important.chain(heartbeats).take(MAX_LABELLED_ARROWS)
+    } in important.chain(heartbeats).take(MAX_LABELED_ARROWS)
     {
-        if labelled.contains(&(sent_in, &words.text)) {
+        if labeled.contains(&(sent_in, &words.text)) {
             continue;
         }
         // The arrows of a broadcast and of its replies are furthest apart at the followers.
@@ -321,7 +321,7 @@ fn label_arrows(
                 .place(list, &words.short_text, badge, &positions)
                 .is_some()
         {
-            labelled.push((sent_in, &words.text));
+            labeled.push((sent_in, &words.text));
         }
     }
 }

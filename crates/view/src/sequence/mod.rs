@@ -33,7 +33,7 @@ use display_list::{DisplayList, Paint};
 use raftworks_sim::{Term, Time};
 pub use transcript::Transcript;
 
-use crate::markup::term_colours;
+use crate::markup::term_colors;
 use crate::selection::Selection;
 
 /// The selected and hovered elements, which the diagram emphasizes.
@@ -65,7 +65,7 @@ pub fn draw(
     list
 }
 
-/// Returns the colour of a term.
+/// Returns the color of a term.
 fn term_paint(term: u64) -> Paint {
-    Paint::Term(term_colours::colour_index(Term(term)))
+    Paint::Term(term_colors::color_index(Term(term)))
 }

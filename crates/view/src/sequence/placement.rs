@@ -24,7 +24,7 @@ pub(super) enum Badge {
     Filled(Paint),
     Hollow(Paint),
     Refusal,
-    /// Grey text without an outline.
+    /// Gray text without an outline.
     Note,
 }
 
@@ -37,7 +37,7 @@ impl Badge {
         }
     }
 
-    /// Draws the badge, and returns the colour for its text.
+    /// Draws the badge, and returns the color for its text.
     fn draw(self, list: &mut DisplayList, rect: [f64; 4]) -> Paint {
         match self {
             Badge::Filled(paint) => {
@@ -88,7 +88,7 @@ pub(super) struct LabelPlacer {
 }
 
 impl LabelPlacer {
-    /// Centres `text` on the first of `positions` that is free, and returns that position.
+    /// Centers `text` on the first of `positions` that is free, and returns that position.
     pub(super) fn place(
         &mut self,
         list: &mut DisplayList,
@@ -107,7 +107,8 @@ impl LabelPlacer {
             self.taken.push(rect);
             let paint = badge.draw(list, rect);
             let text = text.to_owned();
-            list.label(paint, left + width / 2.0, y + 4.0, text).centred = true;
+            list.label(paint, left + width / 2.0, y + 4.0, text)
+                .centered = true;
             return Some((x, y));
         }
         None

@@ -262,7 +262,7 @@ fn labels_never_overlap() {
             window_from(f64::from(step) * 100_000.0),
         )));
         let mut badges = Vec::new();
-        for label in list.labels.iter().filter(|label| label.centred) {
+        for label in list.labels.iter().filter(|label| label.centered) {
             let width = badge_width(&label.text);
             let badge = [label.x - width / 2.0, label.y, width, 15.0];
             assert!(

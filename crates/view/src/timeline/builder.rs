@@ -12,7 +12,7 @@ use super::{
     Clip, INITIAL_SPAN_US, Milestone, MilestoneKind, TermBand, TimelineView, WIDTH, end_us,
 };
 use crate::markup::number::tenths;
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 
 /// Width below which a band is dropped as invisible.
 const MIN_BAND_WIDTH: f64 = 0.5;

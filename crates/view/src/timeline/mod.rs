@@ -38,7 +38,7 @@ const MIN_SPAN_US: u64 = 1_000;
 pub struct TermBand {
     /// The term number.
     pub term: u64,
-    /// CSS class for the term's colour.
+    /// CSS class for the term's color.
     pub term_class: String,
     /// Left edge, in timeline units.
     pub x: f64,

@@ -84,7 +84,7 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
     drawing.into_markup()
 }
 
-/// The numbers of one or more steps that are too close to be labelled separately.
+/// The numbers of one or more steps that are too close to be labeled separately.
 struct StepLabel {
     x: f64,
     /// The numbers, grouped by whether their steps break a rule.

@@ -191,7 +191,7 @@ fn rule_5_a_distant_stop_is_one_wait() {
 }
 
 #[test]
-fn rule_6_the_fourth_election_is_grey_and_counted() {
+fn rule_6_the_fourth_election_is_gray_and_counted() {
     let mut film = Film::of(SPLIT_VOTES, ms(0));
     film.play_to(Stop::Time(ms(1_000)));
     assert_eq!(film.labels_of(LabelKind::Election).len(), 2 * 3);
@@ -200,7 +200,7 @@ fn rule_6_the_fourth_election_is_grey_and_counted() {
     let after_seek = Film::of(SPLIT_VOTES, ms(1_000));
     for pacer in [film.pacer, after_seek.pacer] {
         assert_eq!(pacer.failed_elections(), 5);
-        assert!(!pacer.is_grey(Term(3)) && pacer.is_grey(Term(4)));
+        assert!(!pacer.is_gray(Term(3)) && pacer.is_gray(Term(4)));
     }
 }
 
@@ -222,7 +222,7 @@ fn rule_6_the_deciding_vote_is_news_after_any_number_of_elections() {
     );
     film.watch_for(LabelKind::Win);
     let term = film.labels_of(LabelKind::Win)[0].thing.term;
-    assert!(term > Term(4) && !film.pacer.is_grey(term));
+    assert!(term > Term(4) && !film.pacer.is_gray(term));
     assert_eq!(film.messages_of(WordsKind::DecidingVote).len(), 1);
     assert_eq!(film.pacer.failed_elections(), 0);
 }

@@ -44,7 +44,7 @@ pub struct Bounds {
     pub duplicates: u8,
     /// Whether PreVote is enabled.
     pub pre_vote: bool,
-    /// Timing of disk writes and their acknowledgements.
+    /// Timing of disk writes and their acknowledgments.
     pub disk_mode: DiskMode,
 }
 

@@ -23,7 +23,7 @@ struct PendingWrite {
     log: Option<(Index, Log)>,
 }
 
-/// Timing of disk writes and their acknowledgements.
+/// Timing of disk writes and their acknowledgments.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskMode {
     /// A write becomes durable, and is acknowledged, in a later transition.

@@ -65,7 +65,7 @@ impl Playback {
     }
 
     /// Limits the run to the embed's range, once it has been replayed to the start. If the user
-    /// cancelled that replay, the range starts where it stopped.
+    /// canceled that replay, the range starts where it stopped.
     pub(in crate::player) fn clip_run(&mut self, embed: &EmbedSettings) {
         let time_us = self.pacer.now().0;
         let has_arrived = time_us >= embed.start.0;

@@ -49,7 +49,7 @@ impl Playback {
         self.pause_at(self.run.moment().saturating_add_signed(events));
     }
 
-    /// Seeks towards `target`, until `is_over_budget` objects to the number of new events or the run
+    /// Seeks toward `target`, until `is_over_budget` objects to the number of new events or the run
     /// has to wait for its worker. In those cases, `target` becomes the [`Playback::seek_target`].
     pub fn seek_within(&mut self, target: Position, is_over_budget: &dyn Fn(u64) -> bool) {
         let clip = self.clip();
@@ -116,7 +116,7 @@ impl Playback {
     }
 }
 
-/// Moves `run` towards `target`. Returns `false` if it can get closer later.
+/// Moves `run` toward `target`. Returns `false` if it can get closer later.
 fn approach(run: &mut Run, target: Position, is_over_budget: &dyn Fn(u64) -> bool) -> bool {
     // Checkpoints make seeking quick up to the frontier. Only new events need a budget.
     let frontier = run.frontier();

@@ -1,9 +1,9 @@
-//! Checks the votes, requests and acknowledgements that an external node sends.
+//! Checks the votes, requests and acknowledgments that an external node sends.
 
 use raftworks_core::{Index, Position, ServerId, Term};
 use raftworks_sim::external::MessageInfo;
 
-use super::Acknowledgement;
+use super::Acknowledgment;
 use crate::safety::hashed_log::HashedEntry;
 use crate::safety::quorum::server_bit;
 use crate::safety::server_record::VoteRequest;
@@ -193,12 +193,12 @@ impl Checker {
         {
             return;
         }
-        self.check_acknowledgement(server, leader, term, claimed);
+        self.check_acknowledgment(server, leader, term, claimed);
         let record = self.record_mut(server);
         let promised = &mut record.external.promises.ack;
         if promised.is_none_or(|ack| (term, claimed) > (ack.term, ack.index)) {
             let entry = record.durable.get(claimed);
-            *promised = entry.map(|entry| Acknowledgement {
+            *promised = entry.map(|entry| Acknowledgment {
                 leader,
                 term,
                 index: claimed,
@@ -248,7 +248,7 @@ impl Checker {
     /// term is durable on it.
     ///
     /// With background writes, one flush can cover both an entry and its replacement from a later
-    /// term. The acknowledgement that waited for the flush is then no worse than a delayed one.
+    /// term. The acknowledgment that waited for the flush is then no worse than a delayed one.
     fn superseded_entry(
         &self,
         server: ServerId,

@@ -7,7 +7,7 @@
 //!
 //! - A commit index or match index that decreases causes only a warning. So does a next index that
 //!   is not above the match index.
-//! - Only the messages that make a promise need durable state: a granted vote, an acknowledgement,
+//! - Only the messages that make a promise need durable state: a granted vote, an acknowledgment,
 //!   and a leader's requests.
 //! - A node may drop an entry above its commit index that it has not stored, even if others have
 //!   committed it.
@@ -25,7 +25,7 @@
 //!   of the one that precedes the entry in its log.
 //! - A node's records on disk are opaque, so its promises are checked again after a restart.
 //! - Messages may be undescribed, so a match index is compared with the follower's disk, not with
-//!   its acknowledgements.
+//!   its acknowledgments.
 //! - A node reports its log and its applied entries separately, so the two are compared.
 //! - Snapshots are opaque, so only their last index and term are checked.
 
@@ -45,7 +45,7 @@ use super::quorum::QuorumConfig;
 use super::reads::VectorClock;
 use super::server_record::{ObservedState, ReceivedVotes, VoteRequest};
 
-/// The number of a node's past terms whose acknowledgements can still be verified.
+/// The number of a node's past terms whose acknowledgments can still be verified.
 const PAST_TERMS: usize = 16;
 
 /// The checker's record of an external node, in addition to its `ServerRecord`.
@@ -126,13 +126,13 @@ impl ExternalRecord {
 struct Promises {
     term: Term,
     vote: Option<(Term, ServerId)>,
-    /// The acknowledgement with the highest term and index.
-    ack: Option<Acknowledgement>,
+    /// The acknowledgment with the highest term and index.
+    ack: Option<Acknowledgment>,
 }
 
 /// A node's claim to `leader` that it has persisted `entry` at `index`.
 #[derive(Clone, Copy, Debug)]
-struct Acknowledgement {
+struct Acknowledgment {
     leader: ServerId,
     term: Term,
     index: Index,

@@ -136,7 +136,7 @@ impl Monitor {
     }
 
     /// Decides a request for a vote or pre-vote. Returns the term that the server must be in
-    /// afterwards, and the candidate if it must receive a binding vote.
+    /// afterward, and the candidate if it must receive a binding vote.
     fn decide_vote(
         &mut self,
         step: &Step<'_>,

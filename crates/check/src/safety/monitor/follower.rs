@@ -209,7 +209,7 @@ impl Monitor {
         };
         match kind {
             ResponseKind::Vote(_) => self.check(Promise::Vote, granted == expected.granted),
-            // `check_acknowledgement` covers the acknowledgement of a complete snapshot.
+            // `check_acknowledgment` covers the acknowledgment of a complete snapshot.
             ResponseKind::Chunk(_, _, 1.., false) => {
                 let is_durable = self.snapshots.durable >= expected.snapshot_changes;
                 self.check(Promise::SnapshotDurable, is_durable);

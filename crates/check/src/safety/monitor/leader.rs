@@ -72,7 +72,7 @@ impl Follower {
 
     /// Records that the follower has stored `index`, while the leader's log ends at `last`.
     fn on_stored(&mut self, index: Index, last: Index, now: Time, timeout_us: u64) {
-        // Acknowledgements can arrive out of order.
+        // Acknowledgments can arrive out of order.
         if index > self.acknowledged {
             self.acknowledged = index;
             self.round_after_ack = None;
@@ -122,7 +122,7 @@ impl Follower {
 
     /// Returns whether rejecting `index` in `round` proves that the follower has lost data.
     fn has_lost(&self, index: Index, round: Round) -> bool {
-        // A rejection from an earlier round may have been overtaken by the acknowledgement.
+        // A rejection from an earlier round may have been overtaken by the acknowledgment.
         index <= self.acknowledged && self.round_after_ack.is_some_and(|first| round > first)
     }
 }
@@ -261,7 +261,7 @@ impl Monitor {
             .any(|follower| follower.id == id && self.now < follower.heard_at.after_us(timeout_us))
     }
 
-    pub(super) fn record_acknowledgement(&mut self, step: &Step<'_>) {
+    pub(super) fn record_acknowledgment(&mut self, step: &Step<'_>) {
         // A response from another term says nothing about the follower's current log.
         if !step.led_this_term() {
             return;

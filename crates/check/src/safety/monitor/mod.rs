@@ -229,11 +229,11 @@ impl Monitor {
             self.quorums = QuorumConfig::new(after.configuration, node.configuration());
         }
 
-        // The order matters: reads and commits depend on the acknowledgement in this input.
+        // The order matters: reads and commits depend on the acknowledgment in this input.
         self.check_storage(&step);
         self.check_log(&step);
         self.check_elections(&step);
-        self.record_acknowledgement(&step);
+        self.record_acknowledgment(&step);
         self.check_reads(&step);
         self.check_leadership(&step);
         self.check(Promise::Durable, node.stable_index() == self.storage.stable);

@@ -1,5 +1,5 @@
 //! Tests of the invariants on replication (I14 to I17): a server's log indexes are correctly
-//! ordered, acknowledgements and match indexes are truthful, and only leaders send entries.
+//! ordered, acknowledgments and match indexes are truthful, and only leaders send entries.
 
 use super::*;
 use crate::safety::ObservedProgress;
@@ -120,7 +120,7 @@ fn i15_acknowledged_entries_match_the_leader_log() {
     assert_eq!(details_of(&checker, Property::AckTruthful).len(), 1);
 }
 
-/// By the time a late acknowledgement is sent, the leader may have stepped down or lost entries.
+/// By the time a late acknowledgment is sent, the leader may have stepped down or lost entries.
 #[test]
 fn i15_late_ack_is_checked_against_the_log_of_its_term() {
     let mut checker = checker_for(3);
@@ -190,9 +190,9 @@ fn i16_match_index_requires_an_ack_in_the_same_term() {
     assert_eq!(violations_for(3, 1), []);
 }
 
-/// Acknowledgements from an earlier term do not justify a match index.
+/// Acknowledgments from an earlier term do not justify a match index.
 #[test]
-fn i16_acknowledgements_belong_to_their_term() {
+fn i16_acknowledgments_belong_to_their_term() {
     let mut checker = checker_for(3);
     win_election(&mut checker, S1, S2, 1);
     store(&mut checker, S1, 1, &[entry(1, 1)]);

@@ -137,7 +137,7 @@ fn a_commit_belongs_to_the_term_of_its_entry() {
     );
 }
 
-/// An acknowledgement may be sent after its leader was deposed. It must be compared with the log of
+/// An acknowledgment may be sent after its leader was deposed. It must be compared with the log of
 /// that term's leader, not the current leader's.
 #[test]
 fn a_match_index_is_compared_with_its_own_term_only() {

@@ -34,7 +34,7 @@ fn unread_field_costs_only_its_own_checks() {
     let lab = Lab::with_flaw(LOST_VOTE);
     let search = format!("{SEARCH} --field AppendEntries.success=Missing");
     let phrases = [
-        "Cannot read success in the RPC OnBatch, so acknowledgements are not checked",
+        "Cannot read success in the RPC OnBatch, so acknowledgments are not checked",
         "--field AppendEntries.success=NAME",
         "Vote Durable",
         "calls `persist`",

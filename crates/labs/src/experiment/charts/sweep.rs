@@ -152,7 +152,7 @@ impl<'a> SweepPlot<'a> {
         }
     }
 
-    /// Returns the x coordinate of a point. Evenly spaced points are centred in equal columns.
+    /// Returns the x coordinate of a point. Evenly spaced points are centered in equal columns.
     fn x(&self, index: usize) -> f64 {
         let (Some(first), Some(last)) = (self.points.first(), self.points.last()) else {
             return self.left;

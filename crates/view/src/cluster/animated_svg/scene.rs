@@ -144,11 +144,11 @@ impl Sequence {
             let text = describe::lane(lane, servers);
             list.label(Paint::Ink, 12.0 - LANE_NAMES_WIDTH, y + 4.0, text);
         }
-        let colour = |name: &str| match name {
+        let color = |name: &str| match name {
             "--page" => "var(--stage)".to_owned(),
             name => format!("var({name})"),
         };
-        list.to_svg_fragment(&PAINTS.map(colour))
+        list.to_svg_fragment(&PAINTS.map(color))
     }
 
     /// Returns the position of the playhead at `time`.

@@ -64,7 +64,7 @@ impl Course {
         let (to, to_row) = layout.endpoint(message.id.to)?;
         let wall = layout.seating.wall_between(from_row, to_row);
 
-        let mut route = layout.route(from.centre, to.centre);
+        let mut route = layout.route(from.center, to.center);
         let mut bar = 0.5;
         if message
             .id
@@ -171,7 +171,7 @@ impl Course {
             way = (end - start) * route.length();
 
             let middle = body.at(route.at(start.midpoint(end)));
-            let is_clear = middle.centre.x + body.width / 2.0 <= layout.status_left
+            let is_clear = middle.center.x + body.width / 2.0 <= layout.status_left
                 && layout.obstacles().all(|other| middle.gap(other) >= 0.0);
             if is_clear && way >= 2.0 * layout.font && body.width <= share * layout.status_left {
                 break;
@@ -195,7 +195,7 @@ impl Course {
             return;
         }
 
-        let from = self.ends[0].centre;
+        let from = self.ends[0].center;
         let wall_y = layout.wall(row)[0].y;
         let reach = self.ends[0].width / 2.0 + body.width + layout.font;
         let right = (from.x + reach).min(layout.status_left - 2.0);
@@ -365,7 +365,7 @@ fn dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> MessageShape {
     MessageShape {
         contents,
         tone: words.tone,
-        colour: cx.colour(words.term),
+        color: cx.color(words.term),
         font: cx.layout.font,
     }
 }

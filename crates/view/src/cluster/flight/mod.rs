@@ -12,7 +12,7 @@ use super::context::{Context, tone_class};
 use super::{Pose, SvgPart, classes};
 use crate::describe::{self, MessageWords, WordsKind};
 use crate::markup::svg::Drawing;
-use crate::markup::term_colours::term_class;
+use crate::markup::term_colors::term_class;
 use crate::selection::Selection;
 use crate::t;
 use crate::timeline::ShownMessage;
@@ -170,10 +170,10 @@ impl Flight {
         let fade = shown
             .loss
             .map_or(1.0, |loss| (3.0 * (1.0 - loss.fade)).min(1.0));
-        Pose::At(self.course.area(shown.progress).centre, opacity * fade)
+        Pose::At(self.course.area(shown.progress).center, opacity * fade)
     }
 
-    /// Returns the pose of the arrow, which is coloured as far as the message has come.
+    /// Returns the pose of the arrow, which is colored as far as the message has come.
     pub(super) fn arrow_pose(&self, progress: f64) -> Pose {
         let (start, end) = self.course.visible;
         Pose::Stroke(
@@ -239,7 +239,7 @@ impl Flight {
 
         let always = [
             "route",
-            &term_class(self.course.shape.colour),
+            &term_class(self.course.shape.color),
             tone_class(self.course.shape.tone),
         ];
         let class = classes(&always, &[(self.state.is_lost, "is-broken-off")]);

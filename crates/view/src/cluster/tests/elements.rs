@@ -69,7 +69,7 @@ fn a_joint_configuration_tags_each_voter() {
 }
 
 #[test]
-fn a_refusal_is_labelled_and_outlines_what_was_compared() {
+fn a_refusal_is_labeled_and_outlines_what_was_compared() {
     let mut screen = Screen::new(
         PHONE,
         "servers 2; log 1: 1 1; log 2: 1; at 1ms timeout 2",
@@ -304,7 +304,7 @@ fn every_server_of_a_small_ring_has_its_number() {
     }
 }
 
-/// Returns the classes of each element in `markup`, except for the colours of terms.
+/// Returns the classes of each element in `markup`, except for the colors of terms.
 fn styles(markup: &str) -> impl Iterator<Item = BTreeSet<String>> {
     markup.split("class=\"").skip(1).map(|rest| {
         let names = rest.split('"').next().unwrap().split_whitespace();

@@ -48,7 +48,7 @@ fn servers_and_cards_are_apart_and_left_of_the_logs() {
     for_each_screen(|_, layout| {
         let boxes: Vec<_> = layout.obstacles().collect();
         for (index, area) in boxes.iter().enumerate() {
-            let Point { x, y } = area.centre;
+            let Point { x, y } = area.center;
             assert!(
                 x.min(layout.status_left - x) >= area.width / 2.0,
                 "{layout:?}"
@@ -77,7 +77,7 @@ fn no_link_passes_through_a_third_server() {
                 .iter()
                 .filter(|id| ![a, b].contains(id))
             {
-                let distance = route.distance_to(layout.server(other).centre);
+                let distance = route.distance_to(layout.server(other).center);
                 assert!(
                     distance > layout.radius,
                     "{a}-{b} meets {other} in {layout:?}"
@@ -137,7 +137,7 @@ fn a_wall_above_any_row_touches_no_server() {
     for_each_screen(|_, layout| {
         for wall in (1..layout.seating.order.len()).map(|row| layout.wall(row)) {
             for &id in &layout.seating.order {
-                let at = layout.server(id).centre;
+                let at = layout.server(id).center;
                 assert!(
                     wall.windows(2)
                         .all(|ends| at.distance_to_segment(ends[0], ends[1]) > layout.radius),
@@ -164,7 +164,7 @@ fn a_tap_selects_any_lane_and_any_link() {
             assert_eq!(
                 tap(Point {
                     x: 350.0,
-                    ..layout.server(b).centre
+                    ..layout.server(b).center
                 }),
                 Selection::Server(b)
             );

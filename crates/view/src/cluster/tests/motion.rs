@@ -69,10 +69,10 @@ fn duplicates_travel_apart_and_can_be_selected() {
     let before = worded_areas(&screen);
     screen.play(100.0);
     let after = worded_areas(&screen);
-    assert!(after[0].gap(after[1]) > 0.0 && after[0].centre.y > before[0].centre.y);
+    assert!(after[0].gap(after[1]) > 0.0 && after[0].center.y > before[0].center.y);
     for (area, flight) in after.iter().zip(&screen.painter.flights) {
         assert_eq!(
-            screen.painter.selection_at(&screen.pacer, area.centre, 8.0),
+            screen.painter.selection_at(&screen.pacer, area.center, 8.0),
             Selection::Message(flight.id)
         );
     }
@@ -109,7 +109,7 @@ fn the_messages_of_an_isolated_server_stay_on_its_side() {
         let (layout, areas) = (&screen.painter.layout, worded_areas(&screen));
         assert!(!areas.is_empty());
         for area in areas {
-            assert!(area.centre.y + area.height / 2.0 < layout.wall(1)[0].y);
+            assert!(area.center.y + area.height / 2.0 < layout.wall(1)[0].y);
             assert!(layout.obstacles().all(|server| area.gap(server) > -2.0));
         }
     }

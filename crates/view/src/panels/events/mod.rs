@@ -109,7 +109,7 @@ pub fn events(
         visible: count,
         row_px,
     };
-    let first = first.unwrap_or_else(|| rows.centre_on(current.unwrap_or(0)));
+    let first = first.unwrap_or_else(|| rows.center_on(current.unwrap_or(0)));
     let first = first.min(rows.max_first_row());
     let row_range = first..(first + count).min(total);
     let number_of = |row: u64| match matches {

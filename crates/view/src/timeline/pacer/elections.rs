@@ -14,8 +14,8 @@ pub(super) struct Elections {
     marks: usize,
     count: u32,
     latest: Term,
-    /// The latest term that has a colour.
-    latest_coloured: Term,
+    /// The latest term that has a color.
+    latest_colored: Term,
 }
 
 impl Elections {
@@ -24,7 +24,7 @@ impl Elections {
             marks: 0,
             count: 0,
             latest: Term(0),
-            latest_coloured: Term(0),
+            latest_colored: Term(0),
         };
         elections.catch_up(run);
         elections
@@ -43,13 +43,13 @@ impl Elections {
             }
             self.latest = self.latest.max(mark.term);
             if self.count <= WAVES {
-                self.latest_coloured = self.latest;
+                self.latest_colored = self.latest;
             }
         }
     }
 
-    pub(super) fn is_grey(&self, term: Term) -> bool {
-        self.latest_coloured < term && term <= self.latest
+    pub(super) fn is_gray(&self, term: Term) -> bool {
+        self.latest_colored < term && term <= self.latest
     }
 
     pub(super) fn failed(&self) -> u32 {

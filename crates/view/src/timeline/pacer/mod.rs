@@ -22,7 +22,7 @@
 //! 5. **A wait** for the next stop, for an election timer that no leader is resetting, or for the
 //!    timeout of a stuck request takes at most 1.5 s. This overrides rule 4, but not rules 1 to 3.
 //! 6. **Repetition** becomes routine. Things of one kind that start within *L* are a *wave*, and
-//!    only three waves are news. A contested election is one wave. Further elections are grey, and
+//!    only three waves are news. A contested election is one wave. Further elections are gray, and
 //!    counted.
 //! 7. **A fresh start** resets those counts. It is an action, a caption, or the first new leader after
 //!    either. A script's fourth identical action is not one.
@@ -238,9 +238,9 @@ impl Pacer {
         self.is_skipping
     }
 
-    /// Returns whether `term` gets no colour, because several elections in a row have failed.
-    pub fn is_grey(&self, term: Term) -> bool {
-        self.elections.is_grey(term)
+    /// Returns whether `term` gets no color, because several elections in a row have failed.
+    pub fn is_gray(&self, term: Term) -> bool {
+        self.elections.is_gray(term)
     }
 
     /// Returns the number of elections in a row that have had no winner, or 0 if fewer than two.

@@ -146,7 +146,7 @@ impl Scene {
         has_important
     }
 
-    /// Counts a message towards its wave, and returns whether it is important (rules 6 and 8).
+    /// Counts a message toward its wave, and returns whether it is important (rules 6 and 8).
     fn count_message(
         &mut self,
         kind: WordsKind,

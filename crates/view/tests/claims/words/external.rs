@@ -1,4 +1,4 @@
-//! An implementation whose behaviour has no reasons, so that any reason given for it is invented.
+//! An implementation whose behavior has no reasons, so that any reason given for it is invented.
 
 use raftworks_scenario::Scenario;
 use raftworks_sim::external::{

@@ -31,7 +31,7 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
     },
     HandwrittenMutant {
         name: "reordered-rejection-is-data-loss",
-        description: "A rejection that is overtaken by an acknowledgement in the same round counts as data loss.",
+        description: "A rejection that is overtaken by an acknowledgment in the same round counts as data loss.",
         file: "progress",
         original: "round > self.match_round",
         replacement: "round >= self.match_round",
@@ -144,7 +144,7 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
     // A second set.
     HandwrittenMutant {
         name: "interim-ack-covers-unwritten",
-        description: "The interim acknowledgement of a follower with a slow disk includes entries that are not durable.",
+        description: "The interim acknowledgment of a follower with a slow disk includes entries that are not durable.",
         file: "slow_disk",
         original: "verified.min(self.durability.stable())",
         replacement: "verified",
@@ -158,7 +158,7 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
     },
     HandwrittenMutant {
         name: "ack-ignores-postponed-log-write",
-        description: "A held acknowledgement keeps its barrier when a snapshot change postpones the write of its entries.",
+        description: "A held acknowledgment keeps its barrier when a snapshot change postpones the write of its entries.",
         file: "durability",
         original: "*after = barrier",
         replacement: "()",
