@@ -28,7 +28,8 @@ then when leader after 5ms write x=4 to leader
 ";
 
 /// The widths and heights at which the picture is laid out. The first that fits is scaled up, so that
-/// the picture matches the placeholder that precedes it. `static/style.css` makes the same choice.
+/// the picture matches the placeholder that precedes it. `static/style/loading.css` makes the
+/// same choice.
 pub const PICTURE_SIZES: [(f64, f64); 2] = [(720.0, 480.0), (344.0, 340.0)];
 
 /// Time at which the first screen starts, just before the third write.

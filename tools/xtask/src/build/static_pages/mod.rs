@@ -1,6 +1,7 @@
 //! Writes the static pages around the playground, from the templates in `static/templates/`: the
 //! contents, the questions, and a short address for each chapter, challenge and rule, such as
-//! `learn/leader-election/`. Also writes the index that `static/learn/search.js` searches.
+//! `learn/leader-election/`. Also writes the index that `static/learn/search.js` searches, and
+//! `style.css`.
 
 mod markdown;
 mod page;
@@ -24,6 +25,8 @@ const LISTS: [(&str, &str); 5] = [
     (NOT_FOUND, "404.html"),
 ];
 const NOT_FOUND: &str = "404.html";
+/// The parts in `static/style/`, joined so that a browser needs only one request.
+const STYLE_SHEET: &str = include!("../../../../../static/style/parts.rs");
 const ARTICLE: &str = "static/article";
 const QUESTIONS: &str = "static/questions";
 /// The folder with the scenarios of all figures, both in the site and in the npm package.
@@ -33,9 +36,12 @@ pub(crate) const FIGURES: &str = "figures";
 /// every kind of build has them.
 pub(crate) fn write() -> TaskResult {
     let dist = std::env::var_os("TRUNK_STAGING_DIR").ok_or("only Trunk can run this task")?;
-    write_article(Path::new(&dist))?;
-    write_figures(Path::new(&dist))?;
-    write_pages(Path::new(&dist), None)
+    let dist = Path::new(&dist);
+
+    write_file(&dist.join("style.css"), STYLE_SHEET)?;
+    write_article(dist)?;
+    write_figures(dist)?;
+    write_pages(dist, None)
 }
 
 /// Collects the scenarios of the article and the questions, for other pages to embed.
