@@ -25,10 +25,13 @@ fn main() -> Result<(), Box<dyn Error>> {
     let ids = [1, 2, 3].map(ServerId);
     let (network, mailboxes): (Vec<_>, Vec<_>) = ids.iter().map(|_| channel()).unzip();
     let (notify, events) = channel();
+
     for (id, mailbox) in ids.into_iter().zip(mailboxes) {
-        let (network, notify) = (network.clone(), notify.clone());
+        let network = network.clone();
+        let notify = notify.clone();
         thread::spawn(move || serve(id, &mailbox, &network, &notify).expect("server failed"));
     }
+
     let mut applied = 0;
     while applied < ids.len() {
         match events.recv_timeout(Duration::from_secs(10))? {
@@ -59,6 +62,7 @@ fn serve(
     // Every start of a server needs a new seed.
     let seed = RandomState::new().hash_one(id);
     let mut server: Server<Vec<u8>> = Server::new(config, voters, Saved::default(), seed, now())?;
+
     let mut was_leader = false;
     loop {
         // Every server in this cluster is a voter, so it always has a deadline.
@@ -73,6 +77,7 @@ fn serve(
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => return Ok(()),
         }
+
         // Advance on every iteration so that a busy mailbox cannot starve the timers.
         server.advance(now());
         while let Some(output) = server.poll() {
@@ -96,6 +101,7 @@ fn serve(
                 _ => {}
             }
         }
+
         if server.is_leader() && !was_leader {
             notify.send(Event::Elected(id))?;
         }

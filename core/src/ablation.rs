@@ -49,14 +49,20 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Simulates incorrect truncation before `entries` are stored: deletes matching entries or
     /// keeps a conflicting tail, depending on which rules are disabled.
     pub(crate) fn ablate_truncation(&mut self, previous: Index, entries: &mut Vec<Entry<C>>) {
-        let (base, last) = (self.log.base().index, self.log.last().index);
+        let base = self.log.base().index;
+        let last = self.log.last().index;
+
         // Compacted entries cannot be affected.
         entries.retain(|entry| entry.index > base);
-        let end = entries.last().map_or(previous, |entry| entry.index);
+
+        // The bug: truncate after `previous`, whether or not anything conflicts.
         let rest = previous.max(base).next();
         if !self.config.rule_enabled(Rule::KeepMatching) && rest <= last {
             self.truncate_log(rest, last);
         }
+
+        // The bug: overwrite entries in place. The old tail survives by being appended again.
+        let end = entries.last().map_or(previous, |entry| entry.index);
         if !self.config.rule_enabled(Rule::RemoveTail) && end < last && !entries.is_empty() {
             entries.extend(self.log.range(end.next(), last).cloned());
         }
@@ -71,7 +77,9 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// If `Rule::SnapshotMatches` is disabled, treats a compacted `previous` entry as a conflict
     /// and deletes the remaining log.
     pub(crate) fn ablate_snapshot_match(&mut self, previous: Position) {
-        let (base, last) = (self.log.base().index, self.log.last().index);
+        let base = self.log.base().index;
+        let last = self.log.last().index;
+
         let trusts = self.config.rule_enabled(Rule::SnapshotMatches) || previous.index >= base;
         if !trusts && base < last {
             self.truncate_log(base.next(), last);
@@ -95,11 +103,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         if first < leader.first_index || first <= self.commit || first > last {
             return false;
         }
+
         for follower in &mut leader.followers {
             follower.retract_from(first);
         }
-        let taken = self.log.range(first, last);
-        let bytes = taken.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()));
+        let bytes = self.log.command_bytes(first, last);
         leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
         self.truncate_log(first, last);
         true
@@ -115,8 +123,13 @@ pub(crate) fn wins_without_majority(
     if config.raft_guarantees_hold() || configuration.voters().is_empty() {
         return false;
     }
-    let all = configuration.all().into_iter();
-    let voters = all.filter(|&id| configuration.is_voter(id)).count();
+
+    // The naive tally: it merges the sets of a joint configuration, and counts duplicate replies.
+    let voters = configuration
+        .all()
+        .into_iter()
+        .filter(|&id| configuration.is_voter(id))
+        .count();
     let granted = votes.iter().filter(|vote| vote.granted).count();
     let majority = granted > voters / 2;
     let half = granted >= (voters / 2).max(1);

@@ -95,7 +95,7 @@ impl<C, O> Server<C, O> {
     /// leadership transfer and pending reads. Returns `None` if no timer is running, for example on
     /// an idle learner.
     pub fn deadline(&self) -> Option<Time> {
-        let own = (self.may_campaign || self.is_leader()).then_some(self.deadline);
+        let own = self.timer();
         let transfer = match &self.role {
             RoleState::Leader(leader) => leader.transfer.map(|transfer| transfer.deadline),
             _ => None,
@@ -104,6 +104,8 @@ impl<C, O> Server<C, O> {
             .reads
             .front()
             .map(|read| read.started.after_us(self.config.read_timeout_us));
+
+        // The first arm is only a fast path for the common case.
         match (own, transfer.or(read)) {
             (own, None) => own,
             _ => [own, transfer, read].into_iter().flatten().min(),
@@ -154,7 +156,7 @@ impl<C, O> Server<C, O> {
     /// not the leader. It increases for as long as the leader is in contact with a quorum.
     pub fn confirmed_round(&self) -> Round {
         match &self.role {
-            RoleState::Leader(leader) => leader.confirmed.0,
+            RoleState::Leader(leader) => leader.confirmed_round,
             _ => Round(0),
         }
     }
@@ -173,10 +175,9 @@ impl<C, O> Server<C, O> {
     /// write.
     pub fn held(&self) -> impl Iterator<Item = (WriteId, &Message<C>)> {
         let durable = self.durability.durable();
-        let held = self
-            .outbox
+        self.outbox
             .iter()
-            .filter(move |(after, _)| *after > durable);
-        held.map(|(after, message)| (*after, message))
+            .filter(move |(after, _)| *after > durable)
+            .map(|(after, message)| (*after, message))
     }
 }

@@ -1,10 +1,46 @@
-//! Implements the follower's side of log replication (§5.3 of the Raft paper). This module also
-//! rejects incoming messages that no correct server could have sent.
+//! The follower's side of log replication (§5.3).
 //!
-//! A follower accepts entries only if its log contains the entry that precedes them. By induction,
-//! its log then matches the leader's up to the last entry in the request. The follower acknowledges
-//! and commits only up to that point, because any later entries may be left over from another
-//! leader.
+//! A follower's log can lack entries, or end in entries from a deposed leader that were never
+//! committed (Figure 7). The leader repairs both cases with the same request, AppendEntries, and
+//! without comparing whole logs.
+//!
+//! Each request names the index and term of the entry that precedes its own entries. The follower
+//! accepts the request only if it has that entry. A leader creates at most one entry per index in
+//! its term, and every earlier request passed the same *consistency check*. By induction, two logs
+//! that share an entry are identical up to it (Log Matching).
+//!
+//! # Handling AppendEntries
+//!
+//! The steps are those of the receiver in Figure 2:
+//!
+//! 1. Reject a request from an earlier term.
+//! 2. Reject a request whose previous entry is not in the log. The leader retries further back.
+//! 3. If an entry conflicts with a new one, delete it and all entries after it.
+//! 4. Append the entries that are not in the log yet.
+//! 5. Advance the commit index to the leader's, but not beyond the request's last entry.
+//!
+//! A request *verifies* the log only up to its own last entry. Any later entries may be left over
+//! from another leader, so the follower neither commits nor acknowledges them.
+//!
+//! # Example
+//!
+//! Each entry is shown as its term:
+//!
+//! ```text
+//! index      1  2  3  4  5  6
+//! leader     1  1  3  3  4
+//! follower   1  1  2  2  2  2
+//! ```
+//!
+//! The leader sends entry 5, naming index 4 and term 3 as the previous entry. The follower has term
+//! 2 there, so it rejects the request. The leader retries with entries 3 to 5, naming index 2 and
+//! term 1. That matches, so the follower deletes its entries 3 to 6 and appends the leader's. Once
+//! they are durable, it acknowledges index 5.
+//!
+//! # Invalid messages
+//!
+//! The paper assumes that servers fail only by stopping. As a defense against bugs and damaged
+//! disks, this module also rejects messages that no correct server could have sent.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -16,23 +52,28 @@ use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Index, Position, Round, ServerId, Term};
 
+/// Validating messages.
 impl<C: Command, O: Observer> Server<C, O> {
     /// Rejects messages that no correct server could have sent. Runs before any state changes.
     pub(crate) fn check_message(&self, message: &Message<C>) -> Result<(), ReceiveError> {
-        let (from, term) = (message.from, message.term);
+        let Message { from, term, .. } = *message;
         let from_leader = message.body.is_from_leader();
+
+        // A candidate increments its term first, so term 0 has no candidate or leader (§5.2).
         if term == Term(0) && (from_leader || matches!(message.body, Body::RequestVote { .. })) {
             return Err(ReceiveError::ImpossibleTerm { term });
         }
+
+        // A term has at most one leader (Election Safety, §5.2).
         let same_term = term == self.hard_state.term;
-        let one_leader = self.config.raft_guarantees_hold();
-        if one_leader
+        if self.config.raft_guarantees_hold()
             && from_leader
             && same_term
             && self.leader().is_some_and(|leader| leader != from)
         {
             return Err(ReceiveError::SecondLeader { from });
         }
+
         match &message.body {
             Body::AppendEntries {
                 previous, entries, ..
@@ -56,6 +97,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    /// Rejects an acknowledgment of entries that this leader cannot have sent. Its log never
+    /// shrinks during its term (Leader Append-Only, §5.3).
     fn check_match_index(&self, match_index: Index) -> Result<(), ReceiveError> {
         if match_index > self.log.last().index {
             return Err(ReceiveError::MatchBeyondLog { match_index });
@@ -63,50 +106,38 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(())
     }
 
+    /// Rejects entries that are malformed or would overwrite committed ones. A correct leader has
+    /// every committed entry (Leader Completeness, §5.4).
     fn check_entries(
         &self,
         term: Term,
         previous: Position,
         entries: &[Entry<C>],
     ) -> Result<(), ReceiveError> {
-        if previous.term > term {
-            return Err(ReceiveError::BadEntries { at: previous.index });
-        }
-        let mut before = previous;
-        for entry in entries {
-            let follows = before.index.0 != u64::MAX
-                && entry.index == before.index.next()
-                && entry.term >= before.term
-                && entry.term <= term
-                && entry.term > Term(0)
-                && entry
-                    .configuration()
-                    .is_none_or(|configuration| configuration.members().is_some());
-            if !follows {
-                return Err(ReceiveError::BadEntries { at: entry.index });
-            }
-            before = entry.position();
-        }
-        // Entries after the commit index cannot conflict with committed entries.
+        let last = check_sequence(term, previous, entries)?;
+
+        // Entries after the commit index cannot conflict with committed entries. A deposed leader's
+        // entries can, but its request will be rejected for its term.
         if previous.index >= self.commit || term < self.hard_state.term {
             return Ok(());
         }
-        if before.index < self.log.base().index {
-            return self.check_committed_position(before);
+        if last.index < self.log.base().index {
+            return self.check_committed_position(last);
         }
-        let conflict = entries.iter().find(|e| !self.log.contains(e.position()));
-        match conflict.filter(|first| first.index <= self.commit) {
-            // If a rule has been disabled, allow committed entries to be overwritten unless they
-            // are already compacted.
-            Some(first)
-                if self.log.contains(previous)
-                    && (self.config.raft_guarantees_hold()
-                        || first.index <= self.log.base().index) =>
-            {
-                Err(ReceiveError::ConflictsWithCommitted { at: first.index })
-            }
-            _ => Ok(()),
+
+        let is_new = |entry: &&Entry<C>| !self.log.contains(entry.position());
+        let Some(first) = entries.iter().find(is_new) else {
+            return Ok(());
+        };
+        // If a rule has been disabled, allow committed entries to be overwritten unless they are
+        // already compacted.
+        if first.index <= self.commit
+            && self.log.contains(previous)
+            && (self.config.raft_guarantees_hold() || first.index <= self.log.base().index)
+        {
+            return Err(ReceiveError::ConflictsWithCommitted { at: first.index });
         }
+        Ok(())
     }
 
     /// Rejects a position in the current leader's log that contradicts a committed entry. That can
@@ -123,17 +154,23 @@ impl<C: Command, O: Observer> Server<C, O> {
             Err(ReceiveError::ConflictsWithCommitted { at: position.index })
         }
     }
+}
 
+/// Handling AppendEntries.
+impl<C: Command, O: Observer> Server<C, O> {
+    /// Handles AppendEntries (Figure 2). If the request had a higher term, we have already adopted
+    /// it.
     pub(crate) fn on_append_entries(
         &mut self,
         leader: ServerId,
         term: Term,
         previous: Position,
         entries: Vec<Entry<C>>,
-        (leader_commit, round): (Index, Round),
+        leader_commit: Index,
+        mut round: Round,
     ) {
-        let mut round = round;
         if term == self.hard_state.term {
+            // Even a request that fails the consistency check shows that the leader is alive.
             self.on_leader_contact(leader);
         } else {
             // Do not echo a round from an earlier term. The reply carries our current term and
@@ -141,68 +178,91 @@ impl<C: Command, O: Observer> Server<C, O> {
             // acknowledgment of a newer round.
             round = Round(0);
         }
+
         self.ablate_snapshot_match(previous);
         if let Some(reason) = self.append_refusal(term, previous) {
             self.note(Note::AppendRefused { leader, reason });
-            // No entry after the hint can match the leader's log.
-            let hint = self.log.last_at_most(previous.index, previous.term);
-            let probed = previous.index;
-            let body = Body::AppendEntriesRejected {
-                probed,
-                hint,
-                round,
-            };
-            return self.send(leader, body);
+            return self.reject_append(leader, previous, round);
         }
+
+        // Once the entries are stored, our log matches the leader's up to `verified` (§5.3).
         let verified = entries.last().map_or(previous.index, |entry| entry.index);
         self.store_entries(previous.index, entries);
-        // §5.3: commit only entries that this request has verified.
+        self.follow_commit(leader, leader_commit, verified);
+        self.acknowledge_append(leader, verified, round);
+    }
+
+    /// Rejects a request, with a hint that lets the leader skip entries that cannot match (§5.3).
+    fn reject_append(&mut self, leader: ServerId, previous: Position, round: Round) {
+        let body = Body::AppendEntriesRejected {
+            probed: previous.index,
+            hint: self.log.last_at_most(previous.index, previous.term),
+            round,
+        };
+        self.send(leader, body);
+    }
+
+    /// Advances the commit index toward the leader's (Figure 2, receiver step 5).
+    fn follow_commit(&mut self, leader: ServerId, leader_commit: Index, verified: Index) {
+        // Beyond `verified`, our entries may differ from those that the leader has committed.
         let commit = if self.config.rule_enabled(Rule::CommitVerified) {
             leader_commit.min(verified)
         } else {
             leader_commit
         };
+
+        // A delayed request or a new leader can report a lower commit index than we already know.
         if commit > self.commit {
             self.commit = commit;
-            let reason = CommitReason::LeaderSaid { leader };
             self.note(Note::CommitAdvanced {
                 index: commit,
-                reason,
+                reason: CommitReason::LeaderSaid { leader },
             });
             self.check_configuration_committed();
         }
-        // The acknowledgment promises that the entries are durable, so hold it until they are.
+    }
+
+    /// Acknowledges the log up to `verified`, as soon as that much of it is durable.
+    fn acknowledge_append(&mut self, leader: ServerId, verified: Index, round: Round) {
+        // The leader will count these entries toward a commit, so they must survive a crash
+        // (Figure 2, "persistent state").
         let early = !self.config.rule_enabled(Rule::AckAfterWrite);
         let after = if early || verified <= self.durability.stable() {
             self.durability.hard_state_barrier()
         } else {
             self.durability.barrier()
         };
-        let body = Body::AppendEntriesAccepted {
-            match_index: if self.config.rule_enabled(Rule::AckVerified) {
-                verified
-            } else {
-                self.log.last().index
-            },
-            round,
+
+        let match_index = if self.config.rule_enabled(Rule::AckVerified) {
+            verified
+        } else {
+            self.log.last().index
         };
+        let body = Body::AppendEntriesAccepted { match_index, round };
         self.send_after(after, leader, body);
+
+        // With CheckQuorum, a leader that gets no replies steps down (dissertation 6.2). A slow
+        // disk should not cause that.
         if self.config.check_quorum && after > self.durability.durable() {
             self.send_interim_ack(leader, verified, round);
         }
     }
 
+    /// Follows the leader of the current term, and postpones the next election (§5.2).
     #[inline(always)]
     pub(crate) fn on_leader_contact(&mut self, leader: ServerId) {
+        // A candidate that hears from the winner of its term returns to being a follower (§5.2).
         if self.leader() != Some(leader) {
             let term = self.hard_state.term;
             self.note(Note::LeaderRecognized { leader, term });
             self.become_follower(Some(leader), StepDownReason::LeaderExists { leader });
         }
+
         if !self.config.rule_enabled(Rule::KeepVote) {
             self.hard_state.voted_for = None;
             self.durability.hard_state_changed();
         }
+
         self.last_leader_contact = self.now;
         self.unwritten_vote = None;
         self.stop_campaigning_as_non_voter();
@@ -213,13 +273,16 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Returns the reason to reject an AppendEntries, if any (Figure 2, receiver steps 1 and 2).
     fn append_refusal(&self, term: Term, previous: Position) -> Option<AppendRefusal> {
+        // The sender has been deposed, and will learn that from the term in our reply (§5.1).
         if term < self.hard_state.term && self.config.rule_enabled(Rule::RefuseOldTerms) {
             return Some(AppendRefusal::StaleTerm {
                 current: self.hard_state.term,
             });
         }
+
+        // The consistency check (§5.3): we must have the entry that precedes the new ones.
         match self.log.term_at(previous.index) {
-            // A compacted entry is committed, so it matches every leader's log.
+            // A compacted entry is committed, so it matches the leader's log (§7).
             None if previous.index < self.log.base().index => None,
             Some(follower)
                 if follower == previous.term || self.skips_consistency_check(previous) =>
@@ -245,6 +308,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !self.config.raft_guarantees_hold() {
             self.ablate_truncation(previous, &mut entries);
         }
+
         let is_new = |entry: &Entry<C>| !self.log.contains(entry.position());
         let Some(first_new) = entries.iter().position(is_new) else {
             return;
@@ -255,6 +319,9 @@ impl<C: Command, O: Observer> Server<C, O> {
         let Some(first) = entries.first().map(|entry| entry.index) else {
             return;
         };
+
+        // An existing entry at that index has another term, so it conflicts. The leader's log wins
+        // (§5.3).
         let last = self.log.last().index;
         if first <= last {
             let committed = first <= self.commit;
@@ -264,33 +331,68 @@ impl<C: Command, O: Observer> Server<C, O> {
             );
             self.truncate_log(first, last);
         }
+
         self.durability.log_changed(first);
-        let configurations = entries.iter().filter_map(|entry| {
-            let configuration = entry.configuration()?;
-            Some((entry.index, Arc::clone(configuration)))
-        });
-        let configurations: Vec<_> = configurations.collect();
+
+        // A configuration takes effect as soon as it is appended, not when it is committed (§6).
+        let configurations: Vec<_> = entries
+            .iter()
+            .filter_map(|entry| Some((entry.index, Arc::clone(entry.configuration()?))))
+            .collect();
         self.log.extend(entries);
         for (index, configuration) in configurations {
             self.configuration_appended(index, &configuration);
         }
+
         self.note(Note::EntriesAppended {
             first,
             last: self.log.last().index,
         });
     }
 
+    /// Deletes the entries from `first` to `last`, which must be the end of the log.
     pub(crate) fn truncate_log(&mut self, first: Index, last: Index) {
         self.log.truncate_from(first);
         self.durability.log_truncated(first);
         self.note(Note::EntriesRemoved { first, last });
-        // Dissertation 4.1: fall back to the previous configuration if the latest was truncated.
+
+        // Fall back to the previous configuration if the latest was truncated (dissertation 4.1).
         if self.configurations.truncate_from(first) {
-            let index = self.configurations.latest().0;
+            let (index, _) = *self.configurations.latest();
             self.note(Note::ConfigurationFellBack { index });
             // An addition that is undone must not be mistaken for a committed removal.
             self.was_member = false;
             self.configuration_changed();
         }
     }
+}
+
+/// Checks that `entries` could follow `previous` in the log of the leader of `term`, and returns
+/// the last position, which is `previous` if there are no entries.
+fn check_sequence<C>(
+    term: Term,
+    previous: Position,
+    entries: &[Entry<C>],
+) -> Result<Position, ReceiveError> {
+    if previous.term > term {
+        return Err(ReceiveError::BadEntries { at: previous.index });
+    }
+
+    let mut last = previous;
+    for entry in entries {
+        // `Index::next` saturates, so the highest index would appear to follow itself.
+        let is_valid = last.index.0 != u64::MAX
+            && entry.index == last.index.next()
+            && entry.term >= last.term
+            && entry.term <= term
+            && entry.term > Term(0)
+            && entry
+                .configuration()
+                .is_none_or(|configuration| configuration.members().is_some());
+        if !is_valid {
+            return Err(ReceiveError::BadEntries { at: entry.index });
+        }
+        last = entry.position();
+    }
+    Ok(last)
 }

@@ -1,5 +1,19 @@
-//! Hands committed entries and snapshots to the application's state machine. A slow application can
-//! hold them back by setting the highest log index that it is ready to apply.
+//! Hands committed entries and snapshots to the application's state machine (§5.3).
+//!
+//! This is what the log is for. Deterministic state machines that apply the same commands in the
+//! same order reach the same state (§2). Applying a command cannot be undone, so a server applies
+//! only committed entries, which no leader will ever replace (State Machine Safety, §5.4.3).
+//!
+//! The *applied index*, `lastApplied` in Figure 2, follows the commit index. Two more limits can
+//! hold it back. An entry must be durable on this server, so that a persistent state machine is
+//! never ahead of the log after a crash. And a slow application can set the highest index that it
+//! is ready for.
+//!
+//! For example, a follower has applied index 4, knows that index 9 is committed, and has persisted
+//! its log up to index 7. [`Server::poll`] returns entries 5 to 7 now, and entries 8 and 9 when
+//! their write completes.
+//!
+//! If the state machine is behind the server's snapshot, it restores that snapshot first (§7).
 
 use alloc::sync::Arc;
 
@@ -90,11 +104,14 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Peeks at the next [`Output::Restore`] or [`Output::Apply`], ignoring the limit set by
     /// [`Server::apply_up_to`].
     pub fn next_to_apply(&self) -> Option<Output<C>> {
+        // Later entries build on the snapshot, so they wait for it even while it is being written.
         if let Some(restoring) = &self.restoring {
             let durable = restoring.after <= self.durability.durable();
             return durable.then(|| Output::Restore(Arc::clone(&restoring.snapshot)));
         }
-        let (first, last) = (self.applied.next(), self.last_to_apply());
+
+        let first = self.applied.next();
+        let last = self.last_to_apply();
         (last >= first).then(|| Output::Apply { first, last })
     }
 
@@ -104,6 +121,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.restoring.is_some() {
             return self.poll_restore();
         }
+
         let first = self.applied.next();
         let last = self.last_to_apply().min(self.apply_limit);
         if last < first {
@@ -113,6 +131,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         Some(Output::Apply { first, last })
     }
 
+    /// Returns the pending snapshot once it is durable and within the apply limit.
     #[cold]
     fn poll_restore(&mut self) -> Option<Output<C>> {
         let Some(Output::Restore(snapshot)) = self.next_to_apply() else {
@@ -121,6 +140,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if snapshot.last.index > self.apply_limit {
             return None;
         }
+
         self.restoring = None;
         self.applied = snapshot.last.index;
         Some(Output::Restore(snapshot))

@@ -298,6 +298,7 @@ impl Config {
         if self.id.0 == 0 {
             return Err(ConfigError::IdIsZero);
         }
+
         let candidates_reversed = self.backoff.range().is_some_and(|(min, max)| min > max);
         if self.election_timeout_min_us > self.election_timeout_max_us || candidates_reversed {
             return Err(ConfigError::TimeoutsReversed);
@@ -308,12 +309,16 @@ impl Config {
         if self.backoff.range().is_some_and(|(min, _)| min == 0) {
             return Err(ConfigError::BackoffIsZero);
         }
+        // Followers would otherwise time out between the heartbeats of a healthy leader (§5.6).
         if self.heartbeat_interval_us >= self.election_timeout_min_us {
             return Err(ConfigError::HeartbeatTooSlow);
         }
+
+        // A lease relies on followers refusing to vote while it lasts, which stickiness ensures.
         if self.lease_reads && !self.leader_stickiness {
             return Err(ConfigError::LeaseWithoutStickiness);
         }
+
         if self.limits().contains(&0) {
             return Err(ConfigError::LimitIsZero);
         }
@@ -323,6 +328,7 @@ impl Config {
         Ok(())
     }
 
+    /// Returns the limits that must not be zero.
     fn limits(&self) -> [u64; 10] {
         [
             self.max_entries_per_message,
@@ -366,6 +372,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if config.id != self.config.id {
             return Err(ConfigError::IdChanges);
         }
+
         let old_lease_us = if self.config.lease_reads {
             self.config.lease_us()
         } else {
@@ -375,10 +382,11 @@ impl<C: Command, O: Observer> Server<C, O> {
             // Earlier acknowledgments promised a shorter lease, and an expired lease must not be
             // revived. Count only rounds that start from now on.
             if let RoleState::Leader(leader) = &mut self.role {
-                leader.confirmed.1 = None;
+                leader.lease_start = None;
                 leader.round_starts.clear();
             }
         }
+
         let campaigned = self.config.campaigns;
         self.config = config;
         self.trim_full_log();

@@ -1,8 +1,21 @@
 //! Cluster membership and quorum arithmetic.
 //!
+//! Raft cannot wait for all servers, because some may be down. It waits for a *quorum*, normally a
+//! majority. This is safe because any two majorities have a server in common:
+//!
+//! - That server votes only once per term, so two candidates cannot both win (§5.2).
+//! - If one majority has stored an entry, that server refuses any candidate whose log is less up to
+//!   date than its own. This is how a new leader comes to have every committed entry (§5.4.1).
+//!
+//! For example, if servers 1, 2 and 3 of five store an entry, no candidate can collect three votes
+//! without the vote of one of them.
+//!
+//! Only the overlap matters, so elections and commits can use quorums of different sizes. Five
+//! servers can commit with two of them if an election needs four.
+//!
 //! [`Members`] is one set of voters and learners with its quorum sizes. A [`Configuration`]
 //! normally holds one such set. During joint consensus it holds two, and every decision needs a
-//! quorum of each.
+//! quorum of each (§6). The `membership` module moves a cluster from one configuration to the next.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -109,6 +122,7 @@ impl Members {
         if !sizes.contains(&quorums.election) || !sizes.contains(&quorums.commit) {
             return Err(ConfigurationError::QuorumSize);
         }
+
         self.quorums = quorums;
         match self.disjoint_from(&self) {
             None => Ok(self),
@@ -129,8 +143,10 @@ impl Members {
 
     /// Returns the address attached to a server, if any.
     pub fn address(&self, id: ServerId) -> Option<&Arc<str>> {
-        let mut addresses = self.addresses.iter();
-        addresses.find_map(|(other, address)| (*other == id).then_some(address))
+        self.addresses
+            .iter()
+            .find(|(other, _)| *other == id)
+            .map(|(_, address)| address)
     }
 
     /// Returns all addresses in ascending order of ID, including those of servers that have not been
@@ -158,9 +174,9 @@ impl Members {
     }
 
     fn check_locked_out(self) -> Result<Members, ConfigurationError> {
-        let mut locked_out = self.locked_out.iter().copied();
-        match locked_out.find(|&id| self.contains(id)) {
-            Some(server) => Err(ConfigurationError::LockedOut { server }),
+        let member = self.locked_out.iter().find(|&&id| self.contains(id));
+        match member {
+            Some(&server) => Err(ConfigurationError::LockedOut { server }),
             None => Ok(self),
         }
     }
@@ -208,27 +224,34 @@ impl Members {
     /// An election quorum must intersect both the election and the commit quorums of the other set.
     /// `None` means that it is safe to switch between the two sets without joint consensus.
     pub fn disjoint_from(&self, other: &Members) -> Option<DisjointQuorums> {
-        let (ours, theirs) = (self.quorums, other.quorums);
+        let ours = self.quorums;
+        let theirs = other.quorums;
+
+        // Two commit quorums need not intersect: entries pass between leaders through elections.
         let pairs = [
             (ours.election, theirs.election),
             (ours.election, theirs.commit),
             (ours.commit, theirs.election),
         ];
-        let mut found = pairs
-            .into_iter()
-            .filter_map(|(a, b)| disjoint(&self.voters, a, &other.voters, b));
-        found.next()
+        pairs.into_iter().find_map(|(our_size, their_size)| {
+            disjoint(&self.voters, our_size, &other.voters, their_size)
+        })
     }
 
     fn count(&self, has: &impl Fn(ServerId) -> bool) -> usize {
         self.voters.iter().filter(|&&id| has(id)).count()
     }
 
+    /// Returns the highest value that a commit quorum has reached.
+    ///
+    /// For example, if five voters have the values 9, 7, 6, 2 and 0, a majority has reached 6.
     fn quorum_value(&self, value: &impl Fn(ServerId) -> u64) -> u64 {
+        // Fast path for a majority of three voters, which has reached their median.
         if let (&[a, b, c], 2) = (&self.voters[..], self.quorums.commit) {
             let (a, b) = (value(a), value(b));
-            return value(c).max(a.min(b)).min(a.max(b)); // Median of three.
+            return value(c).max(a.min(b)).min(a.max(b));
         }
+
         // Keep the top values in descending order, one for each voter in a quorum.
         let mut highest = [0_u64; SMALL_QUORUM];
         if let Some(highest) = highest.get_mut(..self.quorums.commit) {
@@ -242,10 +265,12 @@ impl Members {
             }
             return highest.last().copied().unwrap_or(0);
         }
+
         // Quadratic fallback for large quorums: count the voters that have reached each value.
-        let values = self.voters.iter().map(|&id| value(id));
-        values
-            .filter(|&v| self.count(&|id| value(id) >= v) >= self.quorums.commit)
+        self.voters
+            .iter()
+            .map(|&id| value(id))
+            .filter(|&floor| self.count(&|id| value(id) >= floor) >= self.quorums.commit)
             .max()
             .unwrap_or(0)
     }
@@ -258,25 +283,32 @@ const SMALL_QUORUM: usize = 8;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DisjointQuorums(pub Vec<ServerId>, pub Vec<ServerId>);
 
-/// Picks disjoint subsets of size `a` from `first` and size `b` from `second`, if possible.
+/// Picks subsets of `first` and `second` that have the given sizes and are disjoint, if possible.
 fn disjoint(
     first: &[ServerId],
-    a: usize,
+    first_size: usize,
     second: &[ServerId],
-    b: usize,
+    second_size: usize,
 ) -> Option<DisjointQuorums> {
     // Each side first takes the servers that only it has, then fills up from the shared ones.
-    let (common, only_first): (Vec<_>, Vec<_>) = first.iter().partition(|id| second.contains(id));
+    let (shared, only_first): (Vec<_>, Vec<_>) = first.iter().partition(|id| second.contains(id));
+    let left: Vec<ServerId> = only_first
+        .into_iter()
+        .chain(shared)
+        .take(first_size)
+        .collect();
+
     let only_second = second.iter().copied().filter(|id| !first.contains(id));
-    let left: Vec<ServerId> = only_first.into_iter().chain(common).take(a).collect();
-    let others = second
+    let still_free = second
         .iter()
         .copied()
         .filter(|id| first.contains(id) && !left.contains(id));
-    let right: Vec<ServerId> = only_second.chain(others).take(b).collect();
-    (left.len() == a && right.len() == b).then_some(DisjointQuorums(left, right))
+    let right: Vec<ServerId> = only_second.chain(still_free).take(second_size).collect();
+
+    (left.len() == first_size && right.len() == second_size).then_some(DisjointQuorums(left, right))
 }
 
+/// Sorts `ids`, rejecting zero and duplicates.
 fn sorted_ids(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
     let mut sorted: Vec<ServerId> = Vec::with_capacity(ids.len());
     for id in ids {
@@ -423,8 +455,7 @@ impl Configuration {
 
     /// Returns the former members that are locked out.
     pub fn locked_out(&self) -> impl Iterator<Item = ServerId> + '_ {
-        let all = self.sets().flat_map(|members| &members.locked_out);
-        all.copied()
+        self.sets().flat_map(|members| &members.locked_out).copied()
     }
 
     /// Returns whether the server is a voter or a learner in either set of members.
@@ -455,27 +486,46 @@ impl Configuration {
     ///
     /// This is the total number of votes that a candidate needs, given the votes that it already
     /// has. In a joint configuration, one vote can count toward both sets.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use raftworks_core::{Configuration, Leave, Members, ServerId};
+    ///
+    /// let old = Members::new([1, 2, 3].map(ServerId).to_vec())?;
+    /// let new = Members::new([3, 4, 5].map(ServerId).to_vec())?;
+    /// let joint = Configuration::joint(old, new, Leave::Automatic);
+    ///
+    /// // Server 1 can win with servers 3 and 4, because server 3 counts in both sets.
+    /// assert_eq!(joint.votes_needed(|id| id == ServerId(1)), 3);
+    /// # Ok::<(), Box<dyn core::error::Error>>(())
+    /// ```
     pub fn votes_needed(&self, has: impl Fn(ServerId) -> bool) -> usize {
-        let lacks = |members: &Members| {
-            let needed = members.quorums.election;
-            needed.saturating_sub(members.count(&has))
-        };
         let votes = self.all().into_iter().filter(|&id| has(id)).count();
-        let (now, before) = (self.members.as_ref(), self.outgoing.as_ref());
-        let (new_missing, old_missing) = (now.map_or(1, lacks), before.map_or(0, lacks));
-        let in_both = |&&id: &&ServerId| {
-            let outgoing = before.is_some_and(|members| members.voters.contains(&id));
-            outgoing && !has(id)
-        };
-        let shared = now.map_or(0, |members| members.voters.iter().filter(in_both).count());
+
+        // Without members there is no quorum, so a joining server is always one vote short.
+        let lacks =
+            |members: &Members| members.quorums.election.saturating_sub(members.count(&has));
+        let new_missing = self.members().map_or(1, lacks);
+        let old_missing = self.outgoing().map_or(0, lacks);
+
+        // A voter of both sets that has not voted yet can fill a gap in each (§6).
+        let old_voters: &[ServerId] = self.outgoing().map_or(&[], Members::voters);
+        let shared = self
+            .voters()
+            .iter()
+            .filter(|&&id| old_voters.contains(&id) && !has(id))
+            .count();
         let overlap = shared.min(new_missing).min(old_missing);
+
         votes
             .saturating_add(new_missing)
             .saturating_add(old_missing)
             .saturating_sub(overlap)
     }
 
-    /// Returns whether the servers for which `has` returns `true` form an election quorum.
+    /// Returns whether the servers for which `has` returns `true` form an election quorum (§5.2).
+    /// A joint configuration needs one in each set (§6).
     pub fn is_quorum(&self, has: impl Fn(ServerId) -> bool) -> bool {
         self.members.is_some()
             && self
@@ -492,8 +542,7 @@ impl Configuration {
     /// Returns a lower bound on the size of a commit quorum. A joint configuration may need more
     /// servers.
     pub(crate) fn min_commit_quorum(&self) -> usize {
-        let members = self.members.as_ref();
-        members.map_or(0, |members| members.quorums.commit)
+        self.members().map_or(0, |members| members.quorums.commit)
     }
 
     /// Returns a copy with each commit quorum reduced by one, to simulate a disabled rule.
@@ -506,11 +555,13 @@ impl Configuration {
         fewer
     }
 
-    /// Returns the highest value that a commit quorum has reached.
+    /// Returns the highest value that a commit quorum has reached, in both sets if joint (§6).
     pub(crate) fn quorum_value(&self, value: impl Fn(ServerId) -> u64) -> u64 {
         let reached = |members: &Members| members.quorum_value(&value);
         let new = self.members.as_ref().map_or(0, reached);
-        (self.outgoing.as_ref()).map_or(new, |old| new.min(reached(old)))
+        self.outgoing
+            .as_ref()
+            .map_or(new, |old| new.min(reached(old)))
     }
 
     /// Returns the voters that could complete a commit quorum, given the servers for which `has`

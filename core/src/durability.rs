@@ -1,10 +1,20 @@
-//! Tracks which of a server's changes have reached the disk, so that the server does not, for
-//! example, send a vote before that vote is saved.
+//! Tracks which of a server's changes have reached the disk (Figure 2; dissertation 3.8).
 //!
-//! The server updates its in-memory state immediately and issues writes that complete later. This
-//! module batches changes into writes and tracks how much of the state is durable. A message that
-//! depends on some state is tagged with a *barrier*, the ID of the write that must complete before
-//! the message can be sent.
+//! A vote or an acknowledgment is a promise that must survive a crash. A server that forgets its
+//! vote can vote twice in one term, and one that forgets an entry can lose a committed command.
+//! Figure 2 therefore has a server persist its term, vote and log before it responds.
+//!
+//! Blocking on every write would be slow, so this server delays the response instead:
+//!
+//! 1. It changes its state in memory at once, and records here what has changed.
+//! 2. It tags each message with a *barrier*: the ID of the write that must complete before the
+//!    message can be sent. That write may not have been issued yet.
+//! 3. The next poll batches the changes into a [`Write`].
+//! 4. The application reports the write as durable, which releases the messages behind it.
+//!
+//! For example, a follower whose last write was number 6 receives two AppendEntries before it is
+//! polled. Write 7 holds the entries of both, and neither is acknowledged until that write is
+//! durable.
 //!
 //! The disk applies writes in ID order, but the application may report completions in any order. A
 //! write counts as durable only once all earlier writes have been reported too.
@@ -27,6 +37,7 @@ const MAX_PENDING_WRITES: usize = 256;
 /// Maximum number of queued snapshot changes, each of which needs its own write.
 const MAX_SNAPSHOT_WRITES: usize = 64;
 
+/// A write that has been issued and does not count as durable yet.
 #[derive(Clone, Copy, Debug)]
 struct PendingWrite {
     /// Time at which the write was issued.
@@ -38,6 +49,7 @@ struct PendingWrite {
     installs: Index,
     /// Last index of the locally taken snapshot that this write makes current, if any.
     takes: Option<Index>,
+    /// Whether the application has reported this write as complete.
     done: bool,
 }
 
@@ -45,11 +57,14 @@ struct PendingWrite {
 #[derive(Clone, Debug)]
 struct SnapshotChange {
     write: Box<SnapshotWrite>,
+    /// Index up to which the same write compacts the log.
     compact: Option<Index>,
+    /// Last index of the snapshot, if this is the chunk that completes it.
     installs: Option<Index>,
 }
 
 impl SnapshotChange {
+    /// Returns the snapshot's last index, if this server took the snapshot itself.
     fn takes(&self) -> Option<Index> {
         match &*self.write {
             SnapshotWrite::Taken(snapshot) => Some(snapshot.last.index),
@@ -61,15 +76,19 @@ impl SnapshotChange {
 /// Tracks the unwritten changes and pending writes of a server since it last started.
 #[derive(Clone, Debug)]
 pub(crate) struct Durability {
+    /// The latest write that was issued.
     issued: WriteId,
+    /// The highest ID up to which all writes are durable.
     durable: WriteId,
     /// Writes issued after `durable`, in ID order.
     pending: VecDeque<PendingWrite>,
     /// The latest write that included the term and vote.
     hard_state_write: WriteId,
+    /// Whether the term or vote has changed since that write.
     hard_state_changed: bool,
     /// First changed log index that no write covers yet.
     unwritten: Option<Index>,
+    /// Snapshot changes that no write covers yet, oldest first.
     snapshots: VecDeque<SnapshotChange>,
     /// Last index up to which the log on disk matches the log in memory.
     stable: Index,
@@ -140,6 +159,7 @@ impl Durability {
         if self.snapshots.len() >= MAX_SNAPSHOT_WRITES {
             return None;
         }
+
         self.snapshots.push_back(SnapshotChange {
             write: Box::new(write),
             compact,
@@ -156,7 +176,9 @@ impl Durability {
             change.installs = Some(last);
             change.compact = Some(last);
         }
+
         if keep_log {
+            // The snapshot replaces the entries up to `last`, so they need no write.
             self.unwritten = self.unwritten.map(|first| first.max(last.next()));
         } else {
             self.unwritten = None;
@@ -176,11 +198,14 @@ impl Durability {
     pub(crate) fn issue(&mut self, hard_state: HardState, last: Index, now: Time) -> Write {
         debug_assert!(self.is_due(), "a write changes something");
         self.issued = self.issued.next();
+
+        // Stale entries are deleted before any snapshot change or new entry is written.
         let leftover = self.leftover.take();
         let change = match leftover {
             Some(_) => None,
             None => self.snapshots.pop_front(),
         };
+
         // Log changes may depend on the queued snapshot changes, so write them with the last of
         // those.
         let log = if let Some(first) = leftover {
@@ -191,12 +216,15 @@ impl Durability {
         } else {
             None
         };
+
+        // The term and vote never wait, so a term is on disk no later than its first entry.
         let hard_state = self.hard_state_changed.then_some(hard_state);
         if hard_state.is_some() {
             self.hard_state_write = self.issued;
             self.hard_state_changed = false;
         }
         self.dirty = self.unwritten.is_some() || !self.snapshots.is_empty();
+
         let installs = change.as_ref().and_then(|change| change.installs);
         self.pending.push_back(PendingWrite {
             issued_at: now,
@@ -205,6 +233,7 @@ impl Durability {
             takes: change.as_ref().and_then(SnapshotChange::takes),
             done: false,
         });
+
         let compact = change.as_ref().and_then(|change| change.compact);
         Write {
             id: self.issued,
@@ -252,6 +281,7 @@ impl Durability {
         Ok(())
     }
 
+    /// Retires completed writes from the front, up to the first that is still in progress.
     fn advance_durable(&mut self) {
         while let Some(&oldest) = self.pending.front().filter(|pending| pending.done) {
             self.pending.pop_front();
@@ -297,6 +327,8 @@ impl Durability {
         {
             return self.barrier();
         }
+
+        // A snapshot that is neither queued nor pending is durable already.
         let position = self
             .pending
             .iter()
@@ -351,6 +383,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(())
     }
 
+    /// Acts on newly durable state. A server counts toward a quorum only with what is on its disk:
+    /// a candidate with its vote (Figure 2), and a leader with its entries (dissertation 10.2.1).
     fn writes_completed(&mut self, now: Time) {
         self.set_now(now);
         self.check_vote_written();
@@ -372,6 +406,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     ) -> Option<WriteId> {
         let log_write = self.durability.unwritten.map(|_| self.durability.barrier());
         let barrier = self.durability.snapshot_changed(write, compact)?;
+
         for (after, _) in &mut self.outbox {
             if Some(*after) == log_write {
                 *after = barrier;
@@ -389,11 +424,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.outbox.iter().position(|(after, _)| *after <= durable)
     }
 
+    /// Removes the message at `position` from the outbox and returns the output that sends it.
     pub(crate) fn take_message(&mut self, position: usize) -> Option<Output<C>> {
         // Fast path that moves the message only once.
         if position == 0 && !matches!(self.outbox.front()?.1.body, Body::InstallSnapshot { .. }) {
             return Some(Output::Send(self.outbox.pop_front()?.1));
         }
+
         let (_, message) = self.outbox.remove(position)?;
         Some(self.output_for(message))
     }
@@ -419,6 +456,7 @@ mod tests {
         durability.hard_state_changed();
         durability.log_changed(Index(1));
         durability.log_changed(Index(2));
+
         let write = durability.issue(STATE, Index(2), Time(0));
         assert_eq!(write.hard_state, Some(STATE));
         let (first, last) = (Index(1), Index(2));
@@ -431,9 +469,11 @@ mod tests {
         let mut durability = Durability::new(Index(0));
         let first = write(&mut durability, 1, 1);
         let second = write(&mut durability, 2, 2);
+
         durability.complete(second).expect("issued");
         assert_eq!(durability.stable(), Index(0));
         assert_eq!(durability.durable(), WriteId(0));
+
         durability.complete(first).expect("issued");
         assert_eq!(durability.stable(), Index(2));
         assert_eq!(durability.durable(), second);
@@ -446,8 +486,10 @@ mod tests {
         let mut durability = Durability::new(Index(0));
         let old = write(&mut durability, 1, 3);
         let new = write(&mut durability, 2, 3);
+
         durability.complete(old).expect("issued");
         assert_eq!(durability.stable(), Index(1));
+
         durability.log_truncated(Index(1));
         durability.complete(new).expect("issued");
         assert_eq!(durability.stable(), Index(0));

@@ -1,9 +1,50 @@
-//! Leader election (§5.2), including the election restriction (§5.4.1), PreVote (dissertation 9.6)
-//! and leader stickiness (dissertation 4.2.3).
+//! Leader election (§5.2) and the election restriction (§5.4.1).
 //!
-//! A server grants at most one vote per term and persists it first. Election quorums intersect, so
-//! each term has at most one leader. A server also refuses candidates whose logs are less up to
-//! date than its own, so the winner has every committed entry.
+//! Only a leader creates log entries, so a cluster must replace a leader that fails. No server
+//! can tell a crashed leader from a slow network, however. Raft therefore lets any voter start an
+//! election, and ensures that even an unnecessary one is safe: time is divided into numbered
+//! *terms*, each with at most one leader, and a higher term overrides a lower one (§5.1).
+//!
+//! # An election
+//!
+//! 1. A follower hears from no leader for its *election timeout*. It increments its term, becomes a
+//!    candidate, votes for itself and sends RequestVote to the other voters.
+//! 2. A voter grants its vote if it has not voted for another candidate in this term, and the
+//!    candidate's log is at least as up to date as its own. It persists the vote before it replies.
+//! 3. A candidate with the votes of a quorum, normally a majority, becomes leader. Its heartbeats
+//!    then keep the other servers from timing out.
+//! 4. If the vote is split, a candidate times out and tries again in the next term. Timeouts are
+//!    random, so one server usually starts well before the others.
+//!
+//! # Why this is safe
+//!
+//! Any two majorities share a server. That server votes only once per term, so two candidates
+//! cannot win the same term (Election Safety). Likewise, a committed entry is stored on a majority,
+//! so the winner needs the vote of a server that has it. That server refuses a candidate whose log
+//! is behind its own, so the winner has every committed entry (Leader Completeness, §5.4.3).
+//!
+//! # Example
+//!
+//! S1 led term 2, committed entry 3 with the help of S2, and crashed. Each entry is shown as its
+//! term:
+//!
+//! ```text
+//! index   1  2  3
+//! S1      1  1  2   (crashed)
+//! S2      1  1  2
+//! S3      1  1
+//! ```
+//!
+//! S3 times out first and requests votes for term 3. S2 refuses, because its own last entry has a
+//! later term. Then S2 times out and requests votes for term 4. S3 grants its vote, so S2 leads
+//! with two votes out of three, and entry 3 survives.
+//!
+//! # Optional extensions
+//!
+//! An isolated server times out again and again, and its high term deposes a healthy leader when it
+//! returns. With *PreVote* (dissertation 9.6), a server first asks whether it could win, and only
+//! then increments its term. With *leader stickiness* (dissertation 4.2.3), a server that has
+//! recently heard from a leader refuses to vote, except in a leadership transfer.
 
 use alloc::vec::Vec;
 
@@ -15,13 +56,14 @@ use crate::progress::Progress;
 use crate::role::{Leader, RoleState, VoteReply};
 use crate::rule::Rule;
 use crate::server::Server;
-use crate::types::{Position, Round, ServerId, Term};
+use crate::types::{Index, Position, Round, ServerId, Term};
 
 /// Maximum number of times that exponential backoff doubles a candidate's timeout.
 const MAX_DOUBLINGS: u32 = 6;
 
 /// Campaigning.
 impl<C: Command, O: Observer> Server<C, O> {
+    /// Starts an election, or the PreVote round that precedes it.
     pub(crate) fn election_timed_out(&mut self) {
         let reason = match self.role {
             RoleState::Candidate { .. } => ElectionReason::NoWinner,
@@ -40,14 +82,18 @@ impl<C: Command, O: Observer> Server<C, O> {
         let Some(term) = self.hard_state.term.checked_next() else {
             return self.reset_election_timer(TimerReason::ElectionStarted);
         };
+
         self.note(Note::PreElectionStarted { term, reason });
         self.leave_role();
         self.role = RoleState::PreCandidate { votes: Vec::new() };
         self.reset_election_timer(TimerReason::ElectionStarted);
+
         let last = self.log.last();
         for peer in self.peers() {
             self.send(peer, Body::RequestPreVote { term, last });
         }
+
+        // A pre-vote is not persisted, so our own counts immediately.
         self.count_vote(self.config.id, true);
     }
 
@@ -58,6 +104,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             // The term would overflow. Only a malicious message can cause this.
             return self.reset_election_timer(TimerReason::ElectionStarted);
         };
+
         self.note(Note::ElectionStarted { term, reason });
         self.leave_role();
         self.enter_term(term);
@@ -68,6 +115,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.role = RoleState::Candidate { votes: Vec::new() };
         self.reset_election_timer(TimerReason::ElectionStarted);
 
+        // `send` holds the requests until the new term and our vote are durable (Figure 2).
         let last = self.log.last();
         let transfer = matches!(reason, ElectionReason::Transfer { .. });
         for peer in self.peers() {
@@ -87,6 +135,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     #[inline(never)]
     pub(crate) fn on_pre_vote_reply(&mut self, voter: ServerId, term: Term, granted: bool) {
+        // A reply about any other term belongs to an earlier PreVote round.
         let is_for_next_term = self.hard_state.term.checked_next() == Some(term);
         if matches!(self.role, RoleState::PreCandidate { .. }) && is_for_next_term {
             self.record_vote_reply(voter, granted);
@@ -100,7 +149,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn record_vote_reply(&mut self, voter: ServerId, granted: bool) {
-        // Ignore duplicate replies and replies from non-voters.
+        // The network can duplicate a reply, but each voter has only one vote (§5.2).
         let already_counted = self.config.rule_enabled(Rule::CountVotersOnce)
             && self.votes().any(|(other, _)| other == voter);
         if !already_counted && self.configuration().is_voter(voter) {
@@ -108,24 +157,36 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    /// Adds a reply to the tally, and moves on to the next role if it completes a quorum.
     fn count_vote(&mut self, voter: ServerId, granted: bool) {
-        let (votes, pre) = match &mut self.role {
+        let (replies, is_pre_vote) = match &mut self.role {
             RoleState::PreCandidate { votes } => (votes, true),
             RoleState::Candidate { votes } => (votes, false),
             _ => return,
         };
-        votes.push(VoteReply { voter, granted });
-        let has_vote = |id| votes.iter().any(|v| v.voter == id && v.granted);
-        let configuration = &self.configurations.latest().1;
-        let won = configuration.is_quorum(has_vote)
-            || wins_without_majority(&self.config, configuration, votes);
+        replies.push(VoteReply { voter, granted });
+
+        // A winner needs a quorum (§5.2). In a joint configuration, it needs one in each set of
+        // voters (§6).
+        let (_, configuration) = self.configurations.latest();
+        let has_vote = |id| {
+            replies
+                .iter()
+                .any(|reply| reply.voter == id && reply.granted)
+        };
+        let has_won = configuration.is_quorum(has_vote)
+            || wins_without_majority(&self.config, configuration, replies);
+        let refusals = replies.iter().filter(|reply| !reply.granted).count();
+        let half_refused = refusals.saturating_mul(2) >= configuration.voters().len();
+
+        // A candidate that is being removed votes for itself, but that vote does not count
+        // (dissertation 4.2.2).
+        let votes = replies
+            .iter()
+            .filter(|reply| reply.granted && configuration.is_voter(reply.voter))
+            .count() as u64;
         let needed = configuration.votes_needed(has_vote) as u64;
-        let voters = configuration.voters().len();
-        // A candidate that is being removed votes for itself, but that vote does not count.
-        let counts = |vote: &&VoteReply| vote.granted && configuration.is_voter(vote.voter);
-        let refusals = votes.iter().filter(|vote| !vote.granted).count();
-        let votes = votes.iter().filter(counts).count() as u64;
-        self.note(if pre {
+        self.note(if is_pre_vote {
             Note::PreVoteCounted {
                 voter,
                 granted,
@@ -140,18 +201,19 @@ impl<C: Command, O: Observer> Server<C, O> {
                 needed,
             }
         });
-        if won && pre {
+
+        if has_won && is_pre_vote {
             self.start_election(ElectionReason::PreVoteWon);
-        } else if won {
+        } else if has_won {
             self.become_leader();
-        } else if !pre && refusals.saturating_mul(2) >= voters && !self.refused_by_half {
+        } else if !is_pre_vote && half_refused && !self.refused_by_half {
+            // The election is probably lost. Back off once, however many more refusals arrive.
             self.refused_by_half = true;
             self.backoff_exponent = self.backoff_exponent.saturating_add(1).min(MAX_DOUBLINGS);
         }
     }
 
-    /// Becomes leader and sends heartbeats immediately (§5.2). Appends a no-op entry so that
-    /// entries from earlier terms can be committed (§8).
+    /// Becomes leader and sends heartbeats immediately, to prevent further elections (§5.2).
     fn become_leader(&mut self) {
         let last = self.log.last();
         self.note(Note::LeaderElected {
@@ -160,51 +222,61 @@ impl<C: Command, O: Observer> Server<C, O> {
         });
         self.backoff_exponent = 0;
         self.stop_campaigning_as_non_voter();
-        let uncommitted = self.log.range(self.commit.next(), last.index);
-        let bytes = uncommitted.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()));
         if !self.config.rule_enabled(Rule::LatestConfiguration) {
             self.configurations.truncate_from(self.commit.next());
         }
-        let (me, now) = (self.config.id, self.now);
-        let others = self.configurations.others(self.commit, me).into_iter();
-        let followers = others.map(|id| {
-            #[allow(unused_mut, reason = "mutated only with the `ablation` feature")]
-            let mut follower = Progress::new(id, last.index, Round(0), now);
-            #[cfg(feature = "ablation")]
-            if !self.config.rule_enabled(Rule::ForgetMatch)
-                && let Some((_, known)) = self.past_match.iter().find(|(past, _)| *past == id)
-            {
-                follower.on_accepted(*known, Round(0));
-            }
-            follower
-        });
-        let followers = followers.collect();
-        let leader = Leader::new(followers, last.index.next(), bytes);
+
+        let followers = self
+            .configurations
+            .others(self.commit, self.config.id)
+            .into_iter()
+            .map(|id| self.initial_progress(id, last.index))
+            .collect();
+        let uncommitted_bytes = self.log.command_bytes(self.commit.next(), last.index);
+        let leader = Leader::new(followers, last.index.next(), uncommitted_bytes);
         self.role = RoleState::Leader(leader);
+
+        // Entries from earlier terms are committed only along with one from this term (§5.4.2).
+        // Append a no-op entry, so that they need not wait for a client's command (§8).
         if self.config.rule_enabled(Rule::Noop) {
             self.append_as_leader(Payload::Noop);
         }
         self.send_heartbeats();
     }
 
+    /// Returns a new leader's state for follower `id`. Nothing is known to match yet, because the
+    /// follower's log may have changed since any earlier term that this server led (Figure 2).
+    fn initial_progress(&self, id: ServerId, last: Index) -> Progress {
+        #[allow(unused_mut, reason = "mutated only with the `ablation` feature")]
+        let mut follower = Progress::new(id, last, Round(0), self.now);
+        #[cfg(feature = "ablation")]
+        if !self.config.rule_enabled(Rule::ForgetMatch)
+            && let Some((_, match_index)) = self.past_match.iter().find(|(past, _)| *past == id)
+        {
+            follower.on_accepted(*match_index, Round(0));
+        }
+        follower
+    }
+
     /// Returns the range for the next election timeout in microseconds (§5.2), with backoff applied
     /// for a candidate.
     pub(crate) fn timeout_range(&self) -> (u64, u64) {
         let config = &self.config;
-        let followers = (
+        let follower_range = (
             config.election_timeout_min_us,
             config.election_timeout_max_us,
         );
         if !matches!(self.role, RoleState::Candidate { .. }) {
-            return followers;
+            return follower_range;
         }
-        let (min, max) = config.backoff.range().unwrap_or(followers);
+
+        let (min_us, max_us) = config.backoff.range().unwrap_or(follower_range);
         let factor = if config.backoff.is_exponential() {
             1_u64 << self.backoff_exponent.min(MAX_DOUBLINGS)
         } else {
             1
         };
-        (min.saturating_mul(factor), max.saturating_mul(factor))
+        (min_us.saturating_mul(factor), max_us.saturating_mul(factor))
     }
 
     /// Returns all voters except this server.
@@ -231,29 +303,41 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !applies || message.term < self.hard_state.term {
             return None;
         }
-        let timeout_us = self.config.election_timeout_min_us;
-        // The leader's lease depends on our promise not to vote. Keep that promise even if we have
-        // since restarted, or seen a higher term and forgotten the leader.
-        let since = self
-            .leader()
-            .map_or(self.last_leader_contact, |_| self.started_at);
-        let promised_until = since.after_us(timeout_us);
-        let honors_leases =
-            self.config.lease_reads && self.config.rule_enabled(Rule::LeaseOutlivesRestart);
-        if honors_leases && self.now < promised_until {
-            return Some(VoteRefusal::LeasePromised {
-                until: promised_until,
-            });
+
+        self.promise_refusal()
+            .or_else(|| self.live_leader_refusal(message.from))
+    }
+
+    /// Returns a refusal if a leader that we have forgotten may still hold a lease (dissertation
+    /// 6.4.1), which depends on our promise not to vote.
+    fn promise_refusal(&self) -> Option<VoteRefusal> {
+        if !self.config.lease_reads || !self.config.rule_enabled(Rule::LeaseOutlivesRestart) {
+            return None;
         }
+
+        // We forget a leader when we restart or see a higher term. If we know the current leader,
+        // `live_leader_refusal` protects it, which leaves only a promise from before the restart.
+        let promised_at = if self.leader().is_some() {
+            self.started_at
+        } else {
+            self.last_leader_contact
+        };
+        let until = promised_at.after_us(self.config.election_timeout_min_us);
+        (self.now < until).then_some(VoteRefusal::LeasePromised { until })
+    }
+
+    /// Returns a refusal if we have heard from the leader, or as leader from a quorum, within the
+    /// minimum election timeout (dissertation 4.2.3).
+    fn live_leader_refusal(&self, candidate: ServerId) -> Option<VoteRefusal> {
         let (leader, last_contact) = match &self.role {
             // If our own leader is requesting votes, it has already stepped down.
             RoleState::Follower {
                 leader: Some(leader),
-            } if *leader != message.from => (*leader, self.last_leader_contact),
+            } if *leader != candidate => (*leader, self.last_leader_contact),
             RoleState::Leader(_) => (self.config.id, self.last_quorum_contact()),
             _ => return None,
         };
-        let until = last_contact.after_us(timeout_us);
+        let until = last_contact.after_us(self.config.election_timeout_min_us);
         (self.now < until).then_some(VoteRefusal::LeaderAlive { leader, until })
     }
 
@@ -269,6 +353,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    /// Tells a candidate whether we would vote for it in `term`, without casting that vote
+    /// (dissertation 9.6).
     #[inline(never)]
     pub(crate) fn on_request_pre_vote(&mut self, candidate: ServerId, term: Term, last: Position) {
         let refusal = if term <= self.hard_state.term {
@@ -280,6 +366,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             self.log_refusal(last)
         };
+
         self.reply_to_pre_vote(candidate, term, refusal);
         self.consider_campaigning(refusal);
     }
@@ -298,13 +385,17 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send(candidate, Body::RequestPreVoteReply { term, granted });
     }
 
+    /// Handles RequestVote (Figure 2). If the request had a higher term, we have already adopted
+    /// it.
     pub(crate) fn on_request_vote(&mut self, candidate: ServerId, term: Term, last: Position) {
         let refusal = self.vote_refusal(candidate, term, last);
         if refusal.is_none() && self.hard_state.voted_for != Some(candidate) {
+            // The vote must be persisted, or we could vote again after a restart (Figure 2).
             self.hard_state.voted_for = Some(candidate);
             self.durability.hard_state_changed();
             self.unwritten_vote = Some(self.now);
         }
+
         self.reply_to_vote(candidate, term, refusal);
         self.yield_to_rival(refusal, last);
         self.consider_campaigning(refusal);
@@ -328,7 +419,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         match refusal {
             None => {
                 self.note(Note::VoteGranted { candidate, term });
-                // §5.2: only a granted vote resets the election timer.
+                // Only a granted vote resets the election timer (Figure 2). Otherwise a candidate
+                // that cannot win could keep the other servers from starting an election.
                 self.reset_election_timer(TimerReason::VoteGranted);
             }
             Some(reason) => {
@@ -343,12 +435,14 @@ impl<C: Command, O: Observer> Server<C, O> {
                 }
             }
         }
+
         // `send` holds the reply until the vote is durable.
         self.send(candidate, Body::RequestVoteReply { granted });
     }
 
     /// Returns the reason to refuse a vote, or `None` to grant it (Figure 2, RequestVote receiver).
     fn vote_refusal(&self, candidate: ServerId, term: Term, last: Position) -> Option<VoteRefusal> {
+        // The term in our reply will make a stale candidate step down (§5.1).
         if term < self.hard_state.term {
             return Some(VoteRefusal::StaleTerm {
                 current: self.hard_state.term,
@@ -357,24 +451,32 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.is_leader() {
             return Some(VoteRefusal::Leading);
         }
-        let voted_for = self.hard_state.voted_for.filter(|&id| id != candidate);
-        if let Some(other) = voted_for.filter(|_| self.config.rule_enabled(Rule::OneVote)) {
+
+        // One vote per term, first come, first served (§5.2). The same candidate may ask again.
+        if let Some(other) = self.hard_state.voted_for
+            && other != candidate
+            && self.config.rule_enabled(Rule::OneVote)
+        {
             return Some(VoteRefusal::AlreadyVoted {
                 for_candidate: other,
             });
         }
+
         self.log_refusal(last)
     }
 
+    /// Returns a refusal if the candidate's log is less up to date than ours, because it could then
+    /// lack a committed entry (§5.4.1).
     fn log_refusal(&self, candidate: Position) -> Option<VoteRefusal> {
-        // §5.4.1: the log with the later last term is more up to date. If the terms are equal, the
-        // longer log is.
+        // Positions compare by term and then by index: the log with the later last term is more up
+        // to date, and length only breaks a tie.
         let own = self.log.last();
         let behind = if self.config.rule_enabled(Rule::VoteByLastTerm) {
             candidate < own
         } else {
             candidate.index < own.index
         };
+
         if behind && self.config.rule_enabled(Rule::VoteUpToDate) {
             return Some(VoteRefusal::LogBehind {
                 candidate,

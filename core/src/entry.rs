@@ -1,6 +1,9 @@
-//! Defines the entries of the Raft log. An entry holds, for example, an application's command or a
-//! new cluster configuration. An application implements the `Command` trait for its own command
-//! type.
+//! The entries of the Raft log (§5.3).
+//!
+//! Most entries hold a command for the application's state machine, such as `x = 7`. The
+//! application chooses the type, and implements [`Command`] for it. Raft adds entries of its own: a
+//! no-op at the start of each leader's term (§8), and a configuration for each membership change
+//! (§6). All of them are replicated and committed in the same way.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -11,7 +14,7 @@ use crate::types::{Index, Position, Term};
 /// A command for the application's state machine. Raft treats commands as opaque, apart from their
 /// size.
 pub trait Command: Clone {
-    /// Returns the size that counts toward the byte limits in [`Config`](crate::Config).
+    /// Returns the size in bytes, which counts toward the limits in [`Config`](crate::Config).
     fn size_bytes(&self) -> u64;
 }
 
@@ -80,6 +83,7 @@ impl<C> Entry<C> {
 }
 
 impl<C: Command> Entry<C> {
+    /// Returns the size of the entry's command. Other entries count as zero.
     pub(crate) fn size_bytes(&self) -> u64 {
         self.command().map_or(0, Command::size_bytes)
     }

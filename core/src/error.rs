@@ -237,18 +237,21 @@ impl fmt::Display for ConfigurationError {
 
 impl fmt::Display for DisjointQuorums {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let list = |f: &mut fmt::Formatter<'_>, ids: &[ServerId]| {
-            for (i, id) in ids.iter().enumerate() {
-                write!(f, "{}{id}", if i == 0 { "" } else { ", " })?;
-            }
-            Ok(())
-        };
         f.write_str("the quorums {")?;
-        list(f, &self.0)?;
+        write_ids(f, &self.0)?;
         f.write_str("} and {")?;
-        list(f, &self.1)?;
+        write_ids(f, &self.1)?;
         f.write_str("} do not overlap")
     }
+}
+
+/// Writes `ids`, separated by commas.
+fn write_ids(f: &mut fmt::Formatter<'_>, ids: &[ServerId]) -> fmt::Result {
+    for (i, id) in ids.iter().enumerate() {
+        let separator = if i == 0 { "" } else { ", " };
+        write!(f, "{separator}{id}")?;
+    }
+    Ok(())
 }
 
 impl core::error::Error for ConfigurationError {}

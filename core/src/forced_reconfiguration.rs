@@ -1,5 +1,14 @@
-//! Lets an operator replace a cluster's members without consensus. This is a last resort for when
-//! so many servers are permanently lost that the rest cannot form a quorum.
+//! Lets an operator replace a cluster's members without consensus. This is not part of Raft.
+//!
+//! A membership change must be committed like any other entry (§6). A cluster that has permanently
+//! lost its quorum therefore cannot even remove the lost servers. As a last resort, an operator
+//! stops a survivor and appends a configuration entry directly to its disk. A server uses the
+//! latest configuration in its log, so the survivor restarts with the new members.
+//!
+//! For example, suppose that servers 2 and 3 of three are destroyed. The operator makes server 1
+//! the only voter, and it elects itself. Any entry that only servers 2 and 3 had stored is lost,
+//! even if it was committed. The two are also locked out, so their messages are rejected if they
+//! return after all.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -20,8 +29,10 @@ impl<C> Saved<C> {
     /// Of two servers, the one with the greater position has every entry that the other knows to be
     /// committed (§5.4.1).
     pub fn last(&self) -> Position {
-        let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last);
-        let covered = covered.unwrap_or_default();
+        let covered = self
+            .snapshot
+            .as_ref()
+            .map_or(Position::default(), |snapshot| snapshot.last);
         self.valid_entries().last().map_or(covered, Entry::position)
     }
 
@@ -31,6 +42,7 @@ impl<C> Saved<C> {
         let Some(snapshot) = &self.snapshot else {
             return &self.entries;
         };
+
         let covered = self
             .entries
             .partition_point(|entry| entry.index <= snapshot.last.index);
@@ -94,18 +106,7 @@ impl<C> Saved<C> {
         initial_configuration: &Configuration,
         members: Members,
     ) -> Result<(Write, Entry<C>), ConfigurationError> {
-        let snapshot = self.snapshot.as_ref();
-        let first = snapshot.map_or(initial_configuration, |snapshot| &*snapshot.configuration);
-        let later = self.valid_entries().iter().filter_map(Entry::configuration);
-        let known = || core::iter::once(first).chain(later.clone().map(|known| &**known));
-        let former = known().flat_map(Configuration::all);
-        let locked_out = known().flat_map(Configuration::locked_out);
-        let members = match known().last().and_then(Configuration::members) {
-            Some(latest) => members.inherit_from(latest)?,
-            None => members,
-        };
-        let removed: Vec<ServerId> = former.filter(|&id| !members.contains(id)).collect();
-        let members = members.with_locked_out(locked_out.chain(removed).collect())?;
+        let members = self.lock_out_former_members(initial_configuration, members)?;
 
         let last = self.last();
         let term = self.hard_state.term.max(last.term);
@@ -114,6 +115,7 @@ impl<C> Saved<C> {
             term: Term(term.0.saturating_add(SKIPPED_TERMS)),
             payload: Payload::Configuration(Arc::new(Configuration::from(members))),
         };
+
         let write = Write {
             id: WriteId(0),
             hard_state: Some(HardState {
@@ -121,12 +123,43 @@ impl<C> Saved<C> {
                 voted_for: None,
             }),
             snapshot: None,
-            compact: snapshot.map(|snapshot| snapshot.last.index),
+            // Stale entries that the snapshot covers must not stay in front of the new entry.
+            compact: self.snapshot.as_ref().map(|snapshot| snapshot.last.index),
             log: Some(LogWrite {
                 first: entry.index,
                 last: entry.index,
             }),
         };
         Ok((write, entry))
+    }
+
+    /// Completes `members` with the known addresses, and locks out every other server that a stored
+    /// configuration includes or has locked out.
+    fn lock_out_former_members(
+        &self,
+        initial_configuration: &Configuration,
+        members: Members,
+    ) -> Result<Members, ConfigurationError> {
+        let first = self
+            .snapshot
+            .as_ref()
+            .map_or(initial_configuration, |snapshot| &*snapshot.configuration);
+        let later = self.valid_entries().iter().filter_map(Entry::configuration);
+        let known = core::iter::once(first).chain(later.map(|configuration| &**configuration));
+
+        let members = match known.clone().last().and_then(Configuration::members) {
+            Some(latest) => members.inherit_from(latest)?,
+            None => members,
+        };
+
+        let removed = known
+            .clone()
+            .flat_map(Configuration::all)
+            .filter(|&id| !members.contains(id));
+        let locked_out: Vec<ServerId> = known
+            .flat_map(Configuration::locked_out)
+            .chain(removed)
+            .collect();
+        members.with_locked_out(locked_out)
     }
 }

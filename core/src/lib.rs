@@ -75,11 +75,11 @@
 //! let mut applied = Vec::new();
 //! while applied.len() < 3 {
 //!     // No messages are in flight, so skip ahead to the next deadline.
-//!     let now = servers.iter().filter_map(|s| s.deadline()).min().unwrap();
+//!     let now = servers.iter().filter_map(Server::deadline).min().unwrap();
 //!     for server in &mut servers {
 //!         server.advance(now);
 //!     }
-//!     if let Some(leader) = servers.iter_mut().find(|s| s.is_leader()) {
+//!     if let Some(leader) = servers.iter_mut().find(|server| server.is_leader()) {
 //!         leader.propose(now, b"x=7".to_vec())?;
 //!     }
 //!
@@ -156,7 +156,8 @@
 //!     reads
 //! }
 //!
-//! let (mut disk, mut words) = (Saved::default(), Vec::new());
+//! let mut disk = Saved::default();
+//! let mut words = Vec::new();
 //! let mut config = Config::recommended(ServerId(1));
 //! // A single server has no slow follower to keep entries for.
 //! config.trailing_entries = 0;
@@ -233,6 +234,24 @@
 //!   resort.
 //! - **Logging and metrics.** Implement [`Observer`] to receive each decision that a server makes,
 //!   along with its reason.
+//!
+//! # Reading the source
+//!
+//! Start with `server.rs`, which holds the state and dispatches each input. Each part of the
+//! algorithm then has its own files, which open with an explanation:
+//!
+//! | Part | Files | Source |
+//! |---|---|---|
+//! | Leader election | `election.rs` | §5.2, §5.4.1 |
+//! | Log replication | `replication.rs` (leader), `append.rs` (follower) | §5.3, §5.4.2 |
+//! | Persistence | `durability.rs` | Figure 2; dissertation 3.8 |
+//! | Membership changes | `configuration.rs`, `membership.rs` | §6; dissertation, chapter 4 |
+//! | Snapshots | `snapshot.rs`, `snapshot_transfer.rs` | §7 |
+//! | Linearizable reads | `read.rs`, `round.rs` | §8; dissertation 6.4 |
+//! | Leadership transfer | `transfer.rs` | dissertation 3.10 |
+//!
+//! On a first reading, treat every call of `rule_enabled` as `true`. It is `false` only when the
+//! `ablation` feature has disabled a [`Rule`].
 //!
 //! # Feature flags
 //!

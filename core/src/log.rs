@@ -1,4 +1,24 @@
-//! The in-memory Raft log.
+//! The in-memory Raft log (§5.3).
+//!
+//! The log is the sequence of commands that every state machine applies. Each entry has an index,
+//! counted from 1, and the term of the leader that created it. Together they form its [`Position`],
+//! which identifies the entry on every server (Log Matching).
+//!
+//! A log changes in three ways. New entries are appended at the end. A follower truncates entries
+//! that conflict with its leader's. And a snapshot lets a server *compact* the log, by discarding
+//! entries from the front (§7):
+//!
+//! ```text
+//! index   1  2  3  4  5  6
+//! term    .  .  1  2  2  3
+//!               ^        ^
+//!             base      last
+//! ```
+//!
+//! This log holds entries 4 to 6. Of the compacted entries, it remembers only the position of the
+//! last, its *base*, because the consistency check for entry 4 needs it.
+//!
+//! # Representation
 //!
 //! Entries are stored in fixed-size, reference-counted chunks followed by an unshared tail, which
 //! makes both cloning and appending cheap. The log does not track which entries are durable;
@@ -7,7 +27,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::entry::{Entry, Payload};
+use crate::entry::{Command, Entry, Payload};
 use crate::error::RestoreError;
 use crate::snapshot::Snapshot;
 use crate::types::{Index, Position, Term};
@@ -101,6 +121,7 @@ impl<C> Log<C> {
     /// In an uncompacted log, index 0 has term 0, so the consistency check for the first entry
     /// succeeds.
     pub fn term_at(&self, index: Index) -> Option<Term> {
+        // Both ends are known without a lookup. For the base, there is no entry to look up.
         for known in [self.last, self.base] {
             if index == known.index {
                 return Some(known.term);
@@ -112,7 +133,7 @@ impl<C> Log<C> {
     /// Returns whether the log has an entry with this term and index.
     ///
     /// Any position before [`Log::base`] counts as present: compacted entries are committed, so
-    /// they match the log of every later leader.
+    /// they match the log of every later leader (Leader Completeness, §5.4).
     pub fn contains(&self, position: Position) -> bool {
         position.index < self.base.index || self.term_at(position.index) == Some(position.term)
     }
@@ -122,12 +143,14 @@ impl<C> Log<C> {
     pub fn range(&self, first: Index, last: Index) -> Range<'_, C> {
         let before = first.previous().max(self.base.index);
         let last = last.min(self.last.index);
+
         let (chunk, offset) = self.locate_after(before);
-        let later = self.chunks.get(chunk.saturating_add(1)..);
+        let later_chunks = self.chunks.get(chunk.saturating_add(1)..);
         let in_tail = chunk >= self.chunks.len();
         Range {
             entries: self.chunk(chunk).get(offset..).unwrap_or_default().iter(),
-            chunks: later.unwrap_or_default().iter(),
+            chunks: later_chunks.unwrap_or_default().iter(),
+            // A range that starts in the tail already has it as `entries`.
             tail: if in_tail { &[] } else { &self.tail },
             remaining: last.0.saturating_sub(before.0),
         }
@@ -140,24 +163,34 @@ impl<C> Log<C> {
     /// follower both use this to skip a whole term for each rejected AppendEntries (§5.3, last
     /// paragraph).
     pub fn last_at_most(&self, index: Index, term: Term) -> Position {
-        let (mut low, mut high) = (self.base.index.0, index.min(self.last.index).0);
+        let mut low = self.base.index.0;
+        let mut high = index.min(self.last.index).0;
+
         // Fast path: the highest candidate usually qualifies.
-        if let Some(at_high) = self.term_at(Index(high)).filter(|&t| t <= term) {
+        if let Some(at_high) = self.term_at(Index(high))
+            && at_high <= term
+        {
             return Position {
                 term: at_high,
                 index: Index(high),
             };
         }
+
         // Binary search, since terms never decrease. Invariant: `low` is the base or has a term of
         // at most `term`, and no index above `high` qualifies.
         while low < high {
+            // Round up, so that `low = middle` makes progress.
             let middle = high.saturating_sub(high.saturating_sub(low) / 2);
-            if self.term_at(Index(middle)).is_some_and(|t| t <= term) {
+            if self
+                .term_at(Index(middle))
+                .is_some_and(|found| found <= term)
+            {
                 low = middle;
             } else {
                 high = middle.saturating_sub(1);
             }
         }
+
         let index = Index(low);
         Position {
             term: self.term_at(index).unwrap_or_default(),
@@ -201,6 +234,15 @@ impl<'a, C> Iterator for Range<'a, C> {
     }
 }
 
+impl<C: Command> Log<C> {
+    /// Returns the total size of the commands from `first` to `last` inclusive.
+    #[inline]
+    pub(crate) fn command_bytes(&self, first: Index, last: Index) -> u64 {
+        self.range(first, last)
+            .fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()))
+    }
+}
+
 impl<C: Clone> Log<C> {
     /// Rebuilds the log from a recovered snapshot and entries.
     ///
@@ -212,10 +254,13 @@ impl<C: Clone> Log<C> {
         raft_guarantees_hold: bool,
     ) -> Result<Log<C>, RestoreError> {
         let covered = snapshot.map_or(Position::default(), |snapshot| snapshot.last);
-        let first = entries.first().map_or(covered.index.next(), |e| e.index);
+        let first = entries
+            .first()
+            .map_or(covered.index.next(), |entry| entry.index);
         if first > covered.index.next() {
             return Err(RestoreError::Gap { at: first });
         }
+
         // The term before the first entry is known only if the entries start at index 1 or directly
         // after the snapshot. Otherwise, use the first entry as the base, since the snapshot covers
         // it.
@@ -227,6 +272,7 @@ impl<C: Clone> Log<C> {
         } else {
             entries.next().map_or(covered, |entry| entry.position())
         };
+
         let mut log = Log::starting_after(base);
         for entry in entries {
             if entry.index != log.last.index.next() {
@@ -237,9 +283,10 @@ impl<C: Clone> Log<C> {
             }
             log.push(entry);
         }
+
         if !log.contains(covered) {
             // The snapshot was installed over a log that is shorter or conflicts with it, so the
-            // recovered entries are stale.
+            // recovered entries are stale (§7).
             log = Log::starting_after(covered);
         }
         Ok(log)
@@ -252,11 +299,14 @@ impl<C: Clone> Log<C> {
             return;
         };
         self.base = Position { term, index: to };
+
+        // Free whole chunks only. The compacted entries of a partly covered chunk stay in memory.
         let covered = to.0.saturating_sub(self.origin.0) as usize;
         let chunks = (covered / CHUNK_ENTRIES).min(self.chunks.len());
         self.chunks.drain(..chunks);
         let dropped = chunks.saturating_mul(CHUNK_ENTRIES);
         self.origin = self.origin.plus(dropped as u64);
+
         if to == self.last.index {
             self.tail.clear();
             self.origin = to;
@@ -267,10 +317,13 @@ impl<C: Clone> Log<C> {
     pub(crate) fn extend(&mut self, entries: Vec<Entry<C>>) {
         let mut entries = entries.into_iter();
         while let Some(entry) = entries.next() {
+            // `push` starts a new tail if the old one is full. The rest of the tail is filled in
+            // bulk.
             self.push(entry);
             if entries.len() == 0 {
                 return;
             }
+
             let room = CHUNK_ENTRIES.saturating_sub(self.tail.len());
             self.tail.extend(entries.by_ref().take(room));
             if let Some(last) = self.tail.last() {
@@ -302,6 +355,7 @@ impl<C: Clone> Log<C> {
         if index <= self.base.index {
             return None;
         }
+
         let (chunk, offset) = self.locate_after(index.previous());
         let entry = match self.chunks.get_mut(chunk) {
             Some(shared) => Arc::make_mut(shared).get_mut(offset),
@@ -318,15 +372,21 @@ impl<C: Clone> Log<C> {
         if first > self.last.index || first <= self.base.index {
             return;
         }
+
         let (chunk, offset) = self.locate_after(first.previous());
         if chunk >= self.chunks.len() {
             self.tail.truncate(offset);
         } else {
+            // Clones may share the chunk, so copy the entries that remain into the tail.
             self.tail.clear();
-            let kept = self.chunks.get(chunk).and_then(|cut| cut.get(..offset));
+            let kept = self
+                .chunks
+                .get(chunk)
+                .and_then(|entries| entries.get(..offset));
             self.tail.extend_from_slice(kept.unwrap_or_default());
             self.chunks.truncate(chunk);
         }
+
         let index = first.previous();
         self.last = Position {
             term: self.term_at(index).unwrap_or_default(),
@@ -351,7 +411,7 @@ mod tests {
 
     fn terms(log: &Log<Vec<u8>>) -> Vec<u64> {
         log.range(Index(1), log.last().index)
-            .map(|e| e.term.0)
+            .map(|entry| entry.term.0)
             .collect()
     }
 
@@ -359,12 +419,14 @@ mod tests {
     fn modifying_a_log_does_not_affect_its_clone() {
         let mut log = log_of(&[1; 100]);
         let copy = log.clone();
+
         log.truncate_from(Index(70));
         log.push(Entry {
             index: Index(70),
             term: Term(2),
             payload: Payload::Noop,
         });
+
         assert_eq!(copy.last().index, Index(100));
         assert_eq!(copy.term_at(Index(70)), Some(Term(1)));
         assert_eq!(log.last().index, Index(70));
@@ -378,6 +440,7 @@ mod tests {
                 let all: Vec<u64> = (0..length).map(|i| 1 + i / 10).collect();
                 let mut log = log_of(&all);
                 log.truncate_from(Index(first));
+
                 let kept = (first - 1).min(length) as usize;
                 assert_eq!(terms(&log), all[..kept], "{length} entries from {first}");
                 assert_eq!(log.last().index.0 as usize, kept);
@@ -393,10 +456,12 @@ mod tests {
                 let all: Vec<u64> = (0..length).map(|i| 1 + i / 10).collect();
                 let mut log = log_of(&all);
                 log.compact(Index(to));
+
                 assert_eq!(log.base().index, Index(to));
                 assert_eq!(log.len(), length - to);
                 assert_eq!(terms(&log), all[to as usize..], "{length} entries to {to}");
                 assert_eq!(log.get(Index(to)), None);
+
                 // The compacted log can still be truncated to its base and appended to.
                 let mut shorter = log.clone();
                 shorter.truncate_from(Index(to + 1));
@@ -409,7 +474,7 @@ mod tests {
                         payload: Payload::Noop,
                     });
                     assert_eq!(log.term_at(index), Some(Term(99)));
-                    assert_eq!(log.get(index).map(|e| e.index), Some(index));
+                    assert_eq!(log.get(index).map(|entry| entry.index), Some(index));
                 }
             }
         }
@@ -438,6 +503,7 @@ mod tests {
             payload: Payload::Noop,
         };
         let refused = |entries| Log::restore(None, entries, true).err();
+
         assert_eq!(
             refused(vec![entry(2, 1)]),
             Some(RestoreError::Gap { at: Index(2) })

@@ -1,5 +1,23 @@
 //! Membership changes, one server at a time or by joint consensus (§6; dissertation, chapter 4).
 //!
+//! Servers cannot all switch to a new configuration at the same instant. If a cluster grew from
+//! three servers to five in one step, two servers that still use the old configuration could elect
+//! one leader while the other three elect another (Figure 10). Raft has two ways to prevent this:
+//!
+//! - **Add or remove one voter at a time** (dissertation 4.1). Any majority of three servers
+//!   overlaps any majority of the four that include them, so the two cannot decide separately.
+//! - **Use joint consensus** (§6). The cluster passes through a *joint* configuration, in which
+//!   every decision needs a quorum of the old voters and a quorum of the new ones.
+//!
+//! Either way, a configuration is a log entry, and a change takes these steps:
+//!
+//! 1. The leader checks that the previous change is committed, and that any new voter has caught
+//!    up as a learner.
+//! 2. It appends the new configuration, which is replicated like any other entry.
+//! 3. Once a joint configuration is committed, the leader appends one with only the new members.
+//!    With [`Leave::OnRequest`], it first waits for the application to ask.
+//! 4. Once the final configuration is committed, a leader that is no longer a voter steps down.
+//!
 //! A server uses a configuration as soon as its entry is in the log, whether or not it is
 //! committed. If that entry is truncated, the server falls back to the previous configuration. An
 //! uncommitted configuration can therefore still be undone, so the leader keeps replicating to the
@@ -10,14 +28,14 @@ use alloc::vec::Vec;
 
 use crate::configuration::{Configuration, Leave, Members, Quorums};
 use crate::entry::{Command, Payload};
-use crate::error::ChangeRefusal;
+use crate::error::{ChangeRefusal, ConfigurationError};
 use crate::log::Log;
 use crate::note::{Note, Observer, StepDownReason, TimerReason, VoteRefusal};
 use crate::progress::Progress;
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
-use crate::types::{Index, Position, ServerId};
+use crate::types::{Index, Position, ServerId, Time};
 
 /// The configurations in a log, with their indexes, in log order.
 #[derive(Clone, Debug)]
@@ -28,6 +46,7 @@ pub(crate) struct LogConfigurations {
 }
 
 impl LogConfigurations {
+    /// Collects the configurations that follow `base` in `log`.
     pub(crate) fn new<C>(base: (Index, Arc<Configuration>), log: &Log<C>) -> LogConfigurations {
         let mut entries = Vec::new();
         for entry in log.range(base.0.next(), log.last().index) {
@@ -38,6 +57,7 @@ impl LogConfigurations {
         LogConfigurations { base, entries }
     }
 
+    /// Returns the configuration in use and its index.
     pub(crate) fn latest(&self) -> &(Index, Arc<Configuration>) {
         self.entries.last().unwrap_or(&self.base)
     }
@@ -56,9 +76,9 @@ impl LogConfigurations {
 
     /// Returns whether any known configuration includes the server.
     fn ever_contained(&self, id: ServerId) -> bool {
-        let entries = self.entries.iter().map(|(_, configuration)| configuration);
-        let mut all = core::iter::once(&self.base.1).chain(entries);
-        all.any(|configuration| configuration.contains(id))
+        core::iter::once(&self.base)
+            .chain(&self.entries)
+            .any(|(_, configuration)| configuration.contains(id))
     }
 
     /// Returns the members of all active configurations in ascending order, excluding `me` and
@@ -84,6 +104,7 @@ impl LogConfigurations {
         before != self.entries.len()
     }
 
+    /// Drops the configurations up to index `to`, except the last of them, which becomes the base.
     pub(crate) fn compact(&mut self, to: Index) {
         while let Some((index, _)) = self.entries.first()
             && *index <= to
@@ -98,6 +119,7 @@ impl LogConfigurations {
         self.base.0 = index;
     }
 
+    /// Replaces all configurations with one that applies from `index`.
     pub(crate) fn reset(&mut self, index: Index, configuration: &Arc<Configuration>) {
         self.entries.clear();
         self.base = (index, Arc::clone(configuration));
@@ -145,6 +167,8 @@ pub(crate) fn apply_change(
     let Some(members) = current.members() else {
         return Err(ChangeRefusal::NoEffect);
     };
+
+    // The only way out of a joint configuration is to its new members (§6).
     if matches!(change, Change::Leave) {
         return if current.is_joint() {
             Ok(Configuration::from(members.clone()))
@@ -155,70 +179,88 @@ pub(crate) fn apply_change(
     if current.is_joint() {
         return Err(ChangeRefusal::Joint);
     }
-    let (next, leave) = match change {
-        Change::Replace {
-            members: next,
-            leave,
-        } => {
-            let next = next
-                .inherit_from(members)
-                .map_err(ChangeRefusal::Configuration)?;
-            (next, Some(leave))
+
+    if let Change::Replace {
+        members: next,
+        leave,
+    } = change
+    {
+        let next = next
+            .inherit_from(members)
+            .map_err(ChangeRefusal::Configuration)?;
+        if next == *members {
+            return Err(ChangeRefusal::NoEffect);
         }
-        one => (apply_simple_change(members, &one)?, None),
-    };
+        return Ok(Configuration::joint(members.clone(), next, leave));
+    }
+
+    let next = apply_simple_change(members, &change)?;
     if next == *members {
         return Err(ChangeRefusal::NoEffect);
     }
-    match leave {
-        Some(leave) => Ok(Configuration::joint(members.clone(), next, leave)),
-        None => match members.disjoint_from(&next) {
-            None => Ok(Configuration::from(next)),
-            Some(pair) => Err(ChangeRefusal::Disjoint(pair)),
-        },
+
+    // A single step is safe only if the old and new quorums overlap (dissertation 4.1). Majorities
+    // that differ by one voter always do, but custom quorums may not.
+    match members.disjoint_from(&next) {
+        None => Ok(Configuration::from(next)),
+        Some(pair) => Err(ChangeRefusal::Disjoint(pair)),
     }
 }
 
 /// Computes the members after a change that does not use joint consensus (dissertation 4.1).
 fn apply_simple_change(members: &Members, change: &Change) -> Result<Members, ChangeRefusal> {
-    let without = |list: &[ServerId], id: ServerId| -> Vec<ServerId> {
-        list.iter().copied().filter(|&other| other != id).collect()
-    };
-    let with = |list: &[ServerId], id: ServerId| -> Vec<ServerId> {
-        let mut list = list.to_vec();
-        if !list.contains(&id) {
-            list.push(id);
-        }
-        list
-    };
-    let (voters, learners) = (members.voters(), members.learners());
-    let (voters, learners) = match *change {
+    let voters = members.voters();
+    let learners = members.learners();
+    let (next_voters, next_learners) = match *change {
         Change::AddVoter(id) => (with(voters, id), without(learners, id)),
         Change::AddLearner(id) => (without(voters, id), with(learners, id)),
         Change::Remove(id) => (without(voters, id), without(learners, id)),
         Change::SetQuorums(quorums) => {
-            let updated = members.clone().with_quorums(quorums);
-            return updated.map_err(ChangeRefusal::Configuration);
+            return members
+                .clone()
+                .with_quorums(quorums)
+                .map_err(ChangeRefusal::Configuration);
         }
         Change::SetAddress(id, ref address) => {
             return Ok(members.clone().with_address(id, Arc::clone(address)));
         }
         Change::Replace { .. } | Change::Leave => return Ok(members.clone()),
     };
-    if voters == members.voters() && learners == members.learners() {
+
+    if next_voters == voters && next_learners == learners {
         return Err(ChangeRefusal::NoEffect);
     }
-    // Custom quorum sizes are valid only for the voters that they were set for.
-    let next = if voters == members.voters() {
-        Members::new(voters).and_then(|next| next.with_quorums(members.quorums()))
-    } else {
-        Members::new(voters)
-    };
-    let next = next.and_then(|next| next.with_learners(learners));
-    next.and_then(|next| next.inherit_from(members))
-        .map_err(ChangeRefusal::Configuration)
+    replace_servers(members, next_voters, next_learners).map_err(ChangeRefusal::Configuration)
 }
 
+/// Returns the successor of `members` that has the given voters and learners.
+fn replace_servers(
+    members: &Members,
+    voters: Vec<ServerId>,
+    learners: Vec<ServerId>,
+) -> Result<Members, ConfigurationError> {
+    // Custom quorum sizes are valid only for the voters that they were set for.
+    let next = if voters == members.voters() {
+        Members::new(voters)?.with_quorums(members.quorums())?
+    } else {
+        Members::new(voters)?
+    };
+    next.with_learners(learners)?.inherit_from(members)
+}
+
+fn with(ids: &[ServerId], id: ServerId) -> Vec<ServerId> {
+    let mut ids = ids.to_vec();
+    if !ids.contains(&id) {
+        ids.push(id);
+    }
+    ids
+}
+
+fn without(ids: &[ServerId], id: ServerId) -> Vec<ServerId> {
+    ids.iter().copied().filter(|&other| other != id).collect()
+}
+
+/// Changing the membership.
 impl<C: Command, O: Observer> Server<C, O> {
     /// Proposes a membership change and returns the position of its log entry.
     ///
@@ -231,12 +273,15 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// progress, or if the change is unsafe or has no effect.
     pub fn change_configuration(
         &mut self,
-        now: crate::Time,
+        now: Time,
         change: Change,
     ) -> Result<Position, ChangeRefusal> {
         self.set_now(now);
-        self.change_refusal(&change).map_or(Ok(()), Err)?;
+        self.check_change_allowed(&change)?;
         let next = apply_change(self.configuration(), change)?;
+
+        // A joint configuration is left only once it is committed (§6), unless that rule is
+        // disabled.
         let leave_immediately = next.is_joint() && !self.config.rule_enabled(Rule::LeaveCommitted);
         let position = self.append_as_leader(Payload::Configuration(Arc::new(next)));
         if leave_immediately && let Ok(next) = apply_change(self.configuration(), Change::Leave) {
@@ -245,49 +290,63 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(position)
     }
 
-    /// Returns the reason why `change` cannot be made in the server's current state, if any.
-    fn change_refusal(&self, change: &Change) -> Option<ChangeRefusal> {
+    /// Checks that the server's current state allows `change`.
+    fn check_change_allowed(&self, change: &Change) -> Result<(), ChangeRefusal> {
         let RoleState::Leader(leader) = &self.role else {
             let leader = self.leader();
-            return Some(ChangeRefusal::NotLeader { leader });
+            return Err(ChangeRefusal::NotLeader { leader });
         };
-        // Ongaro's correction of July 2015: until the leader has committed an entry from its own
-        // term, it may be unaware of a change that an earlier leader started.
+
+        // Until the leader has committed an entry from its own term, it may be unaware of a change
+        // that an earlier leader started (dissertation 4.1, as corrected by Ongaro in July 2015).
         if self.commit < leader.first_index && self.config.rule_enabled(Rule::ChangeInOwnTerm) {
-            return Some(ChangeRefusal::NothingCommittedYet {
+            return Err(ChangeRefusal::NothingCommittedYet {
                 first: leader.first_index,
             });
         }
-        let (index, _) = self.configurations.latest();
-        if *index > self.commit && self.config.rule_enabled(Rule::OneChange) {
-            return Some(ChangeRefusal::AnotherUnderWay { index: *index });
+
+        // Only consecutive configurations are sure to have overlapping quorums, so changes must
+        // not overlap in time (dissertation 4.1).
+        let index = self.configuration_index();
+        if index > self.commit && self.config.rule_enabled(Rule::OneChange) {
+            return Err(ChangeRefusal::AnotherUnderWay { index });
         }
+
+        // The target of a transfer must catch up, so the log stops growing (dissertation 3.10).
         if leader.transfer.is_some() {
-            return Some(ChangeRefusal::TransferUnderWay);
+            return Err(ChangeRefusal::TransferUnderWay);
         }
-        if !self.config.require_catch_up {
-            return None;
+
+        // A new voter that is far behind could stall commits (dissertation 4.2.1).
+        if self.config.require_catch_up
+            && let Some(server) = self.lagging_new_voter(change)
+        {
+            let round = self
+                .progress_of(server)
+                .map(|progress| progress.catch_up().round);
+            return Err(ChangeRefusal::NotCaughtUp { server, round });
         }
-        let new_voters: &[ServerId] = match change {
+        Ok(())
+    }
+
+    /// Returns a server that `change` would make a voter before it has caught up, if there is one.
+    fn lagging_new_voter(&self, change: &Change) -> Option<ServerId> {
+        let voters: &[ServerId] = match change {
             Change::AddVoter(id) => core::slice::from_ref(id),
             Change::Replace { members, .. } => members.voters(),
             _ => &[],
         };
+
         let timeout_us = self.config.election_timeout_max_us;
         let is_ready = |progress: &Progress| progress.is_caught_up(self.now, timeout_us);
-        let is_behind = |id: ServerId| {
+        voters.iter().copied().find(|&id| {
             id != self.config.id
                 && !self.configuration().is_voter(id)
                 && !self.progress_of(id).is_some_and(is_ready)
-        };
-        let lagging = new_voters.iter().copied().find(|&id| is_behind(id))?;
-        Some(ChangeRefusal::NotCaughtUp {
-            server: lagging,
-            round: self.progress_of(lagging).map(|p| p.catch_up().round),
         })
     }
 
-    /// Puts a newly appended configuration into effect.
+    /// Puts a newly appended configuration into effect, without waiting for it to commit (§6).
     pub(crate) fn configuration_appended(&mut self, index: Index, next: &Arc<Configuration>) {
         self.configurations.push(index, Arc::clone(next));
         self.note(Note::ConfigurationAppended { index });
@@ -298,6 +357,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn configuration_changed(&mut self) {
         let me = self.config.id;
         let votes = |configuration: &Arc<Configuration>| configuration.is_voter(me);
+
         // A server that is being removed still campaigns, because it may be the only one that can
         // win until the change is committed (dissertation 4.2.2).
         let has_vote = if self.config.rule_enabled(Rule::RemovedCampaigns) {
@@ -307,24 +367,41 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         self.may_campaign = has_vote && self.config.campaigns;
         self.was_member |= self.configurations.ever_contained(me);
-        let others = self.configurations.others(self.commit, me);
-        let (last, now) = (self.log.last().index, self.now);
-        if let RoleState::Leader(leader) = &mut self.role {
-            let before = leader.followers.len();
-            leader.followers.retain(|f| others.contains(&f.id()));
-            // A removed server may be erased and added again while its replies are still in flight.
-            if leader.followers.len() < before {
-                leader.increment_round();
-                leader.round_after_removal = leader.round;
-            }
-            for (slot, id) in others.into_iter().enumerate() {
-                if leader.followers.get(slot).is_none_or(|f| f.id() != id) {
-                    let follower = Progress::new(id, last, leader.round_after_removal, now);
-                    leader.followers.insert(slot, follower);
-                }
-            }
-            self.replication_due = true;
+
+        self.reconcile_followers();
+    }
+
+    /// Makes a leader's followers match the members of the active configurations.
+    fn reconcile_followers(&mut self) {
+        let RoleState::Leader(leader) = &mut self.role else {
+            return;
+        };
+        let others = self.configurations.others(self.commit, self.config.id);
+
+        // A removed server may be erased and added again while its replies are still in flight.
+        // A new round tells those replies from later ones.
+        let before = leader.followers.len();
+        leader
+            .followers
+            .retain(|follower| others.contains(&follower.id()));
+        if leader.followers.len() < before {
+            leader.increment_round();
+            leader.round_after_removal = leader.round;
         }
+
+        // Both lists are sorted by ID, so a mismatch means that the follower is new.
+        let last = self.log.last().index;
+        for (slot, id) in others.into_iter().enumerate() {
+            if leader
+                .followers
+                .get(slot)
+                .is_none_or(|follower| follower.id() != id)
+            {
+                let follower = Progress::new(id, last, leader.round_after_removal, self.now);
+                leader.followers.insert(slot, follower);
+            }
+        }
+        self.replication_due = true;
     }
 
     /// Lets a learner or a removed server campaign if it has just refused a candidate that
@@ -338,6 +415,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let Some(VoteRefusal::LogBehind { candidate, .. }) = refusal else {
             return;
         };
+
         let configuration = self.configuration();
         let is_non_voter =
             configuration.members().is_some() && !configuration.is_voter(self.config.id);
@@ -363,8 +441,11 @@ impl<C: Command, O: Observer> Server<C, O> {
 
         // A voter whose removal is not yet committed has another reason to campaign.
         let me = self.config.id;
-        let mut active = self.configurations.active(self.commit);
-        !self.configuration().contains(me) && !active.any(|members| members.is_voter(me))
+        !self.configuration().contains(me)
+            && !self
+                .configurations
+                .active(self.commit)
+                .any(|configuration| configuration.is_voter(me))
     }
 
     /// Reverses [`Self::consider_campaigning`].
@@ -387,21 +468,25 @@ impl<C: Command, O: Observer> Server<C, O> {
     #[inline(always)]
     pub(crate) fn check_configuration_committed(&mut self) {
         let (index, latest) = self.configurations.latest();
-        let done = *index <= self.committed_configuration_index
+        let is_settled = *index <= self.committed_configuration_index
             && !latest.is_joint()
             && !self.should_step_down(latest);
+
         if *index > self.commit {
             // A follower can learn of several changes at once. If an earlier one is now committed,
             // the configuration in which this server could lead may no longer be active.
             if !self.is_leader() {
                 self.configuration_changed();
             }
-        } else if !done {
+        } else if !is_settled {
             let (index, latest) = (*index, Arc::clone(latest));
             self.on_configuration_committed(index, &latest);
         }
     }
 
+    /// Announces that `latest` is committed, and takes the leader's next step in the change.
+    ///
+    /// That step may have to wait, so this can run more than once for the same configuration.
     fn on_configuration_committed(&mut self, index: Index, latest: &Configuration) {
         let is_new = index > self.committed_configuration_index;
         if is_new {
@@ -414,24 +499,24 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
             self.configuration_changed();
         }
+
         let RoleState::Leader(leader) = &self.role else {
             return;
         };
-        let free = leader.transfer.is_none() && self.commit >= leader.first_index;
-        if latest.is_joint() && latest.leave() == Leave::Automatic && free {
+        let may_change = leader.transfer.is_none() && self.commit >= leader.first_index;
+        if latest.is_joint() && latest.leave() == Leave::Automatic && may_change {
+            // The old members can no longer decide alone, so the new ones can take over (§6).
             if let Ok(next) = apply_change(latest, Change::Leave) {
                 self.append_as_leader(Payload::Configuration(Arc::new(next)));
             }
         } else if !latest.is_voter(self.config.id) {
-            // Dissertation 4.2.2: a removed leader steps down once the change is committed.
-            self.become_follower(
-                None,
-                if is_new {
-                    StepDownReason::Removed { index }
-                } else {
-                    StepDownReason::OthersCanLead
-                },
-            );
+            // A removed leader steps down once the change is committed (dissertation 4.2.2).
+            let reason = if is_new {
+                StepDownReason::Removed { index }
+            } else {
+                StepDownReason::OthersCanLead
+            };
+            self.become_follower(None, reason);
         }
     }
 }
@@ -482,6 +567,7 @@ mod tests {
         for index in 2..6 {
             configurations.push(Index(index), of(index));
         }
+
         configurations.compact(Index(4));
         assert_eq!(configurations.base, (Index(4), of(4)));
         assert_eq!(configurations.entries, [(Index(5), of(5))]);

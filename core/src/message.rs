@@ -1,5 +1,22 @@
 //! Messages between servers: the RPCs from Figure 2 of the paper and the extensions from the
-//! dissertation. Requests and replies are separate one-way messages.
+//! dissertation.
+//!
+//! Basic Raft needs only two RPCs (§5.1). Candidates send RequestVote, and leaders send
+//! AppendEntries. Every message carries its sender's term, which is how a server finds out that it,
+//! or the sender, is out of date.
+//!
+//! The paper's RPCs pair each reply with its request. Here they are separate one-way messages, so a
+//! reply repeats what the leader needs to know about the request. For example, an acknowledgment
+//! names the index that it covers, where the paper's has only `term` and `success`.
+//!
+//! | In Figure 2 | Here |
+//! |---|---|
+//! | `term` | `Message::term` |
+//! | `candidateId`, `leaderId` | `Message::from` |
+//! | `lastLogIndex`, `lastLogTerm` | `last` in [`Body::RequestVote`] |
+//! | `prevLogIndex`, `prevLogTerm` | `previous` in [`Body::AppendEntries`] |
+//! | `leaderCommit` | `commit` in [`Body::AppendEntries`] |
+//! | `success` | [`Body::AppendEntriesAccepted`] or [`Body::AppendEntriesRejected`] |
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

@@ -1,6 +1,12 @@
-//! The types that pass between a Raft server and the application. An `Output` asks the application
-//! to do something, such as send a message or write to disk. `Saved` is the stored state that the
-//! application gives back to the server after a restart.
+//! The types that pass between a Raft server and the application.
+//!
+//! The paper's server sends messages, writes to its disk and applies commands. Ours only asks for
+//! these actions, each as an [`Output`], and the application performs them. For example, a follower
+//! that receives a new entry returns a [`Write`]. Once the application reports that write as
+//! durable, the follower returns its acknowledgment to send.
+//!
+//! [`Saved`] is the result of all the writes, which the application gives back after a restart. It
+//! holds the "persistent state" of Figure 2 and the snapshot.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -164,40 +170,47 @@ impl<C> Saved<C> {
     /// received chunk after a restart.
     pub fn apply(&mut self, write: &Write, entries: impl IntoIterator<Item = Entry<C>>) {
         self.hard_state = write.hard_state.unwrap_or(self.hard_state);
-        match write.snapshot.as_deref() {
-            Some(SnapshotWrite::Taken(snapshot)) => self.snapshot = Some(Arc::clone(snapshot)),
-            Some(SnapshotWrite::Part {
-                snapshot,
-                offset,
-                data,
-                installs: None,
-            }) => {
-                let received = offset.saturating_add(data.len() as u64);
-                self.partial = Some((Arc::clone(snapshot), received));
-            }
-            Some(SnapshotWrite::Part {
-                snapshot,
-                installs: Some(install),
-                ..
-            }) => {
-                self.partial = None;
-                self.snapshot = Some(Arc::clone(snapshot));
-                if *install == Install::DropLog {
-                    self.entries.clear();
-                }
-            }
-            None => {}
+        if let Some(change) = &write.snapshot {
+            self.apply_snapshot_write(change);
         }
+
         if let Some(to) = write.compact {
             let compacted = self.entries.partition_point(|entry| entry.index <= to);
             self.entries.drain(..compacted);
         }
+
         if let Some(log) = write.log {
             let kept = self
                 .entries
                 .partition_point(|entry| entry.index < log.first);
             self.entries.truncate(kept);
             self.entries.extend(entries);
+        }
+    }
+
+    fn apply_snapshot_write(&mut self, change: &SnapshotWrite) {
+        match change {
+            SnapshotWrite::Taken(snapshot) => self.snapshot = Some(Arc::clone(snapshot)),
+            SnapshotWrite::Part {
+                snapshot,
+                offset,
+                data,
+                installs: None,
+            } => {
+                let received = offset.saturating_add(data.len() as u64);
+                self.partial = Some((Arc::clone(snapshot), received));
+            }
+            SnapshotWrite::Part {
+                snapshot,
+                installs: Some(install),
+                ..
+            } => {
+                self.partial = None;
+                self.snapshot = Some(Arc::clone(snapshot));
+                if *install == Install::DropLog {
+                    self.entries.clear();
+                }
+            }
         }
     }
 }

@@ -1,9 +1,28 @@
 //! The leader's replication state and flow control for each follower.
 //!
-//! A follower starts in [`Mode::Probe`], in which the leader sends one request at a time until it
-//! finds where their logs match. The leader then pipelines entries in [`Mode::Replicate`], and
-//! returns to probing after a rejection. A follower that needs compacted entries moves to
-//! [`Mode::Snapshot`].
+//! The leader cannot see a follower's log, so it keeps two indexes for it (§5.3). The *next index*
+//! is a guess at where to continue sending. It starts optimistically just after the leader's last
+//! entry, and moves back after a rejection. The *match index* is what the follower has
+//! acknowledged. It starts at zero, and it alone counts toward a commit.
+//!
+//! # Modes
+//!
+//! While the guess may be wrong, sending many requests is wasteful. Once it is known to be right,
+//! waiting for each reply is slow (dissertation 10.2.2). A follower therefore starts in
+//! [`Mode::Probe`], in which the leader sends one request at a time until it finds where their logs
+//! match. The leader then pipelines entries in [`Mode::Replicate`], and returns to probing after a
+//! rejection. A follower that needs compacted entries moves to [`Mode::Snapshot`] (§7).
+//!
+//! For example, the leader pipelines entries 5, 6 and 7 in three requests, and the second is lost:
+//!
+//! | Event | Mode | Match index | Next index |
+//! |---|---|---|---|
+//! | The three requests are sent | Replicate | 4 | 8 |
+//! | The follower acknowledges 5 | Replicate | 5 | 8 |
+//! | It rejects 7, because it lacks 6 | Probe | 5 | 6 |
+//! | It acknowledges a probe with 6 and 7 | Replicate | 7 | 8 |
+//!
+//! # Lost requests
 //!
 //! Data is repeated only on evidence that it was lost. Silence is no evidence, because the link or
 //! the follower's disk may just be slow, and copies would make both slower. Instead, each heartbeat
@@ -70,6 +89,15 @@ struct Probe {
     round: Round,
 }
 
+/// A pipelined request with entries that is awaiting its acknowledgment.
+#[derive(Clone, Copy, Debug)]
+struct InFlight {
+    /// Index of the request's last entry.
+    end: Index,
+    /// Size of its commands.
+    bytes: u64,
+}
+
 /// The leader's replication state for one follower (Figure 2, "volatile state on leaders").
 #[derive(Clone, Debug)]
 pub struct Progress {
@@ -87,8 +115,8 @@ pub struct Progress {
     queued: bool,
     /// Time at which the follower started waiting for a snapshot slot.
     queued_since: Option<Time>,
-    /// Last index and size in bytes of each unacknowledged request that carried entries.
-    in_flight: VecDeque<(Index, u64)>,
+    /// The pipelined requests, oldest first.
+    in_flight: VecDeque<InFlight>,
     bytes_in_flight: u64,
     first_round: Round,
     /// Time of the follower's last reply in this term.
@@ -175,12 +203,13 @@ impl Progress {
         self.id
     }
 
-    /// Returns the highest index known to be durably replicated on the follower.
+    /// Returns the highest index known to be durably replicated on the follower: `matchIndex` in
+    /// Figure 2.
     pub fn match_index(&self) -> Index {
         self.match_index
     }
 
-    /// Returns the index of the next entry to send.
+    /// Returns the index of the next entry to send: `nextIndex` in Figure 2.
     pub fn next_index(&self) -> Index {
         self.next_index
     }
@@ -195,7 +224,7 @@ impl Progress {
         self.in_flight.len()
     }
 
-    /// Returns the total size of the commands in unacknowledged pipelined requests.
+    /// Returns the total size in bytes of the commands in unacknowledged pipelined requests.
     pub fn bytes_in_flight(&self) -> u64 {
         self.bytes_in_flight
     }
@@ -219,8 +248,9 @@ impl Progress {
 
     /// Returns the snapshot being sent, if any, and the number of bytes acknowledged.
     pub fn snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
-        let sent = self.snapshot.as_ref();
-        sent.map(|sent| (&sent.snapshot, sent.received))
+        self.snapshot
+            .as_ref()
+            .map(|sent| (&sent.snapshot, sent.received))
     }
 
     /// Returns the follower's catch-up progress since it was added.
@@ -264,10 +294,10 @@ impl Progress {
                     && self.in_flight.len() < window.messages as usize
                     && self.bytes_in_flight < window.bytes
             }
-            Mode::Snapshot => {
-                let sent = self.snapshot.as_ref();
-                sent.is_some_and(|sent| sent.can_send(window.snapshot))
-            }
+            Mode::Snapshot => self
+                .snapshot
+                .as_ref()
+                .is_some_and(|sent| sent.can_send(window.snapshot)),
             Mode::Regressed => false,
         }
     }
@@ -291,9 +321,10 @@ impl Progress {
         }
     }
 
+    /// Assumes that a request will be accepted, so that the next one can follow without waiting.
     fn extend_pipeline(&mut self, end: Index, bytes: u64) {
         self.next_index = end.next();
-        self.in_flight.push_back((end, bytes));
+        self.in_flight.push_back(InFlight { end, bytes });
         self.bytes_in_flight = self.bytes_in_flight.saturating_add(bytes);
     }
 
@@ -311,16 +342,19 @@ impl Progress {
     }
 
     /// Handles an acknowledgment up to `index` and returns whether the match index advanced.
-    pub(crate) fn on_accepted(&mut self, index: Index, round: Round) -> bool {
+    /// `current` is the leader's current round.
+    pub(crate) fn on_accepted(&mut self, index: Index, current: Round) -> bool {
         if self.mode == Mode::Regressed {
             return false;
         }
+
+        // Acknowledgments can arrive out of order, so never lower the match index (Figure 2).
         let advanced = index > self.match_index;
-        // Acknowledgments can arrive out of order, so never lower the match index.
         if advanced {
             self.match_index = index;
-            self.match_round = self.match_round.max(round);
+            self.match_round = self.match_round.max(current);
         }
+
         // A stale reply or a reply to a bare heartbeat does not end the probe or the snapshot
         // transfer.
         let unresolved = match self.mode {
@@ -338,13 +372,8 @@ impl Progress {
             self.extend_pipeline(probe.end, probe.bytes);
         }
         self.next_index = self.next_index.max(self.match_index.next());
-        while let Some(&(end, bytes)) = self.in_flight.front() {
-            if end > self.match_index {
-                break;
-            }
-            self.bytes_in_flight = self.bytes_in_flight.saturating_sub(bytes);
-            self.in_flight.pop_front();
-        }
+        self.release_acknowledged();
+
         self.mode = Mode::Replicate;
         self.queued_since = None;
         self.snapshot = None;
@@ -352,9 +381,22 @@ impl Progress {
         advanced
     }
 
+    /// Frees the part of the window that the acknowledged requests took up.
+    #[inline]
+    fn release_acknowledged(&mut self) {
+        while let Some(&InFlight { end, bytes }) = self.in_flight.front() {
+            if end > self.match_index {
+                break;
+            }
+            self.bytes_in_flight = self.bytes_in_flight.saturating_sub(bytes);
+            self.in_flight.pop_front();
+        }
+    }
+
+    /// Returns whether the follower already has every entry that the outgoing snapshot covers.
     fn snapshot_is_superfluous(&self) -> bool {
-        let last = self.snapshot().map(|(snapshot, _)| snapshot.last.index);
-        last.is_none_or(|last| last <= self.match_index)
+        self.snapshot()
+            .is_none_or(|(snapshot, _)| snapshot.last.index <= self.match_index)
     }
 
     /// Handles the rejection of a request from `round` whose previous index was `probed`.
@@ -367,11 +409,14 @@ impl Progress {
         &mut self,
         probed: Index,
         agreement: Index,
-        (round, current): (Round, Round),
+        round: Round,
+        current: Round,
     ) -> RejectionEffect {
-        // The hint includes entries that the follower has received but not yet persisted.
+        // Resume from `agreement` rather than from the match index: the follower may have received
+        // entries that it has not yet persisted and acknowledged.
         let first_missing = probed.min(agreement.next());
         let next = match self.mode {
+            // The logs do not match where we guessed, so try further back (§5.3).
             Mode::Probe if probed == self.next_index.previous() => first_missing,
             Mode::Probe if self.probe_has_failed(probed, round) => {
                 self.next_index.min(first_missing)
@@ -383,10 +428,13 @@ impl Progress {
             }
             _ => return RejectionEffect::Stale,
         };
-        let was = self.mode;
+
+        // Acknowledged entries never need to be sent again.
+        let was_pipelining = self.mode == Mode::Replicate;
         self.next_index = next.max(self.match_index.next());
         self.reset(Mode::Probe);
-        if was == Mode::Replicate {
+
+        if was_pipelining {
             RejectionEffect::PipelineReset
         } else {
             RejectionEffect::ProbeAgain
@@ -452,6 +500,7 @@ impl Progress {
         if sent.is_answered || sent.snapshot.last == newest.last {
             return false;
         }
+
         *sent = OutgoingSnapshot::new(Arc::clone(newest), sent.last_heard);
         sent.paused = true;
         self.next_index = newest.last.index.next();
@@ -477,8 +526,9 @@ impl Progress {
     /// During a transfer, that is a reply to a chunk: a follower whose disk is stuck still answers
     /// heartbeats.
     pub(crate) fn last_active(&self) -> Time {
-        let sent = self.snapshot.as_ref();
-        sent.map_or(self.last_heard, |sent| sent.last_heard)
+        self.snapshot
+            .as_ref()
+            .map_or(self.last_heard, |sent| sent.last_heard)
     }
 
     /// Handles an acknowledgment of `received` bytes of the snapshot that ends at `last`, and
@@ -496,6 +546,7 @@ impl Progress {
         sent.snapshot.last.index == last && sent.on_ack(received, round, current)
     }
 
+    /// Switches to `mode`, abandoning everything that is in flight.
     fn reset(&mut self, mode: Mode) {
         self.mode = mode;
         self.probe = None;
@@ -510,9 +561,9 @@ impl Progress {
     /// latest target for `timeout_us`.
     pub(crate) fn is_caught_up(&self, now: Time, timeout_us: u64) -> bool {
         let is_recent = |time: Time| now < time.after_us(timeout_us);
-        let round = &self.catch_up;
-        let keeps_up = self.match_index >= round.target || is_recent(round.started);
-        round.done && keeps_up && is_recent(self.last_heard)
+        let catch_up = &self.catch_up;
+        let keeps_up = self.match_index >= catch_up.target || is_recent(catch_up.started);
+        catch_up.done && keeps_up && is_recent(self.last_heard)
     }
 
     /// Gives a follower that has caught up its next target, `last`, or makes it start over.
@@ -534,18 +585,22 @@ impl Progress {
     /// `last` is the leader's last index. A round that takes `timeout_us` or longer starts another,
     /// unless no entries remain.
     pub(crate) fn advance_catch_up(&mut self, now: Time, last: Index, timeout_us: u64) -> bool {
-        let round = &mut self.catch_up;
-        if round.done || self.match_index < round.target {
+        let current = &mut self.catch_up;
+        if current.done || self.match_index < current.target {
             return false;
         }
-        let took_us = now.0.saturating_sub(round.started.0);
+
+        // After a short round, too few entries remain for the new voter to stall commits for long
+        // (dissertation 4.2.1).
+        let took_us = now.0.saturating_sub(current.started.0);
         if took_us < timeout_us || self.match_index >= last {
-            round.done = true;
+            current.done = true;
             return true;
         }
-        round.round = round.round.saturating_add(1);
-        round.target = last;
-        round.started = now;
+
+        current.round = current.round.saturating_add(1);
+        current.target = last;
+        current.started = now;
         false
     }
 }

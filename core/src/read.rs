@@ -1,10 +1,30 @@
-//! Linearizable reads that bypass the log, using ReadIndex or a leader lease (dissertation 6.4).
+//! Linearizable reads that bypass the log (§8; dissertation 6.4).
 //!
-//! A read must see every write that completed before it started. The leader records its commit
-//! index as the *read index* and then proves that it is still the leader, either with a fresh round
-//! of heartbeats or with an unexpired lease. The read is served once the state machine has applied
-//! the read index. A follower gets the read index from the leader and serves the read itself.
+//! A read must see every write that completed before it started. Appending the read to the log
+//! would ensure that, at the cost of a disk write. Simply reading the leader's state machine would
+//! not. For example, S1 is isolated while it leads. The others elect S2, which commits `x = 2`. S1
+//! knows nothing of this, and would still return `x = 1`.
+//!
+//! # ReadIndex
+//!
+//! 1. The leader records its commit index as the *read index*. A new leader may not know yet what
+//!    is committed, so it uses at least the index of its no-op entry.
+//! 2. It sends a new round of heartbeats. If a quorum acknowledges them, no later leader existed
+//!    when the read started, so the read index covers every completed write.
+//! 3. It waits until its state machine has applied the read index, and then serves the read.
+//!
+//! In the example, S1 never gets past step 2, and the read is refused. One round confirms all the
+//! reads that were waiting for it. A follower asks the leader to perform steps 1 and 2, and then
+//! performs step 3 itself.
+//!
+//! # Leases
+//!
+//! With leader stickiness, a server that has heard from the leader refuses to vote for the minimum
+//! election timeout. A round that a quorum has acknowledged therefore gives the leader a *lease*
+//! of about that length, during which it can skip step 2 (dissertation 6.4.1). Unlike the rest of
+//! Raft, this is safe only if the servers' clocks run at nearly the same rate.
 
+use alloc::vec::Vec;
 use core::fmt;
 
 use crate::entry::Command;
@@ -44,10 +64,13 @@ pub(crate) struct PendingRead {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ReadOrigin {
+    /// The local application called [`Server::read`].
     Caller(ReadId),
+    /// A follower sent ReadIndex, and will serve the read itself.
     Follower(ServerId, ReadId),
 }
 
+/// The step of the protocol that a read has reached.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ReadStage {
     /// Waiting for the leader's reply to ReadIndex.
@@ -68,6 +91,8 @@ pub(crate) fn initial_read_id(term: Term, seed: u64) -> ReadId {
         // A server in term 0 cannot have sent a ReadIndex request.
         return ReadId(0);
     }
+
+    // Each range has 2^31 IDs. The first range is left to servers that start in term 0.
     let high = SplitMix64::new(!seed).between(1, u32::MAX.into());
     ReadId(high.saturating_mul(1 << 31))
 }
@@ -80,25 +105,18 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// # Errors
     ///
-    /// Returns a [`ReadRefusal`] if too many reads are pending, if no leader is known, or if this
-    /// server cannot serve the read: for example, a lease read has no valid lease.
+    /// - [`ReadRefusal::TooManyReads`] if too many reads or messages are pending.
+    /// - [`ReadRefusal::NotLeader`] if no leader is known, or for a lease read on a follower.
+    /// - [`ReadRefusal::LeaseDisabled`], [`ReadRefusal::LeaseExpired`] or
+    ///   [`ReadRefusal::LeadershipTransferred`] for a lease read on a leader without a valid lease.
     pub fn read(&mut self, now: Time, kind: ReadKind) -> Result<ReadId, ReadRefusal> {
         self.set_now(now);
         if self.reads.len() as u64 >= self.config.max_pending_reads {
             return Err(ReadRefusal::TooManyReads);
         }
+
         let stage = match (&self.role, kind) {
-            (RoleState::Leader(leader), ReadKind::Lease) => match self.lease_refusal() {
-                None => ReadStage::Applying {
-                    index: self.read_index(),
-                },
-                // The target of an aborted transfer may still receive TimeoutNow at any time in
-                // this term. The lease is unsafe, so fall back to ReadIndex.
-                Some(ReadRefusal::LeadershipTransferred) if leader.transfer.is_none() => {
-                    self.start_confirmation()
-                }
-                Some(refusal) => return Err(refusal),
-            },
+            (RoleState::Leader(_), ReadKind::Lease) => self.start_lease_read()?,
             (RoleState::Leader(_), ReadKind::Index)
                 if !self.config.rule_enabled(Rule::ConfirmReads) =>
             {
@@ -113,6 +131,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 return Err(ReadRefusal::NotLeader { leader });
             }
         };
+
         self.last_read = ReadId(self.last_read.0.saturating_add(1));
         let read = self.last_read;
         if let (ReadStage::Forwarded, Some(leader)) = (stage, self.leader()) {
@@ -120,6 +139,23 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         self.add_read(ReadOrigin::Caller(read), stage);
         Ok(read)
+    }
+
+    /// Returns the first stage of a lease read, which needs no confirmation while the lease is
+    /// valid (dissertation 6.4.1).
+    fn start_lease_read(&mut self) -> Result<ReadStage, ReadRefusal> {
+        match self.lease_refusal() {
+            None => {
+                let index = self.read_index();
+                Ok(ReadStage::Applying { index })
+            }
+            // The target of an aborted transfer may still receive TimeoutNow at any time in this
+            // term. The lease is unsafe, so fall back to ReadIndex.
+            Some(ReadRefusal::LeadershipTransferred) if self.transfer_target().is_none() => {
+                Ok(self.start_confirmation())
+            }
+            Some(refusal) => Err(refusal),
+        }
     }
 
     /// Asks the leader for a read index. The request is never resent, so the read is refused if a
@@ -157,7 +193,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Returns the index that a new read must see. This is at least the first entry of the leader's
-    /// term, because a new leader's commit index may be out of date.
+    /// term, because a new leader's commit index may be out of date (§8).
     fn read_index(&self) -> Index {
         match &self.role {
             RoleState::Leader(leader) if self.config.rule_enabled(Rule::ReadOwnTerm) => {
@@ -174,20 +210,27 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// round is never reused.
     fn start_confirmation(&mut self) -> ReadStage {
         let index = self.read_index();
-        let needs_new_round =
-            |leader: &Leader| leader.round_in_use || leader.round <= leader.confirmed.0;
-        if matches!(&self.role, RoleState::Leader(leader) if needs_new_round(leader)) {
+
+        // A reply to a message from before the read would not rule out a leader that was elected
+        // in between (dissertation 6.4).
+        if let RoleState::Leader(leader) = &self.role
+            && (leader.round_in_use || leader.round <= leader.confirmed_round)
+        {
             self.begin_round(Heartbeat::Confirm);
         }
+
         let round = self.round();
         ReadStage::Confirming { round, index }
     }
 
+    /// Handles a follower's request for a read index. The reply waits until a quorum has confirmed
+    /// our leadership (dissertation 6.4).
     pub(crate) fn on_read_index(&mut self, from: ServerId, read: ReadId) {
         let full = self.reads.len() as u64 >= self.config.max_pending_reads;
         if !self.is_leader() || full || self.read_replies_fill_outbox() {
             return self.send(from, Body::ReadIndexReply { read, index: None });
         }
+
         let is_duplicate = |other: &PendingRead| other.origin == ReadOrigin::Follower(from, read);
         if !self.reads.iter().any(is_duplicate) {
             let stage = self.start_confirmation();
@@ -195,23 +238,27 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    /// Handles the leader's reply to a forwarded read. `index` is `None` if the leader refused.
     pub(crate) fn on_read_index_reply(
         &mut self,
         from: ServerId,
         read: ReadId,
         index: Option<Index>,
     ) {
+        // The reply may be a duplicate, or the read may have been refused in the meantime.
         let forwarded = |other: &PendingRead| {
             other.origin == ReadOrigin::Caller(read) && matches!(other.stage, ReadStage::Forwarded)
         };
         let Some(position) = self.reads.iter().position(forwarded) else {
             return;
         };
+
         let Some(index) = index else {
             self.reads.remove(position);
             self.refuse_read(read, ReadRefusal::LeaderRefused { leader: from });
             return;
         };
+
         if let Some(pending) = self.reads.get_mut(position) {
             pending.stage = ReadStage::Applying { index };
         }
@@ -221,8 +268,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Confirms the reads that were waiting for a round up to `confirmed`, which a quorum has
     /// acknowledged.
     pub(crate) fn confirm_reads(&mut self, confirmed: Round) {
-        let mut replies = alloc::vec::Vec::new();
-        let mut notes = alloc::vec::Vec::new();
+        let mut replies = Vec::new();
+        let mut notes = Vec::new();
         self.reads.retain_mut(|pending| {
             let ReadStage::Confirming { round, index } = pending.stage else {
                 return true;
@@ -230,6 +277,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             if round > confirmed {
                 return true;
             }
+
             match pending.origin {
                 ReadOrigin::Caller(read) => {
                     pending.stage = ReadStage::Applying { index };
@@ -242,6 +290,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 }
             }
         });
+
         for note in notes {
             self.note(note);
         }
@@ -259,6 +308,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.reads.is_empty() {
             return None;
         }
+
         let applied = self.applied;
         let ready = |pending: &PendingRead| match (pending.stage, pending.origin) {
             (ReadStage::Applying { index }, ReadOrigin::Caller(read)) if index <= applied => {
@@ -266,15 +316,18 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
             _ => None,
         };
-        let position = self.reads.iter().position(|read| ready(read).is_some())?;
+        let position = self
+            .reads
+            .iter()
+            .position(|pending| ready(pending).is_some())?;
         let (read, index) = self.reads.remove(position).as_ref().and_then(ready)?;
         Some(Output::Read { read, index })
     }
 
     /// Refuses all unconfirmed reads after a change of role or leader. Confirmed reads remain
-    /// valid.
+    /// valid, because their read index already covers every write that they must see.
     pub(crate) fn abandon_reads(&mut self) {
-        let mut refused = alloc::vec::Vec::new();
+        let mut refused = Vec::new();
         self.reads.retain(|pending| {
             let keep = matches!(pending.stage, ReadStage::Applying { .. });
             if !keep {
@@ -282,11 +335,14 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
             keep
         });
+
         for origin in refused {
             self.refuse_origin(origin, ReadRefusal::LeadershipLost);
         }
     }
 
+    /// Refuses the reads that have timed out. Reads are queued oldest first, so those are at the
+    /// front.
     pub(crate) fn expire_reads(&mut self) {
         while let Some(first) = self.reads.front().copied() {
             if first.started.after_us(self.config.read_timeout_us) > self.now {
@@ -323,14 +379,21 @@ impl<C, O> Server<C, O> {
             let leader = self.leader();
             return Some(ReadRefusal::NotLeader { leader });
         };
-        let transferred = leader.transfer.is_some() || leader.lease_lost;
-        if transferred && self.config.rule_enabled(Rule::LeaseEndsWithTransfer) {
+        if self.has_given_up_lease(leader) {
             return Some(ReadRefusal::LeadershipTransferred);
         }
+
         match self.lease_until() {
             Some(until) if self.now < until || !self.config.rule_enabled(Rule::LeaseEnds) => None,
             _ => Some(ReadRefusal::LeaseExpired),
         }
+    }
+
+    /// Returns whether a leadership transfer has ended the lease (dissertation 6.4.1). The target
+    /// bypasses leader stickiness, so it can be elected before the lease expires.
+    fn has_given_up_lease(&self, leader: &Leader) -> bool {
+        let transferred = leader.transfer.is_some() || leader.lease_lost;
+        transferred && self.config.rule_enabled(Rule::LeaseEndsWithTransfer)
     }
 
     /// Returns the time at which the leader's lease expires, on this server's clock. No other
@@ -342,12 +405,11 @@ impl<C, O> Server<C, O> {
         let RoleState::Leader(leader) = &self.role else {
             return None;
         };
-        let transferred = leader.transfer.is_some() || leader.lease_lost;
-        let lost = transferred && self.config.rule_enabled(Rule::LeaseEndsWithTransfer);
-        if !self.config.lease_reads || lost {
+        if !self.config.lease_reads || self.has_given_up_lease(leader) {
             return None;
         }
-        let start = leader.confirmed.1?;
+
+        let start = leader.lease_start?;
         Some(start.after_us(self.config.lease_us()))
     }
 

@@ -1,10 +1,49 @@
-//! The leader's side of log replication (§5.3) and the commit rule (§5.4.2). The heartbeat timer
-//! is here too, and with it `CheckQuorum` (dissertation 6.2).
+//! The leader's side of log replication (§5.3), and the commit rule (§5.4.2).
+//!
+//! A command may take effect only once no failure can undo it. The leader achieves this by storing
+//! the command on a quorum, normally a majority. Every later election then involves a server that
+//! has the entry, and that server refuses a candidate whose log is behind its own (§5.4.1).
+//!
+//! # The life of an entry
+//!
+//! 1. [`Server::propose`] appends the command to the leader's log.
+//! 2. The leader sends the entry to each follower in AppendEntries. It writes to its own disk in
+//!    parallel (dissertation 10.2.1).
+//! 3. Each acknowledgment raises that follower's *match index*. A rejection makes the leader retry
+//!    from an earlier entry.
+//! 4. Once a quorum has persisted the entry, the leader advances its *commit index*. The followers
+//!    learn the new commit index from later requests.
+//!
+//! For example, if five servers have persisted the log up to indexes 7, 7, 5, 4 and 2, then index 5
+//! is the highest that a majority has.
+//!
+//! # Entries from earlier terms
+//!
+//! Counting replicas is not enough for an entry that the leader inherited (§5.4.2, Figure 8). Here
+//! S1 leads term 4 and has replicated entry 2 to a majority. Each entry is shown as its term:
+//!
+//! ```text
+//! index   1  2  3
+//! S1      1  2  4
+//! S2      1  2
+//! S3      1  2
+//! S4      1
+//! S5      1  3
+//! ```
+//!
+//! If S1 crashes now, S5 can still win, because its last term is later than those of S2, S3 and S4.
+//! It would then overwrite entry 2. Once a majority has entry 3, however, S5 cannot win. A leader
+//! therefore commits by counting only entries from its own term, and all earlier entries are
+//! committed along with them.
+//!
+//! # Batching and heartbeats
 //!
 //! Proposals and replies only update state and flag that replication is due. Requests are built
-//! when the application polls, so entries that were proposed together are sent in one batch. The
-//! leader writes to its own disk in parallel with replication, and counts itself toward a quorum
-//! only for entries that are durable.
+//! when the application polls, so entries that were proposed together are sent in one batch
+//! (dissertation 10.2.2). [`Progress`] decides how much each follower may be sent.
+//!
+//! Even an idle leader sends AppendEntries regularly, as a heartbeat that prevents elections
+//! (§5.2). With CheckQuorum, it steps down if no quorum replies (dissertation 6.2).
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -40,7 +79,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// # Errors
     ///
     /// Returns the command in a [`ProposeError`] if this server is not the leader, is transferring
-    /// leadership, or would exceed a configured limit.
+    /// leadership, or would exceed a configured limit. Its [`ProposeRefusal`] says which. The log
+    /// is then unchanged, so it is safe to propose the command again.
     ///
     /// # Examples
     ///
@@ -78,23 +118,32 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    /// Returns the reason to refuse a command of `size_bytes`, or `None` to accept it.
     fn propose_refusal(&self, size_bytes: u64) -> Option<ProposeRefusal> {
+        // Only the leader creates entries (§5.3). The refusal redirects the client to it (§8).
         let RoleState::Leader(leader) = &self.role else {
             let leader = self.leader();
-            let follows = leader.is_some() && !self.config.rule_enabled(Rule::LeaderAppends);
-            return (!follows).then_some(ProposeRefusal::NotLeader { leader });
+            if leader.is_some() && !self.config.rule_enabled(Rule::LeaderAppends) {
+                return None;
+            }
+            return Some(ProposeRefusal::NotLeader { leader });
         };
+
+        // New entries would keep the target of a transfer from catching up (dissertation 3.10).
+        if let Some(transfer) = leader.transfer {
+            let target = transfer.target;
+            return Some(ProposeRefusal::TransferUnderWay { target });
+        }
+
         let config = &self.config;
         let uncommitted = self.log.last().index.0.saturating_sub(self.commit.0);
         let bytes = leader.uncommitted_bytes;
-        if let Some(transfer) = leader.transfer {
-            let target = transfer.target;
-            Some(ProposeRefusal::TransferUnderWay { target })
-        } else if size_bytes > config.max_command_bytes {
+        if size_bytes > config.max_command_bytes {
             Some(ProposeRefusal::TooLarge { size_bytes })
         } else if uncommitted >= config.max_uncommitted_entries {
             Some(ProposeRefusal::TooManyUncommitted)
         } else if bytes > 0 && bytes.saturating_add(size_bytes) > config.max_uncommitted_bytes {
+            // The first uncommitted command is exempt, or a large one could never be proposed.
             Some(ProposeRefusal::TooManyUncommittedBytes)
         } else if self.log.len() >= config.max_log_entries {
             Some(ProposeRefusal::LogFull)
@@ -105,8 +154,9 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// Appends a new entry in the current term and returns its position.
     pub(crate) fn append_as_leader(&mut self, payload: Payload<C>) -> Position {
-        let may = self.is_leader() || !self.config.rule_enabled(Rule::LeaderAppends);
-        debug_assert!(may, "only leaders create entries");
+        let may_append = self.is_leader() || !self.config.rule_enabled(Rule::LeaderAppends);
+        debug_assert!(may_append, "only leaders create entries");
+
         let configuration = match &payload {
             Payload::Configuration(configuration) => Some(Arc::clone(configuration)),
             _ => None,
@@ -117,6 +167,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             payload,
         };
         let position = entry.position();
+
         if let RoleState::Leader(leader) = &mut self.role {
             leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_add(entry.size_bytes());
         }
@@ -127,6 +178,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             first: position.index,
             last: position.index,
         });
+
+        // A configuration takes effect as soon as it is appended, not when it is committed (§6).
         if let Some(configuration) = configuration {
             self.configuration_appended(position.index, &configuration);
             // The new configuration may have a smaller quorum, which can commit pending entries.
@@ -138,6 +191,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Schedules a heartbeat to every follower and restarts the heartbeat timer (§5.2).
     pub(crate) fn send_heartbeats(&mut self) {
         self.begin_round(Heartbeat::Periodic);
+        // A sole voter is its own quorum, and will get no reply that confirms the round.
         self.confirm_round();
         self.deadline = self.now.after_us(self.config.heartbeat_interval_us);
     }
@@ -173,29 +227,34 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         };
         let round = leader.round;
+
         // Move the followers out temporarily, because building messages borrows all of `self`.
-        let mut taken = core::mem::take(&mut leader.followers);
+        let mut followers = core::mem::take(&mut leader.followers);
         let mut sent = false;
-        let mut queue = self.snapshot_queue(&taken);
-        for follower in &mut taken {
+        let mut queue = self.snapshot_queue(&followers);
+        for follower in &mut followers {
             let context = SendContext {
                 window,
                 round,
                 snapshot_slots_taken: queue.slots_taken(follower.id()),
             };
-            let was = follower.mode();
+            let old_mode = follower.mode();
+
             // Terminates because each message clears the pending heartbeat or uses up part of the
             // window.
             while follower.wants_message(last, window) {
                 sent = true;
                 self.send_to(follower, context);
             }
-            if was != Mode::Snapshot && follower.mode() == Mode::Snapshot {
+
+            if old_mode != Mode::Snapshot && follower.mode() == Mode::Snapshot {
                 queue.begin(follower.id());
             }
         }
+
         if let RoleState::Leader(leader) = &mut self.role {
-            leader.followers = taken;
+            leader.followers = followers;
+            // A later read cannot rely on messages that were sent before it (dissertation 6.4).
             leader.round_in_use |= sent;
         }
     }
@@ -204,27 +263,29 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// slot.
     fn snapshot_queue(&self, followers: &[Progress]) -> SnapshotQueue {
         let timeout_us = self.config.election_timeout_max_us;
-        let behind = followers.iter().filter(|f| f.mode() != Mode::Replicate);
-        SnapshotQueue::of(behind.filter(|f| f.last_active().after_us(timeout_us) > self.now))
+        let is_active =
+            |follower: &&Progress| follower.last_active().after_us(timeout_us) > self.now;
+        let behind = followers
+            .iter()
+            .filter(|follower| follower.mode() != Mode::Replicate);
+        SnapshotQueue::of(behind.filter(is_active))
     }
 
+    /// Sends a follower the one message that it needs next.
     fn send_to(&mut self, follower: &mut Progress, context: SendContext) {
-        let before = follower.previous_index();
-        match (follower.mode(), self.log.term_at(before)) {
+        let index = follower.previous_index();
+        match (follower.mode(), self.log.term_at(index)) {
             (Mode::Regressed, _) => self.send_bare_heartbeat(follower, context.round),
+            // The follower needs entries that we have compacted, so only a snapshot can help (§7).
             (Mode::Snapshot, _) | (_, None) => {
                 self.send_snapshot(follower, context.round, context.snapshot_slots_taken);
             }
-            (_, Some(term)) => {
-                let previous = Position {
-                    term,
-                    index: before,
-                };
-                self.send_append(follower, previous, context);
-            }
+            (_, Some(term)) => self.send_append(follower, Position { term, index }, context),
         }
     }
 
+    /// Sends AppendEntries (§5.3). It has no entries if there are none to send or flow control
+    /// forbids them.
     fn send_append(&mut self, follower: &mut Progress, previous: Position, context: SendContext) {
         let last = self.log.last().index;
         let (entries, bytes) = if follower.can_send_data(last, context.window) {
@@ -232,8 +293,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             (Vec::new(), 0)
         };
+
         let end = entries.last().map_or(previous.index, |entry| entry.index);
         follower.on_sent(end, (!entries.is_empty()).then_some(bytes), context.round);
+
         let body = Body::AppendEntries {
             previous,
             entries,
@@ -261,6 +324,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     fn entries_from(&self, first: Index) -> (Vec<Entry<C>>, u64) {
         let available = self.log.last().index.next().0.saturating_sub(first.0);
         let count = available.min(self.config.max_entries_per_message);
+
         let mut entries = Vec::with_capacity(count as usize);
         let mut bytes = 0_u64;
         for entry in self.log.range(first, first.plus(count).previous()) {
@@ -285,37 +349,49 @@ impl<C: Command, O: Observer> Server<C, O> {
         let RoleState::Leader(leader) = &mut self.role else {
             return None;
         };
+
         // Only a faulty follower can acknowledge a round that has not started.
         let round = round.min(leader.round);
-        let position = leader.followers.iter().position(|f| f.id() == from)?;
+        let position = leader
+            .followers
+            .iter()
+            .position(|follower| follower.id() == from)?;
         let follower = leader.followers.get_mut(position)?;
         if round < follower.first_round() {
             return None;
         }
+
         if follower.on_reply(now, round) {
             self.confirm_round();
         }
+
+        // `confirm_round` borrows all of `self`, so the follower must be borrowed again.
         match &mut self.role {
             RoleState::Leader(leader) => leader.followers.get_mut(position),
             _ => None,
         }
     }
 
+    /// Handles a follower's acknowledgment of the log up to `match_index`.
     pub(crate) fn on_accepted(&mut self, from: ServerId, match_index: Index, round: Round) {
         let last = self.log.last().index;
-        let answered = self.config.rule_enabled(Rule::MatchAcknowledged);
+        let only_acknowledged = self.config.rule_enabled(Rule::MatchAcknowledged);
         let Some(follower) = self.record_reply(from, round) else {
             return;
         };
+
+        // Entries that we have sent since that request may yet be lost, so they do not count
+        // (Figure 2).
         let sent = follower.next_index().previous();
-        let known = if answered {
+        let matched = if only_acknowledged {
             match_index
         } else {
             sent.max(match_index)
         };
+
         // If a disabled rule lets stale acknowledgments count, they may refer to truncated
         // entries.
-        self.update_match_index(from, known.min(last));
+        self.update_match_index(from, matched.min(last));
     }
 
     /// Returns the leader's current round, or zero if this server is not the leader.
@@ -329,21 +405,30 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Records that a follower has persisted the log up to `match_index`, and advances the commit
     /// index and any leadership transfer.
     pub(crate) fn update_match_index(&mut self, from: ServerId, match_index: Index) {
-        let (now, last) = (self.now, self.log.last().index);
+        let now = self.now;
+        let last = self.log.last().index;
         let timeout_us = self.config.election_timeout_min_us;
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };
         let current = leader.round;
-        let Some(follower) = leader.followers.iter_mut().find(|f| f.id() == from) else {
+        let Some(follower) = leader
+            .followers
+            .iter_mut()
+            .find(|follower| follower.id() == from)
+        else {
             return;
         };
+
         let advanced = follower.on_accepted(match_index, current);
         let caught_up = follower.advance_catch_up(now, last, timeout_us);
         let rounds = follower.catch_up().round;
-        let transfers = leader.transfer.is_some();
+        let is_transferring = leader.transfer.is_some();
+
+        // The acknowledgment may have made room for more requests.
         let window = InFlightLimits::of(&self.config);
         self.replication_due |= follower.wants_message(last, window);
+
         if caught_up && !self.configuration().is_voter(from) {
             self.note(Note::CaughtUp {
                 follower: from,
@@ -359,11 +444,16 @@ impl<C: Command, O: Observer> Server<C, O> {
                 self.advance_commit();
             }
         }
-        if transfers {
+
+        // The target of a transfer may now have the whole log (dissertation 3.10).
+        if is_transferring {
             self.advance_transfer();
         }
     }
 
+    /// Handles a failed consistency check at index `probed`, by retrying further back (§5.3).
+    ///
+    /// `hint` is the last position in the follower's log that could still match ours.
     #[inline(never)]
     pub(crate) fn on_rejected(
         &mut self,
@@ -379,12 +469,16 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             self.log.last_at_most(hint.index, hint.term).index
         };
+
         let current = self.round();
-        let moves = self.config.rule_enabled(Rule::NextMovesBack);
-        let in_order = self.config.rule_enabled(Rule::IgnoreOldRefusals);
+        let moves_back = self.config.rule_enabled(Rule::NextMovesBack);
+        let ignores_stale = self.config.rule_enabled(Rule::IgnoreOldRefusals);
         let Some(follower) = self.record_reply(from, round) else {
             return;
         };
+
+        // Raft assumes that acknowledged entries are never lost. A follower that has lost some can
+        // no longer be trusted to keep the entries that we commit.
         if follower.contradicts(probed, round) {
             let match_index = follower.match_index();
             follower.regress();
@@ -394,14 +488,16 @@ impl<C: Command, O: Observer> Server<C, O> {
                 hint,
             });
         }
-        if !moves {
+
+        if !moves_back {
             return;
         }
-        if !in_order {
+        if !ignores_stale {
             follower.rewind(probed.min(agreement.next()));
         }
+
         let next_before = follower.next_index();
-        let effect = follower.on_rejected(probed, agreement, (round, current));
+        let effect = follower.on_rejected(probed, agreement, round, current);
         let next_index = follower.next_index();
         if next_index < next_before {
             self.note(Note::NextMovedBack {
@@ -409,12 +505,15 @@ impl<C: Command, O: Observer> Server<C, O> {
                 next_index,
             });
         }
+
+        // A new round tells replies to the abandoned requests from replies to their replacements.
         if effect == RejectionEffect::PipelineReset
             && let RoleState::Leader(leader) = &mut self.role
         {
             leader.increment_round();
         }
         self.replication_due = true;
+
         if !self.config.rule_enabled(Rule::RefusalIsNoMatch) {
             self.update_match_index(from, hint.index.min(self.log.last().index));
         }
@@ -426,45 +525,51 @@ impl<C: Command, O: Observer> Server<C, O> {
         let RoleState::Leader(leader) = &self.role else {
             return;
         };
+
+        // The leader writes in parallel with its followers, so it too counts only for the entries
+        // that it has persisted (dissertation 10.2.1).
         let own = if self.config.rule_enabled(Rule::CountOwnWrites) {
             self.durability.stable()
         } else {
             self.log.last().index
         };
         let me = self.config.id;
-        let followers = &leader.followers;
-        let configuration = &self.configurations.latest().1;
+        let (_, configuration) = self.configurations.latest();
         let ablated = (!self.config.rule_enabled(Rule::CommitMajority))
             .then(|| configuration.with_smaller_commit_quorum());
         let configuration = ablated.as_ref().unwrap_or(configuration);
+
         // Fast path: usually too few servers are past the commit index to form a quorum.
-        let ahead = followers.iter().filter(|f| f.match_index() > self.commit);
-        let ahead = ahead.count().saturating_add(usize::from(own > self.commit));
-        if ahead < configuration.min_commit_quorum() {
+        let servers_ahead = leader
+            .followers
+            .iter()
+            .filter(|follower| follower.match_index() > self.commit)
+            .count()
+            .saturating_add(usize::from(own > self.commit));
+        if servers_ahead < configuration.min_commit_quorum() {
             return;
         }
-        let index = configuration.quorum_index(|id| {
+
+        let quorum_index = configuration.quorum_index(|id| {
             if id == me {
                 return own;
             }
-            let follower = followers.iter().find(|follower| follower.id() == id);
-            follower.map_or(Index::ZERO, Progress::match_index)
+            leader
+                .follower(id)
+                .map_or(Index::ZERO, Progress::match_index)
         });
         // A match index can exceed the log only if a rule is disabled.
-        let index = index.min(self.log.last().index);
+        let index = quorum_index.min(self.log.last().index);
         if index <= self.commit {
             return;
         }
+
+        // A later leader could still overwrite an entry from an earlier term, even though a quorum
+        // has it (§5.4.2, Figure 8).
         if index < leader.first_index && self.config.rule_enabled(Rule::CommitOwnTerm) {
-            let term = self.log.term_at(index).unwrap_or_default();
-            if index > leader.withheld_index {
-                self.note(Note::CommitWithheld { index, term });
-            }
-            if let RoleState::Leader(leader) = &mut self.role {
-                leader.withheld_index = index;
-            }
-            return;
+            return self.note_commit_withheld(index);
         }
+
         self.release_uncommitted_bytes(index);
         self.commit = index;
         let reason = CommitReason::Majority;
@@ -472,13 +577,27 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.check_configuration_committed();
     }
 
+    /// Reports that a quorum has the entry at `index` but its term is too old to commit it, unless
+    /// that has just been reported.
+    fn note_commit_withheld(&mut self, index: Index) {
+        let RoleState::Leader(leader) = &mut self.role else {
+            return;
+        };
+        let reported = core::mem::replace(&mut leader.withheld_index, index);
+        if index > reported {
+            let term = self.log.term_at(index).unwrap_or_default();
+            self.note(Note::CommitWithheld { index, term });
+        }
+    }
+
+    /// Stops counting the entries up to `index` as uncommitted. Must run before the commit index
+    /// advances.
     fn release_uncommitted_bytes(&mut self, index: Index) {
         // If the whole log is committed, reset the count instead of summing entry sizes.
         let bytes = if index == self.log.last().index {
             u64::MAX
         } else {
-            let committed = self.log.range(self.commit.next(), index);
-            committed.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()))
+            self.log.command_bytes(self.commit.next(), index)
         };
         if let RoleState::Leader(leader) = &mut self.role {
             leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
@@ -499,15 +618,16 @@ impl<C: Command, O: Observer> Server<C, O> {
             return false;
         };
         let round = leader.round;
-        let lost = leader
+        let Some(follower) = leader
             .followers
             .iter_mut()
-            .find(|f| f.id() == id && f.mode() == crate::Mode::Regressed);
-        let found = lost.is_some();
-        if let Some(follower) = lost {
-            follower.readmit(last, round);
-            self.replication_due = true;
-        }
-        found
+            .find(|follower| follower.id() == id && follower.mode() == Mode::Regressed)
+        else {
+            return false;
+        };
+
+        follower.readmit(last, round);
+        self.replication_due = true;
+        true
     }
 }

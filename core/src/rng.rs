@@ -3,6 +3,9 @@
 //!
 //! The simulator has its own copy, because sharing this one would make it part of the public API.
 
+/// The step between states: 2^64 divided by the golden ratio.
+const GOLDEN_GAMMA: u64 = 0x9E37_79B9_7F4A_7C15;
+
 /// The `SplitMix64` generator (Steele, Lea and Flood, 2014). Its nth output depends only on the
 /// seed and n.
 #[derive(Clone, Debug)]
@@ -19,17 +22,20 @@ impl SplitMix64 {
     /// Returns a uniformly distributed number in `low..=high`.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         self.draws = self.draws.wrapping_add(1);
-        let bits = mix(self
+        let state = self
             .seed
-            .wrapping_add(self.draws.wrapping_mul(0x9E37_79B9_7F4A_7C15)));
-        let span = u128::from(high.saturating_sub(low)).saturating_add(1);
+            .wrapping_add(self.draws.wrapping_mul(GOLDEN_GAMMA));
+        let bits = mix(state);
+
         // Multiply and shift without rejection sampling. The bias is below span / 2^64, which is
         // negligible for timeouts.
+        let span = u128::from(high.saturating_sub(low)).saturating_add(1);
         let offset = u128::from(bits).saturating_mul(span) >> 64;
         low.saturating_add(offset as u64)
     }
 }
 
+/// Scrambles a state into an output. The constants are those of the reference implementation.
 fn mix(mut z: u64) -> u64 {
     z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
     z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);

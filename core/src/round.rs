@@ -1,8 +1,21 @@
 //! Heartbeat rounds, which let a leader confirm that it still has the support of a quorum.
 //!
-//! Every request carries the leader's current [`Round`], and every reply echoes it. When a quorum
-//! has acknowledged a round, no other leader can have been elected before that round started.
-//! ReadIndex and leases rely on this, and CheckQuorum uses the arrival times of the same replies.
+//! A leader is not told when it is replaced. If it is isolated, the others can elect a new leader
+//! while it still believes that it leads. That is harmless for writes, which it cannot commit, but
+//! it could serve stale reads (§8).
+//!
+//! Replies prove leadership only if the leader knows how old they are, because the network can
+//! delay them. AppendEntries and InstallSnapshot therefore carry the leader's current [`Round`],
+//! and their replies echo it. A server that acknowledges a round was still in the leader's term
+//! after that round started. Any election needs a member of every commit quorum, so once such a
+//! quorum has acknowledged a round, no later leader can have been elected before the round started.
+//!
+//! For example, S1 leads three servers and starts round 8 at 100 ms. A delayed reply to round 7
+//! says nothing about that time. At 110 ms, S2 acknowledges round 8, and forms a quorum with S1. S1
+//! now knows that it was still the leader at 100 ms, though not that it is at 110 ms.
+//!
+//! ReadIndex (dissertation 6.4) and leases (dissertation 6.4.1) rely on this. CheckQuorum
+//! (dissertation 6.2) uses the arrival times of the same replies.
 
 use crate::entry::Command;
 use crate::note::Observer;
@@ -10,22 +23,25 @@ use crate::progress::Heartbeat;
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
-use crate::types::Round;
+use crate::types::{Round, Time};
+
+/// Maximum number of unconfirmed rounds whose start times the leader remembers.
+const MAX_ROUND_STARTS: usize = 64;
 
 impl<C: Command, O: Observer> Server<C, O> {
     /// Returns the latest time since which a commit quorum, counting this leader, has been heard
     /// from.
-    pub(crate) fn last_quorum_contact(&self) -> crate::Time {
+    pub(crate) fn last_quorum_contact(&self) -> Time {
         let RoleState::Leader(leader) = &self.role else {
-            return crate::Time(0);
+            return Time(0);
         };
-        let (me, now) = (self.config.id, self.now);
-        crate::Time(self.configuration().quorum_value(|id| {
-            if id == me {
-                return now.0;
+        Time(self.configuration().quorum_value(|id| {
+            if id == self.config.id {
+                return self.now.0;
             }
-            let follower = leader.followers.iter().find(|f| f.id() == id);
-            follower.map_or(0, |follower| follower.last_heard().0)
+            leader
+                .follower(id)
+                .map_or(0, |follower| follower.last_heard().0)
         }))
     }
 
@@ -37,11 +53,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         leader.round = leader.round.next();
         leader.round_in_use = false;
+
         // Bound the queue. Dropping an old start time can only shorten the lease.
-        if leader.round_starts.len() >= 64 {
+        if leader.round_starts.len() >= MAX_ROUND_STARTS {
             leader.round_starts.pop_front();
         }
         leader.round_starts.push_back((leader.round, now));
+
         for follower in &mut leader.followers {
             follower.schedule_heartbeat(heartbeat);
         }
@@ -54,38 +72,49 @@ impl<C: Command, O: Observer> Server<C, O> {
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };
-        let (me, own) = (self.config.id, leader.round);
-        let followers = &leader.followers;
-        let configuration = &self.configurations.latest().1;
+        let me = self.config.id;
+        let confirmed = leader.confirmed_round;
+        let (_, configuration) = self.configurations.latest();
         let ablated = (!self.config.rule_enabled(Rule::ReadMajority))
             .then(|| configuration.with_smaller_commit_quorum());
         let configuration = ablated.as_ref().unwrap_or(configuration);
-        // Fast path: usually too few followers have acknowledged a newer round to form a quorum.
-        let later = followers
+
+        // Fast path: usually too few followers have acknowledged a newer round to form a quorum,
+        // even with the leader.
+        let followers_ahead = leader
+            .followers
             .iter()
-            .filter(|f| f.acked_round() > leader.confirmed.0);
-        if later.count().saturating_add(1) < configuration.min_commit_quorum() {
+            .filter(|follower| follower.acked_round() > confirmed)
+            .count();
+        if followers_ahead.saturating_add(1) < configuration.min_commit_quorum() {
             return;
         }
+
         let round = Round(configuration.quorum_value(|id| {
             if id == me {
-                return own.0;
+                return leader.round.0;
             }
-            let follower = followers.iter().find(|f| f.id() == id);
-            follower.map_or(0, |follower| follower.acked_round().0)
+            leader
+                .follower(id)
+                .map_or(0, |follower| follower.acked_round().0)
         }));
-        if round <= leader.confirmed.0 {
+        if round <= confirmed {
             return;
         }
+
+        // The lease runs from the start of the round (dissertation 6.4.1), not from the replies: a
+        // follower's promise not to vote began when it got the request, which can be that early.
         let mut started = None;
-        while let Some(&(first, at)) = leader.round_starts.front() {
-            if first > round {
+        while let Some(&(oldest, start)) = leader.round_starts.front() {
+            if oldest > round {
                 break;
             }
-            started = Some(at);
+            started = Some(start);
             leader.round_starts.pop_front();
         }
-        leader.confirmed = (round, started.or(leader.confirmed.1));
+        leader.lease_start = started.or(leader.lease_start);
+        leader.confirmed_round = round;
+
         if !self.reads.is_empty() {
             self.confirm_reads(round);
         }

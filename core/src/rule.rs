@@ -250,6 +250,7 @@ rules! {
 #[cfg(feature = "ablation")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Rules {
+    /// One bit per rule, numbered in the order of [`Rule::ALL`].
     disabled: u64,
     /// Rules that were disabled at any point. Re-enabling a rule does not undo its effects.
     ever_disabled: u64,
@@ -279,9 +280,9 @@ impl Rules {
     }
 
     /// Enables or disables a rule.
-    pub const fn set_enabled(&mut self, rule: Rule, on: bool) {
+    pub const fn set_enabled(&mut self, rule: Rule, enabled: bool) {
         let bit = 1 << rule as u32;
-        if on {
+        if enabled {
             self.disabled &= !bit;
         } else {
             self.disabled |= bit;

@@ -27,14 +27,14 @@ impl TryFrom<UncheckedMembers> for Members {
     type Error = ConfigurationError;
 
     fn try_from(unchecked: UncheckedMembers) -> Result<Members, ConfigurationError> {
-        let members = Members::new(unchecked.voters)?
+        let mut members = Members::new(unchecked.voters)?
             .with_learners(unchecked.learners)?
             .with_quorums(unchecked.quorums)?
             .with_locked_out(unchecked.locked_out)?;
-        let addresses = unchecked.addresses.into_iter();
-        Ok(addresses.fold(members, |members, (id, address)| {
-            members.with_address(id, address)
-        }))
+        for (id, address) in unchecked.addresses {
+            members = members.with_address(id, address);
+        }
+        Ok(members)
     }
 }
 

@@ -1,7 +1,35 @@
 //! The [`Server`] type: its state, its constructor, and the dispatch of inputs and outputs.
 //!
-//! Elections, replication, snapshots, membership changes and reads are implemented in separate
-//! `impl` blocks in their own modules.
+//! A server only reacts: to a message in [`Server::receive`], to a timer in [`Server::advance`], or
+//! to a call such as [`Server::propose`]. The handler changes the state in memory and queues its
+//! effects, which the application then collects from [`Server::poll`].
+//!
+//! Two rules are shared by the handlers, and so are implemented here:
+//!
+//! - **The higher term wins** (§5.1). A server that sees a higher term adopts it and becomes a
+//!   follower before it handles the message, unless it is refusing a vote to protect a live leader
+//!   or a lease. Votes and acknowledgments from an earlier term are ignored.
+//! - **Persist before sending** (Figure 2). A server must not promise anything that a crash could
+//!   make it forget. Each outgoing message waits in the outbox for the write that it depends on.
+//!
+//! For example, a follower in term 2 receives RequestVote for term 3. It adopts term 3 and grants
+//! its vote. The next poll returns a write with the new term and vote, but no message. The reply
+//! appears only after the application reports that write as durable.
+//!
+//! # Reading beside the paper
+//!
+//! The rest of the algorithm is in further `impl` blocks, one module for each part:
+//!
+//! | Module | Part | Source |
+//! |---|---|---|
+//! | `election` | Leader election | §5.2, §5.4.1 |
+//! | `replication`, `progress` | Replicating and committing, on the leader | §5.3, §5.4.2 |
+//! | `append` | Replicating, on a follower | §5.3 |
+//! | `apply` | Applying committed entries | §5.3 |
+//! | `membership` | Membership changes | §6 |
+//! | `snapshot` | Log compaction | §7 |
+//! | `read`, `round` | Linearizable reads | §8, dissertation 6.4 |
+//! | `transfer` | Leadership transfer | dissertation 3.10 |
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -10,12 +38,12 @@ use alloc::vec::Vec;
 use crate::config::Config;
 use crate::configuration::Configuration;
 use crate::durability::Durability;
-use crate::entry::Command;
+use crate::entry::{Command, Entry};
 use crate::error::{NewServerError, RestoreError};
 use crate::log::Log;
 use crate::membership::LogConfigurations;
 use crate::message::{Body, Message, ReceiveError};
-use crate::note::{Note, Observer, StepDownReason, TimerReason};
+use crate::note::{ElectionReason, Note, Observer, StepDownReason, TimerReason};
 use crate::output::{HardState, Output, Saved};
 use crate::read::{PendingRead, ReadRefusal, initial_read_id};
 use crate::rng::SplitMix64;
@@ -23,7 +51,7 @@ use crate::role::{Role, RoleState};
 use crate::rule::Rule;
 use crate::snapshot::{PendingRestore, Snapshot, compaction_index};
 use crate::snapshot_transfer::IncomingSnapshot;
-use crate::types::{Index, ReadId, ServerId, Term, Time, WriteId};
+use crate::types::{Index, Position, ReadId, ServerId, Term, Time, WriteId};
 
 /// Capacity of the outbox. Further messages are dropped, which is safe because Raft tolerates
 /// message loss. Messages that wait for the disk never displace one that is ready.
@@ -48,13 +76,19 @@ pub struct Server<C, O = ()> {
     pub(crate) counted_as_voter: bool,
     /// Whether any configuration seen since startup included this server.
     pub(crate) was_member: bool,
+
+    /// The current term and vote: `currentTerm` and `votedFor` in Figure 2.
     pub(crate) hard_state: HardState,
     pub(crate) log: Log<C>,
+    /// Highest index known to be committed: `commitIndex` in Figure 2.
     pub(crate) commit: Index,
+    /// Highest index handed to the state machine: `lastApplied` in Figure 2.
     pub(crate) applied: Index,
     /// Highest index that the application is ready to apply.
     pub(crate) apply_limit: Index,
     pub(crate) role: RoleState,
+
+    /// The latest time that the application has passed in.
     pub(crate) now: Time,
     pub(crate) started_at: Time,
     /// Time of the leader's next heartbeat, or of any other server's election timeout.
@@ -63,33 +97,39 @@ pub struct Server<C, O = ()> {
     pub(crate) election_timeout_us: u64,
     /// Time of the last message from a leader, or the start time if there has been none.
     pub(crate) last_leader_contact: Time,
-    /// Number of times that backoff has doubled the election timeout. `refused_by_half` is set once
-    /// the current election has added to it.
+    /// Number of times that backoff has doubled the election timeout.
     pub(crate) backoff_exponent: u32,
+    /// Whether the current election has already added to `backoff_exponent`.
     pub(crate) refused_by_half: bool,
     /// Time at which this server voted in the current term, until the vote is durable or a leader
     /// is known.
     pub(crate) unwritten_vote: Option<Time>,
     pub(crate) rng: SplitMix64,
+
     pub(crate) durability: Durability,
     /// Whether the next poll must check for messages to send to followers.
     pub(crate) replication_due: bool,
+
     pub(crate) snapshot: Option<Arc<Snapshot>>,
+    /// The snapshot that is being received from the leader.
     pub(crate) incoming: Option<IncomingSnapshot>,
     /// The snapshot that a restart would resume, once all queued writes are durable.
     pub(crate) partial: Option<Arc<Snapshot>>,
+    /// The snapshot that the state machine must restore before it applies more entries.
     pub(crate) restoring: Option<PendingRestore>,
     /// Earlier snapshots, complete or partial, each with the write that replaces it on the disk.
     pub(crate) superseded: Vec<(Arc<Snapshot>, WriteId)>,
+
     pub(crate) reads: VecDeque<PendingRead>,
     pub(crate) refused_reads: VecDeque<(ReadId, ReadRefusal)>,
     pub(crate) last_read: ReadId,
+
     /// Outgoing messages, each with the write that must be durable before it is sent.
     pub(crate) outbox: VecDeque<(WriteId, Message<C>)>,
     /// Match indexes from this server's last term as leader. Used only when `Rule::ForgetMatch` is
     /// disabled.
     #[cfg(feature = "ablation")]
-    pub(crate) past_match: alloc::vec::Vec<(ServerId, Index)>,
+    pub(crate) past_match: Vec<(ServerId, Index)>,
     observer: O,
 }
 
@@ -109,7 +149,8 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
     ///
     /// # Errors
     ///
-    /// Returns an error if `config` is invalid or `saved` is inconsistent.
+    /// - [`NewServerError::Config`] if `config` fails [`Config::check`].
+    /// - [`NewServerError::Restore`] if `saved` is inconsistent: for example, its log has a gap.
     pub fn new(
         config: Config,
         configuration: Configuration,
@@ -118,59 +159,72 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
         now: Time,
     ) -> Result<Server<C, O>, NewServerError> {
         config.check().map_err(NewServerError::Config)?;
+
         let snapshot = saved.snapshot;
-        let ends = (saved.entries.first(), saved.entries.last());
-        let on_disk = ends.0.zip(ends.1).map(|(a, b)| (a.index, b.position()));
-        let log = Log::restore(
+        let first_on_disk = saved.entries.first().map(|entry| entry.index);
+        let last_on_disk = saved.entries.last().map(Entry::position);
+        let mut log = Log::restore(
             snapshot.as_deref(),
             saved.entries,
             config.raft_guarantees_hold(),
-        );
-        let mut log = log.map_err(NewServerError::Restore)?;
+        )
+        .map_err(NewServerError::Restore)?;
         let last = log.last();
+
         let mut hard_state = saved.hard_state;
         if !config.raft_guarantees_hold() {
             // With rules disabled, the saved term can be lower than the last entry's term.
             hard_state.term = hard_state.term.max(last.term);
         }
-        let term = hard_state.term;
-        if last.term > term {
-            let error = RestoreError::TermAhead { last, term };
-            return Err(NewServerError::Restore(error));
-        }
         let applied = saved.applied;
-        if applied > last.index {
-            let error = RestoreError::AppliedBeyondLog { applied, last };
-            return Err(NewServerError::Restore(error));
-        }
-        let covered = snapshot.as_ref().map_or(Index::ZERO, |s| s.last.index);
+        check_against_log(hard_state.term, applied, last).map_err(NewServerError::Restore)?;
+
         // A crash can keep a snapshot but lose the compaction that was written with it. The covered
         // entries would then count toward `max_log_entries` until the next snapshot.
+        let covered = snapshot
+            .as_ref()
+            .map_or(Index::ZERO, |snapshot| snapshot.last.index);
         log.compact(compaction_index(&log, covered, &config));
-        let base = match &snapshot {
+
+        // A snapshot includes the configuration as of its last entry (§7).
+        let base_configuration = match &snapshot {
             Some(snapshot) if config.rule_enabled(Rule::ConfigurationInSnapshot) => {
-                (covered, Arc::clone(&snapshot.configuration))
+                Arc::clone(&snapshot.configuration)
             }
-            Some(_) => (covered, Arc::new(configuration)),
-            None => (Index::ZERO, Arc::new(configuration)),
+            _ => Arc::new(configuration),
         };
+
+        // The commit index is volatile (Figure 2). Only the snapshot and the applied entries are
+        // known to be committed. Any later entry may yet be overwritten.
         let commit = if config.rule_enabled(Rule::RestartUncommitted) {
             covered.max(applied)
         } else {
             last.index
         };
+
+        // If the snapshot has replaced the recovered entries, they must also go from the disk.
         let mut durability = Durability::new(last.index);
-        if let Some((first, _)) = on_disk.filter(|&(_, end)| end != last) {
+        if let (Some(first), Some(end)) = (first_on_disk, last_on_disk)
+            && end != last
+        {
             durability.discard_stale_entries(first);
         }
+
         // Restore the snapshot first if the state machine is behind it.
-        let restoring = snapshot.as_ref().filter(|_| applied < covered);
+        let restoring = match &snapshot {
+            Some(snapshot) if applied < covered => Some(PendingRestore {
+                snapshot: Arc::clone(snapshot),
+                after: WriteId(0),
+            }),
+            _ => None,
+        };
         let partial = saved
             .partial
             .filter(|(partial, _)| partial.last.index > covered);
+
         let mut server = Server {
             durability,
-            configurations: LogConfigurations::new(base, &log),
+            configurations: LogConfigurations::new((covered, base_configuration), &log),
             committed_configuration_index: covered.max(applied),
             may_campaign: false,
             counted_as_voter: false,
@@ -192,10 +246,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             unwritten_vote: None,
             rng: SplitMix64::new(seed),
             replication_due: false,
-            restoring: restoring.map(|snapshot| PendingRestore {
-                snapshot: Arc::clone(snapshot),
-                after: WriteId(0),
-            }),
+            restoring,
             snapshot,
             partial: partial.as_ref().map(|(snapshot, _)| Arc::clone(snapshot)),
             incoming: partial.map(|(snapshot, received)| IncomingSnapshot::new(snapshot, received)),
@@ -205,13 +256,25 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
             last_read: initial_read_id(hard_state.term, seed),
             outbox: VecDeque::new(),
             #[cfg(feature = "ablation")]
-            past_match: alloc::vec::Vec::new(),
+            past_match: Vec::new(),
             observer: O::default(),
         };
+
         server.configuration_changed();
         server.reset_election_timer(TimerReason::Started);
         Ok(server)
     }
+}
+
+/// Checks a recovered term and applied index against the `last` position in the recovered log.
+fn check_against_log(term: Term, applied: Index, last: Position) -> Result<(), RestoreError> {
+    if last.term > term {
+        return Err(RestoreError::TermAhead { last, term });
+    }
+    if applied > last.index {
+        return Err(RestoreError::AppliedBeyondLog { applied, last });
+    }
+    Ok(())
 }
 
 /// Inputs and outputs.
@@ -228,14 +291,17 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.timer().is_none_or(|timer| self.now < timer) {
             return;
         }
+
         if self.is_leader() {
             self.heartbeat_timed_out();
         } else if self.unwritten_vote.is_some() {
+            // The election has not really started until our vote is durable. See `slow_disk`.
             self.reset_election_timer(TimerReason::SlowVote);
         } else if self.campaigns_as_non_member() {
             self.become_follower(None, StepDownReason::NotMember);
             self.stop_campaigning_as_non_voter();
         } else {
+            // No leader has been heard from, or the last election had no winner (§5.2).
             self.election_timed_out();
         }
     }
@@ -259,14 +325,20 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         self.check_message(&message)?;
         self.set_now(now);
+
+        // This comes before the term is adopted, which would itself depose the leader that
+        // stickiness protects (dissertation 4.2.3).
         if let Some(reason) = self.stickiness_refusal(&message) {
             self.refuse_vote_request(&message, reason);
             return Ok(());
         }
+
+        // A higher term in any request or reply makes us a follower in that term (§5.1).
         let adopts = self.config.rule_enabled(Rule::TermsInReplies) || !message.body.is_reply();
         if message.term > self.hard_state.term && adopts {
             self.adopt_term(message.term, message.from);
         }
+
         self.handle(message);
         Ok(())
     }
@@ -274,7 +346,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Dispatches a message. Handlers for rare messages are `#[inline(never)]` to keep the hot path
     /// small.
     fn handle(&mut self, message: Message<C>) {
-        let (from, term) = (message.from, message.term);
+        let Message { from, term, .. } = message;
         match message.body {
             Body::RequestPreVote { term, last } => self.on_request_pre_vote(from, term, last),
             Body::RequestVote { last, .. } => self.on_request_vote(from, term, last),
@@ -283,7 +355,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 entries,
                 commit,
                 round,
-            } => self.on_append_entries(from, term, previous, entries, (commit, round)),
+            } => self.on_append_entries(from, term, previous, entries, commit, round),
             Body::InstallSnapshot {
                 snapshot,
                 offset,
@@ -294,7 +366,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             Body::ReadIndex { read } => self.on_read_index(from, read),
             Body::ReadIndexReply { read, index } => self.on_read_index_reply(from, read, index),
             // The remaining messages are replies and TimeoutNow, which are ignored if they come
-            // from an earlier term.
+            // from an earlier term (§5.1).
             ref body if term == self.hard_state.term || self.accepts_stale_reply(term, body) => {
                 self.handle_current_term(from, body);
             }
@@ -302,6 +374,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    /// Dispatches a message that is meaningful only in the term in which it was sent.
     fn handle_current_term(&mut self, from: ServerId, body: &Body<C>) {
         match *body {
             Body::RequestPreVoteReply { term, granted } => {
@@ -336,7 +409,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.set_now(now);
         let allowed = self.can_campaign_now();
         if allowed {
-            self.start_election(crate::note::ElectionReason::Asked);
+            self.start_election(ElectionReason::Asked);
         }
         allowed
     }
@@ -355,15 +428,17 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn can_campaign_now(&self) -> bool {
+        // A candidate votes for itself, which would break our promise to a leader with a lease. We
+        // may have made that promise before restarting or seeing a higher term, but not in term 0,
+        // which has no leader.
         let timeout_us = self.config.election_timeout_min_us;
-        // We may have supported a leader's lease before restarting or seeing a higher term. That is
-        // impossible in term 0, which has no leader.
         let remembers =
             self.leader().is_some() || self.config.rule_enabled(Rule::LeaseOutlivesRestart);
         let promised = self.config.lease_reads
             && remembers
             && self.hard_state.term > Term(0)
             && self.now < self.last_leader_contact.after_us(timeout_us);
+
         self.may_campaign && !self.is_leader() && !promised
     }
 
@@ -381,6 +456,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 .issue(self.hard_state_to_persist(), last, self.now);
             return Some(Output::Write(write));
         }
+
         if self.replication_due {
             self.replicate();
         }
@@ -388,9 +464,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         if let Some(position) = self.first_ready_message() {
             return self.take_message(position);
         }
+
         if self.reads.is_empty() && self.refused_reads.is_empty() {
             return self.poll_apply();
         }
+        // Entries come before reads, which may be waiting for them.
         self.poll_apply().or_else(|| self.poll_read())
     }
 
@@ -402,6 +480,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
 /// Helpers shared by elections and replication.
 impl<C: Command, O: Observer> Server<C, O> {
+    /// Advances the clock, which never runs backward.
     pub(crate) fn set_now(&mut self, now: Time) {
         self.now = self.now.max(now);
     }
@@ -412,7 +491,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Queues a message to be sent once the current term and vote are durable, since every message
-    /// depends on them.
+    /// depends on them (Figure 2).
     pub(crate) fn send(&mut self, to: ServerId, body: Body<C>) {
         let after = if self.config.rule_enabled(Rule::VoteAfterWrite) {
             self.durability.hard_state_barrier()
@@ -442,18 +521,22 @@ impl<C: Command, O: Observer> Server<C, O> {
     #[cold]
     #[inline(never)]
     fn send_with_full_outbox(&mut self, after: WriteId, message: Message<C>) {
+        // Neighboring acknowledgments that wait for the same write can be sent as one.
         let mut queued = Vec::from(core::mem::take(&mut self.outbox));
         queued
             .dedup_by(|(after, later), (same, earlier)| after == same && earlier.merge_ack(later));
         self.outbox = queued.into();
 
+        // Failing that, a message that is ready displaces the newest one that is held.
         if self.outbox.len() >= MAX_OUTBOX_MESSAGES {
             let durable = self.durability.durable();
-            let held = self.outbox.iter().rposition(|&(after, _)| after > durable);
-            match held {
-                Some(position) if after <= durable => self.outbox.remove(position),
-                _ => return,
+            if after > durable {
+                return;
+            }
+            let Some(held) = self.outbox.iter().rposition(|&(after, _)| after > durable) else {
+                return;
             };
+            self.outbox.remove(held);
         }
         self.outbox.push_back((after, message));
     }
@@ -466,10 +549,12 @@ impl<C: Command, O: Observer> Server<C, O> {
             voted_for: None,
         };
         self.durability.hard_state_changed();
+
         // Drop held messages, which belong to the old term. This is equivalent to message loss, and
         // it keeps the terms of outgoing messages monotonic.
         let durable = self.durability.durable();
         self.outbox.retain(|&(after, _)| after <= durable);
+
         self.refused_by_half = false;
         self.unwritten_vote = None;
     }
@@ -503,10 +588,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.leave_role();
         #[cfg(feature = "ablation")]
         if let RoleState::Leader(leader) = &self.role {
-            let followers = leader.followers.iter();
-            self.past_match = followers.map(|f| (f.id(), f.match_index())).collect();
+            self.past_match = leader
+                .followers
+                .iter()
+                .map(|follower| (follower.id(), follower.match_index()))
+                .collect();
         }
         self.role = RoleState::Follower { leader };
+
         if was != Role::Follower {
             self.note(Note::SteppedDown { was, reason });
         }
@@ -518,7 +607,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Restarts the election timer with a new random timeout (§5.2).
+    /// Restarts the election timer with a new random timeout, which makes split votes rare (§5.2).
     pub(crate) fn reset_election_timer(&mut self, reason: TimerReason) {
         let (min_us, max_us) = self.timeout_range();
         let max_us = if self.config.rule_enabled(Rule::RandomTimeouts) {
@@ -526,6 +615,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             min_us
         };
+
         self.election_timeout_us = self.rng.between(min_us, max_us);
         self.deadline = self.now.after_us(self.election_timeout_us);
         self.note(Note::TimerReset {

@@ -3,10 +3,10 @@
 //! Raft assumes that a disk write is much shorter than an election timeout (§5.6). Two rules cover
 //! a server for which that is not true:
 //!
-//! 1. **An election timeout does not expire while the server's vote is being written.** Vote requests
-//!    and replies are held until then. Otherwise a candidate could give up each election just as its
-//!    requests go out. It would never win, but the votes that it collects would keep resetting the
-//!    timers of the servers that could.
+//! 1. **An election timeout does not expire while the server's vote is being written.** Vote
+//!    requests and replies are held until then. Otherwise a candidate could give up each election
+//!    just as its requests go out. It would never win, but the votes that it collects would keep
+//!    resetting the timers of the servers that could.
 //! 2. **With CheckQuorum, a follower with a slow write also acknowledges what is already durable.**
 //!    Otherwise its held replies would depose a leader that it can reach.
 //!
@@ -37,23 +37,27 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         }
         self.unwritten_vote = None;
+
         let was_slow = cast_at.after_us(self.election_timeout_us / 2) < self.now;
         if was_slow && !self.is_leader() {
             self.reset_election_timer(TimerReason::SlowVote);
         }
     }
 
-    /// Acknowledges the durable part of the log up to `verified`, if a slow write is holding back the
-    /// full acknowledgment. A stuck follower stays silent, because its leader may need replacing.
+    /// Acknowledges the durable part of the log up to `verified`, if a slow write is holding back
+    /// the full acknowledgment. A stuck follower stays silent, because its leader may need
+    /// replacing.
     pub(crate) fn send_interim_ack(&mut self, leader: ServerId, verified: Index, round: Round) {
         let config = &self.config;
         let stuck_us = config
             .election_timeout_max_us
             .saturating_mul(MAX_STALL_TIMEOUTS);
         let is_slow = self.durability.oldest_pending_time().is_some_and(|since| {
-            let slow = since.after_us(config.election_timeout_min_us)..since.after_us(stuck_us);
-            slow.contains(&self.now)
+            let slow_from = since.after_us(config.election_timeout_min_us);
+            let stuck_from = since.after_us(stuck_us);
+            (slow_from..stuck_from).contains(&self.now)
         });
+
         if is_slow {
             let body = Body::AppendEntriesAccepted {
                 match_index: verified.min(self.durability.stable()),

@@ -1,10 +1,26 @@
-//! Compacts the log by replacing old entries with a snapshot. Leaders send snapshots to lagging
-//! followers with InstallSnapshot, and this module implements both the sending and the receiving
-//! (Raft paper §7; dissertation, chapter 5).
+//! Log compaction, and both sides of InstallSnapshot (§7; dissertation, chapter 5).
 //!
-//! The application owns the snapshot data, and the server only passes individual chunks through. A
-//! follower writes chunks as they arrive and replies with the number of durable bytes, so a
-//! transfer can resume after message loss, duplication or a restart.
+//! A log cannot grow forever. Once entries have been applied, the state machine holds their
+//! combined effect, so a *snapshot* of it can replace them. Raft needs only two facts about the
+//! discarded entries: the position of the last one, for the consistency check of the next
+//! AppendEntries, and the configuration in effect there. [`Snapshot`] holds both.
+//!
+//! Each server takes its own snapshots. The leader sends one only if a follower needs entries that
+//! the leader has discarded (Figure 13):
+//!
+//! 1. The leader sends the snapshot in chunks.
+//! 2. The follower writes each chunk and replies with the number of durable bytes, so the transfer
+//!    can resume after message loss, duplication or a restart.
+//! 3. After the last chunk, the follower *installs* the snapshot. If its log contains the
+//!    snapshot's last entry, it keeps the later entries. Otherwise it discards its whole log.
+//! 4. The follower restores its state machine from the snapshot, and normal replication resumes.
+//!
+//! For example, a leader has compacted entries 1 to 100 when a follower returns whose log ends at
+//! entry 40. Entry 41 no longer exists, so the leader sends the snapshot and then continues with
+//! entry 101.
+//!
+//! The application owns the snapshot data, and the server only passes individual chunks through.
+//! The `snapshot_transfer` module decides which chunk to send next.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -127,6 +143,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         index: Index,
         size_bytes: u64,
     ) -> Result<Arc<Snapshot>, SnapshotError> {
+        // A snapshot covers only applied entries, which are committed and never truncated (§7).
         if index > self.applied.min(self.log.last().index) {
             return Err(SnapshotError::NotApplied {
                 applied: self.applied,
@@ -140,6 +157,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         if size_bytes > self.config.max_snapshot_bytes {
             return Err(SnapshotError::TooLarge);
         }
+
+        // Use the configuration as of `index` (§7). A later one may still be truncated.
         let configuration = Arc::clone(self.configurations.at(index));
         if configuration.members().is_none() {
             return Err(SnapshotError::NoConfiguration);
@@ -151,11 +170,14 @@ impl<C: Command, O: Observer> Server<C, O> {
             taken_by: self.config.id,
             size_bytes,
         });
+
+        // Queue the write first, so that nothing has changed if the queue is full.
         let to = compaction_index(&self.log, index, &self.config);
         let write = SnapshotWrite::Taken(Arc::clone(&snapshot));
         if self.queue_snapshot_write(write, Some(to)).is_none() {
             return Err(SnapshotError::DiskBusy);
         }
+
         self.replace_snapshot(&snapshot);
         self.log.compact(to);
         self.configurations.compact(to);
@@ -182,6 +204,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     fn replace_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
         let old = self.snapshot.replace(Arc::clone(snapshot));
         self.supersede(old, snapshot);
+
         // A restart ignores a partial snapshot that the current one covers.
         let covered = self
             .partial
@@ -242,40 +265,30 @@ impl<C: Command, O: Observer> Server<C, O> {
     ) {
         if follower.mode() == Mode::Snapshot {
             self.refresh_transfer(follower);
+            // A read needs only a reply, so its heartbeat does not have to be a chunk.
             if follower.pending_heartbeat() == Some(Heartbeat::Confirm) {
                 return self.send_bare_heartbeat(follower, round);
             }
-        } else {
-            let Some(snapshot) = self.snapshot.clone() else {
-                debug_assert!(
-                    !self.config.raft_guarantees_hold(),
-                    "only snapshots take entries from the log"
-                );
-                follower.queue_for_snapshot(self.now);
-                return self.send_bare_heartbeat(follower, round);
-            };
-            if slots_taken >= self.config.max_snapshots_in_flight {
-                // Send heartbeats so that the follower does not time out while it waits for a slot.
-                follower.queue_for_snapshot(self.now);
-                return self.send_bare_heartbeat(follower, round);
-            }
-            self.note(Note::SnapshotStarted {
-                follower: follower.id(),
-                last: snapshot.last,
-            });
-            follower.send_snapshot(snapshot);
+        } else if !self.try_start_snapshot(follower, slots_taken) {
+            // Send heartbeats so that the follower does not time out while it waits for a slot.
+            follower.queue_for_snapshot(self.now);
+            return self.send_bare_heartbeat(follower, round);
         }
+
         let is_heartbeat = follower.pending_heartbeat().is_some();
         let chunk = follower.next_chunk(ChunkWindow::of(&self.config), round);
         let Some((snapshot, offset, done)) = chunk else {
             return;
         };
+
         // Until the snapshot is recorded on disk, a crash could make this server take another at the
         // same index. Its bytes may differ, but the follower would resume the transfer.
         let after = self.durability.snapshot_barrier(snapshot.last.index);
         if is_heartbeat && after > self.durability.durable() {
+            // The chunk will be held back, but the follower's election timer keeps running.
             self.send_bare_heartbeat(follower, round);
         }
+
         let body = Body::InstallSnapshot {
             snapshot,
             offset,
@@ -286,6 +299,27 @@ impl<C: Command, O: Observer> Server<C, O> {
         // Like every message, the chunk also depends on the current term.
         let after = after.max(self.durability.hard_state_barrier());
         self.send_after(after, follower.id(), body);
+    }
+
+    /// Starts a transfer of the current snapshot if a slot is free, and returns whether it did.
+    fn try_start_snapshot(&mut self, follower: &mut Progress, slots_taken: u32) -> bool {
+        let Some(snapshot) = self.snapshot.clone() else {
+            debug_assert!(
+                !self.config.raft_guarantees_hold(),
+                "only snapshots take entries from the log"
+            );
+            return false;
+        };
+        if slots_taken >= self.config.max_snapshots_in_flight {
+            return false;
+        }
+
+        self.note(Note::SnapshotStarted {
+            follower: follower.id(),
+            last: snapshot.last,
+        });
+        follower.send_snapshot(snapshot);
+        true
     }
 
     /// Offers a silent follower the newest snapshot, so that it needs only one when it returns.
@@ -305,6 +339,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    /// Handles a follower's reply to a chunk of the snapshot that ends at `last`.
     #[inline(never)]
     pub(crate) fn on_snapshot_reply(
         &mut self,
@@ -318,6 +353,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let Some(follower) = self.record_reply(from, round) else {
             return;
         };
+
         if !installed {
             // A round that has not started would make every chunk look lost.
             let round = round.min(current);
@@ -325,8 +361,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             self.replication_due |= due;
             return;
         }
-        let was_sending = follower.mode() == Mode::Snapshot;
-        if was_sending {
+
+        // The follower now matches the leader up to the snapshot's last entry.
+        if follower.mode() == Mode::Snapshot {
             self.note(Note::SnapshotSent {
                 follower: from,
                 last,
@@ -353,8 +390,9 @@ impl<C: Command, O: Observer> Server<C, O> {
                 size_bytes: snapshot.size_bytes,
             });
         }
-        let end = offset.checked_add(bytes);
-        let fits = end
+
+        let fits = offset
+            .checked_add(bytes)
             .is_some_and(|end| end <= snapshot.size_bytes && done == (end == snapshot.size_bytes));
         let possible = snapshot.last.index > Index::ZERO
             && snapshot.last.term > Term(0)
@@ -364,12 +402,15 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !fits || !possible {
             return Err(ReceiveError::BadSnapshot { offset });
         }
+
+        // A chunk from an earlier term is never stored. It only gets a reply with the current term.
         if term < self.hard_state.term {
             return Ok(());
         }
         self.check_committed_position(snapshot.last)
     }
 
+    /// Handles an InstallSnapshot (Figure 13). `chunk` holds the snapshot, the offset and the data.
     #[inline(never)]
     pub(crate) fn on_install_snapshot(
         &mut self,
@@ -380,23 +421,28 @@ impl<C: Command, O: Observer> Server<C, O> {
         round: Round,
     ) {
         let (snapshot, offset, data) = chunk;
-        if term == self.hard_state.term {
-            self.on_leader_contact(leader);
-        } else {
-            // The request is from an earlier term, so the reply must not echo its round.
+
+        // Refuse a request from an earlier term (§5.1). Its round belongs to that term, so the
+        // reply must not echo it.
+        if term != self.hard_state.term {
             return self.reply_to_chunk(leader, snapshot.last, 0, false, Round(0));
         }
+
+        // Every chunk is a sign of life from the leader, and resets the election timer (§7).
+        self.on_leader_contact(leader);
         if self.config.check_quorum {
             // The reply to a chunk waits for the disk. This one only shows that we are alive.
             self.send_interim_ack(leader, Index::ZERO, round);
         }
+
+        // A snapshot at or below our commit index holds nothing new, and could move the state
+        // machine backward. Report it as installed once the entries that it covers are durable.
         if snapshot.last.index <= self.commit && self.config.rule_enabled(Rule::NewerSnapshots) {
-            // We already have every entry that the snapshot covers. Report it as installed once
-            // they are durable.
             self.incoming
                 .take_if(|incoming| incoming.snapshot.last.index <= self.commit);
             return self.reply_to_chunk(leader, snapshot.last, snapshot.size_bytes, true, round);
         }
+
         // A leader's snapshots only get newer, so this is a late chunk of an abandoned transfer.
         if let Some(incoming) = &self.incoming
             && incoming.term == term
@@ -404,12 +450,19 @@ impl<C: Command, O: Observer> Server<C, O> {
         {
             return;
         }
-        let same = self.incoming.take().filter(|i| i.snapshot == snapshot);
-        let mut incoming = same.unwrap_or_else(|| IncomingSnapshot::new(Arc::clone(&snapshot), 0));
+
+        // Resume only the very same snapshot. One that another server took at the same index may
+        // have different bytes.
+        let mut incoming = self
+            .incoming
+            .take()
+            .filter(|incoming| incoming.snapshot == snapshot)
+            .unwrap_or_else(|| IncomingSnapshot::new(Arc::clone(&snapshot), 0));
         incoming.term = term;
         if done || !data.is_empty() {
             incoming.add(offset, data, self.config.max_snapshot_parts_in_flight);
         }
+
         let written = self.write_chunks(&mut incoming, leader);
         let received = incoming.received;
         let installed = written == Ok(true);
@@ -435,19 +488,22 @@ impl<C: Command, O: Observer> Server<C, O> {
             let offset = incoming.received;
             let end = offset.saturating_add(data.len() as u64);
             let done = end == snapshot.size_bytes;
-            let install = self.log_after_install(&snapshot);
+
             // If the log has not been written up to the snapshot's last index, keeping it on disk
             // would leave a gap.
+            let install = self.log_after_install(&snapshot);
             let written = self.durability.is_issued(snapshot.last.index);
             let on_disk = if written { install } else { Install::DropLog };
+
             let write = SnapshotWrite::Part {
                 snapshot: Arc::clone(&snapshot),
                 offset,
                 data,
                 installs: done.then_some(on_disk),
             };
-            let taken = self.queue_snapshot_write(write, None);
-            taken.ok_or(SnapshotError::DiskBusy)?;
+            self.queue_snapshot_write(write, None)
+                .ok_or(SnapshotError::DiskBusy)?;
+
             let old = self.partial.replace(Arc::clone(&snapshot));
             self.supersede(old, &snapshot);
             incoming.received = end;
@@ -459,6 +515,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(false)
     }
 
+    /// Queues a reply that is held until everything it reports is durable.
     fn reply_to_chunk(
         &mut self,
         leader: ServerId,
@@ -467,6 +524,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         installed: bool,
         round: Round,
     ) {
+        // If the disk already has everything up to `last`, later writes need not delay the reply.
         let after = if installed && last.index <= self.durability.stable() {
             self.durability.hard_state_barrier()
         } else {
@@ -491,6 +549,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    /// Makes a completely received snapshot the current one (Figure 13, steps 5 to 8).
     fn install(&mut self, snapshot: &Arc<Snapshot>, install: Install, leader: ServerId) {
         let last = snapshot.last;
         self.durability
@@ -502,17 +561,10 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
             Install::DropLog => {
                 self.log = Log::starting_after(last);
-                if !self.config.rule_enabled(Rule::SnapshotDropsConfiguration) {
-                    self.configurations.rebase(last.index);
-                } else if self.config.rule_enabled(Rule::ConfigurationInSnapshot) {
-                    self.configurations
-                        .reset(last.index, &snapshot.configuration);
-                } else {
-                    let first = Arc::clone(self.configurations.at(Index::ZERO));
-                    self.configurations.reset(last.index, &first);
-                }
+                self.use_snapshot_configuration(snapshot);
             }
         }
+
         self.incoming = None;
         self.replace_snapshot(snapshot);
         self.restoring = Some(PendingRestore {
@@ -523,6 +575,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             last,
             kept_log: install == Install::KeepLog,
         });
+
+        // A snapshot contains only committed entries (§7).
         self.commit = last.index;
         self.note(Note::CommitAdvanced {
             index: last.index,
@@ -530,6 +584,20 @@ impl<C: Command, O: Observer> Server<C, O> {
         });
         self.check_configuration_committed();
         self.configuration_changed();
+    }
+
+    /// Replaces the configurations of a discarded log with the snapshot's (§7), unless one of the
+    /// two rules for this is disabled.
+    fn use_snapshot_configuration(&mut self, snapshot: &Snapshot) {
+        let index = snapshot.last.index;
+        if !self.config.rule_enabled(Rule::SnapshotDropsConfiguration) {
+            self.configurations.rebase(index);
+        } else if self.config.rule_enabled(Rule::ConfigurationInSnapshot) {
+            self.configurations.reset(index, &snapshot.configuration);
+        } else {
+            let first = Arc::clone(self.configurations.at(Index::ZERO));
+            self.configurations.reset(index, &first);
+        }
     }
 }
 
@@ -541,8 +609,9 @@ impl<C, O> Server<C, O> {
 
     /// Returns the snapshot being received, if any, and the number of bytes received so far.
     pub fn incoming_snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
-        let incoming = self.incoming.as_ref();
-        incoming.map(|incoming| (&incoming.snapshot, incoming.received))
+        self.incoming
+            .as_ref()
+            .map(|incoming| (&incoming.snapshot, incoming.received))
     }
 
     /// Returns the snapshots whose data you must keep: the current one, any that a restart could
@@ -560,16 +629,19 @@ impl<C, O> Server<C, O> {
                 Body::InstallSnapshot { snapshot, .. } => Some(snapshot),
                 _ => None,
             });
+
         let received = self.incoming.as_ref().map(|incoming| &incoming.snapshot);
         let resumable = self
             .partial
             .as_ref()
             .filter(|&partial| Some(partial) != received);
+
         let durable = self.durability.durable();
         let recoverable = self
             .superseded
             .iter()
             .filter(move |(_, until)| *until > durable);
+
         self.snapshot
             .iter()
             .chain(recoverable.map(|(snapshot, _)| snapshot))

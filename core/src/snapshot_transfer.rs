@@ -1,5 +1,8 @@
-//! Transfers a snapshot from the leader to a follower in chunks. The leader limits how much data is
-//! unacknowledged, and the follower reassembles the chunks.
+//! Flow control and retransmission for the chunks of a snapshot.
+//!
+//! A snapshot can be too large for one message, so the leader sends it in chunks (§7, Figure 13).
+//! The paper leaves their pacing open. Waiting for each reply would cost a round trip per chunk,
+//! and sending everything at once would flood the link.
 //!
 //! The leader keeps a window of chunks in flight, and repeats a chunk only on evidence that it was
 //! lost: the follower answers a request from a later round, and still lacks it. A timeout is no
@@ -9,6 +12,10 @@
 //! The follower buffers chunks that arrive out of order, so losing one chunk costs only one
 //! retransmission. If the next chunk turns out to be lost too, the leader resends the whole window,
 //! instead of spending a round trip on each chunk.
+//!
+//! For example, the leader sends chunks A, B and C in round 5, and B is lost. The follower writes
+//! A, buffers C, and acknowledges only A. It gives the same answer to the heartbeat of round 6, so
+//! the leader repeats B. The follower then writes B and C.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::sync::Arc;
@@ -25,7 +32,9 @@ use crate::types::{Round, ServerId, Term, Time};
 /// could starve the others.
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct SnapshotQueue {
+    /// Number of transfers that occupy a slot.
     active: u32,
+    /// The follower that has waited longest, and the time at which it started waiting.
     next: Option<(Time, ServerId)>,
 }
 
@@ -151,8 +160,10 @@ impl OutgoingSnapshot {
             self.in_flight.push_back((end, round));
         }
 
-        let next = self.next_offset.map(|next| next.max(end));
-        self.next_offset = next.filter(|&next| next < size);
+        self.next_offset = self
+            .next_offset
+            .map(|next| next.max(end))
+            .filter(|&next| next < size);
         (offset, end >= size)
     }
 
@@ -163,6 +174,7 @@ impl OutgoingSnapshot {
     pub(crate) fn on_ack(&mut self, received: u64, round: Round, current: Round) -> bool {
         self.is_answered = true;
         let resumes = core::mem::take(&mut self.paused);
+
         // Accept a lower byte count only from a later round. Otherwise it may be a reordered reply.
         let regressed = received < self.received && round > self.round;
         if received < self.received && !regressed {
@@ -171,12 +183,16 @@ impl OutgoingSnapshot {
 
         // A slow disk delays this reply, but the count includes every chunk that came before it.
         self.in_flight.retain(|&(end, _)| end > received);
-        let oldest = self.in_flight.front();
-        let is_lost = oldest.is_some_and(|&(_, sent_in)| round > sent_in);
+        let is_lost = self
+            .in_flight
+            .front()
+            .is_some_and(|&(_, sent_in)| round > sent_in);
         if received == self.received && !is_lost {
             return resumes;
         }
 
+        // Go back to `received` and resend everything if the follower has lost data, or if the
+        // chunk right after a retransmission is missing too.
         let rest_is_lost = is_lost && self.retransmitted.take() == Some(received);
         let starts_over = regressed || rest_is_lost;
         self.oldest_is_lost = is_lost && !starts_over;
@@ -228,11 +244,12 @@ impl IncomingSnapshot {
         while let Some(first) = self
             .buffered
             .first_entry()
-            .filter(|e| *e.key() <= self.received)
+            .filter(|chunk| *chunk.key() <= self.received)
         {
             let (offset, mut data) = first.remove_entry();
             let end = offset.saturating_add(data.len() as u64);
             if end > self.received || end == self.snapshot.size_bytes {
+                // A repeated chunk can overlap bytes that are already queued for writing.
                 let known = self.received.saturating_sub(offset) as usize;
                 data.drain(..known.min(data.len()));
                 return Some(data);

@@ -105,6 +105,7 @@ impl<C, O> Server<C, O> {
             let leader = self.leader();
             return CommitStatus::NotLeader { leader };
         };
+
         let missing = self
             .configuration()
             .missing(|id| self.has_persisted(id, index));
@@ -113,6 +114,8 @@ impl<C, O> Server<C, O> {
             have.retain(|&id| self.configuration().is_voter(id) && self.has_persisted(id, index));
             return CommitStatus::NoQuorum { have, missing };
         }
+
+        // A quorum has the entry, so only its term can be holding it back (§5.4.2).
         CommitStatus::OldTerm {
             term,
             waits_for: first,
@@ -126,7 +129,9 @@ impl<C, O> Server<C, O> {
     ///
     /// This works on any server. Servers that know the final outcome all agree on it.
     pub fn proposal_status(&self, proposed: Position) -> ProposalStatus {
-        let (index, commit) = (proposed.index, self.commit);
+        let index = proposed.index;
+        let commit = self.commit;
+
         // Terms never decrease along a log, so a proposal cannot follow a committed entry with a
         // higher term.
         let committed_term = self.log.term_at(index.min(commit)).unwrap_or_default();
@@ -143,10 +148,11 @@ impl<C, O> Server<C, O> {
 
     /// Returns the status of a read started with [`Server::read`].
     pub fn read_status(&self, read: ReadId) -> ReadStatus {
-        let mine = |origin: ReadOrigin| origin == ReadOrigin::Caller(read);
-        let Some(pending) = self.reads.iter().find(|pending| mine(pending.origin)) else {
+        let origin = ReadOrigin::Caller(read);
+        let Some(pending) = self.reads.iter().find(|pending| pending.origin == origin) else {
             return ReadStatus::Unknown;
         };
+
         match pending.stage {
             ReadStage::Forwarded => ReadStatus::AskedLeader {
                 leader: self.leader(),
@@ -164,19 +170,25 @@ impl<C, O> Server<C, O> {
         }
     }
 
+    /// Returns whether server `id` is known to have persisted the log up to `index`.
     fn has_persisted(&self, id: ServerId, index: Index) -> bool {
-        let known = self.follower(id).map(Progress::match_index);
-        let own = (id == self.config.id).then(|| self.durability.stable());
-        known.or(own).is_some_and(|known| known >= index)
+        match self.progress_of(id) {
+            Some(follower) => follower.match_index() >= index,
+            None => id == self.config.id && self.durability.stable() >= index,
+        }
     }
 
     fn has_acked_round(&self, id: ServerId, round: Round) -> bool {
-        id == self.config.id || self.follower(id).is_some_and(|f| f.acked_round() >= round)
+        id == self.config.id
+            || self
+                .progress_of(id)
+                .is_some_and(|follower| follower.acked_round() >= round)
     }
 
-    fn follower(&self, id: ServerId) -> Option<&Progress> {
+    /// Returns the replication state of follower `id`, if this server leads it.
+    pub(crate) fn progress_of(&self, id: ServerId) -> Option<&Progress> {
         match &self.role {
-            RoleState::Leader(leader) => leader.followers.iter().find(|f| f.id() == id),
+            RoleState::Leader(leader) => leader.follower(id),
             _ => None,
         }
     }

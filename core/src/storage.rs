@@ -32,9 +32,18 @@ pub trait Storage<C> {
     type Error;
 
     /// Makes `write` and its `entries` durable.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the write fails, which ends the check with [`CheckError::Failed`].
     fn write(&mut self, write: &Write, entries: &[Entry<C>]) -> Result<(), Self::Error>;
 
     /// Recovers the state as if after a restart. Discard any in-memory state and reopen the files.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the state cannot be read, which ends the check with
+    /// [`CheckError::Failed`].
     fn load(&mut self) -> Result<Saved<C>, Self::Error>;
 }
 
@@ -82,6 +91,7 @@ where
     let mut expected = Saved::default();
     let found = storage.load().map_err(CheckError::Failed)?;
     compare(WriteId(0), &expected, &found)?;
+
     for (mut write, entries) in test_writes() {
         let entries: Vec<_> = entries
             .into_iter()
@@ -139,6 +149,7 @@ impl<E: fmt::Display> fmt::Display for CheckError<E> {
 
 impl<E: fmt::Display + Debug> core::error::Error for CheckError<E> {}
 
+/// Checks that `found` is an acceptable recovery of `expected`, after write `after`.
 fn compare<C: Clone + PartialEq + Debug, E>(
     after: WriteId,
     expected: &Saved<C>,
@@ -152,12 +163,14 @@ fn compare<C: Clone + PartialEq + Debug, E>(
             found: format!("{found:?}"),
         })
     };
+
     if found.hard_state != expected.hard_state {
         return differs("hard state", &expected.hard_state, &found.hard_state);
     }
     if found.snapshot != expected.snapshot {
         return differs("snapshot", &expected.snapshot, &found.snapshot);
     }
+
     let covered = expected
         .snapshot
         .as_ref()
@@ -206,15 +219,6 @@ fn restore_log<C: Clone>(saved: &Saved<C>) -> Option<Log<C>> {
     Log::restore(saved.snapshot.as_deref(), saved.entries.clone(), true).ok()
 }
 
-/// A compact description of a write: the hard state, the snapshot change, the compaction index, and
-/// the first changed log index with the terms of the new entries.
-type WriteSpec<'a> = (
-    Option<HardState>,
-    Option<SnapshotWrite>,
-    Option<u64>,
-    Option<(u64, &'a [u64])>,
-);
-
 /// Writes with their entries, whose commands are placeholders.
 type Writes = Vec<(Write, Vec<Entry<Vec<u8>>>)>;
 
@@ -245,9 +249,13 @@ fn test_writes() -> Writes {
 #[derive(Clone, Copy)]
 enum SnapshotInput {
     Nothing,
+    /// The follower takes its own snapshot.
     Take,
+    /// The leader sends the first half of a snapshot, and never the rest.
     Abandoned,
+    /// The leader sends a snapshot whose last entry is in the follower's log.
     Matching,
+    /// The leader sends a snapshot that ends after the follower's log.
     BeyondLog,
 }
 
@@ -261,14 +269,14 @@ fn add_server_writes(writes: &mut Writes) -> Option<()> {
         saved.apply(write, entries.iter().cloned());
     }
     let config = Config::new(ServerId(2));
-    let mut follower =
-        Follower(Server::new(config, Configuration::joining(), saved, 0, Time(0)).ok()?);
+    let server = Server::new(config, Configuration::joining(), saved, 0, Time(0)).ok()?;
+    let mut follower = Follower { server };
 
     for (new_terms, entries) in [(0, 0), (0, 3), (1, 0), (1, 3)] {
         for input in [Nothing, Take, Abandoned, Matching, BeyondLog] {
             // Start with a newly committed entry, followed by uncommitted ones.
-            let term = follower.0.term();
-            follower.append(term, 3, follower.0.commit_index().next())?;
+            let term = follower.server.term();
+            follower.append(term, 3, follower.server.commit_index().next())?;
             follower.flush(writes)?;
 
             let term = Term(term.0.saturating_add(new_terms));
@@ -286,10 +294,10 @@ fn add_server_writes(writes: &mut Writes) -> Option<()> {
 fn add_votes(follower: &mut Follower, writes: &mut Writes) -> Option<()> {
     // The follower first votes in a term that it has already persisted. It then votes for the same
     // candidate in the next term.
-    let current = follower.0.term();
+    let current = follower.server.term();
     for term in [current, Term(current.0.saturating_add(1))] {
         let body = Body::RequestVote {
-            last: follower.0.log().last(),
+            last: follower.server.log().last(),
             transfer: true,
         };
         follower.receive(term, body)?;
@@ -300,9 +308,9 @@ fn add_votes(follower: &mut Follower, writes: &mut Writes) -> Option<()> {
 
 /// Adds writes that store each of [`varied_configurations`] in an entry, and then in a snapshot.
 fn add_configurations(follower: &mut Follower, writes: &mut Writes) -> Option<()> {
-    let term = follower.0.term();
+    let term = follower.server.term();
     for configuration in varied_configurations().ok()? {
-        let previous = follower.0.log().last();
+        let previous = follower.server.log().last();
         let index = previous.index.next();
         let payload = Payload::Configuration(Arc::new(configuration));
         let body = Body::AppendEntries {
@@ -362,22 +370,27 @@ fn varied_configurations() -> Result<Vec<Configuration>, ConfigurationError> {
 }
 
 /// A server that follows an imaginary leader. Its methods return `None` if it refuses an input.
-struct Follower(Server<Vec<u8>>);
+struct Follower {
+    server: Server<Vec<u8>>,
+}
 
 impl Follower {
     fn receive(&mut self, term: Term, body: Body<Vec<u8>>) -> Option<()> {
         let message = Message {
             from: ServerId(1),
-            to: self.0.id(),
+            to: self.server.id(),
             term,
             body,
         };
-        self.0.receive(Time(0), message).ok()
+        self.server.receive(Time(0), message).ok()
     }
 
     /// Receives `count` entries after the commit index, which replace any from an earlier term.
     fn append(&mut self, term: Term, count: u64, commit: Index) -> Option<()> {
-        let previous = self.0.log().last_at_most(self.0.commit_index(), term);
+        let previous = self
+            .server
+            .log()
+            .last_at_most(self.server.commit_index(), term);
         let entries = (1..=count).map(|offset| entry(term.0, previous.index.plus(offset).0));
         let body = Body::AppendEntries {
             previous,
@@ -389,15 +402,17 @@ impl Follower {
     }
 
     fn change_snapshot(&mut self, input: SnapshotInput) -> Option<()> {
-        let commit = self.0.commit_index();
+        let commit = self.server.commit_index();
         let (last, size_bytes) = match input {
             SnapshotInput::Nothing => return Some(()),
-            SnapshotInput::Take => return self.0.snapshot_taken(commit, 0).ok().map(drop),
+            SnapshotInput::Take => return self.server.snapshot_taken(commit, 0).ok().map(drop),
             SnapshotInput::Abandoned => (commit.next(), 2),
             SnapshotInput::Matching => (commit.next(), 1),
-            SnapshotInput::BeyondLog => (self.0.log().last().index.plus(2), 1),
+            SnapshotInput::BeyondLog => (self.server.log().last().index.plus(2), 1),
         };
-        let term = self.0.term();
+
+        // The chunk has one byte, so it completes only a snapshot of that size.
+        let term = self.server.term();
         let body = Body::InstallSnapshot {
             snapshot: snapshot(term.0, last.0, size_bytes),
             offset: 0,
@@ -410,10 +425,10 @@ impl Follower {
 
     /// Completes the server's writes, and adds them to `writes` with consecutive IDs.
     fn flush(&mut self, writes: &mut Writes) -> Option<()> {
-        while let Some(output) = self.0.poll() {
+        while let Some(output) = self.server.poll() {
             if let Output::Write(write) = output {
-                let entries = self.0.entries_of(&write).cloned().collect();
-                self.0.written(Time(0), write.id).ok()?;
+                let entries = self.server.entries_of(&write).cloned().collect();
+                self.server.written(Time(0), write.id).ok()?;
                 let id = WriteId(writes.len() as u64).next();
                 writes.push((Write { id, ..write }, entries));
             }
@@ -437,67 +452,106 @@ fn entry(term: u64, index: u64) -> Entry<Vec<u8>> {
 
 /// Returns a handwritten sequence with each kind of write.
 fn simple_writes() -> Writes {
-    let vote = |term, voted_for: Option<u64>| HardState {
-        term: Term(term),
-        voted_for: voted_for.map(ServerId),
-    };
-    let (own, sent, later) = (snapshot(1, 2, 0), snapshot(3, 6, 5), snapshot(3, 8, 2));
-    let part = |snapshot: &Arc<Snapshot>, offset, data: &[u8], installs| SnapshotWrite::Part {
-        snapshot: Arc::clone(snapshot),
-        offset,
-        data: data.to_vec(),
-        installs,
-    };
-    let taken = SnapshotWrite::Taken(Arc::clone(&own));
-    let specs: [WriteSpec<'_>; 14] = [
-        (Some(vote(1, Some(2))), None, None, None),
-        (None, None, None, Some((1, &[1, 1, 1]))),
+    let own = snapshot(1, 2, 0);
+    let conflicting = snapshot(3, 6, 5);
+    let matching = snapshot(3, 8, 2);
+
+    let write = WriteBuilder::default;
+    let writes = [
+        write().vote(1, Some(ServerId(2))),
+        write().log(1, &[1, 1, 1]),
         // A new leader overwrites the tail of the log, and the next write only truncates it.
-        (Some(vote(2, None)), None, None, Some((3, &[2, 2]))),
-        (Some(vote(3, Some(1))), None, None, Some((4, &[]))),
-        (None, Some(taken), Some(2), None),
-        (None, None, None, Some((4, &[2, 2, 2, 2, 2]))),
+        write().vote(2, None).log(3, &[2, 2]),
+        write().vote(3, Some(ServerId(1))).log(4, &[]),
+        write().taken(&own),
+        write().log(4, &[2, 2, 2, 2, 2]),
         // Install a snapshot that conflicts with the log.
-        (None, Some(part(&sent, 0, b"abc", None)), None, None),
-        (None, Some(part(&sent, 3, b"d", None)), None, None),
-        (
-            None,
-            Some(part(&sent, 4, b"e", Some(Install::DropLog))),
-            Some(6),
-            None,
-        ),
-        (None, None, None, Some((7, &[3]))),
-        (None, None, None, Some((8, &[3, 3]))),
+        write().chunk(&conflicting, 0, b"abc", None),
+        write().chunk(&conflicting, 3, b"d", None),
+        write().chunk(&conflicting, 4, b"e", Some(Install::DropLog)),
+        write().log(7, &[3]),
+        write().log(8, &[3, 3]),
         // Install a snapshot that matches the log, so later entries are kept.
-        (None, Some(part(&later, 0, b"f", None)), None, None),
-        (
-            None,
-            Some(part(&later, 1, b"g", Some(Install::KeepLog))),
-            Some(8),
-            None,
-        ),
-        (Some(vote(4, None)), None, None, Some((10, &[4]))),
+        write().chunk(&matching, 0, b"f", None),
+        write().chunk(&matching, 1, b"g", Some(Install::KeepLog)),
+        write().vote(4, None).log(10, &[4]),
     ];
-    let write = |(spec, id): (WriteSpec<'_>, u64)| {
-        let (hard_state, snapshot, compact, log) = spec;
-        let (first, terms) = log.unwrap_or((1, &[]));
-        let entries = terms
+    writes
+        .into_iter()
+        .zip(1..)
+        .map(|(builder, id)| builder.build(WriteId(id)))
+        .collect()
+}
+
+/// A write and its entries, under construction.
+#[derive(Default)]
+struct WriteBuilder {
+    hard_state: Option<HardState>,
+    snapshot: Option<SnapshotWrite>,
+    compact: Option<Index>,
+    log: Option<LogWrite>,
+    entries: Vec<Entry<Vec<u8>>>,
+}
+
+impl WriteBuilder {
+    fn vote(mut self, term: u64, voted_for: Option<ServerId>) -> WriteBuilder {
+        let term = Term(term);
+        self.hard_state = Some(HardState { term, voted_for });
+        self
+    }
+
+    /// Replaces the log from index `first` onwards with one entry for each of `terms`.
+    fn log(mut self, first: u64, terms: &[u64]) -> WriteBuilder {
+        self.entries = terms
             .iter()
             .zip(first..)
-            .map(|(&term, index)| entry(term, index));
-        let entries: Vec<_> = entries.collect();
+            .map(|(&term, index)| entry(term, index))
+            .collect();
+
         let first = Index(first);
-        let last = entries.last().map_or(first.previous(), |entry| entry.index);
+        let last = self
+            .entries
+            .last()
+            .map_or(first.previous(), |entry| entry.index);
+        self.log = Some(LogWrite { first, last });
+        self
+    }
+
+    /// Records a locally taken snapshot, and compacts the entries that it covers.
+    fn taken(mut self, snapshot: &Arc<Snapshot>) -> WriteBuilder {
+        self.snapshot = Some(SnapshotWrite::Taken(Arc::clone(snapshot)));
+        self.compact = Some(snapshot.last.index);
+        self
+    }
+
+    /// Stores a chunk. One that installs the snapshot also compacts the entries that it covers.
+    fn chunk(
+        mut self,
+        snapshot: &Arc<Snapshot>,
+        offset: u64,
+        data: &[u8],
+        installs: Option<Install>,
+    ) -> WriteBuilder {
+        self.snapshot = Some(SnapshotWrite::Part {
+            snapshot: Arc::clone(snapshot),
+            offset,
+            data: data.to_vec(),
+            installs,
+        });
+        self.compact = installs.map(|_| snapshot.last.index);
+        self
+    }
+
+    fn build(self, id: WriteId) -> (Write, Vec<Entry<Vec<u8>>>) {
         let write = Write {
-            id: WriteId(id),
-            hard_state,
-            snapshot: snapshot.map(Box::new),
-            compact: compact.map(Index),
-            log: log.map(|_| LogWrite { first, last }),
+            id,
+            hard_state: self.hard_state,
+            snapshot: self.snapshot.map(Box::new),
+            compact: self.compact,
+            log: self.log,
         };
-        (write, entries)
-    };
-    specs.into_iter().zip(1..).map(write).collect()
+        (write, self.entries)
+    }
 }
 
 /// Returns a joint configuration with learners, addresses and custom quorums.
@@ -513,6 +567,7 @@ fn configuration() -> Arc<Configuration> {
             .with_address(ServerId(learner), Arc::from("10.0.0.1:7001"))
             .with_quorums(quorums)
     };
+
     let both = members(&[1, 2, 3, 4], 5).and_then(|outgoing| {
         let members = members(&[1, 2, 3, 5], 4)?;
         Ok(Configuration::joint(outgoing, members, Leave::OnRequest))

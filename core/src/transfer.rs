@@ -1,14 +1,27 @@
 //! Leadership transfer (dissertation 3.10).
 //!
-//! The leader stops accepting proposals, brings the target's log up to date, and sends it
-//! TimeoutNow so that it starts an election immediately.
+//! A leader sometimes has to go, for example before its machine is rebooted. If it just stopped,
+//! the cluster would be unavailable until a follower timed out, and any follower might win. A
+//! transfer lets the leader choose its successor and skips the wait:
+//!
+//! 1. The leader stops accepting proposals, so that its log stops growing.
+//! 2. It replicates its log to the target as usual, so that no voter's log is more up to date.
+//! 3. It sends TimeoutNow, and the target starts an election immediately.
+//! 4. The target's higher term makes the old leader step down.
+//!
+//! For example, S1's log ends at index 9 and S2 has acknowledged index 7. S1 waits until S2
+//! acknowledges index 9, and then sends TimeoutNow. S2 requests votes before any other server has
+//! timed out, so it almost always wins.
+//!
+//! The target must still win an election, as if its timer had run fast, so a transfer is just as
+//! safe. That election bypasses PreVote and leader stickiness, so the leader gives up its lease.
+//! If the target has not taken over within an election timeout, the leader aborts the transfer.
 
 use core::fmt;
 
 use crate::entry::Command;
 use crate::message::Body;
 use crate::note::{ElectionReason, Note, Observer, TransferEnd};
-use crate::progress::Progress;
 use crate::role::RoleState;
 use crate::server::Server;
 use crate::types::{ServerId, Time};
@@ -17,6 +30,7 @@ use crate::types::{ServerId, Time};
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Transfer {
     pub(crate) target: ServerId,
+    /// Time at which the transfer is aborted.
     pub(crate) deadline: Time,
     /// Whether TimeoutNow has been sent to the target.
     pub(crate) timeout_now_sent: bool,
@@ -31,8 +45,9 @@ impl<C: Command, O: Observer> Server<C, O> {
     ///
     /// # Errors
     ///
-    /// Returns a [`TransferRefusal`] if this server is not the leader, or if `target` is this
-    /// server or is not eligible to lead.
+    /// - [`TransferRefusal::NotLeader`] if this server is not the leader.
+    /// - [`TransferRefusal::LeadsAlready`] if `target` is this server.
+    /// - [`TransferRefusal::CannotLead`] if `target` is not a voter.
     pub fn transfer_leadership(
         &mut self,
         now: Time,
@@ -42,6 +57,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let leader = self.leader();
         let deadline = self.now.after_us(self.config.election_timeout_max_us);
         let is_voter = self.configuration().is_voter(target);
+
         let RoleState::Leader(state) = &mut self.role else {
             return Err(TransferRefusal::NotLeader { leader });
         };
@@ -51,8 +67,9 @@ impl<C: Command, O: Observer> Server<C, O> {
         if !is_voter {
             return Err(TransferRefusal::CannotLead);
         }
-        let before = state.transfer.map(|transfer| transfer.target);
-        if before == Some(target) {
+
+        let old_target = state.transfer.map(|transfer| transfer.target);
+        if old_target == Some(target) {
             // This transfer is already in progress. Keep its original deadline.
             return Ok(());
         }
@@ -61,9 +78,10 @@ impl<C: Command, O: Observer> Server<C, O> {
             deadline,
             timeout_now_sent: false,
         });
-        if let Some(before) = before {
+
+        if let Some(old_target) = old_target {
             self.note(Note::TransferEnded {
-                target: before,
+                target: old_target,
                 end: TransferEnd::Replaced,
             });
         }
@@ -81,14 +99,19 @@ impl<C: Command, O: Observer> Server<C, O> {
         let Some(transfer) = &mut leader.transfer else {
             return;
         };
+
+        // Voters would refuse a target whose log is behind theirs (§5.4.1).
         let target = transfer.target;
-        let followers = &leader.followers;
-        let matched = followers.iter().find(|f| f.id() == target);
-        let complete = matched.is_some_and(|f| f.match_index() >= last);
-        if !complete || transfer.timeout_now_sent {
+        let is_up_to_date = leader
+            .followers
+            .iter()
+            .find(|follower| follower.id() == target)
+            .is_some_and(|follower| follower.match_index() >= last);
+        if !is_up_to_date || transfer.timeout_now_sent {
             self.replication_due = true;
             return;
         }
+
         transfer.timeout_now_sent = true;
         // The target's vote requests bypass leader stickiness, so the lease is no longer safe.
         leader.lease_lost = true;
@@ -107,19 +130,18 @@ impl<C: Command, O: Observer> Server<C, O> {
                 target: transfer.target,
                 end: TransferEnd::TimedOut,
             });
+            // Resume any membership change that the transfer has held up.
             self.check_configuration_committed();
         }
     }
 
+    /// Starts an election at the request of our leader. PreVote is skipped, because the other
+    /// servers would refuse it while they still hear from that leader.
     #[inline(never)]
     pub(crate) fn on_timeout_now(&mut self, from: ServerId) {
         if self.leader() == Some(from) && self.may_campaign && !self.is_leader() {
             self.start_election(ElectionReason::Transfer { from });
         }
-    }
-
-    pub(crate) fn progress_of(&self, id: ServerId) -> Option<&Progress> {
-        self.followers().iter().find(|follower| follower.id() == id)
     }
 }
 

@@ -21,6 +21,7 @@ const RETRY_DELAY: Duration = Duration::from_millis(20);
 #[derive(Debug)]
 pub struct Client {
     servers: Vec<String>,
+    /// Address of the server to try next, which may be missing from `servers` after a redirect.
     server: String,
     connection: Option<BufReader<TcpStream>>,
     /// Total time to spend on one request, including retries.
@@ -46,14 +47,20 @@ impl Client {
     }
 
     /// Returns the value of `key`, using a linearizable read.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no server answers within the timeout.
     pub fn get(&mut self, key: &str) -> io::Result<Option<String>> {
         into_value(self.call(&Request::Get(key.to_owned()))?)
     }
 
     /// Performs a write and returns the key's previous value.
     ///
-    /// After an error, the write may or may not take effect, but it never takes effect after this
-    /// client's next write.
+    /// # Errors
+    ///
+    /// Fails if the write is refused or times out. It then may or may not take effect, but it never
+    /// takes effect after this client's next write.
     pub fn write(&mut self, write: Write) -> io::Result<Option<String>> {
         let client = match self.session_id {
             Some(session_id) => session_id,
@@ -62,16 +69,22 @@ impl Client {
                 other => return Err(unexpected(&other)),
             },
         };
+
+        // Every retry carries the same number, so the state machine can recognize duplicates.
         self.last_sequence += 1;
-        let number = self.last_sequence;
-        into_value(self.call(&Request::Do(StoreCommand::Write {
+        let command = StoreCommand::Write {
             client,
-            number,
+            number: self.last_sequence,
             write,
-        }))?)
+        };
+        into_value(self.call(&Request::Do(command))?)
     }
 
     /// Adds a server that was started with `store join`, first as a learner and then as a voter.
+    ///
+    /// # Errors
+    ///
+    /// Fails if one of the changes does not succeed within the timeout.
     pub fn add(&mut self, id: ServerId, address: &str) -> io::Result<()> {
         self.change(Change::SetAddress(id, address.into()))?;
         self.change(Change::AddLearner(id))?;
@@ -79,6 +92,10 @@ impl Client {
     }
 
     /// Removes a server from the cluster. The server exits when it learns of its removal.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the change does not succeed within the timeout.
     pub fn remove(&mut self, id: ServerId) -> io::Result<()> {
         self.change(Change::Remove(id))
     }
@@ -102,19 +119,21 @@ impl Client {
                     continue;
                 }
                 Ok(StoreResponse::Later(why)) => reason = why,
-                Ok(StoreResponse::Elsewhere(_)) | Err(_) => {
-                    let index = self
-                        .servers
-                        .iter()
-                        .position(|server| *server == self.server);
-                    let next = index.map_or(0, |index| (index + 1) % self.servers.len());
-                    self.switch_server(self.servers[next].clone());
-                }
+                Ok(StoreResponse::Elsewhere(_)) | Err(_) => self.switch_to_next_server(),
                 Ok(response) => return Ok(response),
             }
             thread::sleep(RETRY_DELAY);
         }
         Err(io::Error::new(ErrorKind::TimedOut, reason))
+    }
+
+    fn switch_to_next_server(&mut self) {
+        let current = self
+            .servers
+            .iter()
+            .position(|server| *server == self.server);
+        let next = current.map_or(0, |index| (index + 1) % self.servers.len());
+        self.switch_server(self.servers[next].clone());
     }
 
     fn switch_server(&mut self, server: String) {
@@ -129,6 +148,7 @@ impl Client {
         };
         send(connection.get_ref(), request)?;
         let response = receive(&mut connection)?;
+
         // Reuse the connection only after success. Otherwise a late response could be mistaken for
         // the response to the next request.
         self.connection = Some(connection);

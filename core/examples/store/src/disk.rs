@@ -27,34 +27,19 @@ impl Disk {
     /// Opens or creates a data directory and returns the recovered state.
     ///
     /// The journal is rewritten as a single line, which discards overwritten data.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the directory cannot be read or written, or if the journal is damaged.
     pub fn open(folder: &Path) -> io::Result<(Disk, Saved<StoreCommand>)> {
         fs::create_dir_all(folder)?;
         // A new directory survives a power failure only after its parent has been synced.
         sync_folder(&folder.join(".."))?;
-        let journal = match fs::read(folder.join("journal")) {
-            Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
-            journal => journal?,
-        };
-        let mut lines = journal
-            .split(|byte| *byte == b'\n')
-            .filter(|line| !line.is_empty());
-        let first = lines.next().map(serde_json::from_slice);
-        let mut saved: Saved<StoreCommand> = first.transpose()?.unwrap_or_default();
-        let mut lines = lines.peekable();
-        while let Some(line) = lines.next() {
-            match serde_json::from_slice::<Vec<Record>>(line) {
-                Ok(batch) => {
-                    for (write, entries) in batch {
-                        saved.apply(&write, entries);
-                    }
-                }
-                // Ignore a torn last line: those writes were never reported as durable.
-                Err(_) if lines.peek().is_none() => {}
-                Err(damaged) => return Err(damaged.into()),
-            }
-        }
+
+        let mut saved = replay_journal(folder)?;
         // Discard any partially received snapshot. The leader will resend it.
         saved.partial = None;
+
         let mut first = serde_json::to_vec(&saved)?;
         first.push(b'\n');
         let disk = Disk {
@@ -66,6 +51,10 @@ impl Disk {
     }
 
     /// Adds a write to the current batch. It is durable after the next [`Disk::sync`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if a snapshot chunk cannot be written.
     pub fn write(&mut self, mut write: Write, entries: Vec<Entry<StoreCommand>>) -> io::Result<()> {
         if let Some(SnapshotWrite::Part {
             snapshot,
@@ -76,15 +65,11 @@ impl Disk {
         {
             // Snapshot data goes in a separate file, which must be durable before the journal
             // records the installation.
-            let path = self
-                .folder
-                .join(name(snapshot.taken_by, snapshot.last.index));
-            let mut options = OpenOptions::new();
-            let mut file = options
+            let mut file = OpenOptions::new()
                 .create(true)
                 .truncate(false)
                 .write(true)
-                .open(path)?;
+                .open(self.snapshot_path(snapshot))?;
             file.seek(SeekFrom::Start(*offset))?;
             file.write_all(data)?;
             data.clear();
@@ -93,6 +78,7 @@ impl Disk {
                 sync_folder(&self.folder)?;
             }
         }
+
         self.batch.push((write, entries));
         Ok(())
     }
@@ -100,11 +86,15 @@ impl Disk {
     /// Makes the current batch durable and returns the ID of its last write, or `None` if the batch
     /// was empty.
     ///
-    /// After an error, the state of the disk is unknown and the server must stop.
+    /// # Errors
+    ///
+    /// Fails if the journal cannot be written. The state of the disk is then unknown, and the
+    /// server must stop.
     pub fn sync(&mut self) -> io::Result<Option<WriteId>> {
         let Some(last) = self.batch.last().map(|(write, _)| write.id) else {
             return Ok(None);
         };
+
         let mut line = serde_json::to_vec(&self.batch)?;
         line.push(b'\n');
         self.batch.clear();
@@ -114,17 +104,22 @@ impl Disk {
     }
 
     /// Durably stores a snapshot that this server has taken.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the snapshot file cannot be written.
     pub fn save(&self, taken_by: ServerId, last: Index, state: &[u8]) -> io::Result<()> {
         replace_file(&self.folder, &name(taken_by, last), state).map(drop)
     }
 
     /// Reads `size_bytes` bytes of a snapshot, starting at `offset`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the snapshot file cannot be read or is too short.
     pub fn read(&self, snapshot: &Snapshot, offset: u64, size_bytes: u64) -> io::Result<Vec<u8>> {
         let mut data = vec![0; size_bytes as usize];
-        let mut file = File::open(
-            self.folder
-                .join(name(snapshot.taken_by, snapshot.last.index)),
-        )?;
+        let mut file = File::open(self.snapshot_path(snapshot))?;
         file.seek(SeekFrom::Start(offset))?;
         file.read_exact(&mut data)?;
         Ok(data)
@@ -132,6 +127,10 @@ impl Disk {
 
     /// Deletes all snapshots except those in `in_use` and rewrites the journal without the
     /// compacted entries.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a file cannot be deleted or the journal cannot be rewritten.
     pub fn collect_garbage<'a>(
         &mut self,
         in_use: impl Iterator<Item = &'a Arc<Snapshot>>,
@@ -146,10 +145,46 @@ impl Disk {
                 fs::remove_file(file.path())?;
             }
         }
+
         let (cleaned, _) = Disk::open(&self.folder)?;
         *self = cleaned;
         Ok(())
     }
+
+    fn snapshot_path(&self, snapshot: &Snapshot) -> PathBuf {
+        self.folder
+            .join(name(snapshot.taken_by, snapshot.last.index))
+    }
+}
+
+/// Recovers the state from the journal in `folder`. Without a journal, the server is new.
+fn replay_journal(folder: &Path) -> io::Result<Saved<StoreCommand>> {
+    let journal = match fs::read(folder.join("journal")) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
+        journal => journal?,
+    };
+    let mut lines = journal
+        .split(|byte| *byte == b'\n')
+        .filter(|line| !line.is_empty())
+        .peekable();
+
+    let mut saved: Saved<StoreCommand> = match lines.next() {
+        Some(line) => serde_json::from_slice(line)?,
+        None => Saved::default(),
+    };
+    while let Some(line) = lines.next() {
+        match serde_json::from_slice::<Vec<Record>>(line) {
+            Ok(batch) => {
+                for (write, entries) in batch {
+                    saved.apply(&write, entries);
+                }
+            }
+            // Ignore a torn last line: those writes were never reported as durable.
+            Err(_) if lines.peek().is_none() => {}
+            Err(damaged) => return Err(damaged.into()),
+        }
+    }
+    Ok(saved)
 }
 
 /// Returns a snapshot's file name, which is unique because a server takes at most one snapshot per

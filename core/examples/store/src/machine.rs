@@ -90,19 +90,7 @@ impl StateMachine {
     /// Applies the command at log index `at` and returns the response for the client.
     pub fn apply(&mut self, at: Index, command: &StoreCommand) -> StoreResponse {
         match command {
-            StoreCommand::Begin => {
-                if self.clients.len() >= MAX_CLIENTS {
-                    let oldest = self.clients.iter().min_by_key(|(_, session)| session.at);
-                    let oldest = oldest.map(|(client, _)| *client);
-                    oldest.and_then(|client| self.clients.remove(&client));
-                }
-                let new = Session {
-                    at,
-                    ..Session::default()
-                };
-                self.clients.insert(at, new);
-                StoreResponse::Begun(at)
-            }
+            StoreCommand::Begin => self.open_session(at),
             StoreCommand::Write {
                 client,
                 number,
@@ -114,7 +102,8 @@ impl StateMachine {
                     );
                 };
                 session.at = at;
-                // A duplicate skips this step and gets the cached result.
+
+                // A duplicate skips this step and gets the cached result (dissertation 6.3).
                 if *number > session.number {
                     session.number = *number;
                     session.found = write.apply(&mut self.values);
@@ -122,6 +111,22 @@ impl StateMachine {
                 StoreResponse::Found(session.found.clone())
             }
         }
+    }
+
+    fn open_session(&mut self, at: Index) -> StoreResponse {
+        // Age is measured in log indexes, not time, so that all servers evict the same session.
+        if self.clients.len() >= MAX_CLIENTS
+            && let Some((&oldest, _)) = self.clients.iter().min_by_key(|(_, session)| session.at)
+        {
+            self.clients.remove(&oldest);
+        }
+
+        let session = Session {
+            at,
+            ..Session::default()
+        };
+        self.clients.insert(at, session);
+        StoreResponse::Begun(at)
     }
 }
 

@@ -26,19 +26,22 @@ To restart a server, run the same command again. Its persistent state is in the 
 server-ID. If that directory is lost, never reuse the ID. Clients connect to the addresses in
 the environment variable STORE, or else to ports 7001, 7002 and 7003 on localhost.";
 
+const DEFAULT_ADDRESSES: &str = "127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003";
+
 fn main() {
-    if let Err(error) = spawn_server() {
+    if let Err(error) = run_command() {
         eprintln!("store: {error}");
         process::exit(1);
     }
 }
 
-fn spawn_server() -> io::Result<()> {
+fn run_command() -> io::Result<()> {
     let args: Vec<String> = env::args().skip(1).collect();
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     match args[..] {
         ["start", id, ref addresses @ ..] if !addresses.is_empty() => {
-            let (id, members) = (parse_id(id)?, initial_members(addresses)?);
+            let id = parse_id(id)?;
+            let members = initial_members(addresses)?;
             match members.address(id).cloned() {
                 Some(address) => serve(id, &address, members.into()),
                 None => Err(io::Error::other(
@@ -68,11 +71,11 @@ fn spawn_server() -> io::Result<()> {
 /// Builds the cluster's initial members from their addresses, with IDs starting at 1.
 fn initial_members(addresses: &[&str]) -> io::Result<Members> {
     let ids = (1..=addresses.len() as u64).map(ServerId);
-    let members = Members::new(ids.clone().collect()).map_err(io::Error::other)?;
-    let all = ids.zip(addresses);
-    Ok(all.fold(members, |members, (id, &address)| {
-        members.with_address(id, address.into())
-    }))
+    let mut members = Members::new(ids.clone().collect()).map_err(io::Error::other)?;
+    for (id, &address) in ids.zip(addresses) {
+        members = members.with_address(id, address.into());
+    }
+    Ok(members)
 }
 
 /// Forces a configuration in which server `id` is the only member. The server must be stopped.
@@ -87,9 +90,11 @@ fn force_single_member(id: ServerId, initial_members: Members) -> io::Result<()>
     if saved.last() == Position::default() {
         return Err(no_data_error());
     }
+
     let alone = Members::new(vec![id]).map_err(io::Error::other)?;
-    let forced = saved.force_members(&initial_members.into(), alone);
-    let (write, entry) = forced.map_err(io::Error::other)?;
+    let (write, entry) = saved
+        .force_members(&initial_members.into(), alone)
+        .map_err(io::Error::other)?;
     disk.write(write, vec![entry])?;
     disk.sync().map(drop)
 }
@@ -111,11 +116,8 @@ fn folder(id: ServerId) -> PathBuf {
 }
 
 fn client() -> Client {
-    let servers = env::var("STORE");
-    let servers = servers
-        .as_deref()
-        .unwrap_or("127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003");
-    let servers = servers.split_whitespace().map(str::to_owned).collect();
+    let addresses = env::var("STORE").unwrap_or_else(|_| DEFAULT_ADDRESSES.to_owned());
+    let servers = addresses.split_whitespace().map(str::to_owned).collect();
     Client::new(servers, Duration::from_secs(10))
 }
 

@@ -37,6 +37,10 @@ pub enum Request {
 pub type IncomingRequest = (Request, Sender<StoreResponse>);
 
 /// Writes `value` as one line of JSON.
+///
+/// # Errors
+///
+/// Fails if `value` cannot be serialized or the connection is broken.
 pub fn send(mut stream: &TcpStream, value: &impl Serialize) -> io::Result<()> {
     let mut line = serde_json::to_vec(value)?;
     line.push(b'\n');
@@ -44,6 +48,10 @@ pub fn send(mut stream: &TcpStream, value: &impl Serialize) -> io::Result<()> {
 }
 
 /// Reads one line and parses it as JSON.
+///
+/// # Errors
+///
+/// Fails if the connection is broken or closed, or if the line is too long or is not a `T`.
 pub fn receive<T: DeserializeOwned>(stream: &mut BufReader<TcpStream>) -> io::Result<T> {
     let mut line = Vec::new();
     stream.take(MAX_LINE_BYTES).read_until(b'\n', &mut line)?;
@@ -59,6 +67,7 @@ pub fn listen(listener: &TcpListener, inputs: &SyncSender<IncomingRequest>) {
     }
 }
 
+/// Forwards the requests of one connection, and writes the response to each client request.
 fn serve(stream: &TcpStream, inputs: &SyncSender<IncomingRequest>) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let mut lines = BufReader::new(stream.try_clone()?);
@@ -67,6 +76,7 @@ fn serve(stream: &TcpStream, inputs: &SyncSender<IncomingRequest>) -> io::Result
         let expects_response = !matches!(request, Request::Raft(..));
         let (sender, response) = channel();
         inputs.send((request, sender)).map_err(io::Error::other)?;
+
         if expects_response {
             let response = response.recv().unwrap_or(StoreResponse::Elsewhere(None));
             send(stream, &response)?;
@@ -78,7 +88,14 @@ fn serve(stream: &TcpStream, inputs: &SyncSender<IncomingRequest>) -> io::Result
 #[derive(Debug)]
 pub struct Peers {
     own_address: String,
-    peers: BTreeMap<ServerId, (String, SyncSender<Message<StoreCommand>>)>,
+    peers: BTreeMap<ServerId, Peer>,
+}
+
+/// A peer's address, and the queue of its writer thread.
+#[derive(Debug)]
+struct Peer {
+    address: String,
+    queue: SyncSender<Message<StoreCommand>>,
 }
 
 impl Peers {
@@ -93,14 +110,22 @@ impl Peers {
         if self
             .peers
             .get(&id)
-            .is_some_and(|(known, _)| known == address)
+            .is_some_and(|peer| peer.address == address)
         {
             return;
         }
-        let (sender, messages) = sync_channel(MAX_QUEUED_MESSAGES);
-        self.peers.insert(id, (address.to_owned(), sender));
-        let (own, address) = (self.own_address.clone(), address.to_owned());
-        thread::spawn(move || deliver(&messages, &address, &own));
+
+        // Replacing a peer closes its old queue, which ends its old thread.
+        let (queue, messages) = sync_channel(MAX_QUEUED_MESSAGES);
+        let peer = Peer {
+            address: address.to_owned(),
+            queue,
+        };
+        self.peers.insert(id, peer);
+
+        let address = address.to_owned();
+        let own_address = self.own_address.clone();
+        thread::spawn(move || deliver(&messages, &address, &own_address));
     }
 
     /// Returns whether the peer's address is known.
@@ -111,12 +136,13 @@ impl Peers {
     /// Queues a message, or drops it if the peer is unknown or its queue is full. Raft tolerates
     /// message loss.
     pub fn send(&self, message: Message<StoreCommand>) {
-        if let Some((_, messages)) = self.peers.get(&message.to) {
-            let _ = messages.try_send(message);
+        if let Some(peer) = self.peers.get(&message.to) {
+            let _ = peer.queue.try_send(message);
         }
     }
 }
 
+/// Sends `messages` to one peer. A message that fails is dropped, and the next one reconnects.
 fn deliver(messages: &Receiver<Message<StoreCommand>>, address: &str, own_address: &str) {
     let mut stream = None;
     for message in messages {

@@ -10,8 +10,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use raftworks_core::{
-    ChangeRefusal, Config, Configuration, Index, Message, Output, Position, ProposeRefusal, ReadId,
-    ReadKind, Server, ServerId, Time,
+    Change, ChangeRefusal, Config, Configuration, Index, Message, Output, Position, ProposeRefusal,
+    ReadId, ReadKind, Server, ServerId, Time,
 };
 
 use crate::disk::Disk;
@@ -43,6 +43,10 @@ struct Store {
 ///
 /// `initial_configuration` is the configuration that the cluster was created with, or
 /// [`Configuration::joining`] for a server that is being added.
+///
+/// # Errors
+///
+/// Fails if `address` cannot be bound, if the saved state is invalid, or if the disk fails.
 pub fn run(
     id: ServerId,
     address: &str,
@@ -53,6 +57,7 @@ pub fn run(
     let listener = TcpListener::bind(address)?;
     let (sender, inputs) = sync_channel(MAX_INPUTS);
     let (disk, saved) = Disk::open(folder)?;
+
     let config = Config {
         // Keep some entries, so that a follower that lags briefly does not need a snapshot.
         trailing_entries: ENTRIES_PER_SNAPSHOT / 2,
@@ -62,6 +67,7 @@ pub fn run(
     let seed = RandomState::new().hash_one(id);
     let raft = Server::new(config, initial_configuration, saved, seed, Time(0))
         .map_err(io::Error::other)?;
+
     thread::spawn(move || listen(&listener, &sender));
     let store = Store {
         raft,
@@ -78,32 +84,38 @@ pub fn run(
 
 impl Store {
     fn run(mut self, inputs: &Receiver<IncomingRequest>) -> io::Result<()> {
-        let (id, mut was_leader) = (self.raft.id(), false);
+        let id = self.raft.id();
+        let mut was_leader = false;
         while !self.raft.was_removed() {
             self.process_outputs()?;
             self.maybe_take_snapshot()?;
+
             if self.raft.is_leader() && !was_leader {
                 println!("server {id} is the leader of term {}", self.raft.term());
             }
             was_leader = self.raft.is_leader();
-            // A non-voter has no deadline, so it blocks until input arrives.
-            let deadline = self.raft.deadline().unwrap_or(Time(u64::MAX));
-            let timeout = Duration::from_micros(deadline.0.saturating_sub(self.now().0));
-            match inputs.recv_timeout(timeout) {
-                Err(RecvTimeoutError::Disconnected) => {
-                    return Err(io::ErrorKind::NotConnected.into());
-                }
-                first => {
-                    let others = inputs.try_iter().take(MAX_INPUTS);
-                    first
-                        .into_iter()
-                        .chain(others)
-                        .for_each(|input| self.handle_input(input));
-                }
-            }
+
+            self.process_inputs(inputs)?;
             self.raft.advance(self.now());
         }
         println!("server {id} was removed");
+        Ok(())
+    }
+
+    /// Waits for an input or Raft's next deadline, and handles the inputs that have arrived.
+    fn process_inputs(&mut self, inputs: &Receiver<IncomingRequest>) -> io::Result<()> {
+        // An idle non-voter has no deadline, so it blocks until input arrives.
+        let deadline = self.raft.deadline().unwrap_or(Time(u64::MAX));
+        let timeout = Duration::from_micros(deadline.0.saturating_sub(self.now().0));
+        match inputs.recv_timeout(timeout) {
+            Ok(input) => self.handle_input(input),
+            Err(RecvTimeoutError::Timeout) => {}
+            Err(RecvTimeoutError::Disconnected) => return Err(io::ErrorKind::NotConnected.into()),
+        }
+
+        for input in inputs.try_iter().take(MAX_INPUTS) {
+            self.handle_input(input);
+        }
         Ok(())
     }
 
@@ -128,24 +140,37 @@ impl Store {
                 }
             }
             Request::Do(command) => {
-                let position = self.raft.propose(now, command);
-                let position = position.map_err(|refusal| match refusal.reason {
-                    ProposeRefusal::NotLeader { leader } => self.redirect(leader),
-                    ProposeRefusal::TooLarge { .. } => StoreResponse::Refused(refusal.to_string()),
-                    _ => StoreResponse::Later(refusal.to_string()),
-                });
+                let position = self.propose(now, command);
                 self.respond_when_applied(position, client);
             }
             Request::Change(change) => {
-                let position = self.raft.change_configuration(now, change);
-                let position = position.map_err(|refusal| match refusal {
-                    ChangeRefusal::NotLeader { leader } => self.redirect(leader),
-                    ChangeRefusal::NoEffect => StoreResponse::Changed,
-                    _ => StoreResponse::Later(refusal.to_string()),
-                });
+                let position = self.change_membership(now, change);
                 self.respond_when_applied(position, client);
             }
         }
+    }
+
+    /// Proposes a command. Returns its position in the log, or the response to a refusal.
+    fn propose(&mut self, now: Time, command: StoreCommand) -> Result<Position, StoreResponse> {
+        self.raft
+            .propose(now, command)
+            .map_err(|refusal| match refusal.reason {
+                ProposeRefusal::NotLeader { leader } => self.redirect(leader),
+                ProposeRefusal::TooLarge { .. } => StoreResponse::Refused(refusal.to_string()),
+                _ => StoreResponse::Later(refusal.to_string()),
+            })
+    }
+
+    /// Proposes a membership change. Returns its position in the log, or the response to a refusal.
+    fn change_membership(&mut self, now: Time, change: Change) -> Result<Position, StoreResponse> {
+        self.raft
+            .change_configuration(now, change)
+            .map_err(|refusal| match refusal {
+                ChangeRefusal::NotLeader { leader } => self.redirect(leader),
+                // An earlier attempt may have succeeded without the client learning of it.
+                ChangeRefusal::NoEffect => StoreResponse::Changed,
+                _ => StoreResponse::Later(refusal.to_string()),
+            })
     }
 
     /// Registers `client` for a response when the entry at `position` is applied, or responds now
@@ -172,15 +197,19 @@ impl Store {
             while let Some(output) = self.raft.poll() {
                 self.handle_output(output)?;
             }
+
             // Messages that do not depend on these writes have already been sent. One `fsync`
             // covers the whole batch.
             let Some(last) = self.disk.sync()? else { break };
-            let written = self.raft.written_up_to(self.now(), last);
-            written.map_err(io::Error::other)?;
+            self.raft
+                .written_up_to(self.now(), last)
+                .map_err(io::Error::other)?;
         }
+
         // Once this server stops leading a term, that term's entries may never be applied. Drop the
         // waiting clients so that they retry. Their sessions deduplicate any write that did commit.
-        let (is_leader, term) = (self.raft.is_leader(), self.raft.term());
+        let is_leader = self.raft.is_leader();
+        let term = self.raft.term();
         self.writes
             .retain(|position, _| is_leader && position.term == term);
         Ok(())
@@ -202,17 +231,7 @@ impl Store {
                 let part = self.disk.read(&snapshot, offset, size_bytes)?;
                 self.send(message.with_data(part));
             }
-            Output::Apply { first, last } => {
-                for entry in self.raft.log().range(first, last) {
-                    let response = match entry.command() {
-                        Some(command) => self.machine.apply(entry.index, command),
-                        None => StoreResponse::Changed,
-                    };
-                    if let Some(client) = self.writes.remove(&entry.position()) {
-                        respond(&client, response);
-                    }
-                }
-            }
+            Output::Apply { first, last } => self.apply(first, last),
             Output::Restore(snapshot) => {
                 let state = self.disk.read(&snapshot, 0, snapshot.size_bytes)?;
                 self.machine = serde_json::from_slice(&state)?;
@@ -226,6 +245,21 @@ impl Store {
             Output::ReadRefused { read, .. } => drop(self.reads.remove(&read)),
         }
         Ok(())
+    }
+
+    /// Applies committed entries, and responds to the clients that proposed them.
+    fn apply(&mut self, first: Index, last: Index) {
+        for entry in self.raft.log().range(first, last) {
+            let response = match entry.command() {
+                Some(command) => self.machine.apply(entry.index, command),
+                None => StoreResponse::Changed,
+            };
+
+            // The term must match too: another leader may have put a different entry at this index.
+            if let Some(client) = self.writes.remove(&entry.position()) {
+                respond(&client, response);
+            }
+        }
     }
 
     /// Sends a message, taking the address from the configuration if the peer has not reported one.
@@ -247,6 +281,8 @@ impl Store {
             return Ok(());
         }
         self.next_snapshot = last.plus(ENTRIES_PER_SNAPSHOT);
+
+        // The data must be durable before Raft discards the entries that it replaces.
         let state = serde_json::to_vec(&self.machine)?;
         self.disk.save(self.raft.id(), last, &state)?;
         match self.raft.snapshot_taken(last, state.len() as u64) {

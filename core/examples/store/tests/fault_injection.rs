@@ -39,33 +39,36 @@ fn history_is_linearizable_under_crashes_pauses_and_replacements() {
         ticks: AtomicU64::new(1),
         end: Instant::now() + Duration::from_secs(seconds),
     };
+
     let mut history = thread::scope(|scope| {
         let client = || run_client(&addresses, &clock);
         let clients: Vec<_> = (0..CLIENTS).map(|_| scope.spawn(client)).collect();
         while clock.is_running() {
             cluster.inject_fault(&clock);
         }
-        let histories = clients
+        clients
             .into_iter()
-            .map(|client| client.join().expect("a client that ends"));
-        histories.flatten().collect::<Vec<_>>()
+            .flat_map(|client| client.join().expect("a client that ends"))
+            .collect::<Vec<_>>()
     });
+
     // Read every key once more to check that old writes have survived.
     let keys: Vec<String> = by_key(&history).into_keys().collect();
     let mut client = Client::new(addresses, TIMEOUT);
     for key in keys {
         let invoked = clock.next();
-        let step = RegisterOp::Read(parse_id(client.get(&key).expect("an answer")));
+        let op = RegisterOp::Read(parse_value(client.get(&key).expect("an answer")));
         let returned = Some(clock.next());
         history.push((
             key,
             RegisterCall {
                 invoked,
                 returned,
-                op: step,
+                op,
             },
         ));
     }
+
     let answered = history
         .iter()
         .filter(|(_, call)| call.returned.is_some())
@@ -76,22 +79,26 @@ fn history_is_linearizable_under_crashes_pauses_and_replacements() {
         cluster.fault_counts
     );
     for (key, calls) in by_key(&history) {
-        let verdict = LinearizabilitySearch::new(&calls).finish(100_000_000);
-        if let SearchVerdict::NotLinearizable {
-            order,
-            stuck,
-            value,
-        } = &verdict
-        {
-            let last = &order[order.len().saturating_sub(10)..];
-            let last: Vec<&RegisterCall> = last.iter().map(|&index| &calls[index]).collect();
-            panic!(
-                "{key} was {value} after {last:#?}, which does not explain {:?}",
-                calls[*stuck]
-            );
-        }
-        assert_eq!(verdict.name(), "linearizable", "the history of {key}");
+        assert_linearizable(&key, &calls);
     }
+}
+
+fn assert_linearizable(key: &str, calls: &[RegisterCall]) {
+    let verdict = LinearizabilitySearch::new(calls).finish(100_000_000);
+    if let SearchVerdict::NotLinearizable {
+        order,
+        stuck,
+        value,
+    } = &verdict
+    {
+        let last = &order[order.len().saturating_sub(10)..];
+        let last: Vec<&RegisterCall> = last.iter().map(|&index| &calls[index]).collect();
+        panic!(
+            "{key} was {value} after {last:#?}, which does not explain {:?}",
+            calls[*stuck]
+        );
+    }
+    assert_eq!(verdict.name(), "linearizable", "the history of {key}");
 }
 
 /// A logical clock that orders invocations and responses, and the test's end time.
@@ -139,18 +146,19 @@ fn run_client(addresses: &[String], clock: &Clock) -> History {
         // A write without a response may or may not have taken effect.
         let mut record = |invoked, answer: io::Result<RegisterOp>, otherwise| {
             let returned = answer.is_ok().then(|| clock.next());
-            let step = answer.unwrap_or(otherwise);
+            let op = answer.unwrap_or(otherwise);
             history.push((
                 key.clone(),
                 RegisterCall {
                     invoked,
                     returned,
-                    op: step,
+                    op,
                 },
             ));
         };
+
         let invoked = clock.next();
-        let before = client.get(&key).map(parse_id);
+        let before = client.get(&key).map(parse_value);
         let seen = *before.as_ref().unwrap_or(&0);
         record(invoked, before.map(RegisterOp::Read), RegisterOp::Read(0));
 
@@ -159,24 +167,24 @@ fn run_client(addresses: &[String], clock: &Clock) -> History {
         let new = invoked as RegisterValue;
         if random_below(2) == 0 {
             let found = client.write(Write::Set(key.clone(), text(new)));
-            let step = found.map(|found| RegisterOp::CasSucceeded(parse_id(found), new));
-            record(invoked, step, RegisterOp::Write(new));
+            let op = found.map(|found| RegisterOp::CasSucceeded(parse_value(found), new));
+            record(invoked, op, RegisterOp::Write(new));
         } else {
             let found = client.write(Write::Swap(key.clone(), text(seen), text(new)));
-            let step = found.map(parse_id).map(|found| {
+            let op = found.map(parse_value).map(|found| {
                 if found == seen {
                     RegisterOp::CasSucceeded(seen, new)
                 } else {
                     RegisterOp::CasFailed(seen, found)
                 }
             });
-            record(invoked, step, RegisterOp::CasUnknown(seen, new));
+            record(invoked, op, RegisterOp::CasUnknown(seen, new));
         }
     }
     history
 }
 
-fn parse_id(value: Option<String>) -> RegisterValue {
+fn parse_value(value: Option<String>) -> RegisterValue {
     value.map_or(0, |value| value.parse().expect("only numbers are written"))
 }
 
@@ -211,12 +219,16 @@ impl Cluster {
         let folder =
             Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("store-{}", process::id()));
         fs::create_dir_all(&folder).expect("a folder for the servers");
+
         // Stay below the ephemeral port range, so that no outgoing connection takes a port while
         // its server is down.
         let first = 20_000 + process::id() % 10_000;
-        let addresses = (first..).map(|port| format!("127.0.0.1:{port}"));
-        let free = addresses.filter(|address| TcpListener::bind(address).is_ok());
-        let addresses: Vec<String> = free.take(4).collect();
+        let addresses: Vec<String> = (first..)
+            .map(|port| format!("127.0.0.1:{port}"))
+            .filter(|address| TcpListener::bind(address).is_ok())
+            .take(4)
+            .collect();
+
         let mut cluster = Cluster {
             folder,
             addresses,
@@ -292,15 +304,21 @@ impl Cluster {
                 .iter()
                 .any(|server| server.address == **address)
         };
-        let free = self.addresses.iter().find(|address| !used(address));
-        let free = free.expect("one more than there are servers").clone();
+        let free = self
+            .addresses
+            .iter()
+            .find(|address| !used(address))
+            .expect("one more than there are servers")
+            .clone();
         self.add_server("join", &free, std::slice::from_ref(&free));
+
         let mut client = Client::new(self.addresses.clone(), TIMEOUT);
         let new = self.servers.last().expect("the new one").id;
         client.add(new, &free).expect("a new member");
         client
             .remove(self.servers[index].id)
             .expect("a member less");
+
         self.kill(index);
         self.servers.swap_remove(index);
     }

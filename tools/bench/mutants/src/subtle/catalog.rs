@@ -21,8 +21,8 @@ pub const MUTANTS: [HandwrittenMutant; 31] = [
         name: "read-joins-earlier-round",
         description: "A read joins a confirmation round that started before the read arrived.",
         file: "read",
-        original: "leader.round_in_use || leader.round <= leader.confirmed.0",
-        replacement: "leader.round <= leader.confirmed.0",
+        original: "leader.round_in_use || leader.round <= leader.confirmed_round",
+        replacement: "leader.round <= leader.confirmed_round",
     },
     HandwrittenMutant {
         name: "read-confirmed-by-new-members",
@@ -49,7 +49,7 @@ pub const MUTANTS: [HandwrittenMutant; 31] = [
         name: "lease-starts-at-response",
         description: "The lease starts when the quorum responds instead of when the request was sent.",
         file: "round",
-        original: "started.or(leader.confirmed.1)",
+        original: "started.or(leader.lease_start)",
         replacement: "Some(self.now)",
     },
     HandwrittenMutant {
@@ -84,8 +84,8 @@ pub const MUTANTS: [HandwrittenMutant; 31] = [
         name: "higher-term-clears-lease",
         description: "A follower ignores the lease after it learns of a higher term.",
         file: "election",
-        original: "self\n            .leader()\n            .map_or(self.last_leader_contact, |_| self.started_at)",
-        replacement: "self.started_at",
+        original: "self.leader().is_some()",
+        replacement: "true",
     },
     HandwrittenMutant {
         name: "chunk-is-not-leader-contact",
@@ -196,7 +196,7 @@ pub const MUTANTS: [HandwrittenMutant; 31] = [
         name: "dead-follower-blocks-snapshots",
         description: "A dead follower blocks snapshot transfers to other followers.",
         file: "replication",
-        original: "SnapshotQueue::of(behind.filter(|f| f.last_active().after_us(timeout_us) > self.now))",
+        original: "SnapshotQueue::of(behind.filter(is_active))",
         replacement: "SnapshotQueue::of(behind)",
     },
     HandwrittenMutant {

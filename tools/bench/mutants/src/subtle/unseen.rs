@@ -82,8 +82,8 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         name: "chunks-of-two-snapshots-mixed",
         description: "A follower combines the chunks of different snapshots that end at the same entry.",
         file: "snapshot",
-        original: "i.snapshot == snapshot",
-        replacement: "i.snapshot.last == snapshot.last",
+        original: "incoming.snapshot == snapshot",
+        replacement: "incoming.snapshot.last == snapshot.last",
     },
     HandwrittenMutant {
         name: "snapshot-transfer-never-rewinds",
@@ -124,8 +124,8 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         name: "lease-read-before-first-commit",
         description: "A lease read uses the commit index of a leader that has not committed an entry in its term.",
         file: "read",
-        original: "match self.lease_refusal() {\n                None => ReadStage::Applying {\n                    index: self.read_index(),\n                },\n                // The target of an aborted transfer may still receive TimeoutNow at any time in\n                // this term. The lease is unsafe, so fall back to ReadIndex.\n                Some(ReadRefusal::LeadershipTransferred) if leader.transfer.is_none() => {\n                    self.start_confirmation()\n                }\n                Some(refusal) => return Err(refusal),\n            }",
-        replacement: "match self.lease_refusal() { None => ReadStage::Applying { index: self.commit }, Some(ReadRefusal::LeadershipTransferred) if leader.transfer.is_none() => self.start_confirmation(), Some(refusal) => return Err(refusal) }",
+        original: "Ok(ReadStage::Applying { index })",
+        replacement: "Ok(ReadStage::Applying { index: self.commit })",
     },
     HandwrittenMutant {
         name: "idle-pass-reopens-round",
@@ -209,8 +209,8 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         name: "lease-starts-one-round-late",
         description: "A lease runs from the start of the round after the acknowledged one, if that round has started.",
         file: "round",
-        original: "first > round",
-        replacement: "first > round.next()",
+        original: "oldest > round",
+        replacement: "oldest > round.next()",
     },
     HandwrittenMutant {
         name: "enabled-lease-uses-old-rounds",
@@ -294,8 +294,8 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         name: "large-quorum-needs-one-more",
         description: "The fallback for large commit quorums requires one voter too many.",
         file: "configuration",
-        original: "self.count(&|id| value(id) >= v) >= self.quorums.commit",
-        replacement: "self.count(&|id| value(id) >= v) > self.quorums.commit",
+        original: "self.count(&|id| value(id) >= floor) >= self.quorums.commit",
+        replacement: "self.count(&|id| value(id) >= floor) > self.quorums.commit",
     },
     HandwrittenMutant {
         name: "kept-entries-never-written",
@@ -350,7 +350,7 @@ pub const UNSEEN: &[HandwrittenMutant] = &[
         name: "catch-up-clock-not-restarted",
         description: "Each catch-up round is timed from the start of the first, so a learner under steady load never catches up.",
         file: "progress",
-        original: "round.started = now",
+        original: "current.started = now",
         replacement: "()",
     },
     HandwrittenMutant {
