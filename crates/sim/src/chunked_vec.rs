@@ -62,9 +62,11 @@ impl<T> ChunkedVec<T> {
     /// Iterates over the elements from `index` onwards.
     pub fn iter_from(&self, index: usize) -> impl Iterator<Item = &T> {
         let skipped = (index / CHUNK_LEN).min(self.chunks.len());
-        let chunks = self.chunks.get(skipped..).unwrap_or_default().iter();
-        let shared_elements = chunks.flat_map(|chunk| chunk.iter());
-        shared_elements
+        self.chunks
+            .get(skipped..)
+            .unwrap_or_default()
+            .iter()
+            .flat_map(|chunk| chunk.iter())
             .chain(&self.tail)
             .skip(index - skipped * CHUNK_LEN)
     }
@@ -122,8 +124,11 @@ impl<T: Clone> ChunkedVec<T> {
     /// Shortens the vector to at most `len` elements.
     pub fn truncate(&mut self, len: usize) {
         if let Some(tail_len) = len.checked_sub(self.shared_len()) {
-            return self.tail.truncate(tail_len);
+            self.tail.truncate(tail_len);
+            return;
         }
+
+        // Shared chunks are always full, so the part that remains of one becomes the tail.
         self.tail.clear();
         if let Some(chunk) = self.chunks.get(len / CHUNK_LEN) {
             self.tail.extend_from_slice(&chunk[..len % CHUNK_LEN]);
@@ -146,10 +151,12 @@ mod tests {
                     list.push(n);
                 }
                 let before = list.clone();
+
                 list.truncate(keep);
                 expected.truncate(keep);
                 list.push(7);
                 expected.push(7);
+
                 assert!(list.iter().eq(expected.iter()), "{len} cut to {keep}");
                 assert_eq!(list.len(), expected.len());
                 assert_eq!(list.last(), Some(&7));

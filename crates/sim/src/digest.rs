@@ -51,15 +51,20 @@ impl Digest {
         }
     }
 
+    /// Appends the length of `text`, and then its bytes as little-endian words.
     pub(crate) fn add_text(&mut self, text: &str) {
         self.add(text.len() as u64);
+
         let (words, rest) = text.as_bytes().as_chunks();
         for word in words {
             self.add(u64::from_le_bytes(*word));
         }
         if !rest.is_empty() {
-            let word = rest.iter().rev();
-            self.add(word.fold(0, |word, &byte| word << 8 | u64::from(byte)));
+            let last_word = rest
+                .iter()
+                .rev()
+                .fold(0, |word, &byte| word << 8 | u64::from(byte));
+            self.add(last_word);
         }
     }
 

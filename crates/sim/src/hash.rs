@@ -12,9 +12,25 @@ use crate::host::Host;
 use crate::kv::{Command, CommandResult, Invocation, ResponseBody};
 use crate::message::{Address, MessageId, Packet};
 
+/// The word that identifies each [`EventKind`] in the digest. Changing one changes the digest of
+/// every run with such an event.
+#[derive(Clone, Copy)]
+enum Tag {
+    Delivered = 1,
+    Lost = 2,
+    DeadlinePassed = 3,
+    Written = 4,
+    ClientActed = 5,
+    Acted = 6,
+    Narrated = 7,
+    WriteFailed = 8,
+    Applied = 9,
+    Polled = 10,
+}
+
 /// Hashes a delivered message. Called before the receiver takes ownership of the payload.
 pub(crate) fn add_delivery(digest: &mut Digest, now: Time, message: MessageId, packet: &Packet) {
-    digest.add_all(&[now.0, 1]);
+    digest.add_all(&[now.0, Tag::Delivered as u64]);
     add_message(digest, message);
     add_packet(digest, packet);
 }
@@ -24,40 +40,41 @@ pub(crate) fn add_delivery(digest: &mut Digest, now: Time, message: MessageId, p
 pub(crate) fn add_event(digest: &mut Digest, event: &Event, hosts: &[Host]) {
     let time = event.time.0;
     let affected = match &event.kind {
+        // `add_delivery` has already hashed the message.
         EventKind::Delivered { message, .. } => server_of(message.to),
         EventKind::Lost {
             message, reason, ..
         } => {
-            digest.add_all(&[time, 2, *reason as u64]);
+            digest.add_all(&[time, Tag::Lost as u64, *reason as u64]);
             add_message(digest, *message);
             None
         }
         EventKind::DeadlinePassed { server } => {
-            digest.add_all(&[time, 3]);
+            digest.add_all(&[time, Tag::DeadlinePassed as u64]);
             Some(*server)
         }
         EventKind::Written { server, write } => {
-            digest.add_all(&[time, 4, write.0]);
+            digest.add_all(&[time, Tag::Written as u64, write.0]);
             Some(*server)
         }
         EventKind::WriteFailed { server, write } => {
-            digest.add_all(&[time, 8, write.0]);
+            digest.add_all(&[time, Tag::WriteFailed as u64, write.0]);
             Some(*server)
         }
         EventKind::Polled { server } => {
-            digest.add_all(&[time, 10]);
+            digest.add_all(&[time, Tag::Polled as u64]);
             Some(*server)
         }
         EventKind::Applied { server } => {
-            digest.add_all(&[time, 9]);
+            digest.add_all(&[time, Tag::Applied as u64]);
             Some(*server)
         }
         EventKind::ClientActed { client } => {
-            digest.add_all(&[time, 5, u64::from(client.0)]);
+            digest.add_all(&[time, Tag::ClientActed as u64, u64::from(client.0)]);
             None
         }
         EventKind::Narrated => {
-            digest.add_all(&[time, 7]);
+            digest.add_all(&[time, Tag::Narrated as u64]);
             None
         }
         EventKind::Acted {
@@ -66,34 +83,45 @@ pub(crate) fn add_event(digest: &mut Digest, event: &Event, hosts: &[Host]) {
             skipped,
             ..
         } => {
-            digest.add_all(&[time, 6, u64::from(skipped.is_some())]);
+            digest.add_all(&[time, Tag::Acted as u64, u64::from(skipped.is_some())]);
             // The text covers every argument, and actions are rare enough to afford printing.
             digest.add_text(&action.to_string());
             for group in groups {
-                digest.add(group.len() as u64);
-                for server in group {
-                    digest.add(server.0);
-                }
+                add_servers(digest, group);
             }
             None
         }
     };
+
     for message in &event.sent {
         add_message(digest, *message);
     }
     if let Some(host) = affected.and_then(|id| hosts.get(id.0 as usize - 1)) {
-        let server = &host.node;
-        digest.add_all(&[
-            host.id.0,
-            server.role() as u64,
-            server.term().0,
-            server.voted_for().map_or(0, |id| id.0),
-            server.log().last().term.0,
-            server.log().last().index.0,
-            server.commit_index().0,
-            server.last_applied().0,
-            server.stable_index().0,
-        ]);
+        add_server_state(digest, host);
+    }
+}
+
+#[inline]
+fn add_server_state(digest: &mut Digest, host: &Host) {
+    let server = &host.node;
+    digest.add_all(&[
+        host.id.0,
+        server.role() as u64,
+        server.term().0,
+        server.voted_for().map_or(0, |id| id.0),
+        server.log().last().term.0,
+        server.log().last().index.0,
+        server.commit_index().0,
+        server.last_applied().0,
+        server.stable_index().0,
+    ]);
+}
+
+/// Hashes a list of servers. Its length comes first, which separates it from the next list.
+fn add_servers(digest: &mut Digest, servers: &[ServerId]) {
+    digest.add(servers.len() as u64);
+    for server in servers {
+        digest.add(server.0);
     }
 }
 
@@ -130,6 +158,7 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
                     digest.add_all(&[entry.term.0, payload_hash(&entry.payload)]);
                 }
             }
+            // These two replies share a message kind, so their first word tells them apart.
             Body::AppendEntriesAccepted { match_index, round } => {
                 digest.add_all(&[1, match_index.0, round.0]);
             }
@@ -238,13 +267,9 @@ pub fn configuration_hash(configuration: &Configuration) -> u64 {
         .iter()
         .chain(&configuration.outgoing())
     {
-        let lists = [members.voters(), members.learners()];
-        for list in lists {
-            digest.add(list.len() as u64);
-            for id in list {
-                digest.add(id.0);
-            }
-        }
+        add_servers(&mut digest, members.voters());
+        add_servers(&mut digest, members.learners());
+
         let quorums = members.quorums();
         digest.add_all(&[quorums.election as u64, quorums.commit as u64]);
         for id in members.locked_out() {

@@ -25,6 +25,9 @@ use crate::settings::ClientSettings;
 /// Maximum number of writes that the user's client can queue.
 pub(crate) const MAX_QUEUED_WRITES: usize = 16;
 
+/// A client that backs off after a refusal waits for its request timeout divided by this.
+const BACKOFF_DIVISOR: u64 = 4;
+
 /// A client operation that is queued or in flight, with its retry state.
 #[derive(Clone, Debug)]
 pub struct PendingOperation {
@@ -119,11 +122,12 @@ pub struct Client {
 impl Client {
     /// Creates an idle client. An `automatic` one generates its own requests.
     pub(crate) fn new(number: u32, settings: ClientSettings, automatic: bool) -> Client {
-        let keys = if automatic { settings.keys } else { 0 };
-        let keys: Arc<[Arc<str>]> = (0..keys)
+        let key_count = if automatic { settings.keys } else { 0 };
+        let keys: Arc<[Arc<str>]> = (0..key_count)
             .map(|key_index| key_name(key_index).into())
             .collect();
         let uses_cas = settings.cas_ppm > 0;
+
         Client {
             id: ClientId(number),
             settings,
@@ -213,13 +217,14 @@ impl Client {
 
     /// Returns the lowest sequence number of any command in flight, or `next` if there is none.
     pub(crate) fn first_pending(&self, next: u64) -> u64 {
-        let commands = self.in_flight.iter().filter_map(|operation| {
-            let Invocation::Command(command) = &operation.invocation else {
-                return None;
-            };
-            Some(command.sequence())
-        });
-        commands.min().unwrap_or(next)
+        self.in_flight
+            .iter()
+            .filter_map(|operation| match &operation.invocation {
+                Invocation::Command(command) => Some(command.sequence()),
+                Invocation::Read { .. } => None,
+            })
+            .min()
+            .unwrap_or(next)
     }
 
     /// Returns the operation in flight that queued ones wait for. Routed operations block nothing.
@@ -239,22 +244,23 @@ impl Client {
     /// Updates the last known value of a key from a response.
     pub(crate) fn update_known_value(&mut self, invocation: &Invocation, body: &ResponseBody) {
         let value = match body {
-            ResponseBody::Value { value, .. } => value.clone(),
-            ResponseBody::Done { outcome, .. } => match (outcome, invocation) {
-                (
-                    CommandResult::Mismatch { current: value } | CommandResult::Value { value },
-                    _,
-                ) => value.clone(),
-                (CommandResult::Done, Invocation::Command(command)) => match command.kind() {
-                    CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {
-                        Some(Arc::clone(value))
-                    }
-                    CommandKind::Get => return,
-                },
-                _ => return,
-            },
+            ResponseBody::Value { value, .. }
+            | ResponseBody::Done {
+                outcome: CommandResult::Mismatch { current: value } | CommandResult::Value { value },
+                ..
+            } => value.clone(),
+            ResponseBody::Done {
+                outcome: CommandResult::Done,
+                ..
+            } => {
+                let Some(written) = written_value(invocation) else {
+                    return;
+                };
+                Some(Arc::clone(written))
+            }
             _ => return,
         };
+
         let key = invocation.key();
         let key_index = self.keys.iter().position(|known| &**known == key);
         if let Some(known) = key_index.and_then(|key_index| self.known_values.get_mut(key_index)) {
@@ -272,10 +278,25 @@ impl Client {
 
     /// Recomputes `wakes_at` from the client's timers.
     pub(crate) fn update_wake_time(&mut self) {
-        let timeout = self.in_flight.iter().filter_map(|o| o.wakes_at).min();
+        let timeout = self
+            .in_flight
+            .iter()
+            .filter_map(|operation| operation.wakes_at)
+            .min();
         self.wakes_at = match (timeout, self.next_operation_at) {
             (Some(timeout), Some(next)) => Some(timeout.min(next)),
             (timeout, next) => timeout.or(next),
         };
+    }
+}
+
+/// Returns the value that `invocation` writes if it succeeds, or `None` for a read.
+fn written_value(invocation: &Invocation) -> Option<&Arc<str>> {
+    let Invocation::Command(command) = invocation else {
+        return None;
+    };
+    match command.kind() {
+        CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => Some(value),
+        CommandKind::Get => None,
     }
 }

@@ -10,7 +10,7 @@ use raftworks_core::{ServerId, Time};
 use crate::action::Action;
 use crate::client::routing::Route;
 use crate::client::workload::{NextOperation, OperationSampler, unique_value};
-use crate::client::{Client, MAX_QUEUED_WRITES, PendingOperation};
+use crate::client::{BACKOFF_DIVISOR, Client, MAX_QUEUED_WRITES, PendingOperation};
 use crate::context::Context;
 use crate::event::{Effect, EventKind};
 use crate::external::Capabilities;
@@ -108,6 +108,7 @@ impl ClientDriver<'_> {
         let now = self.cx.now;
         let client = &mut *self.client;
         self.cx.event.kind = EventKind::ClientActed { client: client.id };
+
         let timed_out =
             |operation: &PendingOperation| operation.wakes_at.is_some_and(|at| at <= now);
         match client.in_flight.iter().position(timed_out) {
@@ -120,22 +121,25 @@ impl ClientDriver<'_> {
         self.client.update_wake_time();
     }
 
+    /// Retries a request on the next server, or abandons it if the client may not retry.
     fn on_request_timeout(&mut self, operation_index: usize) {
         let now = self.cx.now;
         let servers = self.hosts.len() as u64;
         let client = &mut *self.client;
-        let retry = client.settings.retry;
         let operation = &mut client.in_flight[operation_index];
-        let expired = operation.abandon_at.is_some_and(|at| at <= now);
         let to = ServerId(operation.last_chosen.0 % servers + 1);
         operation.last_chosen = to;
-        // A refused request had no effect, so it is safe to resend even with retries disabled.
-        if expired || (!retry && !operation.refused) {
-            if !expired {
-                client.leader_hint = to;
-            }
+
+        if operation.abandon_at.is_some_and(|at| at <= now) {
             return self.abandon_operation(operation_index);
         }
+
+        // A refused request had no effect, so it is safe to resend even with retries disabled.
+        if !client.settings.retry && !operation.refused {
+            client.leader_hint = to;
+            return self.abandon_operation(operation_index);
+        }
+
         operation.redirects = 0;
         self.cx.event.effects.push(Effect::Retried {
             client: client.id,
@@ -150,6 +154,7 @@ impl ClientDriver<'_> {
         let client = &mut *self.client;
         let operation = client.end_operation(operation_index);
         client.abandoned += 1;
+
         self.observer.on_abandon(operation.number);
         self.cx.event.effects.push(Effect::Abandoned {
             client: client.id,
@@ -161,27 +166,30 @@ impl ClientDriver<'_> {
     /// Starts an automatic client's next operation, or skips it if an open-loop client is at its
     /// concurrency limit.
     fn begin_operation(&mut self) {
-        let (rng, now) = (self.cx.rng, self.cx.now);
+        let rng = self.cx.rng;
+        let now = self.cx.now;
         let client = &mut *self.client;
         client.next_operation_at = None;
         if !client.automatic {
             return;
         }
-        let full = client
-            .settings
-            .open_loop_limit
-            .is_some_and(|max_pending| client.in_flight.len() >= max_pending as usize);
-        if full {
+
+        // Both counters are part of the RNG key, so one must advance to draw a new think time.
+        let limit = client.settings.open_loop_limit;
+        let is_full =
+            limit.is_some_and(|max_pending| client.in_flight.len() >= max_pending as usize);
+        if is_full {
             client.skipped += 1;
         } else {
             client.sequence += 1;
         }
-        if client.settings.open_loop_limit.is_some() {
+        if limit.is_some() {
             client.next_operation_at = Some(next_start_time(rng, client, now));
         }
-        if full {
+        if is_full {
             return;
         }
+
         let client = &*self.client;
         let read_mode = self.supported_read_mode(client.settings.read_mode);
         let invocation = next_invocation(client, read_mode, rng);
@@ -198,29 +206,10 @@ impl ClientDriver<'_> {
         if self.client.queued.len() >= MAX_QUEUED_WRITES {
             return false;
         }
-        let (key, op) = match action {
-            Action::Write { key, value, .. } => {
-                let value = value.as_str().into();
-                (key, KeyOperation::Write(CommandKind::Set { value }))
-            }
-            Action::CompareAndSet {
-                key,
-                expected,
-                value,
-                ..
-            } => {
-                let expected = expected.as_deref().map(Arc::from);
-                let value = value.as_str().into();
-                (
-                    key,
-                    KeyOperation::Write(CommandKind::CompareAndSet { expected, value }),
-                )
-            }
-            Action::Read { key, mode, .. } => {
-                (key, KeyOperation::Read(self.supported_read_mode(*mode)))
-            }
-            _ => return false,
+        let Some((key, requested)) = self.requested_operation(action) else {
+            return false;
         };
+
         let client = &mut *self.client;
         client.sequence += 1;
         let sequence = client.sequence;
@@ -232,7 +221,8 @@ impl ClientDriver<'_> {
             .find(|operation| operation.route.is_some())
             .map_or(sequence, |operation| operation.invocation.sequence());
         let invocation =
-            build_invocation(client.id, sequence, first_pending, key.as_str().into(), op);
+            build_invocation(client.id, sequence, first_pending, key.into(), requested);
+
         let operation = PendingOperation::new(invocation, to.unwrap_or(client.leader_hint));
         if client.blocking_operation().is_none() {
             self.start_operation(operation);
@@ -240,6 +230,33 @@ impl ClientDriver<'_> {
             client.queued.push_back(operation);
         }
         true
+    }
+
+    /// Returns the key and operation that `action` asks for, if it is a client's request.
+    fn requested_operation<'a>(&self, action: &'a Action) -> Option<(&'a str, KeyOperation)> {
+        match action {
+            Action::Write { key, value, .. } => {
+                let value = value.as_str().into();
+                let kind = CommandKind::Set { value };
+                Some((key.as_str(), KeyOperation::Write(kind)))
+            }
+            Action::CompareAndSet {
+                key,
+                expected,
+                value,
+                ..
+            } => {
+                let expected = expected.as_deref().map(Arc::from);
+                let value = value.as_str().into();
+                let kind = CommandKind::CompareAndSet { expected, value };
+                Some((key.as_str(), KeyOperation::Write(kind)))
+            }
+            Action::Read { key, mode, .. } => {
+                let mode = self.supported_read_mode(*mode);
+                Some((key.as_str(), KeyOperation::Read(mode)))
+            }
+            _ => None,
+        }
     }
 
     /// Sends a write from an idle client, which will neither time out nor retry.
@@ -256,6 +273,7 @@ impl ClientDriver<'_> {
     fn send_once(&mut self, key: &str, operation: KeyOperation, to: ServerId) {
         let client = &mut *self.client;
         debug_assert!(client.in_flight.is_empty());
+
         client.sequence += 1;
         let sequence = client.sequence;
         let invocation = build_invocation(client.id, sequence, sequence, key.into(), operation);
@@ -321,19 +339,23 @@ impl ClientDriver<'_> {
         has_pending
     }
 
+    /// Numbers an operation, puts it in flight and makes its first attempt. A routed request may
+    /// have to wait for a leader instead.
     pub(super) fn start_operation(&mut self, mut operation: PendingOperation) {
-        let (rng, now) = (self.cx.rng, self.cx.now);
+        let now = self.cx.now;
         let to = operation.target;
         let client = &mut *self.client;
         let sequence = operation.invocation.sequence();
+
         operation.number = *self.operations;
         *self.operations += 1;
         self.observer
             .on_invoke(operation.number, client.id, &operation.invocation);
+
         if client.automatic {
-            let sampler = sampler_for(client, sequence, rng);
-            let after = sampler.abandon_after_us(&client.settings);
-            operation.abandon_at = after.map(|us| now.after_us(us));
+            let sampler = sampler_for(client, sequence, self.cx.rng);
+            let after_us = sampler.abandon_after_us(&client.settings);
+            operation.abandon_at = after_us.map(|us| now.after_us(us));
         }
 
         let seeks_leader = operation.route.is_some_and(|route| route.is_due(now));
@@ -342,6 +364,7 @@ impl ClientDriver<'_> {
         if seeks_leader {
             return self.send_to_leader(operation_index);
         }
+
         self.cx.event.effects.push(Effect::Invoked {
             client: client.id,
             sequence,
@@ -350,56 +373,63 @@ impl ClientDriver<'_> {
         self.send_request(operation_index, to);
     }
 
+    /// Makes one attempt at an operation, and restarts its timeout.
     pub(super) fn send_request(&mut self, operation_index: usize, to: ServerId) {
-        let (rng, now) = (self.cx.rng, self.cx.now);
         let client = &mut *self.client;
         let settings = client.settings;
         let Some(operation) = client.in_flight.get_mut(operation_index) else {
             return;
         };
+
         self.observer.on_request_sent(operation.number, to);
         operation.target = to;
         operation.attempts += 1;
         operation.refused = false;
-        let timeout_at = now.after_us(settings.timeout_us);
-        let wake_at = operation
-            .abandon_at
-            .map_or(timeout_at, |at| at.min(timeout_at));
         if !operation.is_single_attempt {
+            let timeout_at = self.cx.now.after_us(settings.timeout_us);
+            let wake_at = operation
+                .abandon_at
+                .map_or(timeout_at, |at| at.min(timeout_at));
             operation.wakes_at = Some(wake_at);
         }
+
         let attempt = operation.attempts;
         let request = Request {
             client: client.id,
             invocation: operation.invocation.clone(),
         };
         client.update_wake_time();
-        let duplicate = client.automatic && {
-            let sampler = sampler_for(client, request.invocation.sequence(), rng);
-            sampler.sends_twice(&settings, attempt)
-        };
         if !client.automatic {
             client.last_request = Some(request.clone());
         }
-        let copy = duplicate.then(|| request.clone());
-        let (from, address) = (Address::Client(client.id), Address::Server(to));
+
+        let sequence = request.invocation.sequence();
+        let sends_twice = client.automatic
+            && sampler_for(client, sequence, self.cx.rng).sends_twice(&settings, attempt);
+        let duplicate = sends_twice.then(|| request.clone());
+
+        let from = Address::Client(client.id);
+        let packet = Packet::Request(request);
         self.network
-            .send_packet(self.cx, self.hosts, from, address, Packet::Request(request));
-        if let Some(request) = copy {
+            .send_packet(self.cx, self.hosts, from, Address::Server(to), packet);
+        if let Some(request) = duplicate {
             self.resend_request(request, to);
         }
     }
 
     fn resend_request(&mut self, request: Request, to: ServerId) {
-        let (client, sequence) = (request.client, request.invocation.sequence());
+        let client = request.client;
+        let sequence = request.invocation.sequence();
         self.cx.event.effects.push(Effect::Resent {
             client,
             sequence,
             to,
         });
-        let (from, to) = (Address::Client(client), Address::Server(to));
+
+        let from = Address::Client(client);
+        let packet = Packet::Request(request);
         self.network
-            .send_packet(self.cx, self.hosts, from, to, Packet::Request(request));
+            .send_packet(self.cx, self.hosts, from, Address::Server(to), packet);
     }
 
     /// Handles a server's response at a client.
@@ -412,6 +442,7 @@ impl ClientDriver<'_> {
             // The operation has already completed or been abandoned.
             return;
         };
+
         let operation = &mut client.in_flight[operation_index];
         match &response.body {
             ResponseBody::Done { .. } | ResponseBody::Value { .. } => {
@@ -436,7 +467,7 @@ impl ClientDriver<'_> {
             }
             // There is no stable leader, or the server is busy. Back off, then try another server.
             ResponseBody::NotLeader { .. } | ResponseBody::Busy => {
-                let retry_at = now.after_us(client.settings.timeout_us / 4);
+                let retry_at = now.after_us(client.settings.timeout_us / BACKOFF_DIVISOR);
                 operation.refused = true;
                 operation.wakes_at =
                     Some(operation.wakes_at.map_or(retry_at, |at| at.min(retry_at)));
@@ -448,8 +479,9 @@ impl ClientDriver<'_> {
     fn complete_operation(&mut self, operation_index: usize, by: ServerId, body: &ResponseBody) {
         let client = &mut *self.client;
         let operation = client.end_operation(operation_index);
-        let (id, sequence) = (client.id, operation.invocation.sequence());
+        let sequence = operation.invocation.sequence();
         self.observer.on_response(operation.number, by, body);
+
         if matches!(&operation.invocation, Invocation::Command(_)) {
             // Only a command identifies the leader, because followers can serve reads.
             client.leader_hint = operation.target;
@@ -459,8 +491,9 @@ impl ClientDriver<'_> {
             client.update_known_value(&operation.invocation, body);
         }
         client.last_completed = Some((operation.invocation, body.clone()));
+
         self.cx.event.effects.push(Effect::Completed {
-            client: id,
+            client: client.id,
             sequence,
             reply: body.into(),
         });
@@ -482,6 +515,7 @@ impl ClientDriver<'_> {
         let Some(capabilities) = self.capabilities else {
             return mode;
         };
+
         let has_lease =
             capabilities.lease_reads && self.cx.settings.options.lease_drift_ppm.is_some();
         match mode {
@@ -494,11 +528,12 @@ impl ClientDriver<'_> {
 
     /// Starts or schedules the client's next operation after one has ended.
     fn advance_client(&mut self) {
-        let (rng, now) = (self.cx.rng, self.cx.now);
+        // An open-loop client has already scheduled its next operation, in `begin_operation`.
         let client = &mut *self.client;
         if client.automatic && client.settings.open_loop_limit.is_none() {
-            client.next_operation_at = Some(next_start_time(rng, client, now));
+            client.next_operation_at = Some(next_start_time(self.cx.rng, client, self.cx.now));
         }
+
         while self.client.blocking_operation().is_none()
             && let Some(mut next) = self.client.queued.pop_front()
         {
@@ -522,11 +557,12 @@ fn sampler_for(client: &Client, sequence: u64, rng: KeyedRng) -> OperationSample
 
 /// Generates the next operation of an automatic client.
 fn next_invocation(client: &Client, read_mode: ReadMode, rng: KeyedRng) -> Invocation {
-    let (id, sequence) = (client.id, client.sequence);
+    let sequence = client.sequence;
     let sampler = sampler_for(client, sequence, rng);
     let key_index = sampler.key_index(&client.settings) as usize;
     let key = client.keys.get(key_index).cloned().unwrap_or_default();
-    let value = || unique_value(id.0, sequence).into();
+
+    let value = || unique_value(client.id.0, sequence).into();
     let operation = match sampler.next_operation(&client.settings) {
         NextOperation::Read => KeyOperation::Read(read_mode),
         NextOperation::Write => KeyOperation::Write(CommandKind::Set { value: value() }),
@@ -535,7 +571,9 @@ fn next_invocation(client: &Client, read_mode: ReadMode, rng: KeyedRng) -> Invoc
             value: value(),
         }),
     };
-    build_invocation(id, sequence, client.first_pending(sequence), key, operation)
+
+    let first_pending = client.first_pending(sequence);
+    build_invocation(client.id, sequence, first_pending, key, operation)
 }
 
 /// A read or write of one key, before it is assigned a sequence number.

@@ -12,7 +12,7 @@
 use raftworks_core::{Entry, ServerId, Time};
 
 use super::requests::{KeyOperation, build_invocation};
-use super::{Client, ClientDriver, PendingOperation};
+use super::{BACKOFF_DIVISOR, Client, ClientDriver, PendingOperation};
 use crate::event::Effect;
 use crate::host::{Host, host_index};
 use crate::kv::{ClientId, CommandKind, ReadMode, ResponseBody};
@@ -138,7 +138,7 @@ impl ClientDriver<'_> {
             if host.is_leader() && host.node().transfer_target().is_none() {
                 return self.abandon_operation(operation_index);
             }
-            due_at = due_at.after_us(self.client.settings.timeout_us / 4);
+            due_at = due_at.after_us(self.client.settings.timeout_us / BACKOFF_DIVISOR);
         }
         if let Some(route) = &mut operation.route {
             route.due_at = Some(due_at);

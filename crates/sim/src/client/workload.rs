@@ -52,8 +52,10 @@ impl OperationSampler {
         match settings.key_distribution {
             KeyDistribution::Uniform => self.below(ChoiceKind::Key, keys),
             KeyDistribution::Zipf => {
+                // The key of rank n has a weight proportional to 1/n.
                 let weight = |key_index: u64| u64::from(MILLION) / (key_index + 1);
                 let total: u64 = (0..keys).map(weight).sum();
+
                 let mut roll = self.below(ChoiceKind::Key, total);
                 let mut key_index = 0;
                 while roll >= weight(key_index) {
@@ -66,7 +68,7 @@ impl OperationSampler {
                 let roll = self.below(ChoiceKind::Key, u64::from(MILLION));
                 let others = keys - 1;
                 match roll.checked_sub(u64::from(HOT_PPM)) {
-                    Some(roll) if others > 0 => 1 + roll % others,
+                    Some(excess) if others > 0 => 1 + excess % others,
                     _ => 0,
                 }
             }
@@ -77,11 +79,14 @@ impl OperationSampler {
         if settings.reads_ppm == 0 && settings.cas_ppm == 0 {
             return NextOperation::Write;
         }
+
         let roll = self.below(ChoiceKind::Operation, u64::from(MILLION)) as u32;
-        match roll.checked_sub(settings.reads_ppm) {
-            None => NextOperation::Read,
-            Some(roll) if roll < settings.cas_ppm => NextOperation::CompareAndSet,
-            Some(_) => NextOperation::Write,
+        if roll < settings.reads_ppm {
+            NextOperation::Read
+        } else if roll - settings.reads_ppm < settings.cas_ppm {
+            NextOperation::CompareAndSet
+        } else {
+            NextOperation::Write
         }
     }
 
@@ -151,19 +156,23 @@ mod tests {
                 ..ClientSettings::default()
             })
         };
+
         assert_eq!(histogram(1, KeyDistribution::Uniform), [10_000]);
         assert_eq!(histogram(1, KeyDistribution::Zipf), [10_000]);
         assert_eq!(histogram(1, KeyDistribution::Hot), [10_000]);
+
         let uniform = histogram(4, KeyDistribution::Uniform);
         assert!(
             uniform.iter().all(|n| (2_300..2_700).contains(n)),
             "{uniform:?}"
         );
+
         let zipf = histogram(4, KeyDistribution::Zipf);
         // The weights sum to 1 + 1/2 + 1/3 + 1/4 = 25/12, giving shares of 48%, 24%, 16% and 12%.
         for (count, share) in zipf.iter().zip([4_800, 2_400, 1_600, 1_200]) {
             assert!(count.abs_diff(share) < 250, "{zipf:?}");
         }
+
         let hot = histogram(4, KeyDistribution::Hot);
         assert!((8_800..9_200).contains(&hot[0]), "{hot:?}");
         assert!(hot[1..].iter().all(|n| (250..420).contains(n)), "{hot:?}");
@@ -185,6 +194,7 @@ mod tests {
             };
             counts[sampler.next_operation(&settings) as usize] += 1;
         }
+
         for (count, share) in counts.iter().zip([3_000, 5_000, 2_000]) {
             assert!(count.abs_diff(share) < 250, "{counts:?}");
         }

@@ -3,20 +3,16 @@
 use crate::action::{DiskFault, SurvivingWrites};
 use crate::driver::Driver;
 use crate::event::EventKind;
-use crate::host::{DiskState, NodeInput, NodeReply};
+use crate::host::{Disk, DiskState, NodeInput, NodeReply};
 use crate::rng::Purpose;
 use crate::settings::Rule;
 
 impl Driver<'_> {
+    /// Injects or clears a disk fault. Returns whether that changed anything.
     pub(crate) fn disk_fault(&mut self, fault: DiskFault) -> bool {
-        let host = &mut self.hosts[self.index];
-        let disk = &mut host.disk;
-        let before = (
-            disk.state(),
-            disk.latency,
-            disk.is_corrupt(),
-            disk.is_lying(),
-        );
+        let disk = &mut self.hosts[self.index].disk;
+        let before = fault_state(disk);
+
         match fault {
             DiskFault::Latency(latency) => {
                 disk.latency = Some(latency);
@@ -37,14 +33,8 @@ impl Driver<'_> {
                 return true;
             }
         }
-        let disk = &self.hosts[self.index].disk;
-        before
-            != (
-                disk.state(),
-                disk.latency,
-                disk.is_corrupt(),
-                disk.is_lying(),
-            )
+
+        fault_state(disk) != before
     }
 
     /// Lets some of the core's pending writes survive the crash that follows.
@@ -56,21 +46,25 @@ impl Driver<'_> {
                 break;
             }
         }
+
         if surviving.torn {
             self.tear_write();
         }
     }
 
+    /// Makes a random prefix of the steps of the oldest pending write durable.
     fn tear_write(&mut self) {
         let host = &mut self.hosts[self.index];
         let Some(first) = host.disk.pending().next() else {
             return;
         };
+
         // A torn write loses at least its last step.
         let steps = host.disk.write_steps();
         let max_intact = (steps.len() as u64).saturating_sub(1);
         let key = [host.id.0, u64::from(host.incarnation), first.id.0, 0];
         let intact = self.cx.rng.between(Purpose::TornWrite, key, 0, max_intact);
+
         host.disk.tear(&steps[..intact as usize]);
         let on_write = |write: &_| self.observer.on_write_completed(host.id, write);
         host.disk.finish(on_write);
@@ -83,18 +77,14 @@ impl Driver<'_> {
         let Some(write) = host.disk.pending().next() else {
             return;
         };
+
         self.cx.event.cause = Some(write.issued_in);
         self.cx.event.kind = EventKind::WriteFailed {
             server: host.id,
             write: write.id,
         };
-        let rule_enabled = self
-            .cx
-            .settings
-            .options
-            .rules
-            .is_enabled(Rule::KeepUnwritten);
-        if rule_enabled || !self.discard_unwritten() {
+
+        if self.is_rule_enabled(Rule::KeepUnwritten) || !self.discard_unwritten() {
             self.crash();
         }
     }
@@ -107,14 +97,16 @@ impl Driver<'_> {
         let Some((first, writes)) = disk.drop_unwritten_entries() else {
             return false;
         };
+
         let reply = self.drive(NodeInput::DiscardUnwritten { first, writes });
-        let discarded = reply == NodeReply::Accepted;
-        let host = &mut self.hosts[self.index];
-        if discarded {
-            host.disk.set_state(DiskState::Healthy);
-            host.pending_commands.split_off(&first);
+        if reply != NodeReply::Accepted {
+            return false;
         }
-        discarded
+
+        let host = &mut self.hosts[self.index];
+        host.disk.set_state(DiskState::Healthy);
+        host.pending_commands.split_off(&first);
+        true
     }
 
     /// Returns whether a server may start from its disk.
@@ -123,28 +115,23 @@ impl Driver<'_> {
     /// `Rule::DetectCorruption` disabled, the record is mistaken for the end of the log and
     /// truncated.
     pub(super) fn check_disk_on_restart(&mut self) -> bool {
-        let host = &mut self.hosts[self.index];
-        if !host.disk.is_corrupt() {
+        if !self.hosts[self.index].disk.is_corrupt() {
             return true;
         }
-        if self
-            .cx
-            .settings
-            .options
-            .rules
-            .is_enabled(Rule::DetectCorruption)
-        {
+        if self.is_rule_enabled(Rule::DetectCorruption) {
             return false;
         }
-        let id = host.id;
+
+        let host = &mut self.hosts[self.index];
         let Some(first) = host.disk.truncate_corrupt_entry() else {
             return false;
         };
-        self.observer.on_startup_truncation(id, first);
+        self.observer.on_startup_truncation(host.id, first);
         self.report_disk_replaced();
         true
     }
 
+    /// Crashes the server and erases its disk.
     pub(crate) fn wipe(&mut self) -> bool {
         self.crash();
         self.hosts[self.index].disk.wipe();
@@ -153,6 +140,7 @@ impl Driver<'_> {
         true
     }
 
+    /// Saves the durable contents of the disk, without its faults, for [`Driver::roll_back`].
     pub(crate) fn back_up(&mut self) -> bool {
         let host = &mut self.hosts[self.index];
         let mut copy = host.disk.clone();
@@ -162,10 +150,12 @@ impl Driver<'_> {
         true
     }
 
+    /// Crashes the server and replaces its disk with the backup. Returns `false` if there is none.
     pub(crate) fn roll_back(&mut self) -> bool {
         let Some(backup) = self.hosts[self.index].backup.clone() else {
             return false;
         };
+
         self.crash();
         self.hosts[self.index].disk = *backup;
         self.report_disk_replaced();
@@ -179,4 +169,14 @@ impl Driver<'_> {
         host.lost_data_in.get_or_insert(host.incarnation);
         self.observer.on_disk_replaced(host);
     }
+}
+
+/// Returns the faults of `disk`, for comparing them before and after an injection.
+fn fault_state(disk: &Disk) -> impl PartialEq + use<> {
+    (
+        disk.state(),
+        disk.latency,
+        disk.is_corrupt(),
+        disk.is_lying(),
+    )
 }

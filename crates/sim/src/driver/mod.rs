@@ -22,6 +22,7 @@ use crate::message::{Address, Packet};
 use crate::net::Network;
 use crate::observer::Observer;
 use crate::rng::Purpose;
+use crate::settings::Rule;
 
 /// Runs one host for the duration of an event.
 pub(crate) struct Driver<'a> {
@@ -60,18 +61,19 @@ impl Driver<'_> {
     pub(crate) fn on_deadline(&mut self) {
         let now = self.cx.now;
         let host = &mut self.hosts[self.index];
+
         if let Some((_, last)) = host.applying.take_if(|(done_at, _)| *done_at <= now) {
             self.cx.event.kind = EventKind::Applied { server: host.id };
             self.apply_up_to(last);
             return self.drain_outputs();
         }
+
         if host.caller.poll_at.is_some_and(|poll_at| poll_at <= now) {
             self.cx.event.kind = EventKind::Polled { server: host.id };
             return self.drain_outputs();
         }
-        self.cx.event.kind = EventKind::DeadlinePassed {
-            server: self.hosts[self.index].id,
-        };
+
+        self.cx.event.kind = EventKind::DeadlinePassed { server: host.id };
         self.fire_timer();
     }
 
@@ -94,6 +96,10 @@ impl Driver<'_> {
         self.hosts[self.index].id
     }
 
+    fn is_rule_enabled(&self, rule: Rule) -> bool {
+        self.cx.settings.options.rules.is_enabled(rule)
+    }
+
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn send(&mut self, to: Address, packet: Packet) {
         let from = Address::Server(self.id());
@@ -108,25 +114,24 @@ impl Driver<'_> {
         let latency = host.disk.latency.unwrap_or(self.cx.settings.disk);
         let key = [host.id.0, u64::from(host.incarnation), id.0, 0];
         let cache = &mut host.disk.latency_cache;
-        let latency_us = self
+        let usual_us = self
             .cx
             .rng
-            .sample_delay_us(Purpose::DiskLatency, key, latency, cache)
-            .saturating_mul(slowdown);
-        let latency_us = host
-            .disk
-            .max_latency_us
-            .map_or(latency_us, |max_us| max_us.min(latency_us));
+            .sample_delay_us(Purpose::DiskLatency, key, latency, cache);
+
+        let max_us = host.disk.max_latency_us.unwrap_or(u64::MAX);
+        let latency_us = usual_us.saturating_mul(slowdown).min(max_us);
         self.cx.now.after_us(latency_us)
     }
 
     fn respond_with_value(&mut self, client: ClientId, sequence: u64, key: &str) {
         let host = &self.hosts[self.index];
-        let (server, applied) = (host.id, host.node.last_applied());
+        let applied = host.node.last_applied();
         let value = host.store.get_shared(key);
+
         self.cx.event.effects.push(Effect::ReadAnswered {
             client,
-            by: server,
+            by: host.id,
             applied,
         });
         self.respond(client, sequence, ResponseBody::Value { value, applied });

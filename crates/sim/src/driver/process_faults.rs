@@ -7,23 +7,27 @@ use crate::driver::Driver;
 
 impl Driver<'_> {
     pub(crate) fn crash(&mut self) -> bool {
-        let now = self.cx.now;
         if !self.hosts[self.index].up {
             return false;
         }
         self.before_crash();
+
         let host = &mut self.hosts[self.index];
         host.commit_at_crash = host.committed();
         host.up = false;
         host.paused = false;
-        let lost_acked_writes = host.disk.lose_pending();
         host.pending_commands.clear();
         host.pending_reads.clear();
-        host.busy_until = now;
+        host.busy_until = self.cx.now;
+
+        let lost_acked_writes = host.disk.lose_pending();
         if lost_acked_writes {
             self.report_disk_replaced();
         }
+
+        // While the host is down, its node shows what a restart would recover.
         self.start_from_disk();
+
         // Buffered messages are now lost, because the receiver is down.
         self.network.release_buffered(self.cx, self.id());
         true
@@ -42,6 +46,7 @@ impl Driver<'_> {
         if self.hosts[self.index].up || !self.check_disk_on_restart() {
             return false;
         }
+
         let host = &mut self.hosts[self.index];
         host.up = true;
         host.incarnation += 1;
@@ -62,18 +67,22 @@ impl Driver<'_> {
 
     pub(crate) fn pause(&mut self) -> bool {
         let host = &mut self.hosts[self.index];
-        let changed = host.up && !host.paused;
-        host.paused |= changed;
-        changed
+        if !host.is_running() {
+            return false;
+        }
+        host.paused = true;
+        true
     }
 
     pub(crate) fn resume(&mut self) -> bool {
         let host = &mut self.hosts[self.index];
-        let changed = std::mem::take(&mut host.paused);
+        let was_paused = std::mem::take(&mut host.paused);
         self.network.release_buffered(self.cx, self.id());
-        if changed && self.external.is_some() {
+
+        // Operator inputs, such as a stall, may have been queued during the pause.
+        if was_paused && self.external.is_some() {
             self.drain_external();
         }
-        changed
+        was_paused
     }
 }

@@ -9,6 +9,9 @@ use crate::{Protection, Rules};
 /// The largest cluster that a library may require.
 const MAX_DECLARED_SERVERS: u64 = 15;
 
+/// The largest allowed ratio of the longest election timeout to the shortest.
+const MAX_TIMEOUT_RATIO: u64 = 100;
+
 /// The features of an implementation and its adapter. Start from [`Capabilities::NONE`], so that
 /// new fields do not break your code.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
@@ -147,10 +150,11 @@ impl CommitQuorum {
 
     /// Returns `members` with these quorum sizes, or unchanged if the size is invalid.
     pub(crate) fn resize_members(self, members: &Members) -> Members {
-        let resized = members
+        let quorums = self.sizes(members.voters().len());
+        members
             .clone()
-            .with_quorums(self.sizes(members.voters().len()));
-        resized.unwrap_or_else(|_| members.clone())
+            .with_quorums(quorums)
+            .unwrap_or_else(|_| members.clone())
     }
 
     /// Returns the quorum sizes for this number of `voters`.
@@ -256,6 +260,7 @@ impl Capabilities {
         if self.commit_quorum == CommitQuorum::Size(0) {
             return Some("`commit_quorum` must have a size of at least 1");
         }
+
         let Timeouts {
             election_min_us,
             election_max_us,
@@ -264,7 +269,7 @@ impl Capabilities {
         let is_ordered = 0 < heartbeat_us
             && heartbeat_us < election_min_us
             && election_min_us <= election_max_us;
-        if !is_ordered || election_max_us / 100 > election_min_us {
+        if !is_ordered || election_max_us / MAX_TIMEOUT_RATIO > election_min_us {
             return Some(
                 "`timeouts` must have 0 < heartbeat_us < election_min_us <= election_max_us <= 100 * election_min_us",
             );
@@ -273,15 +278,18 @@ impl Capabilities {
     }
 
     fn supports_change(&self, change: &MemberChange) -> bool {
-        self.membership != MembershipModel::Fixed
-            && match change {
-                MemberChange::AddVoter(_) | MemberChange::Remove(_) => true,
-                MemberChange::AddLearner(_) => self.learners,
-                MemberChange::Replace { members, stay } => {
-                    self.joint_changes && !stay && self.supports_members(members)
-                }
-                MemberChange::Leave | MemberChange::Quorums(_) => false,
+        if self.membership == MembershipModel::Fixed {
+            return false;
+        }
+
+        match change {
+            MemberChange::AddVoter(_) | MemberChange::Remove(_) => true,
+            MemberChange::AddLearner(_) => self.learners,
+            MemberChange::Replace { members, stay } => {
+                self.joint_changes && !stay && self.supports_members(members)
             }
+            MemberChange::Leave | MemberChange::Quorums(_) => false,
+        }
     }
 
     fn supports_members(&self, members: &MemberSettings) -> bool {
@@ -317,7 +325,9 @@ impl Capabilities {
             (options.protection != Protection::Off, "option protection"),
             (options.rules != Rules::default(), "rule"),
         ];
-        let mut unsupported = unsupported.into_iter();
-        unsupported.find_map(|(is_unsupported, keyword)| is_unsupported.then_some(keyword))
+
+        unsupported
+            .into_iter()
+            .find_map(|(is_unsupported, keyword)| is_unsupported.then_some(keyword))
     }
 }

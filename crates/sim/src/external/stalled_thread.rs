@@ -25,6 +25,7 @@ impl StalledThread {
         count: usize,
     ) -> Vec<&'a StalledThread> {
         let distance_us = |stall: &Self| stall.time.after_us(stall.duration_us).0.abs_diff(time.0);
+
         let mut nearest = Vec::new();
         for stall in stalls {
             nearest.push(stall);

@@ -14,7 +14,7 @@ use super::{External, Input, Node, NodeError, NodeErrorKind, Opaque, Output, Set
 #[derive(Clone)]
 pub struct Tape {
     implementation: External,
-    start: Arc<(Setup, Vec<Opaque>)>,
+    start: Arc<Start>,
     shared: Arc<Mutex<Shared>>,
     position: usize,
 }
@@ -30,6 +30,13 @@ pub struct TapeStep {
     pub result: Result<Arc<StepResult>, NodeError>,
 }
 
+/// The arguments with which the node is started, again for each branch.
+struct Start {
+    setup: Setup,
+    disk: Vec<Opaque>,
+}
+
+/// The part of a tape that all clones share until they branch.
 #[derive(Default)]
 struct Shared {
     steps: Vec<TapeStep>,
@@ -40,7 +47,7 @@ struct Shared {
 impl Tape {
     /// Returns the settings that the node started with.
     pub fn setup(&self) -> &Setup {
-        &self.start.0
+        &self.start.setup
     }
 
     /// Returns the steps so far. The first one is the node's start.
@@ -61,7 +68,7 @@ impl Tape {
     pub(crate) fn new(implementation: External, setup: Setup, disk: Vec<Opaque>) -> Tape {
         Tape {
             implementation,
-            start: Arc::new((setup, disk)),
+            start: Arc::new(Start { setup, disk }),
             shared: Arc::default(),
             position: 0,
         }
@@ -74,9 +81,11 @@ impl Tape {
         input: Option<Input<Opaque>>,
     ) -> Result<Arc<StepResult>, NodeError> {
         let mut shared = self.lock();
+
         // After a backward jump, the node's time stands still until its clock has caught up.
         let previous = shared.steps[..self.position].last();
         let now_us = previous.map_or(now_us, |step| step.now_us.max(now_us));
+
         let result = match shared.steps.get(self.position) {
             Some(step) if step.now_us == now_us && step.input == input => step.result.clone(),
             None if shared.node.is_some() || self.position == 0 => {
@@ -88,12 +97,14 @@ impl Tape {
                 });
                 result
             }
+            // The recorded step has a different input or time, or no node is left to run.
             _ => {
                 drop(shared);
                 self.branch()?;
                 return self.step(now_us, input);
             }
         };
+
         drop(shared);
         self.position += 1;
         result
@@ -107,13 +118,14 @@ impl Tape {
         }
     }
 
+    /// Passes `input` to `node`, or starts a node if either is missing. An error leaves no node.
     fn run(
         &self,
         node: &mut Option<Box<dyn Node>>,
         now_us: u64,
         input: Option<&Input<Opaque>>,
     ) -> Result<Arc<StepResult>, NodeError> {
-        let (setup, disk) = &*self.start;
+        let Start { setup, disk } = &*self.start;
         let (stepped, result) = match node.take().zip(input) {
             Some((mut node, input)) => {
                 let result = node.step(now_us, input)?;
@@ -127,14 +139,15 @@ impl Tape {
 
     /// Moves to a tape of its own, whose node has handled the inputs so far.
     fn branch(&mut self) -> Result<(), NodeError> {
-        let (steps, mut node) = (self.steps(), None);
+        let steps = self.steps();
+        let mut node = None;
         for step in &steps {
             let result = self.run(&mut node, step.now_us, step.input.as_ref())?;
-            if !step
+            let is_reproduced = step
                 .result
                 .as_ref()
-                .is_ok_and(|recorded| recorded.is_like(&result))
-            {
+                .is_ok_and(|recorded| recorded.is_like(&result));
+            if !is_reproduced {
                 let message = format!(
                     "server {} gave a different result when it was replayed, for the input {:?}",
                     self.setup().id,
@@ -143,6 +156,7 @@ impl Tape {
                 return Err(NodeError::new(NodeErrorKind::Nondeterminism, message));
             }
         }
+
         self.shared = Arc::new(Mutex::new(Shared { steps, node }));
         Ok(())
     }
@@ -154,8 +168,8 @@ impl Tape {
 
 impl fmt::Debug for Tape {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut tape = f.debug_struct("Tape");
-        tape.field("position", &self.position)
+        f.debug_struct("Tape")
+            .field("position", &self.position)
             .finish_non_exhaustive()
     }
 }
@@ -164,15 +178,29 @@ impl StepResult {
     /// Returns whether two results are equal, ignoring the contents of messages and records, which
     /// the simulator cannot compare.
     pub fn is_like(&self, other: &StepResult) -> bool {
-        let is_like = |pair: (&Output, &Output)| match pair {
-            (Output::Write(_), Output::Write(_)) | (Output::Save(_), Output::Save(_)) => true,
-            (Output::Send { to, info, .. }, Output::Send { to: b, info: c, .. }) => {
-                (to, info) == (b, c)
-            }
-            (ours, theirs) => ours == theirs,
-        };
-        (&self.status, &self.log) == (&other.status, &other.log)
+        self.status == other.status
+            && self.log == other.log
             && self.outputs.len() == other.outputs.len()
-            && self.outputs.iter().zip(&other.outputs).all(is_like)
+            && self
+                .outputs
+                .iter()
+                .zip(&other.outputs)
+                .all(|(ours, theirs)| are_alike(ours, theirs))
+    }
+}
+
+/// Returns whether two outputs are equal, ignoring their opaque contents.
+fn are_alike(ours: &Output, theirs: &Output) -> bool {
+    match (ours, theirs) {
+        (Output::Write(_), Output::Write(_)) | (Output::Save(_), Output::Save(_)) => true,
+        (
+            Output::Send { to, info, .. },
+            Output::Send {
+                to: their_to,
+                info: their_info,
+                ..
+            },
+        ) => to == their_to && info == their_info,
+        _ => ours == theirs,
     }
 }

@@ -36,11 +36,11 @@ impl Clock {
                 self.rate_permille() != before
             }
             ClockFault::Ahead(us) => {
-                self.jump(now, us, 0);
+                self.jump_ahead(now, us);
                 true
             }
             ClockFault::Back(us) => {
-                self.jump(now, 0, us);
+                self.jump_back(now, us);
                 true
             }
             ClockFault::Reset => {
@@ -94,14 +94,14 @@ impl Clock {
         self.set_skew(now, self.local_time(now), rate_permille);
     }
 
-    /// Moves the clock forward by `ahead_us` and back by `back_us`.
-    pub(crate) fn jump(&mut self, now: Time, ahead_us: u64, back_us: u64) {
-        let local_time = self.local_time(now).0.saturating_add(ahead_us);
-        self.set_skew(
-            now,
-            Time(local_time.saturating_sub(back_us)),
-            self.rate_permille(),
-        );
+    fn jump_ahead(&mut self, now: Time, by_us: u64) {
+        let local_time = Time(self.local_time(now).0.saturating_add(by_us));
+        self.set_skew(now, local_time, self.rate_permille());
+    }
+
+    fn jump_back(&mut self, now: Time, by_us: u64) {
+        let local_time = Time(self.local_time(now).0.saturating_sub(by_us));
+        self.set_skew(now, local_time, self.rate_permille());
     }
 
     /// Restores the nominal rate, continuing from the highest local time reached so far.
@@ -111,17 +111,20 @@ impl Clock {
     }
 
     fn set_skew(&mut self, since: Time, local_at_start: Time, rate_permille: u32) {
-        let accurate = rate_permille == NOMINAL_RATE && local_at_start == since;
+        let is_accurate = rate_permille == NOMINAL_RATE && local_at_start == since;
+        if is_accurate {
+            self.0 = None;
+            return;
+        }
+
         let before = self.0.as_ref().map_or(since, |skew| skew.high_water_mark);
         let high_water_mark = before.max(self.local_time(since)).max(local_at_start);
-        self.0 = (!accurate).then(|| {
-            Box::new(Skew {
-                since,
-                local_at_start,
-                rate_permille,
-                high_water_mark,
-            })
-        });
+        self.0 = Some(Box::new(Skew {
+            since,
+            local_at_start,
+            rate_permille,
+            high_water_mark,
+        }));
     }
 }
 
@@ -138,6 +141,8 @@ impl Skew {
         if remaining_us == 0 {
             return Some(self.since);
         }
+
+        // Round up, so that the clock has reached `local` by then. A rate of 0 gives `None`.
         let wait_us = remaining_us
             .checked_mul(u64::from(NOMINAL_RATE))?
             .checked_next_multiple_of(u64::from(self.rate_permille))?
@@ -154,8 +159,9 @@ mod tests {
     fn virtual_time_is_the_earliest_time_with_that_reading() {
         let mut clock = Clock::default();
         assert_eq!(clock.local_time(Time(7)), Time(7));
+
         for rate in [1, 333, 990, 1_000, 1_001, 1_500, 7_000] {
-            clock.jump(Time(1_000), 50, 0);
+            clock.jump_ahead(Time(1_000), 50);
             clock.set_rate(Time(1_000), rate);
             for local in (1_050..1_300).chain([5_000_000]) {
                 let Some(virtual_time) = clock.virtual_time(Time(local)) else {
@@ -179,11 +185,14 @@ mod tests {
         clock.set_rate(Time(100), 0);
         assert_eq!(clock.local_time(Time(900)), Time(100));
         assert_eq!(clock.virtual_time(Time(101)), None);
+
         clock.reset(Time(900));
         assert_eq!(clock.virtual_time(Time(101)), Some(Time(901)));
-        clock.jump(Time(900), 800, 0);
+
+        clock.jump_ahead(Time(900), 800);
         assert!(clock.is_accurate(), "it shows the right time again");
-        clock.jump(Time(1_000), 0, 500);
+
+        clock.jump_back(Time(1_000), 500);
         assert_eq!(clock.local_time(Time(1_100)), Time(600));
         clock.reset(Time(1_100));
         assert_eq!(

@@ -57,8 +57,10 @@ impl CoreNode {
 
     /// Returns whether the node is leader and considers follower `id` to have caught up.
     pub fn has_caught_up(&self, id: ServerId) -> bool {
-        let mut followers = self.server.followers().iter();
-        followers.any(|follower| follower.id() == id && follower.catch_up().done)
+        self.server
+            .followers()
+            .iter()
+            .any(|follower| follower.id() == id && follower.catch_up().done)
     }
 
     /// Returns the progress of the snapshot that the node is receiving, if any.
@@ -143,9 +145,10 @@ impl CoreNode {
         seed: u64,
         now: Time,
     ) -> CoreNode {
-        let server = Server::new(config, initial, saved, seed, now);
         let mut server: Server<Command, NoteBuffer> =
-            server.expect("the settings are validated and the disk holds only what a server wrote");
+            Server::new(config, initial, saved, seed, now)
+                .expect("the settings are validated and the disk holds only what a server wrote");
+
         // Notes from startup, such as the first timer reset, belong to no event.
         *server.observer_mut() = NoteBuffer::new(server.id());
         CoreNode {
@@ -159,6 +162,7 @@ impl CoreNode {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
         self.latest = self.latest.max(now);
+
         let server = &mut self.server;
         let accepted = match input {
             NodeInput::Timer => {
@@ -221,6 +225,7 @@ impl CoreNode {
             }
             NodeInput::SetConfig(config) => server.set_config(config).is_ok(),
         };
+
         if accepted {
             NodeReply::Accepted
         } else {
@@ -237,8 +242,10 @@ impl CoreNode {
     /// Returns the snapshot that the node has installed since its notes were last drained.
     #[inline]
     pub(crate) fn installed_snapshot(&mut self) -> Option<&Arc<Snapshot>> {
-        let mut notes = self.server.observer_mut().notes.iter();
-        let installed = notes.any(|(_, note)| matches!(note, Note::SnapshotInstalled { .. }));
+        let notes = &self.server.observer_mut().notes;
+        let installed = notes
+            .iter()
+            .any(|(_, note)| matches!(note, Note::SnapshotInstalled { .. }));
         if !installed {
             return None;
         }
@@ -249,12 +256,14 @@ impl CoreNode {
     /// drained.
     #[inline]
     pub(crate) fn first_removed_index(&mut self) -> Option<Index> {
-        let notes = self.server.observer_mut().notes.iter();
-        let removed = notes.filter_map(|(_, note)| match note {
-            Note::EntriesRemoved { first, .. } => Some(*first),
-            _ => None,
-        });
-        removed.min()
+        let notes = &self.server.observer_mut().notes;
+        notes
+            .iter()
+            .filter_map(|(_, note)| match note {
+                Note::EntriesRemoved { first, .. } => Some(*first),
+                _ => None,
+            })
+            .min()
     }
 
     /// Appends the notes recorded since the last call to `notes`.
@@ -274,8 +283,9 @@ impl CoreNode {
 
     /// Returns the snapshot being sent to `follower`, and the number of bytes acknowledged.
     pub fn outgoing_snapshot(&self, follower: ServerId) -> Option<(&Arc<Snapshot>, u64)> {
-        let mut followers = self.server.followers().iter();
-        followers
+        self.server
+            .followers()
+            .iter()
             .find(|progress| progress.id() == follower)?
             .snapshot()
     }

@@ -148,6 +148,7 @@ impl Disk {
                 payload: Payload::Command(Command::new(ClientId::USER, 0, "x", &value)),
             });
         }
+
         let last = initial.terms.last().copied().unwrap_or_default();
         disk.hard_state.term = initial.term.unwrap_or_default().max(last);
         disk
@@ -183,8 +184,9 @@ impl Disk {
 
     /// Returns the durable state machine, unless a fault has removed entries that it applied.
     pub(crate) fn state_machine(&self) -> Option<&(Index, Arc<Store>)> {
-        let stored = self.state_machine.as_ref();
-        stored.filter(|(applied, _)| *applied <= self.last().index)
+        self.state_machine
+            .as_ref()
+            .filter(|(applied, _)| *applied <= self.last().index)
     }
 
     pub(crate) fn store_state_machine(&mut self, applied: Index, store: Store) {
@@ -234,11 +236,13 @@ impl Disk {
 
     /// Returns the serialized data of `snapshot`, if it is on this disk.
     pub fn image(&self, snapshot: &Snapshot) -> Option<&Arc<[u8]>> {
-        let mut images = self.images.iter();
         // Two servers' snapshots of the same index need not have the same bytes.
         let name = |snapshot: &Snapshot| (snapshot.last, snapshot.taken_by);
-        let found = images.find(|(other, _)| name(other) == name(snapshot))?;
-        Some(&found.1)
+        let (_, image) = self
+            .images
+            .iter()
+            .find(|(other, _)| name(other) == name(snapshot))?;
+        Some(image)
     }
 
     /// Stores a snapshot's data and deletes the data of snapshots that are no longer `needed`.
@@ -345,8 +349,11 @@ impl Disk {
     /// discards the whole log, since the snapshot supersedes it.
     pub(crate) fn truncate_from(&mut self, first: Index) {
         self.state_machine = None;
+
         let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
-        if let Some(covered) = covered.filter(|&covered| first <= covered) {
+        if let Some(covered) = covered
+            && first <= covered
+        {
             return self.drop_log(covered);
         }
         let kept = first.previous().0.saturating_sub(self.origin.0);
@@ -370,10 +377,9 @@ impl Disk {
         if !self.pending.iter().all(entries_only) {
             return None;
         }
-        Some((
-            first,
-            self.pending.drain(..).map(|write| write.id).collect(),
-        ))
+
+        let ids = self.pending.drain(..).map(|write| write.id).collect();
+        Some((first, ids))
     }
 
     /// Repairs corruption by truncating the last entry, as if the damaged record marked the end of
@@ -384,6 +390,7 @@ impl Disk {
         if Some(damaged) <= covered {
             return None;
         }
+
         self.truncate_from(damaged);
         self.corrupt = false;
         Some(damaged)
@@ -395,22 +402,30 @@ impl Disk {
         let Some(write) = self.pending.front() else {
             return Vec::new();
         };
-        let (has_chunk, has_snapshot, install) = match write.snapshot.as_deref() {
-            Some(SnapshotWrite::Taken(_)) => (false, true, None),
-            Some(SnapshotWrite::Part { installs, .. }) => (true, installs.is_some(), *installs),
-            None => (false, false, None),
-        };
-        let truncates = |log: LogWrite| self.entry(log.first).is_some();
-        let optional = [
-            (has_chunk, WriteStep::StoreChunk),
-            (has_snapshot, WriteStep::SwitchSnapshot),
-            (install == Some(Install::DropLog), WriteStep::DropLog),
-            (write.compact.is_some(), WriteStep::Compact),
-            (write.log.is_some_and(truncates), WriteStep::Truncate),
-        ];
-        let steps = optional.into_iter().filter(|(is_needed, _)| *is_needed);
-        let appends = write.entries.iter().map(|_| WriteStep::Append);
-        steps.map(|(_, step)| step).chain(appends).collect()
+        let mut steps = Vec::new();
+
+        match write.snapshot.as_deref() {
+            Some(SnapshotWrite::Taken(_)) => steps.push(WriteStep::SwitchSnapshot),
+            Some(SnapshotWrite::Part { installs, .. }) => {
+                steps.push(WriteStep::StoreChunk);
+                if installs.is_some() {
+                    steps.push(WriteStep::SwitchSnapshot);
+                }
+                if *installs == Some(Install::DropLog) {
+                    steps.push(WriteStep::DropLog);
+                }
+            }
+            None => {}
+        }
+        if write.compact.is_some() {
+            steps.push(WriteStep::Compact);
+        }
+
+        if write.log.is_some_and(|log| self.entry(log.first).is_some()) {
+            steps.push(WriteStep::Truncate);
+        }
+        steps.extend(write.entries.iter().map(|_| WriteStep::Append));
+        steps
     }
 
     /// Reduces the oldest pending write to its hard state and `steps`, which must be a prefix of
@@ -420,6 +435,7 @@ impl Disk {
             return;
         };
         let done = |step| steps.contains(&step);
+
         // A crash before the log is dropped leaves the old log next to the new snapshot.
         if let Some(SnapshotWrite::Part { installs, .. }) = write.snapshot.as_deref_mut()
             && !done(WriteStep::DropLog)
@@ -436,6 +452,7 @@ impl Disk {
         if !done(WriteStep::Compact) {
             write.compact = None;
         }
+
         let appended = steps
             .iter()
             .filter(|&&step| step == WriteStep::Append)
@@ -463,12 +480,14 @@ impl Disk {
     pub fn finish(&mut self, on_write: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
         let mut write = self.pending.pop_front()?;
         on_write(&write);
-        if let Some(write) = &mut write.records {
-            self.append_records(std::mem::take(&mut write.records));
+
+        if let Some(external) = &mut write.records {
+            self.append_records(std::mem::take(&mut external.records));
         }
         if let Some(hard_state) = write.hard_state {
             self.hard_state = hard_state;
         }
+
         match write.snapshot.as_deref() {
             Some(SnapshotWrite::Taken(snapshot)) => self.snapshot = Some(Arc::clone(snapshot)),
             Some(SnapshotWrite::Part {
@@ -479,27 +498,37 @@ impl Disk {
             }) => self.store_chunk(snapshot, *offset, data, *installs),
             None => {}
         }
+
         if let Some(to) = write.compact {
             self.compacted = self.compacted.max(to);
         }
         if let Some(log) = write.log {
-            let end = self.origin.0 + self.log.len() as u64;
-            // With rules disabled, the log may end before the snapshot. Restart it after the gap.
-            if self.log.is_empty() || end < log.first.previous().0 {
-                self.log = ChunkedVec::default();
-                self.origin = log.first.previous();
-            }
-            let kept = log.first.previous().0.saturating_sub(self.origin.0);
-            self.log.truncate(kept as usize);
-            for entry in write.entries.drain(..) {
-                let next = self.origin.0 + self.log.len() as u64 + 1;
-                debug_assert_eq!(entry.index.0, next, "no gaps on disk");
-                self.log.push(entry);
-            }
+            self.replace_entries(log.first, &mut write.entries);
         }
         Some(write)
     }
 
+    /// Replaces the log from index `first` on with `entries`, which it leaves empty for reuse.
+    #[inline]
+    fn replace_entries(&mut self, first: Index, entries: &mut Vec<Entry<Command>>) {
+        // With rules disabled, the log may end before the snapshot. Restart it after the gap.
+        let previous = first.previous();
+        let end = self.origin.0 + self.log.len() as u64;
+        if self.log.is_empty() || end < previous.0 {
+            self.log = ChunkedVec::default();
+            self.origin = previous;
+        }
+
+        let kept = previous.0.saturating_sub(self.origin.0);
+        self.log.truncate(kept as usize);
+        for entry in entries.drain(..) {
+            let next = self.origin.0 + self.log.len() as u64 + 1;
+            debug_assert_eq!(entry.index.0, next, "no gaps on disk");
+            self.log.push(entry);
+        }
+    }
+
+    /// Stores a chunk of a received snapshot. The last chunk makes that snapshot the current one.
     fn store_chunk(
         &mut self,
         snapshot: &Arc<Snapshot>,
@@ -513,10 +542,12 @@ impl Disk {
         };
         bytes.truncate(offset as usize);
         bytes.extend_from_slice(data);
+
         let Some(install) = installs else {
             self.partial = Some((Arc::clone(snapshot), bytes));
             return;
         };
+
         self.snapshot = Some(Arc::clone(snapshot));
         self.images.clear();
         self.images.push((Arc::clone(snapshot), bytes.into()));
@@ -545,6 +576,7 @@ impl Disk {
         let Some(durable) = self.durable.take() else {
             return false;
         };
+
         // The contents roll back, but the faults of the device persist.
         *self = Disk {
             state: self.state,

@@ -48,8 +48,7 @@ pub(crate) struct NodeIo {
     /// The node's tape, unless the node is down.
     pub(crate) tape: Option<Tape>,
     pub(crate) wake_at: Option<Time>,
-    /// The step that is blocked on a sync, and the position of its next output.
-    pub(crate) held: Option<(Arc<StepResult>, usize)>,
+    pub(crate) held: Option<HeldStep>,
     pub(crate) inbox: VecDeque<QueuedInput>,
     /// [`QueuedInput::follows_disorder`] of the latest input.
     pub(crate) follows_disorder: bool,
@@ -75,8 +74,9 @@ pub(crate) struct NodeIo {
 impl NodeIo {
     /// Returns the number of outputs that wait for a sync.
     pub(crate) fn held_outputs(&self) -> usize {
-        let held = self.held.as_ref();
-        held.map_or(0, |(step, next)| step.outputs.len() - next)
+        self.held
+            .as_ref()
+            .map_or(0, |held| held.result.outputs.len() - held.next_output)
     }
 }
 
@@ -84,6 +84,7 @@ impl ExternalCluster {
     pub(crate) fn new(implementation: External) -> ExternalCluster {
         let mut capabilities = implementation.capabilities();
         capabilities.reports_log &= capabilities.reports_status;
+
         ExternalCluster {
             capabilities,
             recorded_events: implementation.recorded_events(),
@@ -118,8 +119,10 @@ impl ExternalCluster {
     /// Rejects an index that is far beyond all applied entries and the node's `last` entry.
     pub(crate) fn check_index(&self, index: u64, last: Index, what: &str) -> Result<(), NodeError> {
         // Each new entry takes an event, so a node cannot get far by skipping entries repeatedly.
-        let known = last.0.max(self.applied.len() as u64);
-        let known = known.min(self.events + MAX_INDEX_GAP);
+        let known = last
+            .0
+            .max(self.applied.len() as u64)
+            .min(self.events + MAX_INDEX_GAP);
         if index <= known + MAX_INDEX_GAP {
             return Ok(());
         }
@@ -127,6 +130,14 @@ impl ExternalCluster {
             "reported {what} index {index}, but no log is known to reach beyond index {known}"
         )))
     }
+}
+
+/// A step that is blocked on a sync.
+#[derive(Clone, Debug)]
+pub(crate) struct HeldStep {
+    pub(crate) result: Arc<StepResult>,
+    /// The position of the first output after the sync.
+    pub(crate) next_output: usize,
 }
 
 /// An input that waits for a node.

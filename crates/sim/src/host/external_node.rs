@@ -108,6 +108,7 @@ impl ExternalNode {
                 log.push(entry.clone());
             }
         }
+
         let HardState { term, voted_for } = disk.hard_state();
         ExternalNode {
             config,
@@ -161,8 +162,8 @@ impl ExternalNode {
     /// Returns the indexes up to `last` of the commands in the log that have not been applied.
     fn unapplied_commands(&self, last: Index) -> Vec<Index> {
         let first = self.applied.max(self.log.base().index).next();
-        let indexes = (first.0..=last.min(self.log.last().index).0).map(Index);
-        indexes
+        (first.0..=last.min(self.log.last().index).0)
+            .map(Index)
             .filter(|&index| {
                 self.log
                     .get(index)
@@ -179,34 +180,38 @@ impl ExternalNode {
         cluster: &ExternalCluster,
         servers: u64,
     ) -> Result<LogDelta, NodeError> {
-        let mut delta = LogDelta::default();
         if let Some(status) = status {
             self.update_status(status, servers)?;
         }
         self.commit = Index(self.status.commit_index.max(self.status.snapshot_index));
+
+        let mut delta = LogDelta::default();
         if cluster.capabilities.reports_log {
+            // Look up the commands first, because the snapshot removes them from the log.
             let commands = self.unapplied_commands(Index(self.status.snapshot_index));
             delta.snapshot_kept_log = self.update_snapshot(cluster)?;
             if delta.snapshot_kept_log == Some(true) {
                 self.io.compacted_commands.extend(commands);
             }
+
             self.update_log(change, cluster, servers, &mut delta)?;
             self.commit = self.commit.min(self.log.last().index);
         } else {
             self.update_snapshot(cluster)?;
         }
+
         self.update_configuration_index(cluster.capabilities.membership);
         Ok(delta)
     }
 
     fn update_status(&mut self, status: &Status, servers: u64) -> Result<(), NodeError> {
-        let server = |id: Option<u64>| id.map(|id| server_id(id, servers)).transpose();
         let numbers = [status.term, status.snapshot_term, status.commit_index];
         if let Some(number) = numbers.into_iter().find(|&number| number > MAX_NUMBER) {
             return Err(adapter_error(format!(
                 "reported a term or index of {number}"
             )));
         }
+
         let role = match status.role {
             NodeRole::Follower => Role::Follower,
             NodeRole::PreCandidate => Role::PreCandidate,
@@ -218,6 +223,8 @@ impl ExternalNode {
             self.leader = None;
             self.votes.clear();
         }
+
+        let server = |id: Option<u64>| id.map(|id| server_id(id, servers)).transpose();
         self.role = role;
         self.term = Term(status.term);
         self.voted_for = server(status.voted_for)?;
@@ -225,12 +232,14 @@ impl ExternalNode {
             Role::Leader => Some(self.config.id),
             _ => server(status.leader)?.or(self.leader),
         };
+
         if let Some(membership) = &status.membership
             && status.membership != self.status.membership
         {
             let reported = configuration(membership, servers)?;
             self.configuration = Arc::new(self.capabilities.commit_quorum.resize(&reported));
         }
+
         self.update_followers(status, servers)?;
         self.status.clone_from(status);
         Ok(())
@@ -241,6 +250,7 @@ impl ExternalNode {
         if self.role != Role::Leader {
             return Ok(());
         }
+
         for progress in &status.followers {
             let id = server_id(progress.id, servers)?;
             let match_index = Index(progress.match_index.min(MAX_NUMBER));
@@ -254,6 +264,7 @@ impl ExternalNode {
                 snapshot: None,
             });
         }
+
         // The report may include the leader itself, and need not be sorted.
         self.followers
             .retain(|follower| follower.id != self.config.id);
@@ -262,6 +273,8 @@ impl ExternalNode {
         Ok(())
     }
 
+    /// Takes over the reported snapshot. If it is new, returns whether the log contained its last
+    /// entry.
     fn update_snapshot(&mut self, cluster: &ExternalCluster) -> Result<Option<bool>, NodeError> {
         let last = Position {
             index: Index(self.status.snapshot_index),
@@ -270,12 +283,14 @@ impl ExternalNode {
         if last == self.log.base() {
             return Ok(None);
         }
+
         if last.index == Index::ZERO {
             return Err(adapter_error(
                 "reported a `snapshot_index` of 0 with a snapshot",
             ));
         }
         cluster.check_index(last.index.0, self.log.last().index, "a snapshot at")?;
+
         self.snapshot = Some(Arc::new(Snapshot {
             last,
             configuration: Arc::clone(&self.configuration),
@@ -300,6 +315,7 @@ impl ExternalNode {
             // Without new entries, the log can only have become shorter.
             None => (old_last.0.min(reported_last) + 1, &[][..]),
         };
+
         if first <= base.0 || first > old_last.0 + 1 {
             return Err(adapter_error(format!(
                 "reported a log change at index {first}, but its snapshot ends at index {base} and \
@@ -312,6 +328,7 @@ impl ExternalNode {
                 "reported a `last_index` of {reported_last}, but entries up to index {last}"
             )));
         }
+
         for (info, index) in entries.iter().zip((first..).map(Index)) {
             let entry = entry(index, info, cluster, servers)?;
             // Entries that are reported again unchanged must not count as overwritten.
@@ -334,28 +351,32 @@ impl ExternalNode {
             self.log.truncate_from(first);
             self.stable = self.stable.min(first.previous());
         }
+
         let kept = self.changes.partition_point(|&index| index < first);
         self.changes.truncate(kept);
     }
 
+    /// Finds the latest membership entry that has taken effect under `model`.
     pub(crate) fn update_configuration_index(&mut self, model: MembershipModel) {
-        let mut changes = self.changes.iter().rev().copied();
-        let in_effect =
+        let is_in_effect =
             |index: &Index| model == MembershipModel::OnAppend || *index <= self.applied;
-        self.configuration_index = changes.find(in_effect).unwrap_or_default();
+        let latest = self.changes.iter().copied().rfind(is_in_effect);
+        self.configuration_index = latest.unwrap_or_default();
     }
 }
 
+/// Validates a reported entry and converts it to the core's type.
 fn entry(
     index: Index,
     info: &EntryInfo,
     cluster: &ExternalCluster,
     servers: u64,
 ) -> Result<Entry<Command>, NodeError> {
+    if info.term > MAX_NUMBER {
+        return Err(adapter_error(format!("reported a term of {}", info.term)));
+    }
+
     let payload = match &info.kind {
-        _ if info.term > MAX_NUMBER => {
-            return Err(adapter_error(format!("reported a term of {}", info.term)));
-        }
         EntryKind::Noop => Payload::Noop,
         EntryKind::Command(number) => Payload::Command(cluster.command(*number)?.clone()),
         EntryKind::Membership(Some(members)) => {
@@ -371,27 +392,23 @@ fn entry(
         }
         EntryKind::Membership(None) => Payload::Configuration(Arc::new(Configuration::joining())),
     };
-    let term = Term(info.term);
+
     Ok(Entry {
         index,
-        term,
+        term: Term(info.term),
         payload,
     })
 }
 
+/// Validates a reported membership and converts it to the core's type.
 fn configuration(membership: &Membership, servers: u64) -> Result<Configuration, NodeError> {
-    let ids = |ids: &[u64]| {
-        let ids = ids.iter().map(|&id| server_id(id, servers));
-        let mut ids = ids.collect::<Result<Vec<_>, _>>()?;
-        ids.sort_unstable();
-        ids.dedup();
-        Ok(ids)
-    };
-    let (voters, outgoing) = (ids(&membership.voters)?, ids(&membership.outgoing_voters)?);
-    let mut learners = ids(&membership.learners)?;
+    let voters = distinct_server_ids(&membership.voters, servers)?;
+    let outgoing = distinct_server_ids(&membership.outgoing_voters, servers)?;
+    let mut learners = distinct_server_ids(&membership.learners, servers)?;
     learners.retain(|id| !voters.contains(id));
-    let members = Members::new(voters).and_then(|members| members.with_learners(learners));
+
     // The IDs are valid and distinct, so the only possible error is an empty set of voters.
+    let members = Members::new(voters).and_then(|members| members.with_learners(learners));
     Ok(match (members, Members::new(outgoing)) {
         (Ok(members), Ok(outgoing)) => Configuration::joint(outgoing, members, Leave::Automatic),
         (Ok(members), Err(_)) | (Err(_), Ok(members)) => Configuration::from(members),
@@ -399,6 +416,18 @@ fn configuration(membership: &Membership, servers: u64) -> Result<Configuration,
     })
 }
 
+/// Validates reported server IDs, and returns them sorted and without duplicates.
+fn distinct_server_ids(reported: &[u64], servers: u64) -> Result<Vec<ServerId>, NodeError> {
+    let mut ids = reported
+        .iter()
+        .map(|&id| server_id(id, servers))
+        .collect::<Result<Vec<_>, _>>()?;
+    ids.sort_unstable();
+    ids.dedup();
+    Ok(ids)
+}
+
+/// Validates a reported server ID in a cluster of this many `servers`.
 pub(crate) fn server_id(id: u64, servers: u64) -> Result<ServerId, NodeError> {
     if (1..=servers).contains(&id) {
         return Ok(ServerId(id));

@@ -24,7 +24,7 @@ pub use clock::Clock;
 pub use core_node::{CoreNode, NodeInput, NodeReply};
 pub(crate) use disk::RecordWrite;
 pub use disk::{Disk, DiskState, PendingWrite, WriteStep};
-pub(crate) use external_io::{ExternalCluster, PendingRequest, QueuedInput};
+pub(crate) use external_io::{ExternalCluster, HeldStep, PendingRequest, QueuedInput};
 pub use external_node::ExternalNode;
 pub use node::{FollowerProgress, LogView, SimNode, SnapshotProgress};
 use raftworks_core::{Entry, Index, ReadId, Role, ServerId, Term, Time, WriteId};
@@ -66,13 +66,12 @@ pub struct Host {
     pub(crate) pending_commands: BTreeMap<Index, PendingClientCommand>,
     pub(crate) pending_reads: Vec<PendingClientRead>,
     pub(crate) clock: Clock,
-    /// The processing delay per input. `busy_until` is the time at which all queued messages will
-    /// have been handled.
+    /// The processing delay per input.
     pub(crate) slow_us: u64,
+    /// The time at which all queued messages will have been handled.
     pub(crate) busy_until: Time,
-    /// The state machine's latency. `applying` holds the completion time and last index of the
-    /// entries or snapshot that it is working on.
     pub(crate) apply_latency: ApplyLatency,
+    /// The completion time and last index of the entries or snapshot being applied.
     pub(crate) applying: Option<(Time, Index)>,
     pub(crate) caller: Caller,
     pub(crate) backup: Option<Box<Disk>>,
@@ -182,10 +181,10 @@ impl Host {
     /// Returns whether entries from earlier terms use up the budget for uncommitted entries.
     /// Without a no-op entry, the leader can then never append the entry that would commit them.
     fn is_blocked_by_earlier_terms(&self) -> bool {
-        let (node, last) = (&self.node, self.node.log().last());
-        last.term < node.term()
-            && last.index.0.saturating_sub(node.commit_index().0)
-                >= node.config().max_uncommitted_entries
+        let node = &self.node;
+        let last = node.log().last();
+        let uncommitted = last.index.0.saturating_sub(node.commit_index().0);
+        last.term < node.term() && uncommitted >= node.config().max_uncommitted_entries
     }
 
     /// Returns whether the server has outputs for which its driver has not polled yet.
@@ -219,8 +218,9 @@ impl Host {
 
     /// Returns whether the server has accepted a client's read, but not yet served it.
     pub fn holds_read(&self, client: ClientId, sequence: u64) -> bool {
-        let mut reads = self.pending_reads.iter();
-        reads.any(|pending| pending.client == client && pending.sequence == sequence)
+        self.pending_reads
+            .iter()
+            .any(|pending| pending.client == client && pending.sequence == sequence)
     }
 
     /// Returns the first incarnation whose disk lost data that it had reported as durable.
@@ -274,14 +274,19 @@ impl Host {
         if !self.up || self.paused {
             return None;
         }
-        let write = self.next_write_at();
-        let write = write.map(|at| (at.after_us(self.slow_us), TimerKind::Write));
-        let applied = self.applying.map(|(done_at, _)| done_at);
-        let deadline = match (self.deadline(), applied, self.caller.poll_at) {
+
+        let write = self
+            .next_write_at()
+            .map(|at| (at.after_us(self.slow_us), TimerKind::Write));
+
+        let applied_at = self.applying.map(|(done_at, _)| done_at);
+        let deadline_at = match (self.deadline(), applied_at, self.caller.poll_at) {
+            // The common case needs no comparison.
             (deadline, None, None) => deadline,
             (deadline, applied, poll) => [deadline, applied, poll].into_iter().flatten().min(),
         };
-        let deadline = deadline.map(|at| (at, TimerKind::Deadline));
+        let deadline = deadline_at.map(|at| (at, TimerKind::Deadline));
+
         match (write, deadline) {
             (Some(write), Some(deadline)) => Some(write.min(deadline)),
             (write, deadline) => write.or(deadline),

@@ -252,8 +252,10 @@ impl SimNode {
     /// Returns this leader's `nextIndex` for follower `id`, if it is known.
     pub fn next_index(&self, id: ServerId) -> Option<Index> {
         let is_reported = self.external().is_none_or(|node| {
-            let mut followers = node.status.followers.iter();
-            followers.any(|progress| progress.id == id.0 && progress.next_index.is_some())
+            node.status
+                .followers
+                .iter()
+                .any(|progress| progress.id == id.0 && progress.next_index.is_some())
         });
         if !is_reported {
             return None;

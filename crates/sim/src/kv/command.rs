@@ -24,6 +24,10 @@ pub const MIN_WRITE_BYTES: u64 = HEADER_BYTES + 2;
 /// Maximum length of a key or value, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64;
 
+// Tags that distinguish the kinds of command in their hashes. A plain write has none.
+const TAG_COMPARE_AND_SET: u64 = 1;
+const TAG_GET: u64 = 2;
+
 /// A client command for the key-value store. It is reference-counted, so clones are cheap.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Command(Arc<CommandData>);
@@ -108,24 +112,26 @@ impl Command {
         let mut digest = Digest::new();
         digest.add_all(&[u64::from(client.0), sequence]);
         digest.add_text(&key);
+        match &kind {
+            CommandKind::Set { value } => digest.add_text(value),
+            CommandKind::CompareAndSet { expected, value } => {
+                digest.add_all(&[TAG_COMPARE_AND_SET, u64::from(expected.is_some())]);
+                digest.add_text(expected.as_deref().unwrap_or_default());
+                digest.add_text(value);
+            }
+            CommandKind::Get => digest.add(TAG_GET),
+        }
+        if first_pending != sequence {
+            digest.add(first_pending);
+        }
+
         let hash_of_value = match &kind {
             CommandKind::Set { value } | CommandKind::CompareAndSet { value, .. } => {
                 hash_of_value(&key, value)
             }
             CommandKind::Get => 0,
         };
-        match &kind {
-            CommandKind::Set { value } => digest.add_text(value),
-            CommandKind::CompareAndSet { expected, value } => {
-                digest.add_all(&[1, u64::from(expected.is_some())]);
-                digest.add_text(expected.as_deref().unwrap_or_default());
-                digest.add_text(value);
-            }
-            CommandKind::Get => digest.add(2),
-        }
-        if first_pending != sequence {
-            digest.add(first_pending);
-        }
+
         Command(Arc::new(CommandData {
             client,
             sequence,

@@ -10,6 +10,12 @@ use std::sync::Arc;
 use crate::digest::{Digest, avalanche, mix};
 use crate::kv::{ClientId, Command, CommandKind, CommandResult};
 
+// The variants of `CommandResult` in a serialized store.
+const TAG_DONE: u8 = 0;
+const TAG_MISMATCH: u8 = 1;
+const TAG_VALUE: u8 = 2;
+const TAG_EXPIRED: u8 = 3;
+
 /// One server's key-value store. It lives in memory and is rebuilt from the snapshot and log after
 /// a restart.
 #[derive(Clone, Debug, Default)]
@@ -56,6 +62,7 @@ fn hash_of_result(client: ClientId, sequence: u64, outcome: &CommandResult) -> u
 }
 
 fn hash_of_first_unacked(client: ClientId, first_unacked: u64) -> u64 {
+    // A new session is created without updating the digest, so it must contribute nothing.
     if first_unacked == 0 {
         return 0;
     }
@@ -64,12 +71,14 @@ fn hash_of_first_unacked(client: ClientId, first_unacked: u64) -> u64 {
 
 /// Hashes the result of a command.
 pub fn hash_of_outcome(outcome: &CommandResult) -> u64 {
+    // The numbers only need to differ between the variants.
     let (kind, value) = match outcome {
         CommandResult::Done => return 1,
         CommandResult::Expired => return 2,
         CommandResult::Mismatch { current } => (3, current),
         CommandResult::Value { value } => (4, value),
     };
+
     let mut digest = Digest::new();
     digest.add_all(&[kind, u64::from(value.is_some())]);
     digest.add_text(value.as_deref().unwrap_or_default());
@@ -112,27 +121,35 @@ impl Session {
         digest: &mut StoreDigest,
     ) -> Option<CommandResult> {
         if command.first_pending() > self.first_unacked {
-            let client = command.client();
-            let first = command.first_pending();
-            digest.remove(hash_of_first_unacked(client, self.first_unacked));
-            digest.add(hash_of_first_unacked(client, first));
-            self.first_unacked = first;
-            self.results.retain(|cached| {
-                if cached.sequence < first {
-                    digest.remove(cached.hash);
-                }
-                cached.sequence >= first
-            });
+            self.evict_before(command.client(), command.first_pending(), digest);
         }
+
         let sequence = command.sequence();
         if sequence < self.first_unacked {
             return Some(CommandResult::Expired);
         }
+
         let index = self.index_of(sequence);
         let cached = self.results.get(index)?;
         (cached.sequence == sequence).then(|| cached.outcome.clone())
     }
 
+    /// Evicts the results before sequence number `first`, and updates the digest.
+    #[inline]
+    fn evict_before(&mut self, client: ClientId, first: u64, digest: &mut StoreDigest) {
+        digest.remove(hash_of_first_unacked(client, self.first_unacked));
+        digest.add(hash_of_first_unacked(client, first));
+        self.first_unacked = first;
+
+        self.results.retain(|cached| {
+            if cached.sequence < first {
+                digest.remove(cached.hash);
+            }
+            cached.sequence >= first
+        });
+    }
+
+    /// Returns the position in `results` at which `sequence` is or would be inserted.
     fn index_of(&self, sequence: u64) -> usize {
         self.results
             .partition_point(|cached| cached.sequence < sequence)
@@ -166,6 +183,7 @@ impl Store {
             sessions,
             digest,
         } = self;
+
         let sequence = command.sequence();
         if sequence == 0 || !deduplicate {
             let outcome = execute(values, command, digest);
@@ -174,6 +192,7 @@ impl Store {
                 duplicate: false,
             };
         }
+
         let session = sessions.entry(command.client()).or_default();
         if let Some(outcome) = session.check_duplicate(command, digest) {
             return ApplyResult {
@@ -181,6 +200,7 @@ impl Store {
                 duplicate: true,
             };
         }
+
         let outcome = execute(values, command, digest);
         session.cache_result(command.client(), sequence, outcome.clone(), digest);
         ApplyResult {
@@ -206,18 +226,19 @@ impl Store {
 
     /// Returns all key-value pairs, sorted by key.
     pub fn values(&self) -> impl Iterator<Item = (&str, &str)> {
-        let values = self.values.iter();
-        values.map(|(key, stored)| (key.as_ref(), stored.value.as_ref()))
+        self.values
+            .iter()
+            .map(|(key, stored)| (key.as_ref(), stored.value.as_ref()))
     }
 
     /// Returns the highest applied sequence number of each client.
     pub fn sessions(&self) -> impl Iterator<Item = (ClientId, u64)> + '_ {
         self.sessions.iter().map(|(&client, session)| {
-            let last = session.results.last().map(|cached| cached.sequence);
-            (
-                client,
-                last.unwrap_or(session.first_unacked.saturating_sub(1)),
-            )
+            let highest = match session.results.last() {
+                Some(cached) => cached.sequence,
+                None => session.first_unacked.saturating_sub(1),
+            };
+            (client, highest)
         })
     }
 
@@ -231,6 +252,7 @@ impl Store {
     }
 }
 
+/// Executes a command on `values`, regardless of sessions, and updates the digest.
 fn execute(
     values: &mut BTreeMap<Arc<str>, StoredValue>,
     command: &Command,
@@ -245,6 +267,7 @@ fn execute(
             return CommandResult::Value { value };
         }
     };
+
     let stored = values.get_mut(key);
     if let Some(expected) = expected {
         let current = stored.as_ref().map(|stored| &stored.value);
@@ -253,6 +276,7 @@ fn execute(
             return CommandResult::Mismatch { current };
         }
     }
+
     let hash = command.hash_of_value();
     let value = Arc::clone(value);
     digest.add(hash);
@@ -276,6 +300,7 @@ impl Store {
     /// Serializes the store, including its sessions if `with_sessions` is set.
     pub fn image(&self, with_sessions: bool) -> Vec<u8> {
         let mut image = Vec::new();
+
         let session_count = if with_sessions {
             self.sessions.len()
         } else {
@@ -291,6 +316,7 @@ impl Store {
                 push_outcome(&mut image, &cached.outcome);
             }
         }
+
         for (key, value) in self.values() {
             push_text(&mut image, key);
             push_text(&mut image, value);
@@ -302,21 +328,13 @@ impl Store {
     pub(crate) fn from_image(image: &[u8]) -> Option<Store> {
         let mut store = Store::default();
         let mut rest = image;
+
         for _ in 0..take_u32(&mut rest)? {
             let client = ClientId(take_u32(&mut rest)?);
-            let mut session = Session {
-                first_unacked: take_u64(&mut rest)?,
-                results: Vec::new(),
-            };
-            let digest = &mut store.digest;
-            digest.add(hash_of_first_unacked(client, session.first_unacked));
-            for _ in 0..take_u32(&mut rest)? {
-                let sequence = take_u64(&mut rest)?;
-                let outcome = take_outcome(&mut rest)?;
-                session.cache_result(client, sequence, outcome, digest);
-            }
+            let session = take_session(&mut rest, client, &mut store.digest)?;
             store.sessions.insert(client, session);
         }
+
         while !rest.is_empty() {
             let key = take_text(&mut rest)?;
             let value = take_text(&mut rest)?;
@@ -333,34 +351,53 @@ fn push_text(image: &mut Vec<u8>, text: &str) {
     image.extend_from_slice(text.as_bytes());
 }
 
-/// Appends a tag byte, then the value if there is one. The tag's lowest bit marks the presence of a
-/// value, and the other bits hold the variant.
+/// Appends a header byte, then the value if there is one. The header's lowest bit marks the
+/// presence of a value, and the other bits hold the variant's tag.
 fn push_outcome(image: &mut Vec<u8>, outcome: &CommandResult) {
-    let (kind, value) = match outcome {
-        CommandResult::Done => (0, &None),
-        CommandResult::Mismatch { current } => (1, current),
-        CommandResult::Value { value } => (2, value),
-        CommandResult::Expired => (3, &None),
+    let (tag, value) = match outcome {
+        CommandResult::Done => (TAG_DONE, &None),
+        CommandResult::Mismatch { current } => (TAG_MISMATCH, current),
+        CommandResult::Value { value } => (TAG_VALUE, value),
+        CommandResult::Expired => (TAG_EXPIRED, &None),
     };
-    image.push(kind << 1 | u8::from(value.is_some()));
+
+    image.push(tag << 1 | u8::from(value.is_some()));
     if let Some(value) = value {
         push_text(image, value);
     }
 }
 
+/// Reads the session of `client`, and adds its contribution to `digest`.
+fn take_session(rest: &mut &[u8], client: ClientId, digest: &mut StoreDigest) -> Option<Session> {
+    let mut session = Session {
+        first_unacked: take_u64(rest)?,
+        results: Vec::new(),
+    };
+    digest.add(hash_of_first_unacked(client, session.first_unacked));
+
+    for _ in 0..take_u32(rest)? {
+        let sequence = take_u64(rest)?;
+        let outcome = take_outcome(rest)?;
+        session.cache_result(client, sequence, outcome, digest);
+    }
+    Some(session)
+}
+
 fn take_outcome(rest: &mut &[u8]) -> Option<CommandResult> {
-    let (&kind, after) = rest.split_first()?;
+    let (&header, after) = rest.split_first()?;
     *rest = after;
-    let value = if kind & 1 == 1 {
+    let has_value = header & 1 == 1;
+    let value = if has_value {
         Some(take_text(rest)?)
     } else {
         None
     };
-    match kind >> 1 {
-        0 => Some(CommandResult::Done),
-        1 => Some(CommandResult::Mismatch { current: value }),
-        2 => Some(CommandResult::Value { value }),
-        3 => Some(CommandResult::Expired),
+
+    match header >> 1 {
+        TAG_DONE => Some(CommandResult::Done),
+        TAG_MISMATCH => Some(CommandResult::Mismatch { current: value }),
+        TAG_VALUE => Some(CommandResult::Value { value }),
+        TAG_EXPIRED => Some(CommandResult::Expired),
         _ => None,
     }
 }
@@ -428,6 +465,7 @@ mod tests {
                 },
             ),
         ];
+
         for (command, outcome) in outcomes {
             let applied = store.apply(&command, true);
             assert_eq!((applied.outcome, applied.duplicate), (outcome, false));
@@ -438,6 +476,7 @@ mod tests {
     #[test]
     fn duplicate_returns_the_cached_result_without_executing() {
         let mut store = Store::default();
+
         // Two commands are in flight at once, and the later one is applied first.
         store.apply(&Command::new(C1, 1, "x", "1"), true);
         assert_eq!(
@@ -450,12 +489,14 @@ mod tests {
                 value: Some(text("3"))
             }
         );
+
         let retry = store.apply(&cas(3, 2, Some("1"), "3"), true);
         assert_eq!(
             (retry.outcome, retry.duplicate),
             (CommandResult::Done, true)
         );
         assert_eq!(store.cached_results(C1).count(), 2);
+
         // Command 4 acknowledges the results of commands 2 and 3.
         assert!(!store.apply(&Command::new(C1, 4, "x", "4"), true).duplicate);
         assert_eq!(store.cached_results(C1).count(), 1);
@@ -492,6 +533,7 @@ mod tests {
             let restored = Store::from_image(&image).expect("an image");
             assert_eq!(restored.image(true), image);
         }
+
         let image = store.image(true);
         let mut restored = Store::from_image(&image).expect("an image");
         assert_eq!(restored.get("x"), Some("5"));
@@ -501,6 +543,7 @@ mod tests {
             (retry.outcome, retry.duplicate),
             (CommandResult::Mismatch { current }, true)
         );
+
         for length in 0..image.len() {
             // Truncated input must not panic: it is either rejected or decodes as a smaller store.
             let _ = Store::from_image(&image[..length]);
@@ -520,12 +563,14 @@ mod tests {
             Command::new(C1, 4, "y", "4"),
             Command::new(C1, 1, "x", "late"),
         ];
+
         for command in commands {
             store.apply(&command, true);
             let restored = Store::from_image(&store.image(true)).expect("an image");
             assert_eq!(restored.digest(), store.digest());
             digests.push(store.digest());
         }
+
         digests.dedup();
         assert_eq!(digests.len(), 5, "repetitions change nothing");
     }

@@ -175,28 +175,41 @@ impl Packet {
             },
             _ => return None,
         };
-        let last = previous.checked_add(count).filter(|_| count > 0)?;
+        if count == 0 {
+            return None;
+        }
+
+        let last = previous.checked_add(count)?;
         Some((previous + 1, last))
     }
 
     /// Returns the approximate size on the wire, in bytes.
     pub fn size_bytes(&self) -> u64 {
         const FRAME_BYTES: u64 = 40;
+        const ENTRY_HEADER_BYTES: u64 = 16;
+        // An external message reveals only the number of its entries.
+        const EXTERNAL_ENTRY_BYTES: u64 = 32;
+        const MAX_EXTERNAL_ENTRIES: u64 = 1 << 20;
+
         let payload_bytes = match self {
             Packet::Raft(message) => match &message.body {
-                Body::AppendEntries { entries, .. } => {
-                    let sizes = entries.iter().map(|entry| {
-                        let command = entry.command();
-                        command.map_or(0, raftworks_core::Command::size_bytes) + 16
-                    });
-                    sizes.sum()
-                }
+                Body::AppendEntries { entries, .. } => entries
+                    .iter()
+                    .map(|entry| {
+                        let command_bytes = entry
+                            .command()
+                            .map_or(0, raftworks_core::Command::size_bytes);
+                        ENTRY_HEADER_BYTES + command_bytes
+                    })
+                    .sum(),
                 Body::InstallSnapshot { data, .. } => data.len() as u64,
                 _ => 0,
             },
             Packet::Request(request) => request.invocation.key().len() as u64,
             Packet::External(message) => match message.info {
-                MessageInfo::AppendEntries { entries, .. } => entries.min(1 << 20) * 32,
+                MessageInfo::AppendEntries { entries, .. } => {
+                    entries.min(MAX_EXTERNAL_ENTRIES) * EXTERNAL_ENTRY_BYTES
+                }
                 _ => 0,
             },
             Packet::Response(_) => 0,
@@ -276,6 +289,15 @@ impl InFlightMessage {
         let total_us = self.arrives_at.0.saturating_sub(self.sent_at.0).max(1);
         let elapsed_us = now.saturating_sub(self.sent_at.0).min(total_us);
         elapsed_us * 1000 / total_us
+    }
+
+    /// Ends the message's hold, and shifts its times so that it continues from where it stopped.
+    pub(crate) fn release(&mut self, now: Time) {
+        let held_us = now.0 - self.held_at.take().unwrap_or(now).0;
+        self.clogged = false;
+        self.sent_at = self.sent_at.after_us(held_us);
+        self.arrives_at = self.arrives_at.after_us(held_us);
+        self.ends_at = self.ends_at.after_us(held_us);
     }
 }
 

@@ -40,7 +40,7 @@ impl Network {
 
     /// Returns the RNG key shared by all messages sent on this link in the time window of `at`.
     fn time_rng_key(&self, from: Address, to: Address, at: Time) -> [u64; 4] {
-        let endpoints = (self.endpoint_index(from) as u64) << 32 | self.endpoint_index(to) as u64;
+        let endpoints = self.link_rng_key(from, to);
         [endpoints, NO_MESSAGE, at.0 / KEY_WINDOW_US, 0]
     }
 
@@ -55,12 +55,12 @@ impl Network {
         let Some(home) = site_of(cx, Address::Client(client)) else {
             return false;
         };
-        let (from, to) = if is_request {
-            (home, server)
+
+        let link = if is_request {
+            self.link(home, server)
         } else {
-            (server, home)
+            self.link(server, home)
         };
-        let link = self.link(from, to);
         link.is_some_and(|link| link.is_cut(cx.now))
     }
 
@@ -73,6 +73,7 @@ impl Network {
         at: Time,
         bytes: u64,
     ) -> Option<Time> {
+        // Sampling can use up bandwidth, so work on a copy to leave the run unaffected.
         let mut link = self.links.get(self.link_index(from, to))?.clone();
         let key = self.time_rng_key(from, to, at);
         let Transit {
@@ -80,6 +81,7 @@ impl Network {
             outcome,
             ..
         } = link.sample_transit(cx.rng, key, at, bytes);
+
         let arrives = outcome == DeliveryOutcome::Arrives
             && !link.clogged
             && !self.is_client_partitioned(cx, from, to);

@@ -32,7 +32,8 @@ impl Network {
         to: Address,
         packet: Packet,
     ) {
-        let (kind, term) = (packet.kind(), packet.term());
+        let kind = packet.kind();
+        let term = packet.term();
         let link_index = self.link_index(from, to);
         let number = self.links[link_index].next_number(kind, term);
         let id = MessageId {
@@ -42,6 +43,7 @@ impl Network {
             term,
             number,
         };
+
         let duplicate_ppm = self.links[link_index].settings.duplicate_ppm;
         let duplicate = duplicate_ppm > 0
             && ordered_sequence(&packet).is_none()
@@ -51,6 +53,7 @@ impl Network {
                 duplicate_ppm,
             );
         let copy = duplicate.then(|| packet.clone());
+
         let slot = self.enqueue_packet(cx, hosts, link_index, id, packet, None);
         if self.security.is_some() {
             self.seal_message(cx, slot, None);
@@ -78,6 +81,7 @@ impl Network {
                 break id;
             }
         };
+
         let slot = self.enqueue_packet(cx, hosts, link_index, id, packet, Some(original.number));
         if self.security.is_some() {
             self.seal_message(cx, slot, Some(original));
@@ -95,44 +99,29 @@ impl Network {
         packet: Packet,
         copy_of: Option<u32>,
     ) -> u32 {
-        let key = self.transit_rng_key(cx, id);
-        let link = &mut self.links[link_index];
-        let bytes = if link.fast_path {
-            0
-        } else {
-            packet.size_bytes()
-        };
         let Transit {
             mut latency_us,
             straggler_us,
-            outcome: mut delivery,
-        } = link.sample_transit(cx.rng, key, cx.now, bytes);
-        // A connection sends a lost or damaged message again.
-        if matches!(delivery, DeliveryOutcome::Lost | DeliveryOutcome::Corrupt)
-            && ordered_sequence(&packet).is_some()
-        {
-            delivery = DeliveryOutcome::Arrives;
-        }
-        if self.is_client_partitioned(cx, id.from, id.to) {
-            delivery = DeliveryOutcome::Cut;
-        }
+            outcome,
+        } = self.choose_transit(cx, link_index, id, &packet);
 
         let link = &mut self.links[link_index];
-        if !cx.settings.reorder && delivery == DeliveryOutcome::Arrives {
+        if !cx.settings.reorder && outcome == DeliveryOutcome::Arrives {
             // Later messages do not wait for the extra latency of a straggler.
             let due = cx.now.after_us(latency_us - straggler_us);
             latency_us += link.keep_in_order(id, due);
         }
-
-        let ends_after_us = match delivery {
+        let ends_after_us = match outcome {
             DeliveryOutcome::Arrives | DeliveryOutcome::Corrupt => latency_us,
             _ => latency_us / 2,
         };
-        link.in_flight += 1;
-        let (messages, fast_path) = (link.in_flight, link.fast_path);
+
         // A backlog caused by a fault is bounded by evicting messages, like any real queue. A
         // backlog without a fault is a message storm, which aborts the run.
-        let faulty = !fast_path || (messages > link::DEFAULT_CAPACITY && is_paused(hosts, id.to));
+        link.in_flight += 1;
+        let messages = link.in_flight;
+        let faulty =
+            !link.fast_path || (messages > link::DEFAULT_CAPACITY && is_paused(hosts, id.to));
         if messages > link::STORM_THRESHOLD && !faulty {
             cx.abort_reason = Some(AbortReason::LinkFlooded {
                 from: id.from,
@@ -140,6 +129,7 @@ impl Network {
                 messages,
             });
         }
+
         cx.event.sent.push(id);
         let slot = self.queue.insert(InFlightMessage {
             id,
@@ -148,7 +138,7 @@ impl Network {
             sent_at: cx.now,
             arrives_at: cx.now.after_us(latency_us),
             ends_at: cx.now.after_us(ends_after_us),
-            outcome: delivery,
+            outcome,
             held_at: None,
             clogged: false,
             was_queued: false,
@@ -163,10 +153,43 @@ impl Network {
         slot
     }
 
+    /// Samples a message's transit from its link, and then overrides the outcome for an ordered
+    /// connection or a partitioned client.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn choose_transit(
+        &mut self,
+        cx: &Context,
+        link_index: usize,
+        id: MessageId,
+        packet: &Packet,
+    ) -> Transit {
+        let key = self.transit_rng_key(cx, id);
+        let link = &mut self.links[link_index];
+        // The size matters only with limited bandwidth, which rules out the fast path.
+        let bytes = if link.fast_path {
+            0
+        } else {
+            packet.size_bytes()
+        };
+        let mut transit = link.sample_transit(cx.rng, key, cx.now, bytes);
+
+        // An ordered connection retransmits a lost or corrupt message.
+        if matches!(
+            transit.outcome,
+            DeliveryOutcome::Lost | DeliveryOutcome::Corrupt
+        ) && ordered_sequence(packet).is_some()
+        {
+            transit.outcome = DeliveryOutcome::Arrives;
+        }
+        if self.is_client_partitioned(cx, id.from, id.to) {
+            transit.outcome = DeliveryOutcome::Cut;
+        }
+        transit
+    }
+
     /// Returns the RNG key for random decisions about a message.
     pub(crate) fn message_rng_key(&self, id: MessageId) -> [u64; 4] {
-        let endpoints =
-            (self.endpoint_index(id.from) as u64) << 32 | self.endpoint_index(id.to) as u64;
+        let endpoints = self.link_rng_key(id.from, id.to);
         let kind = match id.kind {
             MessageKind::Other => OTHER_KIND_RNG_KEY,
             kind => kind as u64,
@@ -193,24 +216,29 @@ impl Network {
         if message.outcome != DeliveryOutcome::Arrives || !host.up {
             return false;
         }
-        if let Some(time) =
-            ordered_sequence(&message.packet).and_then(|_| self.time_in_order(cx, slot))
+
+        if ordered_sequence(&message.packet).is_some()
+            && let Some(time) = self.time_in_order(cx, slot)
         {
             if let Some(message) = self.queue.get_mut(slot) {
-                (message.arrives_at, message.ends_at) = (time, time);
+                message.arrives_at = time;
+                message.ends_at = time;
             }
             self.queue.reschedule(slot);
             return true;
         }
+
         if host.paused {
             self.buffered.push(slot);
             self.queue.suspend(slot);
             return true;
         }
+
         // A slow server spends no time on a message that transport security rejects.
         if host.slow_us == 0 || message.was_queued || self.rejection_reason(cx, slot).is_some() {
             return false;
         }
+
         // The message waits until it and all earlier ones have been processed.
         host.busy_until = host.busy_until.max(cx.now).after_us(host.slow_us);
         if let Some(message) = self.queue.get_mut(slot) {
@@ -226,9 +254,11 @@ impl Network {
     fn time_in_order(&self, cx: &Context, slot: u32) -> Option<Time> {
         let message = self.queue.get(slot)?;
         let sequence = ordered_sequence(&message.packet)?;
-        let (mut latest, mut count) = (cx.now, 0);
-        for (other, due) in self.queue.scheduled() {
-            if let Some(other) = self.queue.get(other)
+
+        let mut latest = cx.now;
+        let mut count = 0;
+        for (other_slot, due) in self.queue.scheduled() {
+            if let Some(other) = self.queue.get(other_slot)
                 && (other.id.from, other.id.to) == (message.id.from, message.id.to)
                 && other.outcome == DeliveryOutcome::Arrives
                 && ordered_sequence(&other.packet).is_some_and(|other| other < sequence)
@@ -237,6 +267,7 @@ impl Network {
                 count += 1;
             }
         }
+
         // Simultaneous messages do not arrive in the order of sending, so each gets a microsecond.
         (count > 0).then(|| latest.after_us(count))
     }
@@ -257,6 +288,7 @@ impl Network {
         }
     }
 
+    /// Returns whether the message in `slot` is set to arrive at a server that is paused.
     pub(crate) fn arrives_at_paused_server(&self, hosts: &[Host], slot: u32) -> bool {
         let Some(message) = self.queue.get(slot) else {
             return false;
@@ -283,6 +315,7 @@ impl Network {
             DeliveryOutcome::Arrives => self.rejection_reason(cx, slot),
             outcome => Some(outcome.into()),
         };
+
         let Some(reason) = loss else {
             return self.take_message(cx, slot);
         };

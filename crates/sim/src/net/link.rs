@@ -14,7 +14,7 @@ use crate::message::{DeliveryOutcome, MESSAGE_KINDS, MessageId, MessageKind};
 use crate::net::queue::ordering_key;
 use crate::rng::lognormal::LogNormalCache;
 use crate::rng::{KeyedRng, Purpose};
-use crate::settings::LinkSettings;
+use crate::settings::{LinkChange, LinkSettings};
 
 /// The default maximum number of in-flight messages on a link that is faulty or leads to a paused
 /// server. Beyond it, a random message is evicted.
@@ -27,9 +27,15 @@ pub(crate) const DEFAULT_CAPACITY: u32 = 1_000;
 /// instant, and the link may duplicate every reply.
 pub(crate) const STORM_THRESHOLD: u32 = 4 * DEFAULT_CAPACITY;
 
+/// The number of leading [`MESSAGE_KINDS`] whose sequence numbers restart in each term:
+/// `RequestVote`, `AppendEntries` and their replies.
+const KINDS_NUMBERED_PER_TERM: usize = 4;
+
 const SECOND_US: u64 = 1_000_000;
 
 /// One direction of the connection between two endpoints.
+///
+/// Its settings and faults change only through its methods, which keep `fast_path` up to date.
 #[derive(Clone, Debug)]
 pub struct Link {
     /// The link's network characteristics.
@@ -49,9 +55,11 @@ pub struct Link {
     free_at: Time,
     /// The planned arrival time and the [`ordering_key`] of the message that the next must follow.
     last_arrival: Option<(Time, u64)>,
+    /// The number of messages that have been sent, and not yet delivered or lost.
     pub(crate) in_flight: u32,
     /// The highest term of any message sent so far.
     pub(super) term: Term,
+    /// The last sequence number of each message kind.
     numbers: [u32; MESSAGE_KINDS.len()],
 }
 
@@ -93,9 +101,12 @@ impl Link {
         self.cut || self.flaps.is_some_and(|flaps| is_down(flaps, now))
     }
 
-    /// Recomputes `fast_path`. Must be called after changing the link's settings or faults.
-    pub(crate) fn refresh_fast_path(&mut self) {
-        self.fast_path = !self.clogged && self.flaps.is_none() && self.settings.allows_fast_path();
+    /// Returns the number of in-flight messages beyond which a faulty link evicts one.
+    pub(crate) fn capacity(&self) -> u32 {
+        match self.settings.capacity {
+            0 => DEFAULT_CAPACITY,
+            capacity => capacity,
+        }
     }
 
     /// Replaces the link's settings.
@@ -113,10 +124,56 @@ impl Link {
         self.refresh_fast_path();
     }
 
+    /// Applies `change` to the link's settings. Returns whether they changed.
+    pub(crate) fn change_settings(&mut self, change: LinkChange) -> bool {
+        let mut settings = self.settings;
+        settings.change(change);
+
+        let changed = settings != self.settings;
+        self.configure(settings);
+        changed
+    }
+
+    /// Sets whether the link is cut, without stopping any flapping. Returns whether it changed.
+    pub(crate) fn set_cut(&mut self, cut: bool) -> bool {
+        std::mem::replace(&mut self.cut, cut) != cut
+    }
+
     /// Clears any cut or flapping. Returns whether the link changed.
     pub(crate) fn restore(&mut self) -> bool {
-        let was_cut = std::mem::take(&mut self.cut);
-        self.flaps.take().is_some() || was_cut
+        self.set_cut(false) | self.stop_flapping()
+    }
+
+    /// Starts flapping, with a period that begins at `now`. Returns whether the duty cycle is new.
+    pub(crate) fn start_flapping(&mut self, duty_cycle: DutyCycle, now: Time) -> bool {
+        let previous = self.flaps.replace((duty_cycle, now));
+        self.refresh_fast_path();
+        previous.is_none_or(|(previous, _)| previous != duty_cycle)
+    }
+
+    /// Stops flapping. Returns whether the link was flapping.
+    pub(crate) fn stop_flapping(&mut self) -> bool {
+        let was_flapping = self.flaps.take().is_some();
+        self.refresh_fast_path();
+        was_flapping
+    }
+
+    /// Clogs the link. Returns whether it changed.
+    pub(crate) fn clog(&mut self) -> bool {
+        let was_clogged = std::mem::replace(&mut self.clogged, true);
+        self.refresh_fast_path();
+        !was_clogged
+    }
+
+    /// Unclogs the link, which does not release its held messages. Returns whether it changed.
+    pub(crate) fn unclog(&mut self) -> bool {
+        let was_clogged = std::mem::replace(&mut self.clogged, false);
+        self.refresh_fast_path();
+        was_clogged
+    }
+
+    fn refresh_fast_path(&mut self) {
+        self.fast_path = !self.clogged && self.flaps.is_none() && self.settings.allows_fast_path();
     }
 
     /// Samples the latency and outcome of a message sent at `now`.
@@ -131,6 +188,7 @@ impl Link {
         if !self.fast_path {
             return self.sample_transit_slow_path(rng, key, now, bytes);
         }
+
         let latency = self.settings.latency;
         let latency_us = rng.between(Purpose::Latency, key, latency.min_us, latency.max_us);
         let lost = rng.chance(Purpose::Loss, key, self.settings.loss_ppm);
@@ -168,12 +226,15 @@ impl Link {
             let shift_us = step * rng.between(Purpose::Jitter, key, 0, max_steps);
             latency_us = (latency_us + shift_us).saturating_sub(settings.jitter_us);
         }
+
         let mut straggler_us = 0;
         if rng.chance(Purpose::Straggler, key, settings.straggler_ppm) {
             let cache = &mut LogNormalCache::default();
             straggler_us =
                 rng.sample_delay_us(Purpose::StragglerLatency, key, settings.straggler, cache);
         }
+
+        // A bandwidth of 0 is unlimited. Any other link transmits one message at a time.
         let transmission_us = bytes
             .saturating_mul(SECOND_US)
             .checked_div(settings.bandwidth);
@@ -181,6 +242,7 @@ impl Link {
             self.free_at = self.free_at.max(now).after_us(transmission_us);
             latency_us += self.free_at.0 - now.0;
         }
+
         let lost = rng.chance(Purpose::Loss, key, settings.loss_ppm);
         let corrupt = rng.chance(Purpose::Corruption, key, settings.corrupt_ppm);
         let outcome = match (self.is_cut(now), lost, corrupt) {
@@ -215,19 +277,19 @@ impl Link {
     /// Allocates the sequence number for the next message of this kind.
     pub(crate) fn next_number(&mut self, kind: MessageKind, term: Term) -> u32 {
         if term > self.term {
-            // A server's term never decreases, so `RequestVote`, `AppendEntries` and their replies
-            // can be numbered per term. Their IDs then survive changes to earlier terms.
+            // A server's term never decreases, so messages can be numbered per term. Their IDs then
+            // survive changes to earlier terms.
             self.term = term;
-            for counter in &mut self.numbers[..4] {
-                *counter = 0;
-            }
+            self.numbers[..KINDS_NUMBERED_PER_TERM].fill(0);
         }
+
         let number = &mut self.numbers[kind as usize];
         *number += 1;
         *number
     }
 }
 
+/// Returns whether a link that started flapping at `since` is down at `now`.
 fn is_down((duty_cycle, since): (DutyCycle, Time), now: Time) -> bool {
     let phase_us = now.0.saturating_sub(since.0) % duty_cycle.period_us.max(1);
     // Cannot overflow: a period is at most one hour.

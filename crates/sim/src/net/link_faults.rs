@@ -6,7 +6,6 @@ use raftworks_core::{ServerId, Time};
 
 use crate::action::{DutyCycle, Topology};
 use crate::context::Context;
-use crate::host::host_index;
 use crate::kv::ClientId;
 use crate::message::{Address, DeliveryOutcome, MessageId};
 use crate::net::Network;
@@ -24,9 +23,7 @@ impl Network {
     ) -> bool {
         let mut changed = false;
         for (from, to) in address_pairs(groups) {
-            let link = self.link_mut(from, to);
-            changed |= act(link);
-            link.refresh_fast_path();
+            changed |= act(self.link_mut(from, to));
         }
         changed
     }
@@ -34,60 +31,98 @@ impl Network {
     /// Changes the settings of the links from the first of `groups` to the second. Returns whether
     /// any link changed.
     pub(crate) fn change_links(&mut self, groups: &[Vec<ServerId>], change: LinkChange) -> bool {
-        self.for_each_link(groups, |link| {
-            let before = link.settings;
-            let mut after = before;
-            after.change(change);
-            link.configure(after);
-            after != before
-        })
+        self.for_each_link(groups, |link| link.change_settings(change))
     }
 
-    /// Cuts the links between `groups`, and restores those within each. A single group is only cut
-    /// off from the other servers. Returns whether any link changed.
+    /// Makes the links from the first of `groups` to the second flap. Returns whether any link
+    /// changed.
+    pub(crate) fn flap(
+        &mut self,
+        cx: &Context,
+        groups: &[Vec<ServerId>],
+        duty_cycle: DutyCycle,
+    ) -> bool {
+        self.for_each_link(groups, |link| link.start_flapping(duty_cycle, cx.now))
+    }
+
+    /// Cuts the links between `groups`, and restores those within each. A single group is only
+    /// isolated from the other servers. Returns whether any link changed.
     pub(crate) fn partition(&mut self, groups: &[Vec<ServerId>]) -> bool {
-        let group_of = |server| groups.iter().position(|group| group.contains(&server));
-        if groups.len() == 1 {
-            return self.rewire(|from, to| (group_of(from) != group_of(to)).then_some(true));
+        if let [group] = groups {
+            return self.isolate(group);
         }
+
+        // A server that is in no group keeps its links.
+        let group_of = |server| groups.iter().position(|group| group.contains(&server));
         self.rewire(|from, to| Some(group_of(from)? != group_of(to)?))
     }
 
-    /// Cuts or restores each link between servers for which `is_cut` has an answer, and stops its
-    /// flapping. Returns whether any link changed.
-    fn rewire(&mut self, is_cut: impl Fn(ServerId, ServerId) -> Option<bool>) -> bool {
+    /// Cuts all links between `servers` and the other servers, leaving other links unchanged.
+    fn isolate(&mut self, servers: &[ServerId]) -> bool {
+        self.rewire(|from, to| {
+            let crosses = servers.contains(&from) != servers.contains(&to);
+            if crosses { Some(true) } else { None }
+        })
+    }
+
+    /// Cuts and restores the links between servers to form `shape`. Returns whether any link
+    /// changed.
+    pub(crate) fn shape_links(&mut self, shape: &Topology, bridge: &[ServerId]) -> bool {
+        // A bridge server belongs to neither half, and reaches both.
+        let others: Vec<ServerId> = self
+            .server_ids()
+            .filter(|id| !bridge.contains(id))
+            .collect();
+        let is_in_first_half = |id: ServerId| {
+            let position = others.iter().position(|&other| other == id)?;
+            Some(position < others.len() / 2)
+        };
+
+        // In a ring, each server reaches enough neighbors on each side to form a majority with
+        // them.
+        let count = self.servers as u64;
+        let reach = (count / 2).div_ceil(2);
+
+        self.rewire(|from, to| {
+            let distance = from.0.abs_diff(to.0);
+            let is_connected = match shape {
+                Topology::Bridge(_) => match (is_in_first_half(from), is_in_first_half(to)) {
+                    (Some(sender), Some(receiver)) => sender == receiver,
+                    _ => true,
+                },
+                Topology::Ring => distance.min(count - distance) <= reach,
+                Topology::Chain => distance <= 1,
+            };
+            Some(!is_connected)
+        })
+    }
+
+    /// Cuts or restores each link between servers for which `should_cut` has an answer, and stops
+    /// its flapping. Returns whether any link changed.
+    fn rewire(&mut self, should_cut: impl Fn(ServerId, ServerId) -> Option<bool>) -> bool {
         let mut changed = false;
         for from in self.server_ids() {
             for to in self.server_ids().filter(|&to| to != from) {
-                let Some(cut) = is_cut(from, to) else {
-                    continue;
-                };
-                let link = self.link_mut(Address::Server(from), Address::Server(to));
-                changed |= link.cut != cut || link.flaps.is_some();
-                link.cut = cut;
-                link.flaps = None;
-                link.refresh_fast_path();
+                if let Some(cut) = should_cut(from, to) {
+                    let link = self.link_mut(Address::Server(from), Address::Server(to));
+                    changed |= link.set_cut(cut);
+                    changed |= link.stop_flapping();
+                }
             }
         }
         changed
     }
 
+    /// Clogs the links from the first of `groups` to the second. Returns whether any link changed.
     pub(crate) fn clog(&mut self, cx: &Context, groups: &[Vec<ServerId>]) -> bool {
         let mut changed = false;
         for (from, to) in address_pairs(groups) {
-            let link_index = self.link_index(from, to);
-            let newly_clogged = !std::mem::replace(&mut self.links[link_index].clogged, true);
-            self.links[link_index].refresh_fast_path();
-            if newly_clogged {
-                for slot in self.slots_on(from, to) {
-                    self.hold_on_clogged_link(cx, slot);
-                }
-            }
-            changed |= newly_clogged;
+            changed |= self.clog_link(cx, from, to);
         }
         changed
     }
 
+    /// Undoes [`Network::clog`]. Returns whether any link changed.
     pub(crate) fn unclog(&mut self, cx: &Context, groups: &[Vec<ServerId>]) -> bool {
         let mut changed = false;
         for (from, to) in address_pairs(groups) {
@@ -96,33 +131,75 @@ impl Network {
         changed
     }
 
+    /// Restores and unclogs every link. Returns whether any link changed.
+    pub(crate) fn heal_links(&mut self, cx: &Context) -> bool {
+        let endpoints = self.all_endpoints();
+        let mut changed = false;
+        for &from in &endpoints {
+            for &to in &endpoints {
+                if self.link_mut(from, to).clogged {
+                    changed |= self.unclog_link(cx, from, to);
+                }
+                changed |= self.link_mut(from, to).restore();
+            }
+        }
+        changed
+    }
+
+    /// Applies link faults to a newly sent message: holds it if the link is clogged, and evicts a
+    /// random message if the link is over capacity.
+    pub(crate) fn apply_link_faults(&mut self, cx: &Context, link_index: usize, slot: u32) {
+        if self.links[link_index].clogged {
+            self.hold_on_clogged_link(cx, slot);
+        }
+
+        let link = &self.links[link_index];
+        if link.in_flight > link.capacity()
+            && let Some(victim) = self.choose_victim(cx, slot, link.capacity())
+        {
+            self.evict(cx, victim);
+        }
+    }
+
+    /// Clogs a link and holds the messages on it. Returns whether the link changed.
+    fn clog_link(&mut self, cx: &Context, from: Address, to: Address) -> bool {
+        if !self.link_mut(from, to).clog() {
+            return false;
+        }
+
+        for slot in self.slots_on(from, to) {
+            self.hold_on_clogged_link(cx, slot);
+        }
+        true
+    }
+
     /// Unclogs a link and releases its held messages in the order in which they were sent. Returns
     /// whether it was clogged.
     fn unclog_link(&mut self, cx: &Context, from: Address, to: Address) -> bool {
-        let now = cx.now;
-        let link_index = self.link_index(from, to);
-        let link = &mut self.links[link_index];
-        let was_clogged = std::mem::take(&mut link.clogged);
-        link.refresh_fast_path();
-        let cut = link.is_cut(now);
+        let link = self.link_mut(from, to);
+        let was_clogged = link.unclog();
+        let is_cut = link.is_cut(cx.now);
+
         let mut held: Vec<(Time, MessageId, u32)> = Vec::new();
         for slot in self.slots_on(from, to) {
-            let message = self.queue.get(slot).filter(|message| message.clogged);
-            held.extend(message.map(|message| (message.sent_at, message.id, slot)));
+            if let Some(message) = self.queue.get(slot)
+                && message.clogged
+            {
+                held.push((message.sent_at, message.id, slot));
+            }
         }
         held.sort_unstable();
-        let mut latest = now;
+
+        let mut previous_arrival = cx.now;
         for (_, _, slot) in held {
             let Some(message) = self.queue.get_mut(slot) else {
                 continue;
             };
-            let waited_us = now.0 - message.held_at.take().unwrap_or(now).0;
-            message.clogged = false;
-            message.sent_at = message.sent_at.after_us(waited_us);
-            message.arrives_at = message.arrives_at.after_us(waited_us).max(latest);
-            latest = message.arrives_at;
-            message.ends_at = message.ends_at.after_us(waited_us);
-            if cut {
+            message.release(cx.now);
+            message.arrives_at = message.arrives_at.max(previous_arrival);
+            previous_arrival = message.arrives_at;
+
+            if is_cut {
                 message.outcome = DeliveryOutcome::Cut;
             } else if matches!(
                 message.outcome,
@@ -135,37 +212,64 @@ impl Network {
         was_clogged
     }
 
-    pub(crate) fn flap(
-        &mut self,
-        cx: &Context,
-        groups: &[Vec<ServerId>],
-        duty_cycle: DutyCycle,
-    ) -> bool {
-        let now = cx.now;
-        let mut changed = false;
-        for (from, to) in address_pairs(groups) {
-            let link = self.link_mut(from, to);
-            changed |= link.flaps.is_none_or(|(other, _)| other != duty_cycle);
-            link.flaps = Some((duty_cycle, now));
-            link.refresh_fast_path();
+    /// Holds a message, unless it is already held or has reached a paused or slow server.
+    fn hold_on_clogged_link(&mut self, cx: &Context, slot: u32) {
+        let is_buffered = self.is_buffered(slot);
+        if let Some(message) = self.queue.get_mut(slot)
+            && message.held_at.is_none()
+            && !message.was_queued
+            && !is_buffered
+        {
+            message.held_at = Some(cx.now);
+            message.clogged = true;
+            self.queue.suspend(slot);
         }
-        changed
     }
 
-    /// Restores and unclogs every link. Returns whether any link changed.
-    pub(crate) fn heal_links(&mut self, cx: &Context) -> bool {
-        let mut changed = false;
-        for from in self.all_endpoints() {
-            for to in self.all_endpoints() {
-                let link_index = self.link_index(from, to);
-                if self.links[link_index].clogged {
-                    changed |= self.unclog_link(cx, from, to);
-                }
-                changed |= self.links[link_index].restore();
-                self.links[link_index].refresh_fast_path();
-            }
+    /// Picks a random message to evict from the link of the message in slot `newest`. Returns
+    /// `None` if the link is within its `capacity`.
+    fn choose_victim(&self, cx: &Context, newest: u32, capacity: u32) -> Option<u32> {
+        let id = self.queue.get(newest)?.id;
+
+        // An evicted message stays in the queue until the event of its loss.
+        let mut candidates = self.slots_on(id.from, id.to);
+        candidates.retain(|&slot| {
+            self.queue
+                .get(slot)
+                .is_some_and(|message| message.outcome != DeliveryOutcome::Evicted)
+        });
+        if candidates.len() as u32 <= capacity {
+            return None;
         }
-        changed
+
+        // All links share the slots, so their order depends on unrelated messages.
+        candidates.sort_by_key(|&slot| self.queue.get(slot).map(|message| message.id));
+        let key = self.message_rng_key(id);
+        let last = candidates.len() as u64 - 1;
+        let index = cx.rng.between(Purpose::OverflowDrop, key, 0, last);
+        Some(candidates[index as usize])
+    }
+
+    /// Schedules the immediate loss of a message, even if it is held or buffered.
+    fn evict(&mut self, cx: &Context, slot: u32) {
+        self.buffered.retain(|&other| other != slot);
+        if let Some(message) = self.queue.get_mut(slot) {
+            message.outcome = DeliveryOutcome::Evicted;
+            message.held_at = None;
+            message.clogged = false;
+            message.ends_at = cx.now;
+        }
+        self.queue.reschedule(slot);
+    }
+
+    fn slots_on(&self, from: Address, to: Address) -> Vec<u32> {
+        let mut slots = self.queue.slots();
+        slots.retain(|&slot| {
+            self.queue
+                .get(slot)
+                .is_some_and(|message| message.id.from == from && message.id.to == to)
+        });
+        slots
     }
 
     fn all_endpoints(&self) -> Vec<Address> {
@@ -173,116 +277,22 @@ impl Network {
         let clients = (0..self.clients as u32).map(ClientId).map(Address::Client);
         servers.chain(clients).collect()
     }
-
-    /// Cuts and restores the links between servers to form `shape`. Returns whether any link
-    /// changed.
-    pub(crate) fn shape_links(&mut self, shape: &Topology, bridge: &[ServerId]) -> bool {
-        let ids: Vec<ServerId> = self.server_ids().collect();
-        let count = ids.len();
-        let others: Vec<ServerId> = ids
-            .iter()
-            .copied()
-            .filter(|id| !bridge.contains(id))
-            .collect();
-        let half_of = |id: ServerId| {
-            let position = others.iter().position(|&other| other == id);
-            position.map(|position| position < others.len() / 2)
-        };
-        // In a ring, each server reaches enough neighbors on each side to form a majority with
-        // them.
-        let reach = (count / 2).div_ceil(2);
-        let connected = |a: usize, b: usize| match shape {
-            Topology::Bridge(_) => match (half_of(ids[a]), half_of(ids[b])) {
-                (Some(a), Some(b)) => a == b,
-                _ => true,
-            },
-            Topology::Ring => a.abs_diff(b).min(count - a.abs_diff(b)) <= reach,
-            Topology::Chain => a.abs_diff(b) <= 1,
-        };
-        self.rewire(|from, to| Some(!connected(host_index(from), host_index(to))))
-    }
-
-    /// Applies link faults to a newly sent message: holds it if the link is clogged, and evicts a
-    /// random message if the link is over capacity.
-    pub(crate) fn apply_link_faults(&mut self, cx: &Context, link_index: usize, slot: u32) {
-        let link = &self.links[link_index];
-        let clogged = link.clogged;
-        let capacity = match link.settings.capacity {
-            0 => crate::net::link::DEFAULT_CAPACITY,
-            capacity => capacity,
-        };
-        if clogged {
-            self.hold_on_clogged_link(cx, slot);
-        }
-        if self.links[link_index].in_flight <= capacity {
-            return;
-        }
-        let Some(newest) = self.queue.get(slot) else {
-            return;
-        };
-        let (id, key) = (newest.id, self.message_rng_key(newest.id));
-        let mut candidates = self.slots_on(id.from, id.to);
-        let not_evicted = |slot: &u32| {
-            let message = self.queue.get(*slot);
-            message.is_some_and(|message| message.outcome != DeliveryOutcome::Evicted)
-        };
-        candidates.retain(not_evicted);
-        if candidates.len() as u32 <= capacity {
-            return;
-        }
-        candidates.sort_by_key(|&slot| self.queue.get(slot).map(|message| message.id));
-        let victim_index =
-            cx.rng
-                .between(Purpose::OverflowDrop, key, 0, candidates.len() as u64 - 1);
-        let victim = candidates[victim_index as usize];
-        self.buffered.retain(|&other| other != victim);
-        let now = cx.now;
-        if let Some(message) = self.queue.get_mut(victim) {
-            message.outcome = DeliveryOutcome::Evicted;
-            message.held_at = None;
-            message.clogged = false;
-            message.ends_at = now;
-        }
-        self.queue.reschedule(victim);
-    }
-
-    fn hold_on_clogged_link(&mut self, cx: &Context, slot: u32) {
-        let now = cx.now;
-        let buffered = self.is_buffered(slot);
-        if let Some(message) = self.queue.get_mut(slot)
-            && message.held_at.is_none()
-            && !message.was_queued
-            && !buffered
-        {
-            message.held_at = Some(now);
-            message.clogged = true;
-            self.queue.suspend(slot);
-        }
-    }
-
-    fn slots_on(&self, from: Address, to: Address) -> Vec<u32> {
-        let mut slots = self.queue.slots();
-        slots.retain(|&slot| {
-            let message = self.queue.get(slot);
-            message.is_some_and(|message| message.id.from == from && message.id.to == to)
-        });
-        slots
-    }
 }
 
 /// Returns every pair of a sender from the first group and a different receiver from the second.
 pub(super) fn server_pairs(groups: &[Vec<ServerId>]) -> Vec<(ServerId, ServerId)> {
-    let [from, to, ..] = groups else {
+    let [senders, receivers, ..] = groups else {
         return Vec::new();
     };
-    let pairs_from = |&from: &ServerId| {
-        let to = to.iter().copied().filter(move |&to| to != from);
-        to.map(move |to| (from, to))
-    };
-    from.iter().flat_map(pairs_from).collect()
+    senders
+        .iter()
+        .flat_map(|&from| receivers.iter().map(move |&to| (from, to)))
+        .filter(|(from, to)| from != to)
+        .collect()
 }
 
 fn address_pairs(groups: &[Vec<ServerId>]) -> impl Iterator<Item = (Address, Address)> {
-    let pairs = server_pairs(groups).into_iter();
-    pairs.map(|(from, to)| (Address::Server(from), Address::Server(to)))
+    server_pairs(groups)
+        .into_iter()
+        .map(|(from, to)| (Address::Server(from), Address::Server(to)))
 }

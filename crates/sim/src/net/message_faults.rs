@@ -1,4 +1,6 @@
 //! Faults that affect messages in flight: drop, duplicate, hold, delay or deliver early.
+//!
+//! Most take the queue slot of one message, and return whether they had any effect on it.
 
 use raftworks_core::{ServerId, Time};
 
@@ -14,6 +16,7 @@ impl Network {
         self.buffered.contains(&slot)
     }
 
+    /// Removes a message at once, and records its payload in the current event.
     pub(crate) fn drop_message(&mut self, cx: &mut Context, slot: u32) -> bool {
         self.buffered.retain(|&other| other != slot);
         let Some((_, packet)) = self.take_message(cx, slot) else {
@@ -38,6 +41,7 @@ impl Network {
             let Some(message) = self.queue.get_mut(slot) else {
                 continue;
             };
+
             let crosses_cut = match (site_of(cx, message.id.from), site_of(cx, message.id.to)) {
                 (Some(from), Some(to)) => from != to && is_cut(from, to),
                 _ => false,
@@ -45,6 +49,7 @@ impl Network {
             let has_arrived = is_buffered || message.was_queued;
             // The outcome of a held message is decided when it is released.
             let is_traveling = !has_arrived && message.held_at.is_none();
+
             if crosses_cut && is_traveling && message.outcome == DeliveryOutcome::Arrives {
                 message.outcome = DeliveryOutcome::Cut;
                 message.ends_at = halfway_time(message).max(cx.now);
@@ -55,6 +60,7 @@ impl Network {
         dropped
     }
 
+    /// Sends a copy of a message, which gets its own ID, latency and outcome.
     pub(crate) fn duplicate_message(
         &mut self,
         cx: &mut Context,
@@ -64,59 +70,54 @@ impl Network {
         let Some(message) = self.queue.get(slot) else {
             return false;
         };
-        let (id, packet) = (message.id, message.packet.clone());
+        let id = message.id;
+        let packet = message.packet.clone();
         self.send_duplicate(cx, hosts, id, packet);
         true
     }
 
+    /// Holds a message, unless it is already held or has reached a paused server.
     pub(crate) fn hold_message(&mut self, cx: &Context, slot: u32) -> bool {
-        let now = cx.now;
-        let buffered = self.is_buffered(slot);
-        match self.queue.get_mut(slot) {
-            Some(message) if message.held_at.is_none() && !buffered => {
-                message.held_at = Some(now);
-                self.queue.suspend(slot);
-                true
-            }
-            _ => false,
+        let is_buffered = self.is_buffered(slot);
+        let Some(message) = self.queue.get_mut(slot) else {
+            return false;
+        };
+        if message.held_at.is_some() || is_buffered {
+            return false;
         }
+
+        message.held_at = Some(cx.now);
+        self.queue.suspend(slot);
+        true
     }
 
     /// Releases a held message, which continues from where it stopped. Its outcome is updated,
     /// because the link may have been cut or restored in the meantime.
     pub(crate) fn release_message(&mut self, cx: &Context, slot: u32) -> bool {
-        let now = cx.now;
         let Some(message) = self.queue.get(slot) else {
             return false;
         };
-        let Some(held_at) = message.held_at else {
+        if message.held_at.is_none() {
             return false;
-        };
-        let cut = self.link_index(message.id.from, message.id.to);
-        let cut = self.links[cut].is_cut(now);
+        }
+
+        let link_index = self.link_index(message.id.from, message.id.to);
+        let is_cut = self.links[link_index].is_cut(cx.now);
         if let Some(message) = self.queue.get_mut(slot) {
-            let delay_us = now.0 - held_at.0;
-            message.held_at = None;
-            message.clogged = false;
-            message.sent_at = message.sent_at.after_us(delay_us);
-            message.arrives_at = message.arrives_at.after_us(delay_us);
-            message.ends_at = message.ends_at.after_us(delay_us);
-            match (cut, message.outcome) {
-                (true, _) => {
-                    message.outcome = DeliveryOutcome::Cut;
-                    message.ends_at = message.ends_at.min(halfway_time(message)).max(now);
-                }
-                (false, DeliveryOutcome::Cut) => {
-                    message.outcome = DeliveryOutcome::Arrives;
-                    message.ends_at = message.arrives_at;
-                }
-                (false, _) => {}
+            message.release(cx.now);
+            if is_cut {
+                message.outcome = DeliveryOutcome::Cut;
+                message.ends_at = message.ends_at.min(halfway_time(message)).max(cx.now);
+            } else if message.outcome == DeliveryOutcome::Cut {
+                message.outcome = DeliveryOutcome::Arrives;
+                message.ends_at = message.arrives_at;
             }
             self.queue.reschedule(slot);
         }
         true
     }
 
+    /// Delays a message by `us` microseconds, unless it has already reached a paused server.
     pub(crate) fn delay_message(&mut self, slot: u32, us: u64) -> bool {
         if self.is_buffered(slot) {
             return false;
@@ -124,6 +125,7 @@ impl Network {
         let Some(message) = self.queue.get_mut(slot) else {
             return false;
         };
+
         message.arrives_at = message.arrives_at.after_us(us);
         message.ends_at = message.ends_at.after_us(us);
         if message.held_at.is_none() {
@@ -132,19 +134,20 @@ impl Network {
         true
     }
 
+    /// Makes a message arrive now, even if it is held or would have been lost.
     pub(crate) fn deliver_message(&mut self, cx: &Context, slot: u32) -> bool {
-        let now = cx.now;
         if self.is_buffered(slot) {
             return false;
         }
         let Some(message) = self.queue.get_mut(slot) else {
             return false;
         };
+
         message.outcome = DeliveryOutcome::Arrives;
         message.held_at = None;
         message.clogged = false;
-        message.arrives_at = now;
-        message.ends_at = now;
+        message.arrives_at = cx.now;
+        message.ends_at = cx.now;
         self.queue.reschedule(slot);
         true
     }

@@ -53,6 +53,7 @@ impl Network {
     pub(crate) fn new(cx: &Context) -> Network {
         let servers = cx.settings.servers as usize;
         let clients = cx.settings.clients.len() + 1;
+
         let mut links = Vec::new();
         for from in 0..servers + clients {
             for to in 0..servers + clients {
@@ -63,6 +64,7 @@ impl Network {
                 }));
             }
         }
+
         let mut network = Network {
             servers,
             clients,
@@ -94,13 +96,15 @@ impl Network {
     pub(crate) fn add_server(&mut self, cx: &Context, leader: Option<ServerId>) {
         let reachable = self.largest_side(leader);
         let others = self.server_ids();
+
         self.insert_links(cx, self.servers);
         self.servers += 1;
+
         let new = Address::Server(ServerId(self.servers as u64));
         for other in others {
             let is_cut = !reachable.contains(&other);
-            self.link_mut(new, Address::Server(other)).cut = is_cut;
-            self.link_mut(Address::Server(other), new).cut = is_cut;
+            self.link_mut(new, Address::Server(other)).set_cut(is_cut);
+            self.link_mut(Address::Server(other), new).set_cut(is_cut);
         }
     }
 
@@ -115,6 +119,8 @@ impl Network {
         let count = self.servers + self.clients + 1;
         let to_server = Link::new(self.common_link_settings().unwrap_or(cx.settings.link));
         let to_client = Link::new(cx.settings.link.for_clients());
+
+        // The matrix is stored row by row, so the existing links keep their order.
         let mut existing = std::mem::take(&mut self.links).into_iter();
         let cells = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
         let links = cells.filter_map(|(from, to)| {
@@ -142,18 +148,22 @@ impl Network {
     /// if there is no partition.
     fn largest_side(&self, leader: Option<ServerId>) -> Vec<ServerId> {
         let has_leader = |side: &[ServerId]| leader.is_some_and(|id| side.contains(&id));
-        let sides = self.sides().into_iter();
-        let largest = sides.min_by_key(|side| Reverse((side.len(), has_leader(side))));
-        largest.unwrap_or_default()
+        self.sides()
+            .into_iter()
+            .min_by_key(|side| Reverse((side.len(), has_leader(side))))
+            .unwrap_or_default()
     }
 
     /// Returns the groups of servers between which all links are cut.
     pub(crate) fn sides(&self) -> Vec<Vec<ServerId>> {
         let is_open = |from, to| self.link(from, to).is_some_and(|link| !link.cut);
+
+        // Each side is a connected component, found by breadth-first search.
         let mut rest: Vec<ServerId> = self.server_ids().collect();
         let mut sides = Vec::new();
         while let Some(first) = rest.pop() {
-            let (mut side, mut visited) = (vec![first], 0);
+            let mut side = vec![first];
+            let mut visited = 0;
             while let Some(&id) = side.get(visited) {
                 side.extend(
                     rest.extract_if(.., |&mut peer| is_open(id, peer) || is_open(peer, id)),
@@ -174,6 +184,12 @@ impl Network {
             Address::Server(server) => host_index(server),
             Address::Client(client) => self.servers + client.0 as usize,
         }
+    }
+
+    /// Packs the two ends of a link into one word of an RNG key.
+    #[inline]
+    fn link_rng_key(&self, from: Address, to: Address) -> u64 {
+        (self.endpoint_index(from) as u64) << 32 | self.endpoint_index(to) as u64
     }
 
     fn link_index(&self, from: Address, to: Address) -> usize {

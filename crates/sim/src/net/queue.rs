@@ -91,11 +91,16 @@ impl Ord for HeapEntry {
 pub(crate) struct MessageQueue {
     heap: BinaryHeap<Reverse<HeapEntry>>,
     slots: Vec<Option<InFlightMessage>>,
+    /// The empty slots, which are reused before the slab grows.
     free: Vec<u32>,
+    /// The last ticket issued. Tickets start at 1, and a suspended message has ticket 0.
     tickets: u64,
 }
 
 /// Packs a message ID into the key that orders simultaneous messages.
+///
+/// From the highest bits down, it holds the receiver (12 bits), the sender (12), the kind (4) and
+/// the sequence number (36). The highest bit of an endpoint marks a client.
 pub(crate) fn ordering_key(id: MessageId) -> u64 {
     const { assert!(MESSAGE_KINDS.len() <= 16, "the kind has four bits") };
     let endpoint = |address| match address {
@@ -156,17 +161,17 @@ impl MessageQueue {
 
     /// Returns the time and slot of the earliest scheduled message.
     pub(crate) fn peek(&self) -> Option<(Time, u32)> {
-        self.heap.peek().map(|Reverse(e)| (e.time, e.slot()))
+        self.heap
+            .peek()
+            .map(|Reverse(entry)| (entry.time, entry.slot()))
     }
 
     /// Returns the slot and time of every message that is not suspended, in arbitrary order.
     pub(crate) fn scheduled(&self) -> impl Iterator<Item = (u32, Time)> {
-        let entries = self.heap.iter().map(|Reverse(entry)| entry);
-        let current = entries.filter(|entry| {
-            let message = self.get(entry.slot());
-            message.is_some_and(|message| message.ticket == entry.ticket())
-        });
-        current.map(|entry| (entry.slot(), entry.time))
+        self.heap
+            .iter()
+            .filter(|Reverse(entry)| self.is_current(entry))
+            .map(|Reverse(entry)| (entry.slot(), entry.time))
     }
 
     pub(crate) fn get(&self, slot: u32) -> Option<&InFlightMessage> {
@@ -179,8 +184,10 @@ impl MessageQueue {
 
     /// Returns the slot of the message with this ID. Takes linear time.
     pub(crate) fn find(&self, id: MessageId) -> Option<u32> {
-        let has_id = |slot: &Option<InFlightMessage>| slot.as_ref().is_some_and(|f| f.id == id);
-        self.slots.iter().position(has_id).map(|slot| slot as u32)
+        self.slots
+            .iter()
+            .position(|slot| slot.as_ref().is_some_and(|message| message.id == id))
+            .map(|slot| slot as u32)
     }
 
     /// Returns all messages in slot order.
@@ -190,9 +197,12 @@ impl MessageQueue {
 
     /// Returns the occupied slots.
     pub(crate) fn slots(&self) -> Vec<u32> {
-        let slots = self.slots.iter().zip(0_u32..);
-        let used = slots.filter(|(message, _)| message.is_some());
-        used.map(|(_, slot)| slot).collect()
+        self.slots
+            .iter()
+            .zip(0_u32..)
+            .filter(|(message, _)| message.is_some())
+            .map(|(_, slot)| slot)
+            .collect()
     }
 
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
@@ -200,11 +210,18 @@ impl MessageQueue {
         self.heap.push(Reverse(HeapEntry::new(slot, message)));
     }
 
+    /// Returns whether `entry` still has the ticket of the message in its slot.
+    #[inline]
+    fn is_current(&self, entry: &HeapEntry) -> bool {
+        self.slots[entry.slot() as usize]
+            .as_ref()
+            .is_some_and(|message| message.ticket == entry.ticket())
+    }
+
     /// Pops stale entries until the top of the heap is valid.
     fn discard_stale(&mut self) {
         while let Some(Reverse(entry)) = self.heap.peek() {
-            let message = self.slots[entry.slot() as usize].as_ref();
-            if message.is_some_and(|message| message.ticket == entry.ticket()) {
+            if self.is_current(entry) {
                 return;
             }
             self.heap.pop();

@@ -24,7 +24,7 @@ impl Network {
     pub(crate) fn make_link_reliable(&mut self, from: Address, to: Address, max_latency_us: u64) {
         let link = self.link_mut(from, to);
         link.restore();
-        link.clogged = false;
+        link.unclog();
         link.configure(LinkSettings {
             latency: DelayDistribution::between(max_latency_us.div_ceil(2), max_latency_us),
             ..LinkSettings::default()
@@ -42,8 +42,9 @@ impl Network {
         for &member in quorum {
             let to_quorum = self.link_mut(Address::Server(id), Address::Server(member));
             to_quorum.restore();
-            to_quorum.clogged = false;
-            to_quorum.cut = isolation != Isolation::SendOnly;
+            to_quorum.unclog();
+            to_quorum.set_cut(isolation != Isolation::SendOnly);
+
             // Bound the latency, or a long-delayed message could disrupt the quorum after it has
             // recovered.
             to_quorum.configure(LinkSettings {
@@ -52,12 +53,12 @@ impl Network {
                 duplicate_ppm: to_quorum.settings.duplicate_ppm,
                 ..LinkSettings::default()
             });
+
             let from_quorum = self.link_mut(Address::Server(member), Address::Server(id));
-            from_quorum.cut = isolation != Isolation::ReceiveOnly;
+            from_quorum.set_cut(isolation != Isolation::ReceiveOnly);
             if from_quorum.cut {
-                from_quorum.clogged = false;
+                from_quorum.unclog();
             }
-            from_quorum.refresh_fast_path();
         }
     }
 
@@ -70,33 +71,34 @@ impl Network {
         max_latency_us: u64,
     ) {
         let latest = cx.now.after_us(max_latency_us);
-        let now = cx.now;
         for slot in self.queue.slots() {
             let Some(message) = self.queue.get(slot) else {
                 continue;
             };
-            let (from, to) = (message.id.from, message.id.to);
-            let for_quorum = match to {
+            let is_for_quorum = match message.id.to {
                 Address::Server(id) => quorum.contains(&id),
                 Address::Client(_) => true,
             };
-            let cut = self.links[self.link_index(from, to)].cut;
-            if !for_quorum && !cut {
+            let is_cut = self.links[self.link_index(message.id.from, message.id.to)].cut;
+            if !is_for_quorum && !is_cut {
                 continue;
             }
-            let buffered = self.is_buffered(slot);
+
+            let is_buffered = self.is_buffered(slot);
             if let Some(message) = self.queue.get_mut(slot) {
-                if cut && message.outcome == DeliveryOutcome::Arrives && !buffered {
+                if is_cut && message.outcome == DeliveryOutcome::Arrives && !is_buffered {
                     message.outcome = DeliveryOutcome::Cut;
                 }
                 if message.held_at.take().is_some() {
-                    message.ends_at = now.max(message.ends_at);
+                    message.ends_at = cx.now.max(message.ends_at);
                 }
                 message.clogged = false;
                 message.arrives_at = message.arrives_at.min(latest).max(message.sent_at);
                 message.ends_at = message.ends_at.min(latest);
             }
-            if !buffered {
+
+            // A buffered message has already arrived, and is scheduled when its receiver resumes.
+            if !is_buffered {
                 self.queue.reschedule(slot);
             }
         }

@@ -32,19 +32,7 @@ impl Display for Action {
             Action::Restore { from, to } => write!(f, "restore {from} -> {to}"),
             Action::SetLink { from, to, change } => write!(f, "set {from} -> {to} {change}"),
             Action::Partition(groups, in_flight) => {
-                f.write_str(if groups.len() == 1 {
-                    "isolate"
-                } else {
-                    "partition"
-                })?;
-                for (index, group) in groups.iter().enumerate() {
-                    if index > 0 {
-                        f.write_str(" |")?;
-                    }
-                    for target in group {
-                        write!(f, " {target}")?;
-                    }
-                }
+                write_partition(f, groups)?;
                 write_in_flight(f, *in_flight)
             }
             Action::Heal => f.write_str("heal"),
@@ -53,10 +41,7 @@ impl Display for Action {
             Action::TakeOver => f.write_str("take-over"),
             Action::Write { key, value, to } => {
                 write!(f, "write {}={}", MaybeQuoted(key), MaybeQuoted(value))?;
-                match to {
-                    Some(to) => write!(f, " to {to}"),
-                    None => Ok(()),
-                }
+                write_target(f, " to ", to.as_ref())
             }
             Action::Read { key, mode, to } => {
                 let mode = keyword_for(&READ_MODES, mode);
@@ -72,6 +57,7 @@ impl Display for Action {
                 write!(f, "cas {} ", MaybeQuoted(key))?;
                 match expected.as_deref() {
                     None => f.write_str(NOTHING)?,
+                    // Quotes tell this value from the keyword for an absent one.
                     Some(NOTHING) => Quoted(NOTHING).fmt(f)?,
                     Some(expected) => MaybeQuoted(expected).fmt(f)?,
                 }
@@ -90,7 +76,8 @@ impl Display for Action {
                 value,
                 to,
             } => {
-                let (key, value) = (MaybeQuoted(key), MaybeQuoted(value));
+                let key = MaybeQuoted(key);
+                let value = MaybeQuoted(value);
                 write!(f, "write {key}={value} to {to} from client {}", client.0)
             }
             Action::ReadOnce {
@@ -99,7 +86,8 @@ impl Display for Action {
                 mode,
                 to,
             } => {
-                let (key, mode) = (MaybeQuoted(key), keyword_for(&READ_MODES, mode));
+                let key = MaybeQuoted(key);
+                let mode = keyword_for(&READ_MODES, mode);
                 write!(f, "read {key} {mode} to {to} from client {}", client.0)
             }
             Action::Submit {
@@ -158,6 +146,26 @@ impl Action {
         let known = VERBS.iter().find(|verb| first == Some(**verb));
         known.copied().unwrap_or_default()
     }
+}
+
+/// Writes `isolate 1 2` for a single group, or else `partition 1 2 | 3 4 5`.
+fn write_partition(f: &mut Formatter<'_>, groups: &[Vec<Selector>]) -> fmt::Result {
+    let verb = if groups.len() == 1 {
+        "isolate"
+    } else {
+        "partition"
+    };
+    f.write_str(verb)?;
+
+    for (index, group) in groups.iter().enumerate() {
+        if index > 0 {
+            f.write_str(" |")?;
+        }
+        for target in group {
+            write!(f, " {target}")?;
+        }
+    }
+    Ok(())
 }
 
 /// Writes the suffix that selects `policy`. The default has none.

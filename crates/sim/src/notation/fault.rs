@@ -17,10 +17,8 @@ impl Display for Fault {
                 to,
                 duty_cycle,
             } => {
-                let (period, up) = (
-                    DisplayMicros(duty_cycle.period_us),
-                    Percent(duty_cycle.up_ppm),
-                );
+                let period = DisplayMicros(duty_cycle.period_us);
+                let up = Percent(duty_cycle.up_ppm);
                 write!(f, "flap {from} -> {to} every {period} up {up}")
             }
             Fault::Shape(Topology::Bridge(target)) => write!(f, "bridge {target}"),

@@ -104,31 +104,38 @@ fn on_off_keyword(on: bool) -> &'static str {
 impl Display for LinkChange {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let mut parts = Vec::new();
-        parts.extend(self.latency.map(|latency| format!("latency {latency}")));
-        parts.extend(self.loss_ppm.map(|ppm| format!("loss {}", Percent(ppm))));
-        let duplicate = self.duplicate_ppm;
-        parts.extend(duplicate.map(|ppm| format!("duplicate {}", Percent(ppm))));
-        let corrupt = self.corrupt_ppm;
-        parts.extend(corrupt.map(|ppm| format!("corrupt {}", Percent(ppm))));
-        parts.extend(
-            self.jitter_us
-                .map(|us| format!("jitter {}", DisplayMicros(us))),
-        );
-        let stragglers = self.stragglers;
-        parts.extend(stragglers.map(|(ppm, by)| format!("stragglers {} {by}", Percent(ppm))));
-        parts.extend(
-            self.bandwidth
-                .map(|bytes| format!("bandwidth {}", OrOff(bytes))),
-        );
-        let capacity = self.capacity.map(u64::from);
-        parts.extend(capacity.map(|max| format!("capacity {}", OrOff(max))));
+        if let Some(latency) = self.latency {
+            parts.push(format!("latency {latency}"));
+        }
+        if let Some(ppm) = self.loss_ppm {
+            parts.push(format!("loss {}", Percent(ppm)));
+        }
+        if let Some(ppm) = self.duplicate_ppm {
+            parts.push(format!("duplicate {}", Percent(ppm)));
+        }
+        if let Some(ppm) = self.corrupt_ppm {
+            parts.push(format!("corrupt {}", Percent(ppm)));
+        }
+        if let Some(us) = self.jitter_us {
+            parts.push(format!("jitter {}", DisplayMicros(us)));
+        }
+        if let Some((ppm, extra_latency)) = self.stragglers {
+            parts.push(format!("stragglers {} {extra_latency}", Percent(ppm)));
+        }
+        if let Some(bytes) = self.bandwidth {
+            parts.push(format!("bandwidth {}", OrOff(bytes)));
+        }
+        if let Some(max) = self.capacity {
+            parts.push(format!("capacity {}", OrOff(u64::from(max))));
+        }
+
         f.write_str(&parts.join(" "))
     }
 }
 
+/// Formats the think time and the timeout, and any other setting that differs from its default.
 impl Display for ClientSettings {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let defaults = ClientSettings::default();
         match self.open_loop_limit {
             None => write!(f, "pause {}", self.think_time)?,
             Some(max) => write!(f, "every {} outstanding {max}", self.think_time)?,
@@ -140,6 +147,8 @@ impl Display for ClientSettings {
         if let Some(server) = self.colocated_with {
             write!(f, " near {server}")?;
         }
+
+        let defaults = ClientSettings::default();
         if (self.keys, self.key_distribution) != (defaults.keys, defaults.key_distribution) {
             let distribution = keyword_for(&KEY_DISTRIBUTIONS, &self.key_distribution);
             write!(f, " keys {} {distribution}", self.keys)?;
@@ -151,6 +160,7 @@ impl Display for ClientSettings {
         if self.cas_ppm > 0 {
             write!(f, " cas {}", Percent(self.cas_ppm))?;
         }
+
         if !self.retry {
             f.write_str(" retry off")?;
         }

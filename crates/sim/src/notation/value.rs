@@ -37,10 +37,14 @@ pub struct Percent(pub u32);
 
 impl Display for Percent {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (whole, fraction) = (self.0 / 10_000, self.0 % 10_000);
+        const PPM_PER_PERCENT: u32 = 10_000;
+
+        let whole = self.0 / PPM_PER_PERCENT;
+        let fraction = self.0 % PPM_PER_PERCENT;
         if fraction == 0 {
             return write!(f, "{whole}%");
         }
+
         let digits = format!("{fraction:04}");
         write!(f, "{whole}.{}%", digits.trim_end_matches('0'))
     }

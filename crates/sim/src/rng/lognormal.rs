@@ -55,10 +55,11 @@ pub(crate) struct LogNormal {
 impl LogNormal {
     /// Returns the distribution with about two thirds of its samples between `low` and `high`.
     pub(crate) fn between(low: u64, high: u64) -> LogNormal {
-        let (low, high) = (log2(low.max(1)), log2(high.max(1)));
+        let log_low = log2(low.max(1));
+        let log_high = log2(high.max(1));
         LogNormal {
-            mu: u64::midpoint(low, high),
-            sigma: high.saturating_sub(low) / 2,
+            mu: u64::midpoint(log_low, log_high),
+            sigma: log_high.saturating_sub(log_low) / 2,
         }
     }
 
@@ -96,6 +97,8 @@ impl LogNormalCache {
 /// sample is positive.
 fn normal(bits: u64) -> (u64, bool) {
     let positive = bits & 1 == 1;
+
+    // The top 6 bits pick an interval between two quantiles, and the next 16 a point within it.
     let index = (bits >> 58) as usize;
     let fraction = (bits >> 42) & 0xFFFF;
     let (from, to) = (QUANTILES[index], QUANTILES[index + 1]);
@@ -106,6 +109,9 @@ fn normal(bits: u64) -> (u64, bool) {
 fn log2(number: u64) -> u64 {
     let whole = number.ilog2();
     let mut mantissa = (number << (40 - whole)) >> (40 - MANTISSA_BITS);
+
+    // The mantissa is between 1 and 2. Squaring it doubles its logarithm, whose next bit is
+    // therefore set if the square reaches 2.
     let mut fraction = 0;
     for bit in (0..FRACTION_BITS).rev() {
         mantissa = (mantissa * mantissa) >> MANTISSA_BITS;
@@ -121,6 +127,8 @@ fn log2(number: u64) -> u64 {
 fn exp2(power: u64) -> u64 {
     const HOUR_US: u64 = 3_600_000_000;
     let whole = (power >> FRACTION_BITS).min(32);
+
+    // Each bit of the fraction that is set contributes one of the `ROOTS` as a factor.
     let mut mantissa = 1_u64 << MANTISSA_BITS;
     for (bit, root) in (0..FRACTION_BITS).rev().zip(ROOTS) {
         // Branchless, because the bits are random and would defeat branch prediction.
@@ -150,14 +158,16 @@ mod tests {
 
     #[test]
     fn two_thirds_of_samples_lie_within_bounds() {
-        let samples = (0..60_000).map(|n| {
-            let bits = KeyedRng(5).bits(Purpose::Latency, [n, 0, 0, 0]);
-            LogNormal::between(4_000, 16_000).sample(bits)
-        });
-        let samples: Vec<u64> = samples.collect();
+        let samples: Vec<u64> = (0..60_000)
+            .map(|n| {
+                let bits = KeyedRng(5).bits(Purpose::Latency, [n, 0, 0, 0]);
+                LogNormal::between(4_000, 16_000).sample(bits)
+            })
+            .collect();
         let below = samples.iter().filter(|&&us| us < 4_000).count();
         let above = samples.iter().filter(|&&us| us > 16_000).count();
         let below_median = samples.iter().filter(|&&us| us < 8_000).count();
+
         // 15.87% of the samples are expected in each tail.
         assert!((9_000..10_050).contains(&below), "{below}");
         assert!((9_000..10_050).contains(&above), "{above}");

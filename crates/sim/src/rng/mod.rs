@@ -80,6 +80,8 @@ impl KeyedRng {
         if low == high {
             return low;
         }
+
+        // Scale 32 random bits to the span by multiplying and shifting, which avoids a division.
         let bits = self.bits(purpose, key);
         let span = high - low + 1;
         debug_assert!(span <= 1 << 32, "spans are at most an hour of microseconds");

@@ -66,15 +66,17 @@ pub struct LinkChange {
 }
 
 impl LinkSettings {
+    /// Overwrites the settings for which `change` has a value.
     pub(crate) fn change(&mut self, change: LinkChange) {
         self.latency = change.latency.unwrap_or(self.latency);
         self.loss_ppm = change.loss_ppm.unwrap_or(self.loss_ppm);
         self.duplicate_ppm = change.duplicate_ppm.unwrap_or(self.duplicate_ppm);
         self.corrupt_ppm = change.corrupt_ppm.unwrap_or(self.corrupt_ppm);
         self.jitter_us = change.jitter_us.unwrap_or(self.jitter_us);
-        let stragglers = change.stragglers;
-        (self.straggler_ppm, self.straggler) =
-            stragglers.unwrap_or((self.straggler_ppm, self.straggler));
+        if let Some((ppm, extra_latency)) = change.stragglers {
+            self.straggler_ppm = ppm;
+            self.straggler = extra_latency;
+        }
         self.bandwidth = change.bandwidth.unwrap_or(self.bandwidth);
         self.capacity = change.capacity.unwrap_or(self.capacity);
     }
@@ -88,6 +90,8 @@ impl LinkSettings {
         }
     }
 
+    /// Returns whether the latency is uniform, and there are no faults or limits other than loss
+    /// and duplication.
     pub(crate) fn allows_fast_path(&self) -> bool {
         self.latency.shape == DistributionShape::Uniform
             && self.corrupt_ppm == 0

@@ -205,6 +205,19 @@ impl ResourceLimit {
     }
 }
 
+impl Options {
+    /// Adds an override for `server`, replacing any earlier one of the same setting.
+    fn set_override(&mut self, server: ServerId, custom: ServerOverride) {
+        self.overrides
+            .retain(|&(id, earlier)| id != server || !custom.replaces(earlier));
+        self.overrides.push((server, custom));
+
+        if let ServerOverride::Rule(rule, false) = custom {
+            self.rules.mark_disabled_on_one_server(rule);
+        }
+    }
+}
+
 impl Default for Options {
     /// Returns the options for basic Raft, as described in the paper.
     fn default() -> Self {
@@ -306,16 +319,7 @@ impl ClusterSettings {
             Setting::Load(us) => options.apply_latency.load_us = us,
             Setting::PollDelay(us) => options.poll_delay_us = us,
             Setting::ApiFuzzing(on) => options.api_fuzzing = on,
-            Setting::Override(server, custom) => {
-                let replaced = |other: &(ServerId, ServerOverride)| {
-                    other.0 == server && custom.replaces(other.1)
-                };
-                options.overrides.retain(|other| !replaced(other));
-                options.overrides.push((server, custom));
-                if let ServerOverride::Rule(rule, false) = custom {
-                    options.rules.mark_disabled_on_one_server(rule);
-                }
-            }
+            Setting::Override(server, custom) => options.set_override(server, custom),
             Setting::Rule(rule, on) => options.rules.set_enabled(rule, on),
             Setting::Protection(protection) => options.protection = protection,
             Setting::ElectionTimeout(timeout) => self.election_timeout = timeout,
@@ -329,8 +333,10 @@ impl ClusterSettings {
         let defaults = ClusterSettings::default().all_options();
         let mut changed = self.all_options();
         changed.retain(|setting| !defaults.contains(setting));
-        let disabled = self.options.rules.disabled().into_iter();
-        changed.extend(disabled.map(|rule| Setting::Rule(rule, false)));
+
+        for rule in self.options.rules.disabled() {
+            changed.push(Setting::Rule(rule, false));
+        }
         changed
     }
 
@@ -355,19 +361,24 @@ impl ClusterSettings {
             Setting::ApiFuzzing(options.api_fuzzing),
             Setting::Protection(options.protection),
         ];
+
         all.extend(options.read_timeout_us.map(Setting::ReadTimeout));
-        let limits = options.limits.iter();
-        all.extend(limits.map(|&(limit, max)| Setting::Limit(limit, max)));
-        let custom = options.overrides.iter();
-        all.extend(custom.map(|&(server, custom)| Setting::Override(server, custom)));
+        for &(limit, max) in &options.limits {
+            all.push(Setting::Limit(limit, max));
+        }
+        for &(server, custom) in &options.overrides {
+            all.push(Setting::Override(server, custom));
+        }
         all
     }
 
     /// Returns the value of `limit` if it has been overridden.
     pub fn limit_override(&self, limit: ResourceLimit) -> Option<u64> {
-        let mut overrides = self.options.limits.iter();
-        let (_, max) = overrides.find(|(other, _)| *other == limit)?;
-        Some(*max)
+        self.options
+            .limits
+            .iter()
+            .find(|(other, _)| *other == limit)
+            .map(|&(_, max)| max)
     }
 
     /// Returns the Raft [`Config`] for a server, with its overrides applied.
@@ -380,6 +391,7 @@ impl ClusterSettings {
         self.effective_settings(id).1
     }
 
+    /// Combines the cluster-wide settings, the limits and the overrides of server `id`.
     fn effective_settings(&self, id: ServerId) -> (Config, ApplyLatency) {
         let options = &self.options;
         let defaults = Config::new(id);
@@ -407,6 +419,7 @@ impl ClusterSettings {
             disabled_rules: options.rules.core,
             ..defaults
         };
+
         for &(limit, max) in &options.limits {
             limit.apply(&mut config, max);
         }
@@ -414,9 +427,13 @@ impl ClusterSettings {
         config.trailing_entries = options
             .trailing
             .min(config.max_log_entries.saturating_sub(1));
-        let custom = options.overrides.iter().filter(|(server, _)| *server == id);
+
         let mut apply_latency = options.apply_latency;
-        custom.for_each(|(_, custom)| custom.apply(&mut config, &mut apply_latency));
+        for &(server, custom) in &options.overrides {
+            if server == id {
+                custom.apply(&mut config, &mut apply_latency);
+            }
+        }
         (config, apply_latency)
     }
 }

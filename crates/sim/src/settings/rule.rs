@@ -104,6 +104,7 @@ impl Rules {
     /// Records that `rule` has been disabled on some server, without changing its cluster-wide
     /// state.
     pub(crate) fn mark_disabled_on_one_server(&mut self, rule: CoreRule) {
+        // The core remembers every rule that was disabled, even after it is enabled again.
         let enabled = !self.core.contains(rule);
         self.core.set_enabled(rule, false);
         self.core.set_enabled(rule, enabled);

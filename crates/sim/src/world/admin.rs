@@ -11,6 +11,8 @@ use crate::observer::Observer;
 use crate::settings::{MemberSettings, Setting};
 
 impl World {
+    /// Asks a server to transfer its leadership. `groups` holds the targets, then the recipients of
+    /// the request.
     pub(super) fn transfer(
         &mut self,
         groups: &[Vec<ServerId>],
@@ -19,10 +21,10 @@ impl World {
         let [targets, recipients] = groups else {
             return Err(SkipReason::NothingToDo);
         };
+
         // Transfer to the first target other than the server that receives the request.
         let by = self.first_running(recipients)?;
-        let target = targets.iter().copied().find(|&target| target != by);
-        let target = match target {
+        let target = match targets.iter().copied().find(|&target| target != by) {
             Some(target) => target,
             None if self.hosts[host_index(by)].is_leader() => return Err(SkipReason::NothingToDo),
             // Let the server itself report that it is not the leader.
@@ -31,6 +33,8 @@ impl World {
         self.run_operator_request(by, NodeInput::TransferLeadership(target), observer)
     }
 
+    /// Asks a server to change the membership. `groups` holds the target of the change, then the
+    /// recipients of the request.
     pub(super) fn change_members(
         &mut self,
         change: &MemberChange,
@@ -46,6 +50,7 @@ impl World {
             Change::Remove(id) => Some(id),
             _ => None,
         };
+
         let before = self.hosts[host_index(by)].node.configuration().all();
         match self.run_operator_request(by, NodeInput::ChangeMembership(change), observer) {
             // Removing a joining server that is not a member yet only calls off its addition.
@@ -53,6 +58,8 @@ impl World {
                 if self.operator.cancel(|id| Some(id) == removed) => {}
             result => result?,
         }
+
+        // If this change removed a joining server, the operator must not add it again.
         let after = self.hosts[host_index(by)].node.configuration().members();
         let has_left =
             |id| before.contains(&id) && !after.is_some_and(|members| members.contains(id));
@@ -71,26 +78,31 @@ impl World {
         let &[id] = servers else {
             return Err(SkipReason::Ambiguous(on.clone()));
         };
+
         let refused = |error| SkipReason::Refused(AdminRefusal::Members(error));
         let members = members.build().map_err(refused)?;
         let initial = self.cx.settings.initial_members().into();
         if self.hosts[host_index(id)].disk.is_corrupt() {
             return Err(SkipReason::CorruptDisk(id));
         }
+
         // This server will have the most up-to-date log, so no other could be elected. It must
         // therefore be eligible itself.
         let node = &self.hosts[host_index(id)].node;
         if !members.voters().contains(&id) || !node.config().campaigns {
             return Err(SkipReason::NotPossible(FailedPrecondition::MayNotLead(id)));
         }
+
         let force = |disk: &Disk| disk.saved().force_members(&initial, members.clone());
         // Validate first, so that a refused request does not crash the server. The crash can only
         // remove data from the disk, which cannot cause a new refusal.
         force(&self.hosts[host_index(id)].disk).map_err(refused)?;
+
         self.driver(id, observer).crash();
         let disk = &mut self.hosts[host_index(id)].disk;
         let (write, entry) = force(disk).map_err(refused)?;
         self.operator.cancel(|_| true);
+
         disk.begin(PendingWrite {
             id: write.id,
             hard_state: write.hard_state,
@@ -106,6 +118,7 @@ impl World {
             records: None,
         });
         disk.finish(|write| observer.on_write_completed(id, write));
+
         observer.on_forced_reconfiguration(id);
         self.driver(id, observer).restart();
         Ok(())
@@ -117,8 +130,7 @@ impl World {
         servers: &[ServerId],
         observer: &mut dyn Observer,
     ) -> Result<(), SkipReason> {
-        let leader = self.leader();
-        let leader = leader.ok_or(SkipReason::NoMatch(Selector::Leader))?;
+        let leader = self.leader().ok_or(SkipReason::NoMatch(Selector::Leader))?;
         self.run_operator_request(leader, NodeInput::Readmit(servers.to_vec()), observer)
     }
 
@@ -134,10 +146,14 @@ impl World {
         if settings == *self.cx.settings {
             return Err(SkipReason::NothingToDo);
         }
+
         for host in &self.hosts {
-            let result = settings.server_config(host.id).check();
-            result.map_err(|error| SkipReason::Refused(AdminRefusal::Settings(error)))?;
+            settings
+                .server_config(host.id)
+                .check()
+                .map_err(|error| SkipReason::Refused(AdminRefusal::Settings(error)))?;
         }
+
         self.cx.settings = Arc::new(settings);
         observer.on_timing_changed();
         self.network.init_transport_security(&self.cx);

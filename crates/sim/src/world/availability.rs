@@ -56,8 +56,14 @@ impl<'a> QuorumAnalysis<'a> {
             let last = host.node().log().last();
             (serves, has_members, last, host.is_leader(), host.is_up())
         };
-        let hosts = self.world.hosts().iter().rev();
-        hosts.max_by_key(rank).expect("at least one server")
+
+        // `max_by_key` returns the last maximum, so reversing lets the lowest ID win a tie.
+        self.world
+            .hosts()
+            .iter()
+            .rev()
+            .max_by_key(rank)
+            .expect("at least one server")
     }
 
     /// Returns the members of the [authority](Self::authority)'s configuration, sorted by ID. A
@@ -65,6 +71,7 @@ impl<'a> QuorumAnalysis<'a> {
     pub fn members(&self) -> Vec<ServerId> {
         let authority = self.authority();
         let index = authority.node().configuration_index();
+
         let is_leaving = |host: &Host| {
             index > authority.committed()
                 && host.is_up()
@@ -78,6 +85,7 @@ impl<'a> QuorumAnalysis<'a> {
                 || is_leaving(host)
                 || (host.id() == authority.id() && host.is_leader())
         };
+
         self.world
             .hosts()
             .iter()
@@ -96,6 +104,7 @@ impl<'a> QuorumAnalysis<'a> {
             self.can_contribute(leader.id(), id, Contribution::Store)
                 && self.world.host(id).is_some_and(accepts_leader)
         };
+
         // A leader with a full disk refuses commands regardless of its followers.
         let accepts = leader.disk().state() != DiskState::Full;
         let runs = leader.is_leader() && !leader.is_paused();
@@ -140,6 +149,7 @@ impl<'a> QuorumAnalysis<'a> {
         if !self.can_reach(from, server) || !self.can_reach(server, from) {
             return false;
         }
+
         // A leader no longer counts a follower that lost entries after acknowledging them.
         let leader = self.world.host(from);
         let progress = leader.and_then(|leader| leader.node().follower(server));

@@ -16,8 +16,11 @@ use crate::world::World;
 enum NextEvent {
     /// The next membership change for a joining server.
     Operator,
+    /// A timer of the host at this index.
     Host(TimerKind, usize),
+    /// The delivery or loss of the message in this queue slot.
     Message(u32),
+    /// The timer of the client at this index.
     Client(usize),
 }
 
@@ -47,6 +50,7 @@ impl World {
             && limit.is_none_or(|limit| due < limit)
         {
             self.set_now(due);
+
             // Buffering a message is not an event.
             if let NextEvent::Message(slot) = next
                 && self
@@ -55,6 +59,7 @@ impl World {
             {
                 continue;
             }
+
             self.begin_event(observer);
             self.dispatch(next, observer);
             self.end_event(observer);
@@ -108,16 +113,21 @@ impl World {
     /// Returns the time of the next event, ignoring messages to paused servers. Buffering those is
     /// not an event.
     fn next_time_skipping_paused(&self) -> Option<Time> {
-        let messages = self.network.queue.scheduled();
-        let messages = messages.filter(|(slot, _)| !self.arrives_at_paused_server(*slot));
+        let first_message = self
+            .network
+            .queue
+            .scheduled()
+            .filter(|(slot, _)| !self.arrives_at_paused_server(*slot))
+            .map(|(_, time)| time)
+            .min();
         let times = [
             self.operator.next_time(),
             self.timers.first_host().map(|(time, ..)| time),
             self.timers.first_client().map(|(time, _)| time),
-            messages.map(|(_, time)| time).min(),
+            first_message,
         ];
-        let next = times.into_iter().flatten().min();
-        next.map(|time| time.max(self.cx.now))
+        let next = times.into_iter().flatten().min()?;
+        Some(next.max(self.cx.now))
     }
 
     /// Returns the time and source of the earliest pending event.
@@ -130,6 +140,7 @@ impl World {
                 next = Some((time, source));
             }
         };
+
         if let Some(time) = self.operator.next_time() {
             consider(time, NextEvent::Operator);
         }
@@ -142,6 +153,7 @@ impl World {
         if let Some((time, index)) = self.timers.first_client() {
             consider(time, NextEvent::Client(index));
         }
+
         // Work that a pause left overdue runs now, not in the past.
         next.map(|(time, source)| (time.max(self.cx.now), source))
     }
@@ -179,6 +191,7 @@ impl World {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn deliver(&mut self, message: MessageId, packet: Packet, observer: &mut dyn Observer) {
         add_delivery(&mut self.digest, self.cx.now, message, &packet);
+
         // Separate branches avoid copying a packet-sized value when the packet is omitted.
         if self.records_packets {
             let packet = Some(packet.clone());
@@ -187,6 +200,7 @@ impl World {
             let packet = None;
             self.cx.event.kind = EventKind::Delivered { message, packet };
         }
+
         match (message.from, message.to, packet) {
             (_, Address::Server(to), Packet::Raft(message)) => {
                 self.driver(to, observer).deliver(message);
@@ -227,6 +241,7 @@ impl World {
         }
     }
 
+    /// Resets the current event. It is reused, so that its vectors keep their capacity.
     #[inline]
     fn begin_event(&mut self, observer: &mut dyn Observer) {
         let event = &mut self.cx.event;
@@ -237,22 +252,28 @@ impl World {
         event.sent.clear();
         event.effects.clear();
         event.dropped = None;
+
         observer.on_event_started(self.cx.events, self.cx.now);
     }
 
+    /// Hashes and reports the current event, and then lets the operator, the clients' routing and
+    /// the key rotation react to it.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn end_event(&mut self, observer: &mut dyn Observer) {
         self.cx.events += 1;
         self.events_at_this_instant += 1;
         add_event(&mut self.digest, &self.cx.event, &self.hosts);
+
         if self.events_at_this_instant > MAX_EVENTS_AT_ONE_INSTANT {
             self.cx.abort_reason = Some(AbortReason::TimeStalled {
                 time: self.cx.now,
                 events: self.events_at_this_instant,
             });
         }
+
         observer.on_event_finished(&self.cx.event, self.cx.abort_reason.as_ref());
         self.end_recording_if_over();
+
         if !self.operator.is_idle() {
             self.plan_operator_step();
         }
@@ -281,6 +302,7 @@ impl World {
         let Some(cluster) = &mut self.external else {
             return;
         };
+
         cluster.events = self.cx.events;
         if cluster
             .recorded_events

@@ -56,6 +56,7 @@ impl World {
             }
             Err(skipped) => (Vec::new(), Some(skipped)),
         };
+
         self.cx.event.kind = EventKind::Acted {
             action,
             groups,
@@ -73,6 +74,7 @@ impl World {
         if !self.supports(action) {
             return Err(SkipReason::NotPossible(FailedPrecondition::Unsupported));
         }
+
         match action {
             Action::ForceMembers { members, on } => {
                 self.check_hosts_exist(members)?;
@@ -99,12 +101,12 @@ impl World {
             Action::SettleAll => Ok(vec![self.resolve(&Selector::All)]),
             Action::Fault(fault) => self.resolve_fault(fault),
             Action::Attack(attack) => self.resolve_attack(attack),
-            _ => {
-                let selectors = action.selectors().into_iter().flatten();
-                selectors
-                    .map(|target| self.resolve_nonempty(target))
-                    .collect()
-            }
+            _ => action
+                .selectors()
+                .into_iter()
+                .flatten()
+                .map(|target| self.resolve_nonempty(target))
+                .collect(),
         }
     }
 
@@ -141,10 +143,12 @@ impl World {
         id
     }
 
+    /// Starts or stops the steady load, creating its client if needed. Returns whether it changed.
     fn switch_load(&mut self, is_on: bool, observer: &mut dyn Observer) -> bool {
         if self.has_steady_load() == is_on {
             return false;
         }
+
         // Client 1 stays free for the other side of a partition.
         if self.clients.len() == 1 {
             self.add_client(manual_client);
@@ -155,12 +159,16 @@ impl World {
         };
 
         // A load that starts during a partition joins the side of the leader.
-        if let Some(leader) = self.leader().filter(|_| is_on && self.sides().len() > 1) {
+        if let Some(leader) = self.leader()
+            && is_on
+            && self.sides().len() > 1
+        {
             let client = &mut self.clients[id.0 as usize];
             if client.in_flight.is_empty() {
                 client.leader_hint = leader;
             }
         }
+
         self.client_driver(id, observer).set_generating(is_on);
         self.needs_routing = true;
         true
@@ -223,8 +231,10 @@ impl World {
 
     fn resolve_nonempty(&self, selector: &Selector) -> Result<Vec<ServerId>, SkipReason> {
         let servers = self.resolve(selector);
+        if !servers.is_empty() {
+            return Ok(servers);
+        }
         match selector {
-            _ if !servers.is_empty() => Ok(servers),
             Selector::Server(id) => Err(SkipReason::NoSuchServer(*id)),
             other => Err(SkipReason::NoMatch(other.clone())),
         }
@@ -232,9 +242,12 @@ impl World {
 
     /// Checks that every voter and learner in `members` has a host.
     fn check_hosts_exist(&self, members: &MemberSettings) -> Result<(), SkipReason> {
-        let mut all = members.voters.iter().chain(&members.learners);
-        let unknown = all.find(|id| self.host(**id).is_none());
-        unknown.map_or(Ok(()), |id| Err(SkipReason::NoSuchServer(*id)))
+        for &id in members.voters.iter().chain(&members.learners) {
+            if self.host(id).is_none() {
+                return Err(SkipReason::NoSuchServer(id));
+            }
+        }
+        Ok(())
     }
 
     /// Resolves the target of a single-server membership change, which must match exactly one
@@ -247,25 +260,31 @@ impl World {
         Ok(servers)
     }
 
+    /// Resolves the groups of a partition. [`Selector::Rest`] adds the servers that no group names.
     fn resolve_groups(&self, groups: &[Vec<Selector>]) -> Result<Groups, SkipReason> {
         let mut explicit: Groups = Vec::new();
         for group in groups {
             let mut servers = Vec::new();
-            for selector in group.iter().filter(|&s| *s != Selector::Rest) {
+            for selector in group.iter().filter(|&selector| *selector != Selector::Rest) {
                 servers.extend(self.resolve_nonempty(selector)?);
             }
             explicit.push(servers);
         }
-        let all: Vec<ServerId> = explicit.iter().flatten().copied().collect();
-        let all_servers = || self.hosts.iter().map(|host| host.id);
+
+        let named: Vec<ServerId> = explicit.iter().flatten().copied().collect();
         let resolved = groups.iter().zip(&explicit).map(|(group, servers)| {
-            let rest = group.contains(&Selector::Rest);
-            let belongs = |id: &ServerId| servers.contains(id) || (rest && !all.contains(id));
-            all_servers().filter(belongs).collect()
+            let has_rest = group.contains(&Selector::Rest);
+            let belongs = |id: &ServerId| servers.contains(id) || (has_rest && !named.contains(id));
+            self.hosts
+                .iter()
+                .map(|host| host.id)
+                .filter(belongs)
+                .collect()
         });
         Ok(resolved.collect())
     }
 
+    /// Applies `action` to the `groups` of servers that its selectors resolved to.
     fn execute_action(
         &mut self,
         action: &Action,
@@ -287,24 +306,10 @@ impl World {
             Action::Snapshot(_) => self.for_each_host(first, observer, |host| host.snapshot_now()),
             Action::Wipe(_) => self.for_each_host(first, observer, |host| host.wipe()),
 
-            Action::Cut { in_flight, .. } => {
-                let changed = self
-                    .network
-                    .for_each_link(groups, |link| !std::mem::replace(&mut link.cut, true));
-                let is_cut = |from, to| first.contains(&from) && groups[1].contains(&to);
-                let dropped = *in_flight == InFlightPolicy::Drop
-                    && self.network.drop_in_flight(&self.cx, is_cut);
-                changed || dropped
-            }
+            Action::Cut { in_flight, .. } => self.cut(groups, *in_flight),
             Action::Restore { .. } => self.network.for_each_link(groups, Link::restore),
             Action::SetLink { change, .. } => self.network.change_links(groups, *change),
-            Action::Partition(_, in_flight) => {
-                let changed = self.network.partition(groups);
-                let is_cut = |from, to| are_separated(groups, from, to);
-                let dropped = *in_flight == InFlightPolicy::Drop
-                    && self.network.drop_in_flight(&self.cx, is_cut);
-                changed || dropped
-            }
+            Action::Partition(_, in_flight) => self.partition(groups, *in_flight),
             Action::Heal => self.network.heal_links(&self.cx) | self.network.remove_taps(),
             Action::Settle | Action::SettleAll => {
                 self.start_recovery_phase(first, *action == Action::SettleAll, observer);
@@ -361,6 +366,7 @@ impl World {
                 if !exists || !self.is_manual_client(*client) {
                     self.prepare_manual_client(*client)?;
                 }
+
                 let route = self.route_to(to, first, *client);
                 if !self
                     .client_driver(*client, observer)
@@ -396,6 +402,30 @@ impl World {
         require_change(changed)
     }
 
+    /// Cuts the links from the first of `groups` to the second. Returns whether that changed a link
+    /// or dropped a message.
+    fn cut(&mut self, groups: &Groups, in_flight: InFlightPolicy) -> bool {
+        let changed = self
+            .network
+            .for_each_link(groups, |link| link.set_cut(true));
+
+        let is_cut = |from, to| groups[0].contains(&from) && groups[1].contains(&to);
+        let dropped =
+            in_flight == InFlightPolicy::Drop && self.network.drop_in_flight(&self.cx, is_cut);
+        changed || dropped
+    }
+
+    /// Partitions the network into `groups`. Returns whether that changed a link or dropped a
+    /// message.
+    fn partition(&mut self, groups: &Groups, in_flight: InFlightPolicy) -> bool {
+        let changed = self.network.partition(groups);
+
+        let is_cut = |from, to| are_separated(groups, from, to);
+        let dropped =
+            in_flight == InFlightPolicy::Drop && self.network.drop_in_flight(&self.cx, is_cut);
+        changed || dropped
+    }
+
     fn restart(
         &mut self,
         servers: &[ServerId],
@@ -404,6 +434,7 @@ impl World {
         if self.for_each_host(servers, observer, |host| host.restart()) {
             return Ok(());
         }
+
         let is_corrupt = |&&id: &&ServerId| self.hosts[host_index(id)].disk.is_corrupt();
         match servers.iter().find(is_corrupt) {
             Some(&id) => Err(SkipReason::CorruptDisk(id)),
@@ -465,6 +496,7 @@ impl World {
         ) {
             observer.on_attack();
         }
+
         self.network
             .attack(&mut self.cx, &self.hosts, attack, groups)?;
         match attack {
@@ -504,7 +536,7 @@ impl World {
             Action::Abandon(_) | Action::StopRetrying | Action::SendAgain { .. } => {
                 Some(FailedPrecondition::NoRequest)
             }
-            Action::TimeOut(_) | Action::Campaign(_) => hosts.find_map(election_blocker),
+            Action::TimeOut(_) | Action::Campaign(_) => hosts.next().map(election_blocker),
             Action::Pause(_) | Action::Resume(_) => hosts.find_map(check_up),
             Action::Snapshot(_) => hosts.next().map(|host| {
                 check_running(host).unwrap_or(FailedPrecondition::NothingApplied(host.id()))
@@ -515,9 +547,9 @@ impl World {
             },
             Action::Attack(Attack::StealKeys(_) | Attack::Tap { .. }) => None,
             Action::Attack(_) => Some(FailedPrecondition::NoSuchMessage),
-            Action::Fault(Fault::RollBack(_)) => {
-                hosts.next().map(|h| FailedPrecondition::NoBackup(h.id()))
-            }
+            Action::Fault(Fault::RollBack(_)) => hosts
+                .next()
+                .map(|host| FailedPrecondition::NoBackup(host.id())),
             _ => None,
         };
         precondition.map_or(SkipReason::NothingToDo, SkipReason::NotPossible)
@@ -540,17 +572,24 @@ fn check_up(host: &Host) -> Option<FailedPrecondition> {
 }
 
 fn check_running(host: &Host) -> Option<FailedPrecondition> {
-    let is_paused = host
-        .is_paused()
-        .then_some(FailedPrecondition::Paused(host.id()));
-    check_up(host).or(is_paused)
+    if !host.is_up() {
+        Some(FailedPrecondition::Down(host.id()))
+    } else if host.is_paused() {
+        Some(FailedPrecondition::Paused(host.id()))
+    } else {
+        None
+    }
 }
 
-fn election_blocker(host: &Host) -> Option<FailedPrecondition> {
-    let id = host.id();
-    check_running(host).or(match host.node() {
-        node if node.is_leader() => Some(FailedPrecondition::IsLeader(id)),
-        node if !node.may_campaign() => Some(FailedPrecondition::MayNotLead(id)),
-        _ => Some(FailedPrecondition::LeaseActive(id)),
-    })
+/// Returns the reason why `host` did not start an election when it was told to.
+fn election_blocker(host: &Host) -> FailedPrecondition {
+    if let Some(precondition) = check_running(host) {
+        precondition
+    } else if host.node().is_leader() {
+        FailedPrecondition::IsLeader(host.id())
+    } else if host.node().may_campaign() {
+        FailedPrecondition::LeaseActive(host.id())
+    } else {
+        FailedPrecondition::MayNotLead(host.id())
+    }
 }

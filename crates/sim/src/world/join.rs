@@ -64,8 +64,12 @@ impl Operator {
     pub(super) fn cancel(&mut self, is_canceled: impl Fn(ServerId) -> bool) -> bool {
         let count = self.joins.len();
         self.joins.retain(|&server| !is_canceled(server));
-        self.next.take_if(|_| self.joins.len() < count);
-        self.joins.len() < count
+
+        let has_canceled = self.joins.len() < count;
+        if has_canceled {
+            self.next = None;
+        }
+        has_canceled
     }
 }
 
@@ -78,6 +82,7 @@ fn next_change(
     if !leader.node().configuration().contains(server) {
         return Some(MemberChange::AddLearner(server.into()));
     }
+
     // An unreachable voter would enlarge the quorum without helping to form it.
     let can_store = analysis.can_contribute(leader.id(), server, Contribution::Store);
     if !can_store || !leader.node().has_caught_up(server) {
@@ -152,6 +157,7 @@ impl World {
             Author::Operator,
             observer,
         );
+
         // A learner can fall behind just before its promotion. The operator has waited out every
         // other temporary refusal, so retrying would not help.
         if let EventKind::Acted {
@@ -173,24 +179,33 @@ impl World {
         let Operator {
             mut joins, next, ..
         } = std::mem::take(&mut self.operator);
-        let promoted = joins.extract_if(.., |server| self.is_committed_voter(*server));
-        let promoted = promoted.collect();
-        let analysis = QuorumAnalysis::new(self);
-        let is_ready =
-            |leader: &&Host| leader.node.accepts_membership_change() && analysis.can_commit(leader);
-        let change = self.leader_host().filter(is_ready).and_then(|leader| {
-            let mut joins = joins.iter();
-            joins.find_map(|&server| next_change(server, analysis, leader))
-        });
-        let next = change.map(|change| match next {
+        let promoted = joins
+            .extract_if(.., |server| self.is_committed_voter(*server))
+            .collect();
+
+        // A request that is already planned keeps its time, or every event would postpone it.
+        let next = self.next_operator_change(&joins).map(|change| match next {
             Some((due, planned)) if planned == change => (due, change),
             _ => (self.cx.now.after_us(self.cx.settings.heartbeat_us), change),
         });
+
         self.operator = Operator {
             joins,
             promoted,
             next,
         };
+    }
+
+    /// Returns the change for the first of `joins` that needs one, if the leader could commit it.
+    fn next_operator_change(&self, joins: &[ServerId]) -> Option<MemberChange> {
+        let leader = self.leader_host()?;
+        let analysis = QuorumAnalysis::new(self);
+        if !leader.node.accepts_membership_change() || !analysis.can_commit(leader) {
+            return None;
+        }
+        joins
+            .iter()
+            .find_map(|&server| next_change(server, analysis, leader))
     }
 
     fn leader_host(&self) -> Option<&Host> {

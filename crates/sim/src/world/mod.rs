@@ -145,10 +145,12 @@ impl World {
             needs_routing: false,
             cx,
         };
+
         for link in links {
             let ends = [world.resolve(&link.from), world.resolve(&link.to)];
             world.network.change_links(&ends, link.change);
         }
+
         observer.on_cluster_created(&world.hosts);
         if let Some(implementation) = implementation {
             let cluster = ExternalCluster::new(implementation);
@@ -156,12 +158,14 @@ impl World {
             world.external = Some(Box::new(cluster));
             world.cx.event.is_external = true;
         }
+
         for id in ids {
             world.driver(id, observer).boot();
         }
         if let Some(reason) = &world.cx.abort_reason {
             observer.on_start_aborted(reason);
         }
+
         world.end_recording_if_over();
         world.timers.refresh_all(&world.hosts, &world.clients);
         world
@@ -181,6 +185,7 @@ impl World {
         }
     }
 
+    /// Lends server `id` the parts of the world that it needs to handle an input.
     #[inline]
     fn driver<'a>(&'a mut self, id: ServerId, observer: &'a mut dyn Observer) -> Driver<'a> {
         Driver {
@@ -194,6 +199,7 @@ impl World {
         }
     }
 
+    /// Lends client `id` the parts of the world that it needs to send and receive.
     #[inline]
     fn client_driver<'a>(
         &'a mut self,
@@ -312,6 +318,7 @@ impl World {
     }
 
     fn load_client(&self) -> Option<&Client> {
+        // Skip the user's client and those in the settings, which leaves those that actions added.
         let added = &self.clients[1 + self.cx.settings.clients.len()..];
         added.iter().find(|client| client.is_generated())
     }
@@ -371,8 +378,9 @@ impl World {
     /// next event.
     #[inline]
     pub fn is_ready(&self) -> bool {
-        let cluster = self.external.as_ref();
-        cluster.is_none_or(|cluster| cluster.implementation.is_ready(self.digest()))
+        self.external
+            .as_ref()
+            .is_none_or(|cluster| cluster.implementation.is_ready(self.digest()))
     }
 
     /// Returns whether the nodes run an external implementation and do not play a recording.
@@ -383,8 +391,9 @@ impl World {
     /// Returns whether the nodes play a recording. Such a world cannot be changed, and a copy of it
     /// cannot run beyond the recording's end.
     pub fn is_recording(&self) -> bool {
-        let cluster = self.external.as_ref();
-        cluster.is_some_and(|cluster| cluster.recorded_events.is_some())
+        self.external
+            .as_ref()
+            .is_some_and(|cluster| cluster.recorded_events.is_some())
     }
 
     /// Returns the error of an external node that ended the run, if any.
@@ -402,15 +411,17 @@ impl World {
     /// Returns the number of client requests that have reached external nodes. They are numbered
     /// from 1 in that order, and a retry gets a new number.
     pub fn external_requests(&self) -> u64 {
-        let cluster = self.external.as_ref();
-        cluster.map_or(0, |cluster| cluster.requests.len() as u64)
+        self.external
+            .as_ref()
+            .map_or(0, |cluster| cluster.requests.len() as u64)
     }
 
     /// Returns the highest [number](World::external_requests) of a command that an external node
     /// has applied, or 0.
     pub fn newest_applied_request(&self) -> u64 {
-        let cluster = self.external.as_ref();
-        cluster.map_or(0, |cluster| cluster.newest_applied_request)
+        self.external
+            .as_ref()
+            .map_or(0, |cluster| cluster.newest_applied_request)
     }
 
     /// Returns the tape of each external node that has run so far, one per server and incarnation.
@@ -429,6 +440,7 @@ impl World {
         })
     }
 
+    /// Returns each tape, with the number of its last outputs that have not taken effect.
     fn tapes_with_held_outputs(&self) -> impl Iterator<Item = (&Tape, usize)> {
         let finished = self
             .external
@@ -446,26 +458,30 @@ impl World {
 impl World {
     /// Returns the number of commands that an eavesdropper has been able to read.
     pub fn commands_read(&self) -> u64 {
-        let security = self.network.security();
-        security.map_or(0, TransportSecurity::commands_read)
+        self.network
+            .security()
+            .map_or(0, TransportSecurity::commands_read)
     }
 
     /// Returns the number of commands that encryption has hidden from an eavesdropper.
     pub fn commands_hidden(&self) -> u64 {
-        let security = self.network.security();
-        security.map_or(0, TransportSecurity::commands_hidden)
+        self.network
+            .security()
+            .map_or(0, TransportSecurity::commands_hidden)
     }
 
     /// Returns the number of key rotations so far.
     pub fn key_rotations(&self) -> u32 {
-        let security = self.network.security();
-        security.map_or(0, TransportSecurity::key_rotations)
+        self.network
+            .security()
+            .map_or(0, TransportSecurity::key_rotations)
     }
 
     /// Returns whether an attacker has injected a message or is set up to alter messages.
     pub fn is_attacked(&self) -> bool {
-        let security = self.network.security();
-        security.is_some_and(TransportSecurity::is_attacked)
+        self.network
+            .security()
+            .is_some_and(TransportSecurity::is_attacked)
     }
 }
 

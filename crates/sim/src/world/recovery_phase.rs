@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use raftworks_core::{Body, Configuration, Entry, Index, Members, Payload, ServerId, Time};
 
-use crate::action::{FailedPrecondition, SkipReason};
+use crate::action::{FailedPrecondition, SkipReason, Stall};
 use crate::host::host_index;
 use crate::kv::Command;
 use crate::message::{Address, Packet};
@@ -24,6 +24,23 @@ use crate::world::World;
 /// The probability that a server that the quorum does not need is left unhealed, in parts per
 /// million.
 const LEAVE_UNHEALED_PPM: u32 = 750_000;
+
+/// The ratio of the shortest election timeout to the maximum latency in the healed quorum.
+const TIMEOUT_TO_LATENCY_RATIO: u64 = 100;
+
+/// The configurations that were found at each log index. Logs that have diverged can disagree.
+type ConfigurationsByIndex = BTreeMap<Index, Vec<Arc<Configuration>>>;
+
+/// A random choice about one server. The discriminants are part of RNG keys, so never change one.
+#[derive(Clone, Copy)]
+enum Choice {
+    /// The server's position in the order in which the voters are considered.
+    Order = 0,
+    /// Whether to leave the server unhealed, if the quorum does not need it.
+    LeaveUnhealed = 1,
+    /// The directions in which an unhealed server is partitioned from the quorum.
+    Isolation = 2,
+}
 
 /// The servers that were permanently healed at the start of the recovery phase.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -47,6 +64,10 @@ impl World {
 
     /// Chooses the voters to heal. They form a quorum in every active configuration, and each
     /// surplus voter is included at random.
+    ///
+    /// # Errors
+    ///
+    /// Fails if even all voters that campaign could not make progress together.
     pub fn choose_healed_quorum(&self) -> Result<Vec<ServerId>, SkipReason> {
         let active = self.active_configurations();
         let voters = |members: &Members| members.voters().to_vec();
@@ -57,17 +78,19 @@ impl World {
         if !self.can_make_progress(&quorum, &active) {
             return Err(SkipReason::NotPossible(FailedPrecondition::NoViableQuorum));
         }
-        let key = |id: ServerId, choice: u64| [id.0, self.cx.events, choice, 0];
+
+        // Visit the voters in random order, so that no ID is more likely to be left unhealed.
+        let rng = self.cx.rng;
         let mut order = quorum.clone();
-        order.sort_by_key(|&id| self.cx.rng.bits(Purpose::Recovery, key(id, 0)));
+        order.sort_by_key(|&id| rng.bits(Purpose::Recovery, self.choice_key(id, Choice::Order)));
         for id in order {
             let mut smaller = quorum.clone();
             smaller.retain(|&other| other != id);
-            let keep = !self
-                .cx
-                .rng
-                .chance(Purpose::Recovery, key(id, 1), LEAVE_UNHEALED_PPM);
-            if !keep && self.can_make_progress(&smaller, &active) {
+
+            let key = self.choice_key(id, Choice::LeaveUnhealed);
+            if rng.chance(Purpose::Recovery, key, LEAVE_UNHEALED_PPM)
+                && self.can_make_progress(&smaller, &active)
+            {
                 quorum = smaller;
             }
         }
@@ -81,13 +104,15 @@ impl World {
         // and block every other candidate.
         let mut quorum = servers.to_vec();
         quorum.retain(|&id| self.campaigns(id));
+
         // After a forced reconfiguration, only a server that has the new configuration can win.
         let locked_out = active
             .first()
             .map_or(0, |members| members.locked_out().len());
-        let mut hosts = quorum.iter().filter_map(|&id| self.host(id));
-        let is_known =
-            hosts.any(|host| host.node().configuration().locked_out().count() >= locked_out);
+        let is_known = quorum
+            .iter()
+            .filter_map(|&id| self.host(id))
+            .any(|host| host.node().configuration().locked_out().count() >= locked_out);
         is_known && is_viable_quorum(&quorum, active)
     }
 
@@ -103,7 +128,7 @@ impl World {
     /// them. A forced reconfiguration supersedes all earlier ones, so that the lost servers stay
     /// down.
     pub fn active_configurations(&self) -> Vec<Members> {
-        let mut all: BTreeMap<Index, Vec<Arc<Configuration>>> = BTreeMap::new();
+        let mut all = ConfigurationsByIndex::new();
         let mut committed = Index::ZERO;
         for host in &self.hosts {
             let node = &host.node;
@@ -115,8 +140,10 @@ impl World {
                 ),
             };
             let log = node.log();
-            let later = log.range(base.0.next(), log.last().index);
-            let later = later.filter_map(configuration_in);
+            let later = log
+                .range(base.0.next(), log.last().index)
+                .filter_map(configuration_in);
+
             for (index, configuration) in std::iter::once(base).chain(later) {
                 if index <= node.commit_index() {
                     committed = committed.max(index);
@@ -124,6 +151,7 @@ impl World {
                 all.entry(index).or_default().push(configuration);
             }
         }
+
         for in_flight in self.in_flight_messages() {
             if let Packet::Raft(message) = &in_flight.packet
                 && let Body::AppendEntries { entries, .. } = &message.body
@@ -133,25 +161,17 @@ impl World {
                 }
             }
         }
-        // Every forced reconfiguration adds to the locked-out servers, and later changes keep them.
-        let locked_out = |config: &Arc<Configuration>| {
-            config
-                .members()
-                .map_or(0, |members| members.locked_out().len())
-        };
-        let most = all.values().flatten().map(locked_out).max();
-        all.retain(|_, configurations| {
-            configurations.retain(|config| Some(locked_out(config)) == most);
-            !configurations.is_empty()
-        });
+
+        discard_superseded(&mut all);
+
         // A snapshot records the configuration at its last index, but not the index at which that
         // configuration took effect.
         let last_committed = all.range(..=committed).next_back().map(|(index, _)| *index);
-        let active = all.range(last_committed.unwrap_or_default()..);
-        let active = active.flat_map(|(_, configurations)| configurations);
-        let halves =
-            active.flat_map(|config| [config.members().cloned(), config.outgoing().cloned()]);
-        halves.flatten().collect()
+        all.range(last_committed.unwrap_or_default()..)
+            .flat_map(|(_, configurations)| configurations)
+            .flat_map(|config| [config.members().cloned(), config.outgoing().cloned()])
+            .flatten()
+            .collect()
     }
 
     /// Starts the recovery phase: permanently heals `quorum` and partitions the other servers from
@@ -162,50 +182,85 @@ impl World {
         whole_cluster: bool,
         observer: &mut dyn Observer,
     ) {
-        let hosts = self.hosts.iter();
-        let timeouts_us = hosts.map(|host| host.node.config().election_timeout_min_us);
+        let max_latency_us = self.healed_latency_us();
+        for &id in quorum {
+            self.heal_server(id, max_latency_us, observer);
+        }
+        self.heal_quorum_links(quorum, max_latency_us);
+        self.isolate_unhealed(quorum, max_latency_us);
+
+        // This comes last, because it depends on which links are now cut.
+        self.network
+            .expedite_messages(&self.cx, quorum, max_latency_us);
+
+        self.healed_quorum = Some(HealedQuorum {
+            since: self.cx.now,
+            servers: quorum.to_vec(),
+            max_latency_us,
+            whole_cluster,
+        });
+    }
+
+    /// Returns the maximum latency of messages and disk writes in the healed quorum.
+    fn healed_latency_us(&self) -> u64 {
+        let shortest_timeout_us = self
+            .hosts
+            .iter()
+            .map(|host| host.node.config().election_timeout_min_us)
+            .min()
+            .unwrap_or(0);
         let divisor = self
             .capabilities()
-            .map_or(1, |features| features.latency_divisor());
-        let max_latency_us = (timeouts_us.min().unwrap_or(0) / 100 / divisor).max(1);
+            .map_or(1, |capabilities| capabilities.latency_divisor());
+        (shortest_timeout_us / TIMEOUT_TO_LATENCY_RATIO / divisor).max(1)
+    }
+
+    /// Removes the faults of a server's disk, process and clock.
+    fn heal_server(&mut self, id: ServerId, max_latency_us: u64, observer: &mut dyn Observer) {
+        // The disk comes first, because a server cannot restart from a corrupt one.
+        self.hosts[host_index(id)].disk.heal();
+
         let can_restart = self
             .capabilities()
-            .is_none_or(|features| features.persistence);
+            .is_none_or(|capabilities| capabilities.persistence);
+        if can_restart {
+            self.driver(id, observer).restart();
+        }
+        self.driver(id, observer).resume();
+        self.driver(id, observer).set_apply_paused(false);
+        self.driver(id, observer).stall(Stall::OFF);
+
+        let host = &mut self.hosts[host_index(id)];
+        host.slow_us = 0;
+        host.clock.reset(self.cx.now);
+        host.disk.cap_latency(self.cx.now, max_latency_us);
+    }
+
+    /// Makes the links within `quorum`, and those between it and the clients, reliable.
+    fn heal_quorum_links(&mut self, quorum: &[ServerId], max_latency_us: u64) {
+        let network = &mut self.network;
         for &id in quorum {
-            self.hosts[host_index(id)].disk.heal();
-            if can_restart {
-                self.driver(id, observer).restart();
+            let server = Address::Server(id);
+            for &peer in quorum.iter().filter(|&&peer| peer != id) {
+                network.make_link_reliable(server, Address::Server(peer), max_latency_us);
             }
-            self.driver(id, observer).resume();
-            self.driver(id, observer).set_apply_paused(false);
-            self.driver(id, observer).stall(crate::external::Stall::OFF);
-            let now = self.cx.now;
-            let host = &mut self.hosts[host_index(id)];
-            host.slow_us = 0;
-            host.clock.reset(now);
-            host.disk.cap_latency(now, max_latency_us);
-        }
-        let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
-        let outside: Vec<ServerId> = ids.into_iter().filter(|id| !quorum.contains(id)).collect();
-        for &from in quorum {
-            for &to in quorum.iter().filter(|&&to| to != from) {
-                self.network.make_link_reliable(
-                    Address::Server(from),
-                    Address::Server(to),
-                    max_latency_us,
-                );
+            for client in &self.clients {
+                network.make_link_reliable(Address::Client(client.id), server, max_latency_us);
+                network.make_link_reliable(server, Address::Client(client.id), max_latency_us);
             }
         }
-        for client in 0..self.clients.len() {
-            let client = Address::Client(self.clients[client].id);
-            for &id in quorum {
-                self.network
-                    .make_link_reliable(client, Address::Server(id), max_latency_us);
-                self.network
-                    .make_link_reliable(Address::Server(id), client, max_latency_us);
-            }
-        }
-        for &id in &outside {
+    }
+
+    /// Partitions every other server from `quorum`, in one direction or both.
+    fn isolate_unhealed(&mut self, quorum: &[ServerId], max_latency_us: u64) {
+        let unhealed: Vec<ServerId> = self
+            .hosts
+            .iter()
+            .map(|host| host.id)
+            .filter(|id| !quorum.contains(id))
+            .collect();
+
+        for id in unhealed {
             let isolation = self.choose_isolation(id);
             if isolation == Isolation::SendOnly {
                 // With a stopped clock, a leader would never notice that it has lost its quorum.
@@ -214,14 +269,6 @@ impl World {
             self.network
                 .partition_from_quorum(id, quorum, isolation, max_latency_us);
         }
-        self.network
-            .expedite_messages(&self.cx, quorum, max_latency_us);
-        self.healed_quorum = Some(HealedQuorum {
-            since: self.cx.now,
-            servers: quorum.to_vec(),
-            max_latency_us,
-            whole_cluster,
-        });
     }
 
     /// Chooses the directions in which to partition an unhealed server from the quorum.
@@ -233,13 +280,35 @@ impl World {
         let node = &self.hosts[host_index(id)].node;
         let is_harmless =
             node.config().pre_vote && node.config().check_quorum && !node.is_external();
-        let key = [id.0, self.cx.events, 2, 0];
+
+        let key = self.choice_key(id, Choice::Isolation);
         match self.cx.rng.between(Purpose::Recovery, key, 0, 3) {
             0 if is_harmless => Isolation::SendOnly,
             1 => Isolation::Total,
             _ => Isolation::ReceiveOnly,
         }
     }
+
+    /// Returns the RNG key for a choice about server `id` in the current event.
+    fn choice_key(&self, id: ServerId, choice: Choice) -> [u64; 4] {
+        [id.0, self.cx.events, choice as u64, 0]
+    }
+}
+
+/// Removes the configurations that a forced reconfiguration has superseded.
+fn discard_superseded(all: &mut ConfigurationsByIndex) {
+    // Every forced reconfiguration adds to the locked-out servers, and later changes keep them.
+    let locked_out = |config: &Arc<Configuration>| {
+        config
+            .members()
+            .map_or(0, |members| members.locked_out().len())
+    };
+    let most = all.values().flatten().map(locked_out).max();
+
+    all.retain(|_, configurations| {
+        configurations.retain(|config| Some(locked_out(config)) == most);
+        !configurations.is_empty()
+    });
 }
 
 fn configuration_in(entry: &Entry<Command>) -> Option<(Index, Arc<Configuration>)> {

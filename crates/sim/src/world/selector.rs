@@ -42,22 +42,29 @@ fn union_of(all: &[Selector], resolve: impl Fn(&Selector) -> Vec<ServerId>) -> V
 }
 
 fn leader_of(hosts: &[Host]) -> Option<ServerId> {
-    let leaders = hosts.iter().filter(|host| host.is_leader());
-    let highest = leaders.max_by_key(|host| host.node.term());
-    highest.map(|host| host.id)
+    hosts
+        .iter()
+        .filter(|host| host.is_leader())
+        .max_by_key(|host| host.node.term())
+        .map(|host| host.id)
 }
 
 /// Returns the servers that `selector` matches. Named selectors match nothing.
 fn matching_servers(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
     let ids = |filter: &dyn Fn(&Host) -> bool, limit: usize| -> Vec<ServerId> {
-        let hosts = hosts.iter().filter(|host| filter(host));
-        hosts.map(|host| host.id).take(limit).collect()
+        hosts
+            .iter()
+            .filter(|host| filter(host))
+            .map(|host| host.id)
+            .take(limit)
+            .collect()
     };
     let is_follower = |host: &Host| host.up && !host.is_leader();
     let is_candidate = |host: &Host| {
         let role = host.node.role();
         host.up && matches!(role, Role::Candidate | Role::PreCandidate)
     };
+
     match selector {
         Selector::Server(id) => ids(&|host| host.id == *id, 1),
         Selector::Leader => leader_of(hosts).into_iter().collect(),
@@ -89,7 +96,10 @@ fn has_entry(host: &Host, index: Index) -> bool {
 
 /// Returns the server with the minimum `key` among those that are up, or nothing if all are down.
 fn min_server_by_key<K: Ord>(hosts: &[Host], key: impl Fn(&Host) -> K) -> Vec<ServerId> {
-    let first = hosts.iter().filter(|host| host.up).min_by_key(|h| key(h));
+    let first = hosts
+        .iter()
+        .filter(|host| host.up)
+        .min_by_key(|host| key(host));
     first.map(|host| host.id).into_iter().collect()
 }
 
@@ -109,6 +119,7 @@ fn members(hosts: &[Host], select: &dyn Fn(&Members) -> &[ServerId]) -> Vec<Serv
     let Some(configuration) = configuration(hosts) else {
         return Vec::new();
     };
+
     let halves = [configuration.members(), configuration.outgoing()];
     let mut servers: Vec<ServerId> = halves
         .into_iter()
@@ -118,6 +129,7 @@ fn members(hosts: &[Host], select: &dyn Fn(&Members) -> &[ServerId]) -> Vec<Serv
         .collect();
     servers.sort_unstable();
     servers.dedup();
+
     // A configuration can include servers that have no host in the scenario.
     servers.retain(|id| (1..=hosts.len() as u64).contains(&id.0));
     servers
@@ -127,10 +139,11 @@ fn members(hosts: &[Host], select: &dyn Fn(&Members) -> &[ServerId]) -> Vec<Serv
 /// servers that are up.
 fn split_majority(hosts: &[Host]) -> (Vec<ServerId>, Vec<ServerId>) {
     let mut voters = members(hosts, &|members| members.voters());
-    let majority = voters.len() / 2 + 1;
     let leader = leader_of(hosts);
     let is_up = |id: ServerId| hosts.get(id.0 as usize - 1).is_some_and(|host| host.up);
     voters.sort_by_key(|&id| (Some(id) != leader, !is_up(id), id));
+
+    let majority = voters.len() / 2 + 1;
     let mut others = voters.split_off(majority.min(voters.len()));
     voters.sort_unstable();
     others.sort_unstable();

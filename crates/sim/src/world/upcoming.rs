@@ -39,52 +39,77 @@ pub struct UpcomingEvent {
     pub kind: UpcomingKind,
 }
 
-/// The scheduling order: time, event category, and two tie-breakers within the category.
-type SortKey = (u64, u8, u64, u64);
+/// The order of simultaneous events, which mirrors that of the event loop.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    Operator,
+    Write {
+        host: usize,
+    },
+    /// Any other timer of a host.
+    Timer {
+        host: usize,
+    },
+    Message {
+        key: u64,
+        ticket: u64,
+    },
+    Client {
+        index: usize,
+    },
+}
 
-/// The components of a `SortKey`, with an optional time, followed by the event.
-type PendingEvent = (Option<Time>, u8, u64, u64, UpcomingKind);
+/// An event whose position in the forecast is still to be determined.
+struct PendingEvent {
+    /// The scheduled time, which may be overdue, or `None` if the event is blocked.
+    time: Option<Time>,
+    rank: Rank,
+    kind: UpcomingKind,
+}
 
 impl World {
     /// Returns the pending events in scheduling order, with blocked events last.
     ///
     /// This is only a forecast: processing the first event can add, move or cancel later ones.
     pub fn upcoming(&self) -> Vec<UpcomingEvent> {
-        let mut events: Vec<PendingEvent> = Vec::new();
+        let mut events = Vec::new();
         if let Some(action) = self.operator.next_action() {
-            let kind = UpcomingKind::Operator(Box::new(action));
-            events.push((self.operator.next_time(), 0, 0, 0, kind));
+            events.push(PendingEvent {
+                time: self.operator.next_time(),
+                rank: Rank::Operator,
+                kind: UpcomingKind::Operator(Box::new(action)),
+            });
         }
         for (index, host) in self.hosts.iter().enumerate().filter(|(_, host)| host.up) {
-            push_host_events(index as u64, host, &mut events);
+            push_host_events(index, host, &mut events);
         }
         for message in self.network.queue.messages() {
-            let time = self.expected_end_time(message);
-            let kind = UpcomingKind::Message(message.id);
-            events.push((time, 2, ordering_key(message.id), message.ticket, kind));
+            events.push(PendingEvent {
+                time: self.expected_end_time(message),
+                rank: Rank::Message {
+                    key: ordering_key(message.id),
+                    ticket: message.ticket,
+                },
+                kind: UpcomingKind::Message(message.id),
+            });
         }
         for (index, client) in self.clients.iter().enumerate() {
             if let Some(time) = client.wakes_at {
-                let kind = UpcomingKind::Client(client.id);
-                events.push((Some(time), 3, index as u64, 0, kind));
+                events.push(PendingEvent {
+                    time: Some(time),
+                    rank: Rank::Client { index },
+                    kind: UpcomingKind::Client(client.id),
+                });
             }
         }
-        let order = |time: Option<Time>, category, first, second| -> SortKey {
-            (
-                time.map_or(u64::MAX, |time| time.0),
-                category,
-                first,
-                second,
-            )
-        };
-        events.sort_by_key(|&(time, category, first, second, _)| {
-            order(time, category, first, second)
-        });
-        let events = events.into_iter();
+
+        // The sort must be stable, because the writes of one host share a rank.
+        events.sort_by_key(|event| (event.time.map_or(u64::MAX, |time| time.0), event.rank));
         events
-            .map(|(time, .., kind)| UpcomingEvent {
-                at: time.map(|time| time.max(self.cx.now)),
-                kind,
+            .into_iter()
+            .map(|event| UpcomingEvent {
+                at: event.time.map(|time| time.max(self.cx.now)),
+                kind: event.kind,
             })
             .collect()
     }
@@ -92,15 +117,16 @@ impl World {
     /// Returns the time at which a message is delivered or lost, including any wait at a slow
     /// receiver. Returns `None` while it is held or its receiver is paused.
     fn expected_end_time(&self, message: &InFlightMessage) -> Option<Time> {
-        let receiver = match message.id.to {
-            Address::Server(id) => self.host(id),
-            Address::Client(_) => None,
-        };
-        let receiver =
-            receiver.filter(|host| host.up && message.outcome == DeliveryOutcome::Arrives);
         if message.held_at.is_some() || message.clogged {
             return None;
         }
+
+        let receiver = match message.id.to {
+            Address::Server(id) if message.outcome == DeliveryOutcome::Arrives => {
+                self.host(id).filter(|host| host.up)
+            }
+            _ => None,
+        };
         match receiver {
             Some(host) if host.paused => None,
             Some(host) if host.slow_us > 0 && !message.was_queued => {
@@ -113,25 +139,30 @@ impl World {
 
 /// Appends a host's pending writes and deadlines to `events`. Writes complete in order and win ties
 /// with deadlines.
-fn push_host_events(index: u64, host: &Host, events: &mut Vec<PendingEvent>) {
-    let running = !host.paused;
-    let mut earliest = host.next_write_at().filter(|_| running);
+fn push_host_events(index: usize, host: &Host, events: &mut Vec<PendingEvent>) {
+    // All events of a paused host are blocked.
+    let mut push = |time: Option<Time>, rank: Rank, kind: UpcomingKind| {
+        let time = if host.paused { None } else { time };
+        events.push(PendingEvent { time, rank, kind });
+    };
+
+    let mut earliest = host.next_write_at();
     for write in host.disk.pending() {
         earliest = earliest.map(|time| time.max(write.done_at));
         let time = earliest.map(|time| time.after_us(host.slow_us));
-        events.push((time, 1, 0, index, UpcomingKind::Write(host.id, write.id)));
+        let rank = Rank::Write { host: index };
+        push(time, rank, UpcomingKind::Write(host.id, write.id));
     }
+
+    let rank = Rank::Timer { host: index };
     if let Some((done_at, _)) = host.applying {
-        let time = Some(done_at).filter(|_| running);
-        events.push((time, 1, 1, index, UpcomingKind::Applied(host.id)));
+        push(Some(done_at), rank, UpcomingKind::Applied(host.id));
     }
     if let Some(poll_at) = host.caller.poll_at {
-        let time = Some(poll_at).filter(|_| running);
-        events.push((time, 1, 1, index, UpcomingKind::Poll(host.id)));
+        push(Some(poll_at), rank, UpcomingKind::Poll(host.id));
     }
     let deadline = host.deadline();
-    if deadline.is_some() || !running {
-        let time = deadline.filter(|_| running);
-        events.push((time, 1, 1, index, UpcomingKind::Deadline(host.id)));
+    if deadline.is_some() || host.paused {
+        push(deadline, rank, UpcomingKind::Deadline(host.id));
     }
 }

@@ -20,7 +20,9 @@ pub(super) struct Timers {
     hosts: Vec<u64>,
     /// The minimum key in `hosts` and its index.
     first_host: Option<(u64, usize)>,
+    /// One key per client: the time at which it wakes.
     clients: Vec<u64>,
+    /// The minimum key in `clients` and its index.
     first_client: Option<(u64, usize)>,
 }
 
@@ -30,6 +32,7 @@ impl Timers {
         self.hosts.clear();
         self.hosts.extend(hosts.iter().map(host_key));
         self.first_host = find_min(&self.hosts);
+
         self.clients.clear();
         self.clients.extend(clients.iter().map(client_key));
         self.first_client = find_min(&self.clients);

@@ -17,6 +17,9 @@ use crate::rng::Purpose;
 /// Upper bound on the poll delay, which keeps it within the range of the RNG.
 const MAX_POLL_DELAY_US: u64 = u32::MAX as u64;
 
+/// Factor by which a slow installation of a snapshot takes longer than other writes.
+const SLOW_INSTALL_FACTOR: u64 = 20;
+
 /// First bytes of a scrambled snapshot. A plain one starts with its number of sessions.
 const SCRAMBLED: [u8; 2] = [0xFF; 2];
 
@@ -28,9 +31,12 @@ impl Driver<'_> {
         if self.hosts[self.index].caller.poll_at.is_none() && !self.schedule_poll() {
             return false;
         }
+
         let caller = &mut self.hosts[self.index].caller;
         let is_due = caller.poll_at.take_if(|at| *at <= self.cx.now).is_some();
-        caller.interrupted &= !is_due;
+        if is_due {
+            caller.interrupted = false;
+        }
         !is_due
     }
 
@@ -50,6 +56,7 @@ impl Driver<'_> {
         if max_us == 0 || self.is_recovering {
             return false;
         }
+
         let delay_us = self.choose(max_us.min(MAX_POLL_DELAY_US));
         self.hosts[self.index].caller.poll_at = Some(self.cx.now.after_us(delay_us));
         true
@@ -63,6 +70,8 @@ impl Driver<'_> {
     pub(super) fn report_write(&mut self, id: WriteId) {
         let host = &mut self.hosts[self.index];
         let first = host.caller.unreported_write.take().unwrap_or(id);
+
+        // A postponed report is made when a later write completes, so there must be one.
         let can_wait = host.disk.pending().next().is_some() && !self.is_recovering;
         if can_wait && self.one_in(3) {
             self.hosts[self.index].caller.unreported_write = Some(first);
@@ -72,11 +81,14 @@ impl Driver<'_> {
         } else if self.one_in(3) {
             self.report(NodeInput::WrittenUpTo(id));
         } else {
-            for id in (first.0..=id.0).rev() {
-                self.hosts[self.index].caller.unreported_write = (first.0 < id).then_some(first);
-                self.report(NodeInput::Written(WriteId(id)));
+            // Report the newest write first, so `first` stays unreported until the last round.
+            for write in (first.0..=id.0).rev().map(WriteId) {
+                self.hosts[self.index].caller.unreported_write = (first < write).then_some(first);
+                self.report(NodeInput::Written(write));
             }
         }
+
+        // The server must tolerate a second report of an earlier write.
         if first.0 > 1 && self.one_in(16) {
             let old = WriteId(first.0 - 1);
             let input = if self.one_in(2) {
@@ -111,7 +123,11 @@ impl Driver<'_> {
                 ..
             })
         );
-        if installs && self.one_in(3) { 20 } else { 1 }
+        if installs && self.one_in(3) {
+            SLOW_INSTALL_FACTOR
+        } else {
+            1
+        }
     }
 
     /// Lets the state machine of a crashing server survive on its disk, at random. Otherwise, the
@@ -135,6 +151,7 @@ impl Driver<'_> {
         if host.caller.unreported_snapshot.is_some() {
             return true;
         }
+
         let starts = self.one_in(2);
         if starts {
             let snapshot = self.serialize_store();
@@ -158,15 +175,17 @@ impl Driver<'_> {
         if !self.cx.settings.options.api_fuzzing {
             return image;
         }
-        let (id, index) = (host.id.0, host.node.last_applied().0);
+
+        let index = host.node.last_applied().0;
         let bits = |incarnation| {
-            self.cx
-                .rng
-                .bits(Purpose::ApiUsage, [id, incarnation, index, 1])
+            let key = [host.id.0, incarnation, index, 1];
+            self.cx.rng.bits(Purpose::ApiUsage, key)
         };
+        let salt = bits(u64::from(host.incarnation) + 1) as u16;
+
         // Sizes must often be equal too, or they alone would tell two snapshots apart.
         let padding = (bits(0) % 2) as u8 * 3;
-        scramble(image, bits(u64::from(host.incarnation) + 1) as u16, padding)
+        scramble(image, salt, padding)
     }
 }
 
@@ -177,6 +196,7 @@ impl Driver<'_> {
         if !self.one_in(16) || !self.cx.settings.options.rules.never_disabled() {
             return;
         }
+
         let is_thorough = self.one_in(16);
         self.observer
             .on_state_sampled(&self.hosts[self.index], is_thorough);
@@ -191,6 +211,7 @@ impl Driver<'_> {
             let overwritten = write.log.and_then(|log| host.disk.entry(log.first));
             write.installed().is_some() || overwritten.is_some()
         });
+
         if (is_sampled || replaces_entries) && self.cx.settings.options.rules.never_disabled() {
             self.observer.on_write_sampled(host, &self.cx.settings);
         }
@@ -216,19 +237,24 @@ pub(super) fn load_image(image: &[u8]) -> Option<Store> {
     let Some(scrambled) = image.strip_prefix(&SCRAMBLED) else {
         return Store::from_image(image);
     };
+
     let (salt, body) = scrambled.split_first_chunk()?;
     let mut body = body.to_vec();
     apply_keystream(&mut body, u16::from_le_bytes(*salt));
+
     let padding = usize::from(body.pop()?);
     Store::from_image(&body[..body.len().checked_sub(padding)?])
 }
 
+/// Returns [`SCRAMBLED`], the salt, and then, masked by the salt's keystream: the image, `padding`
+/// filler bytes, and one byte that holds their number.
 fn scramble(mut image: Vec<u8>, salt: u16, padding: u8) -> Vec<u8> {
     image.extend((0..=padding).map(|_| padding));
     apply_keystream(&mut image, salt);
     [&SCRAMBLED[..], &salt.to_le_bytes(), &image].concat()
 }
 
+/// Masks `bytes` with a keystream derived from `salt`. A second call undoes the first.
 fn apply_keystream(bytes: &mut [u8], salt: u16) {
     for (block, number) in bytes.chunks_mut(8).zip(0..) {
         let key = avalanche(mix(salt.into(), number)).to_le_bytes();
@@ -249,9 +275,11 @@ mod tests {
         let mut store = Store::default();
         store.apply(&Command::new(ClientId(1), 1, "x", "1"), true);
         let [first, second] = [1, 2].map(|salt| scramble(store.image(true), salt, 0));
+
         let digest = |image: &[u8]| load_image(image).map(|store| store.digest());
         assert_eq!(digest(&first), Some(store.digest()));
         assert_eq!(digest(&scramble(store.image(true), 3, 3)), digest(&first));
+
         for split in 4..first.len() {
             let mixed = [&first[..split], &second[split..]].concat();
             assert_ne!(digest(&mixed), Some(store.digest()), "split at {split}");

@@ -67,6 +67,7 @@ impl Driver<'_> {
     /// its role before the input.
     fn process_outputs(&mut self, led_term: Option<Term>, old_role: Role) {
         let id = self.hosts[self.index].id;
+
         let node = self.hosts[self.index].node.core();
         if node.is_leader() && led_term != Some(node.term()) {
             self.observer.on_elected(id, node.term());
@@ -77,12 +78,14 @@ impl Driver<'_> {
         if let Some(first) = self.hosts[self.index].node.core_mut().first_removed_index() {
             self.report_truncation(first, led_term);
         }
+
         if self.delays_poll() {
             self.observer
                 .on_log_current(&self.hosts[self.index], led_term);
         } else {
             self.poll_node(led_term);
         }
+
         let new_role = self.hosts[self.index].node.core().role();
         if new_role != old_role {
             self.observer.on_role_changed(old_role, new_role);
@@ -90,12 +93,14 @@ impl Driver<'_> {
                 self.on_step_down();
             }
         }
+
         self.observer
             .on_step_finished(id, self.hosts, &self.cx.settings);
         self.hosts[self.index]
             .node
             .core_mut()
             .drain_notes(&mut self.cx.event.notes);
+
         if self.cx.settings.options.api_fuzzing {
             self.sample_api();
         }
@@ -110,6 +115,7 @@ impl Driver<'_> {
         let log = node.log();
         let first = first.max(log.base().index.next());
         let entries: Vec<_> = log.range(first, log.last().index).cloned().collect();
+
         let still_leader = led_term == Some(node.term()) && node.is_leader();
         self.observer
             .on_log_changed(host.id, node.term(), still_leader, first, &entries);
@@ -121,9 +127,10 @@ impl Driver<'_> {
         if self.hosts[self.index].caller.unreported_snapshot.is_some() {
             self.maybe_report_snapshot();
         }
+
         // The server emits writes first. After them, the log is current, and an observer
         // can use it to validate sent messages and applied entries.
-        let mut synced = false;
+        let mut has_reported_log = false;
         loop {
             let host = &mut self.hosts[self.index];
             let node = host.node.core_mut();
@@ -135,11 +142,13 @@ impl Driver<'_> {
                 }
                 break;
             };
-            if !synced && !matches!(output, Output::Write(_)) {
+
+            if !has_reported_log && !matches!(output, Output::Write(_)) {
                 self.observer
                     .on_log_current(&self.hosts[self.index], led_term);
-                synced = true;
+                has_reported_log = true;
             }
+
             match output {
                 Output::Write(write) => self.begin_write(write, led_term),
                 // Messages are checked against the sender's log, which another input could change.
@@ -165,11 +174,13 @@ impl Driver<'_> {
                     self.finish_read(read, Some(reason));
                 }
             }
+
             if self.interrupts_poll() {
                 break;
             }
         }
-        if !synced {
+
+        if !has_reported_log {
             self.observer
                 .on_log_current(&self.hosts[self.index], led_term);
         }
@@ -183,6 +194,7 @@ impl Driver<'_> {
             compact => compact,
         };
         let slowdown = self.write_slowdown(&write);
+
         let host = &mut self.hosts[self.index];
         let term = host.node.core().term();
         let mut entries = host.entry_buffers.pop().unwrap_or_default();
@@ -190,8 +202,8 @@ impl Driver<'_> {
         let base = host.node.core().log().base().index;
         let removes_stale_log =
             entries.is_empty() && write.log.is_some_and(|log| log.first <= base);
+
         let done_at = self.write_done_at(write.id, slowdown);
-        let host = &mut self.hosts[self.index];
         let write = PendingWrite {
             id: write.id,
             hard_state: write.hard_state,
@@ -205,6 +217,8 @@ impl Driver<'_> {
             removes_stale_log,
             records: None,
         };
+
+        let host = &mut self.hosts[self.index];
         // A stale log was never part of the log in memory, so deleting it changes nothing there.
         if let Some(log) = write.log
             && !removes_stale_log
@@ -221,16 +235,19 @@ impl Driver<'_> {
         if self.cx.settings.options.api_fuzzing {
             self.sample_crash_recovery();
         }
+
         let host = &mut self.hosts[self.index];
         let on_write = |write: &_| self.observer.on_write_completed(host.id, write);
         let Some(write) = host.disk.finish(on_write) else {
             return;
         };
+
         self.cx.event.cause = Some(write.issued_in);
         self.cx.event.kind = EventKind::Written {
-            server: self.hosts[self.index].id,
+            server: host.id,
             write: write.id,
         };
+
         self.report_write(write.id);
         self.hosts[self.index].entry_buffers.push(write.entries);
     }
@@ -245,10 +262,11 @@ impl Driver<'_> {
         let image = self.hosts[self.index].disk.image(snapshot);
         let bytes = image.and_then(|image| image.get(chunk.start as usize..chunk.end as usize));
         if bytes.is_none() && !chunk.is_empty() {
-            return self
-                .observer
+            self.observer
                 .on_api_used(message.from, "Server::snapshots_in_use", false);
+            return;
         }
+
         self.send_message(message.with_data(bytes.unwrap_or_default().to_vec()));
     }
 
@@ -259,9 +277,11 @@ impl Driver<'_> {
         host.store = image
             .and_then(|image| load_image(image))
             .unwrap_or_default();
+
         // The results of commands covered by the snapshot are unknown, so their clients get no
         // response.
         host.pending_commands = host.pending_commands.split_off(&snapshot.last.index.next());
+
         let digest = host.store.digest();
         self.observer
             .on_snapshot_restored(host.id, snapshot, digest);
@@ -282,8 +302,8 @@ impl Driver<'_> {
     pub(super) fn serialize_store(&self) -> (Index, Arc<[u8]>) {
         let host = &self.hosts[self.index];
         let index = host.node.last_applied();
-        let rules = self.cx.settings.options.rules;
-        let image = host.store.image(rules.is_enabled(Rule::SessionsInSnapshot));
+        let with_sessions = self.is_rule_enabled(Rule::SessionsInSnapshot);
+        let image = host.store.image(with_sessions);
         (index, self.vary_image(host, image).into())
     }
 
@@ -294,9 +314,11 @@ impl Driver<'_> {
         let NodeReply::Compacted(snapshot) = reply else {
             return false;
         };
+
         let host = &mut self.hosts[self.index];
         let digest = load_image(&image).unwrap_or_default().digest();
         self.observer.on_snapshot_taken(host.id, &snapshot, digest);
+
         let in_use: Vec<Arc<Snapshot>> = host.node.core().snapshots_in_use().cloned().collect();
         host.disk.store_image(snapshot, image, |old| {
             in_use.iter().any(|snapshot| snapshot.last == old.last)
@@ -327,10 +349,12 @@ impl Driver<'_> {
             now,
         );
         host.node = node.into();
+
         let state_machine = host.disk.state_machine();
         host.store = state_machine.map_or_else(Store::default, |(_, store)| Store::clone(store));
         host.caller = Caller::default();
         host.applying = None;
+
         self.observer.on_recovered(host, now);
         self.update_apply_latency();
     }
@@ -370,12 +394,14 @@ impl Driver<'_> {
         if latency == ApplyLatency::default() || host.applying.is_some() {
             return false;
         }
+
         let (last, latency_us) = match host.node.core().next_to_apply() {
             Some(Output::Restore(snapshot)) => (snapshot.last.index, latency.load_us),
             Some(Output::Apply { last, .. }) if latency.apply_us == 0 => (last, 0),
             Some(Output::Apply { first, .. }) => (first, latency.apply_us),
             _ => return false,
         };
+
         if latency_us == 0 {
             self.step(NodeInput::ApplyUpTo(last));
             return true;
@@ -390,8 +416,10 @@ impl Driver<'_> {
         self.send(Address::Server(message.to), Packet::Raft(message));
     }
 
+    /// Applies the entries `first..=last`, responds to their clients, and takes a snapshot if one
+    /// is due.
     fn apply(&mut self, first: Index, last: Index) {
-        let deduplicate = self.cx.settings.options.rules.is_enabled(Rule::ApplyOnce);
+        let deduplicate = self.is_rule_enabled(Rule::ApplyOnce);
         let host = &mut self.hosts[self.index];
         for entry in host.node.core().log().range(first, last) {
             let command = entry.command();
@@ -404,22 +432,27 @@ impl Driver<'_> {
                 pending.outcome = Some(result.outcome);
             }
         }
-        let server = host.id;
+
         self.cx.event.effects.push(Effect::Applied {
-            server,
+            server: host.id,
             first,
             last,
         });
         self.respond_to_applied(first, last);
-        let server = self.hosts[self.index].node.core();
-        let covered = server
-            .snapshot()
-            .map_or(0, |snapshot| snapshot.last.index.0);
-        let interval = self.cx.settings.options.snapshot_every;
-        if interval.is_some_and(|interval| last.0.saturating_sub(covered) >= interval)
-            && !self.snapshots_in_background()
-        {
+
+        if self.is_snapshot_due(last) && !self.snapshots_in_background() {
             self.take_snapshot();
         }
+    }
+
+    /// Returns whether enough entries up to `applied` lie beyond the latest snapshot.
+    #[inline]
+    fn is_snapshot_due(&self, applied: Index) -> bool {
+        let Some(interval) = self.cx.settings.options.snapshot_every else {
+            return false;
+        };
+        let snapshot = self.hosts[self.index].node.core().snapshot();
+        let covered = snapshot.map_or(0, |snapshot| snapshot.last.index.0);
+        applied.0.saturating_sub(covered) >= interval
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raftworks_core::{Index, ProposeRefusal, ReadId, ReadKind, ReadRefusal, ServerId};
+use raftworks_core::{Index, ProposeRefusal, ReadId, ReadKind, ReadRefusal};
 
 use crate::driver::Driver;
 use crate::event::{Effect, RequestRefusal};
@@ -13,28 +13,26 @@ use crate::settings::Rule;
 impl Driver<'_> {
     /// Handles a client's request.
     pub(in crate::driver) fn serve_core(&mut self, request: &Request) {
-        let server = self.id();
-        let client = request.client;
-        let command = match &request.invocation {
-            Invocation::Command(command) => command.clone(),
+        match &request.invocation {
+            Invocation::Command(command) => self.serve_command(command.clone()),
             Invocation::Read {
                 sequence,
                 key,
                 mode,
-            } => return self.serve_read(server, client, *sequence, (key, *mode)),
-        };
-        self.serve_command(command);
+            } => self.serve_read(request.client, *sequence, key, *mode),
+        }
     }
 
     fn serve_command(&mut self, command: Command) {
-        let server = self.hosts[self.index].id;
-        let (client, sequence) = (command.client(), command.sequence());
+        let client = command.client();
+        let sequence = command.sequence();
         if self.hosts[self.index].disk.state() == DiskState::Full {
-            return self.refuse(server, client, sequence, RequestRefusal::DiskFull);
+            return self.refuse(client, sequence, RequestRefusal::DiskFull);
         }
-        let reply = self.step(NodeInput::Propose(command));
-        // Register the client before driving the server: with rules disabled, the entry may be
+
+        // Register the client before handling any output: with rules disabled, the entry may be
         // applied immediately.
+        let reply = self.step(NodeInput::Propose(command));
         if let NodeReply::Proposed(position) = reply {
             let pending = PendingClientCommand {
                 term: position.term,
@@ -47,29 +45,29 @@ impl Driver<'_> {
                 .insert(position.index, pending);
         }
         self.drain_outputs();
-        let NodeReply::Denied(refusal) = reply else {
-            return;
-        };
-        match refusal {
-            RequestRefusal::Write(ProposeRefusal::NotLeader { leader }) => {
-                self.cx.event.effects.push(Effect::Redirected {
-                    client,
-                    by: server,
-                    leader,
-                });
-                self.respond(client, sequence, ResponseBody::NotLeader { leader });
-            }
-            _ => self.refuse(server, client, sequence, refusal),
+
+        if let NodeReply::Denied(refusal) = reply {
+            self.refuse(client, sequence, refusal);
         }
     }
 
-    /// Refuses a request with `ResponseBody::Busy`, which lets the client retry later.
-    fn refuse(&mut self, by: ServerId, client: ClientId, sequence: u64, reason: RequestRefusal) {
-        self.cx
-            .event
-            .effects
-            .push(Effect::Refused { client, by, reason });
-        self.respond(client, sequence, ResponseBody::Busy);
+    /// Refuses a request. A server that is not the leader redirects the client. Any other refusal
+    /// becomes `ResponseBody::Busy`, which lets the client retry later.
+    fn refuse(&mut self, client: ClientId, sequence: u64, reason: RequestRefusal) {
+        let by = self.id();
+        let effects = &mut self.cx.event.effects;
+        let body = match reason {
+            RequestRefusal::Write(ProposeRefusal::NotLeader { leader })
+            | RequestRefusal::Read(ReadRefusal::NotLeader { leader }) => {
+                effects.push(Effect::Redirected { client, by, leader });
+                ResponseBody::NotLeader { leader }
+            }
+            _ => {
+                effects.push(Effect::Refused { client, by, reason });
+                ResponseBody::Busy
+            }
+        };
+        self.respond(client, sequence, body);
     }
 
     /// Responds to the clients that are waiting on this server for the applied entries
@@ -81,6 +79,7 @@ impl Driver<'_> {
             let (index, pending) = entry.remove_entry();
             let in_order = index >= first || !self.cx.settings.options.rules.never_disabled();
             debug_assert!(in_order, "entries are applied in order");
+
             let term = self.hosts[self.index].node.log().term_at(index);
             let body = match pending.outcome {
                 // The same index and term identify the same entry (§5.3).
@@ -98,23 +97,17 @@ impl Driver<'_> {
     /// They may still commit, so their clients normally get no response. With
     /// `Rule::StepDownIsNoFailure` disabled, the commands are wrongly reported as failed.
     pub(super) fn on_step_down(&mut self) {
-        let rules = self.cx.settings.options.rules;
-        if rules.is_enabled(Rule::StepDownIsNoFailure) {
+        if self.is_rule_enabled(Rule::StepDownIsNoFailure) {
             return;
         }
+
         let host = &mut self.hosts[self.index];
         for pending in std::mem::take(&mut host.pending_commands).into_values() {
             self.respond(pending.client, pending.sequence, ResponseBody::Failed);
         }
     }
 
-    fn serve_read(
-        &mut self,
-        server: ServerId,
-        client: ClientId,
-        sequence: u64,
-        (key, mode): (&Arc<str>, ReadMode),
-    ) {
+    fn serve_read(&mut self, client: ClientId, sequence: u64, key: &Arc<str>, mode: ReadMode) {
         let kind = match mode {
             ReadMode::Index => ReadKind::Index,
             ReadMode::Lease => ReadKind::Lease,
@@ -125,23 +118,26 @@ impl Driver<'_> {
                 return self.serve_command(command);
             }
         };
+
+        let server = self.id();
         self.observer.on_read_requested(server, self.hosts, kind);
-        // Register the client before driving the server, because a lease read completes
+
+        // Register the client before handling any output, because a lease read completes
         // immediately.
         let reply = self.step(NodeInput::Read(kind));
         if let NodeReply::ReadStarted(read) = reply {
-            self.hosts[self.index]
-                .pending_reads
-                .push(PendingClientRead {
-                    read,
-                    client,
-                    sequence,
-                    key: Arc::clone(key),
-                });
+            let pending = PendingClientRead {
+                read,
+                client,
+                sequence,
+                key: Arc::clone(key),
+            };
+            self.hosts[self.index].pending_reads.push(pending);
         }
         self.drain_outputs();
-        if let NodeReply::Denied(RequestRefusal::Read(refusal)) = reply {
-            self.refuse_read(server, client, sequence, refusal);
+
+        if let NodeReply::Denied(refusal) = reply {
+            self.refuse(client, sequence, refusal);
         }
     }
 
@@ -157,36 +153,16 @@ impl Driver<'_> {
         let Some(position) = position else {
             return;
         };
-        let pending = host.pending_reads.remove(position);
-        let server = host.id;
-        match refusal {
-            None => {
-                self.respond_with_value(pending.client, pending.sequence, &pending.key);
-            }
-            Some(refusal) => {
-                self.refuse_read(server, pending.client, pending.sequence, refusal);
-            }
-        }
-    }
 
-    fn refuse_read(
-        &mut self,
-        server: ServerId,
-        client: ClientId,
-        sequence: u64,
-        refusal: ReadRefusal,
-    ) {
-        let body = match refusal {
-            ReadRefusal::NotLeader { leader } => {
-                self.cx.event.effects.push(Effect::Redirected {
-                    client,
-                    by: server,
-                    leader,
-                });
-                ResponseBody::NotLeader { leader }
-            }
-            _ => return self.refuse(server, client, sequence, RequestRefusal::Read(refusal)),
-        };
-        self.respond(client, sequence, body);
+        let PendingClientRead {
+            client,
+            sequence,
+            key,
+            ..
+        } = host.pending_reads.remove(position);
+        match refusal {
+            None => self.respond_with_value(client, sequence, &key),
+            Some(refusal) => self.refuse(client, sequence, RequestRefusal::Read(refusal)),
+        }
     }
 }

@@ -20,6 +20,7 @@ pub(super) fn before_election(start: &StepResult) -> Option<StepResult> {
     let is_new = |entry: &EntryInfo| entry.term == status.term;
     let recovered = log.entries.iter().position(is_new)?;
     log.entries.truncate(recovered);
+
     status.role = NodeRole::Follower;
     status.last_index = log.first.checked_add(recovered as u64)?.checked_sub(1)?;
     status.commit_index = status.commit_index.min(status.last_index);

@@ -21,7 +21,9 @@ use crate::external::{
     Input, NodeError, NodeErrorKind, Output, Setup, Stall, StalledThread, StepResult, Tape,
 };
 use crate::host::external_node::{LogDelta, MAX_NUMBER, adapter_error, server_id};
-use crate::host::{ExternalCluster, ExternalNode, QueuedInput, ReportedLog, SimNode, host_index};
+use crate::host::{
+    ExternalCluster, ExternalNode, HeldStep, QueuedInput, ReportedLog, SimNode, host_index,
+};
 use crate::kv::Store;
 use crate::message::{Address, ExternalMessage, MessageInfo, Opaque, Packet};
 use crate::rng::Purpose;
@@ -55,29 +57,33 @@ impl Driver<'_> {
         let capabilities = self.cluster().capabilities;
         let host = &mut self.hosts[self.index];
         let old = host.node.external();
-        let tape = old.and_then(|node| Some((node.io.tape.clone()?, node.io.held_outputs())));
-        let initial = self.cx.settings.initial_configuration(host.id);
+        let old_tape = old.and_then(|node| node.io.tape.clone());
+        let held_outputs = old.map_or(0, |node| node.io.held_outputs());
+
         // The disk does not reveal the membership, so a crashed node keeps showing its last one.
         let configuration = match old {
             Some(node) if !host.up && host.disk.records().next().is_some() => {
                 Configuration::clone(&node.configuration)
             }
-            _ => initial,
+            _ => self.cx.settings.initial_configuration(host.id),
         };
         let config = self.cx.settings.server_config(host.id);
         let node = ExternalNode::stopped(config, capabilities, &configuration, &host.disk);
         host.node = SimNode::from(node);
         host.store = Store::default();
+
         self.observer.on_external_stop(host.id);
-        if let Some((tape, held)) = tape {
+        if let Some(tape) = old_tape {
             tape.stop();
-            self.cluster_mut().finished_tapes.push((tape, held));
+            self.cluster_mut().finished_tapes.push((tape, held_outputs));
         }
+
         if self.hosts[self.index].up {
             self.run_node(Self::start_external);
         }
     }
 
+    /// Starts the node from the records on its disk, and handles that as its first step.
     fn start_external(&mut self) -> Result<(), NodeError> {
         let setup = self.setup();
         let id = ServerId(setup.id);
@@ -86,6 +92,7 @@ impl Driver<'_> {
         let is_initial_voter = setup.voters.contains(&setup.id);
         let disk: Vec<Opaque> = self.hosts[self.index].disk.records().cloned().collect();
         let is_bootstrap = disk.is_empty();
+
         let cluster = self.external.as_ref().expect("the nodes are external");
         let node = self.hosts[self.index].node.external_mut();
         let tape = Tape::new(cluster.implementation.clone(), setup, disk);
@@ -103,9 +110,11 @@ impl Driver<'_> {
                 "counts itself as a voter at its first start, although it is not an initial voter",
             ));
         }
+
         node.io.unchecked.get_or_insert_default();
         self.observer.on_external_start(node, is_bootstrap);
         self.adopt_recovered_state();
+
         if before_election.is_some() {
             self.take_report(&result)?;
         }
@@ -114,8 +123,14 @@ impl Driver<'_> {
 
     fn setup(&self) -> Setup {
         let host = &self.hosts[self.index];
-        let (config, members) = (host.node.config(), self.cx.settings.initial_members());
-        let seed = |id, life| self.cx.rng.bits(Purpose::ServerSeed, [id, life, 0, 0]);
+        let config = host.node.config();
+        let members = self.cx.settings.initial_members();
+        let seed = |id, incarnation| {
+            self.cx
+                .rng
+                .bits(Purpose::ServerSeed, [id, incarnation, 0, 0])
+        };
+
         Setup {
             id: host.id.0,
             voters: members.voters().iter().map(|id| id.0).collect(),
@@ -123,6 +138,7 @@ impl Driver<'_> {
             incarnation: host.incarnation,
             now_us: host.clock.local_time(self.cx.now).0,
             seed: seed(host.id.0, host.incarnation.into()),
+            // No server has ID 0, so this key is not that of any server's seed.
             cluster_seed: seed(0, 0),
             election_timeout_min_us: config.election_timeout_min_us,
             election_timeout_max_us: config.election_timeout_max_us,
@@ -163,16 +179,21 @@ impl Driver<'_> {
         self.external_node().io.inbox.len() >= INBOX_CAPACITY
     }
 
+    /// Handles a message from another external node, unless it overflows the inbox.
     pub(crate) fn deliver_external(&mut self, from: ServerId, sent: &ExternalMessage) {
         // A connection makes the sender wait instead of dropping a message.
         if self.is_inbox_full() && !sent.is_ordered {
             return;
         }
+
+        // Sequence numbers rise in the order of sending, so one that is not the highest on its link
+        // belongs to a duplicated or overtaken message.
         let link = (from, self.hosts[self.index].id);
         let cluster = self.cluster_mut();
         let highest = cluster.delivered.entry(link).or_default();
         let follows_disorder = sent.follows_disorder || sent.sequence <= *highest;
         *highest = sent.sequence.max(*highest);
+
         let input = Input::Message {
             from: from.0,
             message: sent.payload.clone(),
@@ -193,6 +214,7 @@ impl Driver<'_> {
         if !host.up || (stall.duration_us == 0 && !may_stall) {
             return false;
         }
+
         self.external_node().io.may_stall = stall.duration_us > 0;
         self.queue_input(Input::Stall(stall));
         if self.hosts[self.index].is_running() {
@@ -208,13 +230,14 @@ impl Driver<'_> {
 
     /// Continues the step that was blocked on a sync.
     pub(super) fn resume_after_sync(&mut self) {
-        let now = self.cx.events;
+        let event = self.cx.events;
         let io = &mut self.external_node().io;
         // Only the last input is unfinished.
         io.inputs.drain(..io.inputs.len().saturating_sub(1));
-        io.inputs_event = now;
+        io.inputs_event = event;
+
         self.run_node(|driver| match driver.external_node().io.held.take() {
-            Some((result, next)) => driver.perform_outputs(&result, next),
+            Some(held) => driver.perform_outputs(&held.result, held.next_output),
             None => Ok(()),
         });
     }
@@ -224,6 +247,7 @@ impl Driver<'_> {
         if self.cluster().error.is_some() {
             return;
         }
+
         let result = first(self).and_then(|()| self.drain_inbox());
         if let Err(mut error) = result {
             let server = self.hosts[self.index].id;
@@ -248,33 +272,23 @@ impl Driver<'_> {
         Ok(())
     }
 
+    /// Runs one step of the node, from its input to its outputs.
     fn step_external(&mut self, queued: QueuedInput) -> Result<(), NodeError> {
-        let QueuedInput { input, info, .. } = queued;
-        let trigger = Trigger::of(&input, info);
-        let host = &mut self.hosts[self.index];
-        let id = host.id;
-        let now = host.clock.local_time(self.cx.now);
-        let node = host.node.external_mut();
-        debug_assert!(node.io.held.is_none(), "a blocked node gets no inputs");
+        let id = self.id();
+        let trigger = Trigger::of(&queued.input, queued.info);
         if let Some(from) = trigger.sender() {
             self.observer
-                .on_external_delivery(from, id, info, queued.sequence);
+                .on_external_delivery(from, id, queued.info, queued.sequence);
         }
-        let before = Before::of(node);
-        if std::mem::replace(&mut node.io.inputs_event, self.cx.events) != self.cx.events {
-            node.io.inputs.clear();
-        }
-        node.io.inputs.push(input.map_message(|_| info));
-        let tape = node
-            .io
-            .tape
-            .as_mut()
-            .expect("only running nodes get inputs");
-        let result = tape.step(now.0, Some(input))?;
-        let before_compaction = intermediate::before_compaction(node, &result);
+
+        let before = Before::of(self.external_node());
+        let result = self.pass_input(queued.input, queued.info)?;
+
+        let before_compaction = intermediate::before_compaction(self.external_node(), &result);
         self.remember_compacted_no_ops(&result);
         let delta = self.take_report(before_compaction.as_ref().unwrap_or(&result))?;
         if before_compaction.is_some() {
+            // The snapshot also covers entries that the intermediate report has just added.
             self.remember_compacted_no_ops(&result);
         }
         self.learn_from_message(trigger);
@@ -285,18 +299,45 @@ impl Driver<'_> {
         if before.role() != node.role {
             self.observer.on_role_changed(before.role(), node.role);
         }
+
         if self.is_durable_without_sync(trigger, &result) {
             self.assume_durable();
         } else if matches!(trigger, Trigger::Flushed) && delta.snapshot_kept_log.is_some() {
             self.assume_snapshot_durable();
         }
+
         self.perform_outputs(&result, 0)
     }
 
+    /// Passes `input` to the node at the time of the host's clock, and lists it among the inputs of
+    /// the current event.
+    fn pass_input(
+        &mut self,
+        input: Input<Opaque>,
+        info: MessageInfo,
+    ) -> Result<Arc<StepResult>, NodeError> {
+        let host = &mut self.hosts[self.index];
+        let now = host.clock.local_time(self.cx.now);
+        let io = &mut host.node.external_mut().io;
+        debug_assert!(io.held.is_none(), "a blocked node gets no inputs");
+
+        if io.inputs_event != self.cx.events {
+            io.inputs_event = self.cx.events;
+            io.inputs.clear();
+        }
+        io.inputs.push(input.map_message(|_| info));
+
+        let tape = io.tape.as_mut().expect("only running nodes get inputs");
+        tape.step(now.0, Some(input))
+    }
+
+    /// Takes over the state that a step reports, and marks its changes as neither checked nor
+    /// synced.
     fn take_report(&mut self, result: &StepResult) -> Result<LogDelta, NodeError> {
         if result.status.is_none() && result.log.is_none() {
             return Ok(LogDelta::default());
         }
+
         let servers = self.hosts.len() as u64;
         let cluster = self.external.as_ref().expect("the nodes are external");
         let node = self.hosts[self.index].node.external_mut();
@@ -306,6 +347,7 @@ impl Driver<'_> {
             cluster,
             servers,
         )?;
+
         // A snapshot that replaces the log changes everything from its own index on.
         let first = match delta.snapshot_kept_log {
             Some(false) => Some(node.log.base().index),
@@ -323,6 +365,7 @@ impl Driver<'_> {
         let Trigger::Message(from, info) = trigger else {
             return;
         };
+
         let sender = &self.hosts[host_index(from)];
         let mut led_term = info.leader_term();
         if self.cluster().capabilities.snapshots_from_followers
@@ -334,6 +377,7 @@ impl Driver<'_> {
         if led_term.is_none() && sender.is_leader() {
             led_term = Some(sender.node.term().0);
         }
+
         let node = self.external_node();
         match (node.role, info) {
             (Role::Follower, _) if led_term == Some(node.term.0) => {
@@ -359,13 +403,18 @@ impl Driver<'_> {
                 "requested {count} outputs in one step"
             )));
         }
+
         for (position, output) in result.outputs.iter().enumerate().skip(first) {
             self.perform_output(output)?;
             if *output == Output::Sync {
-                self.external_node().io.held = Some((Arc::clone(result), position + 1));
+                self.external_node().io.held = Some(HeldStep {
+                    result: Arc::clone(result),
+                    next_output: position + 1,
+                });
                 return Ok(());
             }
         }
+
         self.finish_step();
 
         // An intermediate report has left out the step's snapshot.
@@ -375,6 +424,7 @@ impl Driver<'_> {
             self.take_report(result)?;
             self.finish_step();
         }
+
         self.request_snapshot_if_due();
         Ok(())
     }
@@ -425,8 +475,10 @@ impl Driver<'_> {
         if from == to {
             return Err(adapter_error("sent a message to itself"));
         }
+
         self.show_observer();
         self.observer.on_external_send(from, to, info);
+
         self.cluster_mut().sent += 1;
         let packet = Packet::External(Arc::new(ExternalMessage {
             sequence: self.cluster().sent,
@@ -458,6 +510,7 @@ impl Driver<'_> {
         host.is_leader() && host.node.term() > host.disk.hard_state().term
     }
 
+    /// Lets the observer finish with the step, unless a tentative leader's report must still wait.
     fn finish_step(&mut self) {
         if !self.is_tentative_leader() {
             self.show_observer();

@@ -82,10 +82,12 @@ impl Before {
     ) {
         self.election_notes(node, trigger, &mut note);
         log_notes(node, trigger, delta, &mut note);
+
         if node.configuration_index > self.configuration_index {
             let index = node.configuration_index;
             note(Note::ConfigurationAppended { index });
         }
+
         if node.commit > self.commit
             && let Some(reason) = self.commit_reason(node)
         {
@@ -103,6 +105,7 @@ impl Before {
                 .leader
                 .map(|leader| CommitReason::LeaderSaid { leader });
         }
+
         // A leader that commits its own removal steps down in the same term. In a new term, the
         // commit could be either its own or its successor's.
         if node.term == self.term {
@@ -114,33 +117,26 @@ impl Before {
     fn election_notes(&self, node: &ExternalNode, trigger: Trigger, note: &mut impl FnMut(Note)) {
         let term = node.term;
         let id = node.config.id;
-        let is_follower = node.role == Role::Follower;
-        if is_follower
-            && term > self.term
-            && let Some(from) = trigger.sender()
-        {
-            let (old, new) = (self.term, term);
-            note(Note::TermAdopted { from, old, new });
+
+        if node.role == Role::Follower {
+            self.step_down_notes(node, trigger, note);
         }
-        if is_follower
-            && self.role != Role::Follower
-            && let Some(reason) = self.step_down_reason(node, trigger)
-        {
-            let was = self.role;
-            note(Note::SteppedDown { was, reason });
-        }
+
         if let Some(reason) = self.election_reason(trigger) {
             if node.role == Role::PreCandidate && self.role != Role::PreCandidate {
+                // A pre-candidate asks about the next term without entering it.
                 let term = Term(term.0 + 1);
                 note(Note::PreElectionStarted { term, reason });
             } else if matches!(node.role, Role::Candidate | Role::Leader) && term > self.term {
                 note(Note::ElectionStarted { term, reason });
             }
         }
+
         if node.role == Role::Leader && (self.role, self.term) != (Role::Leader, term) {
             let last = self.last;
             note(Note::LeaderElected { term, last });
         }
+
         // A message from a leader is not a request for a vote, even if the reported vote changes.
         if let Some(candidate) = node.voted_for
             && candidate != id
@@ -149,11 +145,32 @@ impl Before {
         {
             note(Note::VoteGranted { candidate, term });
         }
+
         if let Some(leader) = node.leader
             && leader != id
             && (term, node.leader) != (self.term, self.leader)
         {
             note(Note::LeaderRecognized { leader, term });
+        }
+    }
+
+    /// Notes the new term or lost role of a node that is now a follower.
+    fn step_down_notes(&self, node: &ExternalNode, trigger: Trigger, note: &mut impl FnMut(Note)) {
+        if node.term > self.term
+            && let Some(from) = trigger.sender()
+        {
+            note(Note::TermAdopted {
+                from,
+                old: self.term,
+                new: node.term,
+            });
+        }
+
+        if self.role != Role::Follower
+            && let Some(reason) = self.step_down_reason(node, trigger)
+        {
+            let was = self.role;
+            note(Note::SteppedDown { was, reason });
         }
     }
 
@@ -176,6 +193,7 @@ impl Before {
         let index = node.configuration_index;
         let is_removed = index > Index::ZERO && !node.configuration.is_voter(node.config.id);
         let checks_quorum = self.role == Role::Leader && node.config.check_quorum;
+
         match (trigger, node.leader) {
             (Trigger::Message(from, _), _) if term > self.term => {
                 Some(StepDownReason::HigherTerm { term, from })
@@ -204,9 +222,11 @@ fn log_notes(node: &ExternalNode, trigger: Trigger, delta: LogDelta, note: &mut 
             _ => {}
         }
     }
+
     if let Some((first, last)) = delta.removed {
         note(Note::EntriesRemoved { first, last });
     }
+
     let last = node.log.last().index;
     if let Some(first) = delta.first.filter(|&first| first <= last) {
         note(Note::EntriesAppended { first, last });

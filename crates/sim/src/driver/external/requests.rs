@@ -26,6 +26,9 @@ use crate::kv::{
 /// on older ones.
 const MAX_PENDING_REQUESTS: usize = 1_024;
 
+/// The state machine always skips duplicates, because rules cannot be disabled for external nodes.
+const DEDUPLICATE: bool = true;
+
 /// Clients.
 impl Driver<'_> {
     /// Passes a client's request to an external node, whatever its role.
@@ -33,31 +36,35 @@ impl Driver<'_> {
         if self.is_inbox_full() {
             return;
         }
-        let client = request.client;
-        let (sequence, key, mode) = match &request.invocation {
-            Invocation::Command(command) => {
-                return self.propose_external(command.clone());
-            }
+
+        match &request.invocation {
+            Invocation::Command(command) => self.propose_external(command.clone()),
             Invocation::Read {
                 sequence,
                 key,
                 mode,
-            } => (*sequence, Arc::clone(key), *mode),
-        };
-        let input = match mode {
-            ReadMode::Stale => return self.respond_with_value(client, sequence, &key),
+            } => self.read_external(request.client, *sequence, key, *mode),
+        }
+    }
+
+    fn read_external(&mut self, client: ClientId, sequence: u64, key: &Arc<str>, mode: ReadMode) {
+        let to_input = match mode {
+            ReadMode::Stale => return self.respond_with_value(client, sequence, key),
             ReadMode::Lease => Input::LeaseRead,
             ReadMode::Index | ReadMode::Log => Input::Read,
         };
+
         let number = self.number_request(None);
-        let read = self.pending_request(client, sequence, key);
+        let read = self.pending_request(client, sequence, Arc::clone(key));
         remember(&mut self.external_node().io.reads, number, read);
-        self.drive_external(input(number));
+        self.drive_external(to_input(number));
     }
 
     fn propose_external(&mut self, command: Command) {
-        let (client, sequence) = (command.client(), command.sequence());
+        let client = command.client();
+        let sequence = command.sequence();
         let key = Arc::clone(command.shared_key());
+
         let number = self.number_request(Some(command));
         let proposal = self.pending_request(client, sequence, key);
         remember(&mut self.external_node().io.proposals, number, proposal);
@@ -74,6 +81,7 @@ impl Driver<'_> {
         }
     }
 
+    /// Assigns the next number to a command, or to a read if there is no `command`.
     fn number_request(&mut self, command: Option<Command>) -> u64 {
         let requests = &mut self.cluster_mut().requests;
         requests.push(command);
@@ -98,6 +106,7 @@ impl Driver<'_> {
         let Some(request) = proposal.or_else(|| node.io.reads.remove(&number)) else {
             return;
         };
+
         let by = node.config.id;
         let client = request.client;
         let leader = node.leader;
@@ -119,11 +128,13 @@ impl Driver<'_> {
         }
     }
 
+    /// Responds to the confirmed reads for which the state machine is recent enough.
     fn answer_reads(&mut self) {
         let node = self.external_node();
         if node.io.reads.is_empty() {
             return;
         }
+
         // A read waits until the state machine has reached its index (dissertation §6.4). It need
         // not wait for entries without a command, which the node may never pass on.
         let mut applied = node.applied;
@@ -133,6 +144,7 @@ impl Driver<'_> {
         {
             applied = entry.index;
         }
+
         let mut ready = Vec::new();
         node.io.reads.retain(|_, read| {
             let is_ready = read.read_index.is_some_and(|index| index <= applied);
@@ -141,6 +153,7 @@ impl Driver<'_> {
             }
             !is_ready
         });
+
         let server = node.config.id;
         let has_leases = self.cx.settings.options.lease_drift_ppm.is_some();
         for read in ready {
@@ -161,6 +174,7 @@ impl Driver<'_> {
         if !host.up || host.is_apply_paused() == is_paused {
             return false;
         }
+
         self.external_node().io.is_apply_paused = is_paused;
         self.queue_input(if is_paused {
             Input::PauseApply
@@ -173,6 +187,8 @@ impl Driver<'_> {
         true
     }
 
+    /// Applies the entry at `index`, which holds the command with this `number` if there is one,
+    /// and responds to its client.
     pub(super) fn apply_external(
         &mut self,
         index: u64,
@@ -181,6 +197,7 @@ impl Driver<'_> {
         if index == 0 {
             return Err(adapter_error("applied index 0, but log indexes start at 1"));
         }
+
         let node = &self.hosts[self.index].node;
         let index = Index(index);
         let applied = node.last_applied();
@@ -190,6 +207,7 @@ impl Driver<'_> {
             Some(number) => Some(self.cluster().command(number)?.clone()),
             None => None,
         };
+
         self.show_observer();
         let node = self.external_node();
         let previous = std::mem::replace(&mut node.io.applied_by_node, index);
@@ -197,6 +215,7 @@ impl Driver<'_> {
         if previous < index && index <= applied && command.is_none() {
             return Ok(());
         }
+
         // Fill in the entries without a command that the node has skipped.
         for skipped in (applied.0 + 1..index.0).map(Index) {
             if self.is_known_command(skipped) {
@@ -204,6 +223,7 @@ impl Driver<'_> {
             }
             self.apply_entry(skipped, None);
         }
+
         let outcome = self.apply_entry(index, command);
         self.record_applied(index.min(applied.next()), index);
         if let Some(number) = number {
@@ -214,7 +234,9 @@ impl Driver<'_> {
 
         let proposals = &mut self.external_node().io.proposals;
         let request = number.and_then(|number| proposals.remove(&number));
-        if let Some((request, outcome)) = request.zip(outcome) {
+        if let Some(request) = request
+            && let Some(outcome) = outcome
+        {
             let body = ResponseBody::from_result(index, outcome);
             self.respond(request.client, request.sequence, body);
         }
@@ -231,6 +253,8 @@ impl Driver<'_> {
         if node.io.compacted_commands.contains(&index) {
             return true;
         }
+
+        // Without the entry, go by the first server that applied this index.
         let first_applied = self.cluster().applied.get(index.0 as usize - 1);
         first_applied.is_some_and(Option::is_some)
     }
@@ -244,6 +268,7 @@ impl Driver<'_> {
             self.apply_entry(next, None);
             next = next.next();
         }
+
         if next > first {
             self.record_applied(first, next.previous());
             self.answer_reads();
@@ -272,6 +297,7 @@ impl Driver<'_> {
     fn apply_compacted_no_ops(&mut self, last: u64) -> Result<(), NodeError> {
         let cluster = self.cluster();
         let known = cluster.applied.len() as u64;
+
         // Without a log, an entry that no server has applied counts as skipped. If it has a
         // command, the snapshot lacks that, and the next server to apply it shows the difference.
         let is_no_op = |index| {
@@ -286,12 +312,14 @@ impl Driver<'_> {
         Ok(())
     }
 
+    /// Returns whether the entry at `index` is committed and can be applied on the node's behalf.
     fn may_be_skipped(&self, index: Index) -> bool {
         let cluster = self.cluster();
         let node = &self.hosts[self.index].node;
         if index > node.commit_index() {
             return false;
         }
+
         match node.log().get(index).map(|entry| &entry.payload) {
             Some(Payload::Command(_)) => false,
             // If a change takes effect when it is applied, only the node knows when that is.
@@ -305,18 +333,23 @@ impl Driver<'_> {
         }
     }
 
+    /// Applies one entry to the host's state machine. Returns the result of its command, if any.
     fn apply_entry(&mut self, index: Index, command: Option<Command>) -> Option<CommandResult> {
         let cluster = self.external.as_mut().expect("the nodes are external");
+
+        // The first server to apply an index defines what snapshots contain there.
         if index.0 == cluster.applied.len() as u64 + 1 {
             cluster.applied.push(command.clone());
         }
+
         let host = &mut self.hosts[self.index];
         let result = command
             .as_ref()
-            .map(|command| host.store.apply(command, true));
+            .map(|command| host.store.apply(command, DEDUPLICATE));
         let node = host.node.external_mut();
         node.applied = index;
         node.update_configuration_index(cluster.capabilities.membership);
+
         // A node need not report its log, so the checker compares entries without their terms.
         let entry = Entry {
             index,
@@ -347,12 +380,14 @@ impl Driver<'_> {
         }
     }
 
+    /// Replaces the state machine with its state after the entry at `index`.
     pub(super) fn restore_external(&mut self, index: u64) -> Result<(), NodeError> {
         let node = &self.hosts[self.index].node;
         let last = Index(index);
         let applied = node.last_applied();
         self.cluster()
             .check_index(index, node.log().last().index, "snapshot data for")?;
+
         // A cluster may start from a snapshot, which then covers only entries without commands.
         if self.cluster().requests.is_empty() {
             for skipped in applied.0 + 1..=index {
@@ -360,17 +395,20 @@ impl Driver<'_> {
             }
         }
         self.apply_compacted_no_ops(index)?;
+
         let cluster = self.external.as_ref().expect("the nodes are external");
         let host = &mut self.hosts[self.index];
         let node = host.node.external_mut();
         let previous = std::mem::replace(&mut node.io.applied_by_node, last);
         self.observer.on_external_restore(node, previous, last);
         node.applied = last;
+
         // A snapshot carries no data, so rebuild its state from the commands applied so far.
         host.store = Store::default();
         for command in cluster.applied.iter().take(index as usize).flatten() {
-            host.store.apply(command, true);
+            host.store.apply(command, DEDUPLICATE);
         }
+
         let server = host.id;
         if last != applied {
             self.cx
@@ -401,6 +439,8 @@ impl Driver<'_> {
         is_requested
     }
 
+    /// Queues a request for a snapshot if the node has applied `min_entries` since its latest
+    /// snapshot and since the previous request. Returns whether it did.
     fn request_snapshot(&mut self, min_entries: u64) -> bool {
         let node = self.external_node();
         let covered = node.log.base().index.max(node.io.compacted_at);
@@ -418,7 +458,7 @@ impl Driver<'_> {
     /// particular, the node itself must refuse a change while another is in progress.
     pub(in crate::driver) fn operate_external(&mut self, request: NodeInput) -> NodeReply {
         let node = self.external_node();
-        let input = match request {
+        let checked = match request {
             NodeInput::TimeOut | NodeInput::Campaign => Ok(Input::ElectionTimeout),
             NodeInput::TransferLeadership(target) => {
                 transfer_input(node, target).map_err(AdminRefusal::Transfer)
@@ -428,23 +468,22 @@ impl Driver<'_> {
                 .map_err(AdminRefusal::Change),
             _ => return NodeReply::Ignored,
         };
-        if let Ok(Input::ChangeMembership(change)) = &input
+        let input = match checked {
+            Ok(input) => input,
+            Err(refusal) => return NodeReply::Refused(refusal),
+        };
+
+        if let Input::ChangeMembership(change) = &input
             && self.cluster().capabilities.final_removal
         {
-            if self
-                .cluster()
-                .retired
-                .iter()
-                .any(|&id| includes(change, id))
-            {
+            let retired = &self.cluster().retired;
+            if retired.iter().any(|&id| includes(change, id)) {
                 return NodeReply::Ignored;
             }
             self.retire_removed_servers(change);
         }
-        match input {
-            Ok(input) => self.drive_external(input),
-            Err(refusal) => return NodeReply::Refused(refusal),
-        }
+
+        self.drive_external(input);
         NodeReply::Accepted
     }
 
@@ -476,6 +515,7 @@ fn includes(change: &Change, server: ServerId) -> bool {
     }
 }
 
+/// Adds a pending request, forgetting the oldest one if there are too many.
 fn remember(requests: &mut BTreeMap<u64, PendingRequest>, number: u64, request: PendingRequest) {
     if requests.len() >= MAX_PENDING_REQUESTS {
         requests.pop_first();
@@ -500,8 +540,10 @@ fn change_for(node: &ExternalNode, change: &CoreChange) -> Result<Change, Change
     if leader != Some(node.config.id) {
         return Err(ChangeRefusal::NotLeader { leader });
     }
-    let members = node.configuration.members();
-    let members = members.ok_or(ChangeRefusal::NotLeader { leader })?;
+    let Some(members) = node.configuration.members() else {
+        return Err(ChangeRefusal::NotLeader { leader });
+    };
+
     let ids = |ids: &[ServerId]| ids.iter().map(|id| id.0).collect();
     let differs = |new| node.capabilities.commit_quorum.resize_members(new) != *members;
     match change {

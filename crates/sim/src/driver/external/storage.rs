@@ -5,7 +5,9 @@
 //! snapshot is durable if the node installs it in response to a completed flush. A node that did not
 //! write what it promised is caught at its next restart.
 
-use raftworks_core::{Index, Install, LogWrite, SnapshotWrite, WriteId};
+use std::sync::Arc;
+
+use raftworks_core::{Index, Install, LogWrite, Snapshot, SnapshotWrite, WriteId};
 
 use super::notes::Trigger;
 use super::{Input, NodeError, Opaque, Output, StepResult};
@@ -16,16 +18,21 @@ use crate::host::external_node::adapter_error;
 use crate::host::{PendingWrite, RecordWrite};
 use crate::rng::Purpose;
 
+/// The latency factor of a write that takes its usual time.
+const NO_SLOWDOWN: u64 = 1;
+
 impl Driver<'_> {
     /// Starts making a node's records durable. `token` is that of a flush, or `None` for a sync.
     pub(super) fn begin_sync(&mut self, token: Option<u64>) {
         let mut write = self.unsynced_state();
+
         let unsynced = &mut self.external_node().io.unsynced;
         let records = std::mem::take(&mut unsynced.records);
         unsynced.count += 1;
+
         write.id = WriteId(unsynced.count);
         write.records = Some(Box::new(RecordWrite { records, token }));
-        write.done_at = self.write_done_at(write.id, 1);
+        write.done_at = self.write_done_at(write.id, NO_SLOWDOWN);
         self.hosts[self.index].disk.begin(write);
     }
 
@@ -34,6 +41,7 @@ impl Driver<'_> {
         if self.hosts[self.index].disk.pending().next().is_some() {
             return Err(adapter_error("saved a record while a flush was pending"));
         }
+
         let unsynced = &mut self.external_node().io.unsynced;
         unsynced.records.push(record);
         self.begin_sync(None);
@@ -41,15 +49,18 @@ impl Driver<'_> {
         Ok(())
     }
 
+    /// Makes the oldest pending write durable, and tells the node or unblocks it.
     pub(in crate::driver) fn finish_sync(&mut self) {
         let Some(write) = self.complete_external_write() else {
             return;
         };
+
         self.cx.event.cause = Some(write.issued_in);
         self.cx.event.kind = EventKind::Written {
             server: self.hosts[self.index].id,
             write: write.id,
         };
+
         match write.records.and_then(|records| records.token) {
             Some(token) => self.drive_external(Input::Flushed(token)),
             None => self.resume_after_sync(),
@@ -63,8 +74,9 @@ impl Driver<'_> {
         let write = host
             .disk
             .finish(|write| self.observer.on_external_write(host.id, write))?;
-        let node = host.node.external_mut();
+
         // The log is stable up to the first entry that a later write will change.
+        let node = host.node.external_mut();
         let later = host
             .disk
             .pending()
@@ -90,10 +102,12 @@ impl Driver<'_> {
         if !self.is_tentative_leader() {
             self.show_observer();
         }
+
         let host = &mut self.hosts[self.index];
         let unsynced = &host.node.external_mut().io.unsynced;
         let pending = host.disk.pending().find_map(|write| write.records.as_ref());
         let records = pending.map_or(&unsynced.records, |write| &write.records);
+
         let key = [host.id.0, u64::from(host.incarnation), unsynced.count, 0];
         let intact = self
             .cx
@@ -117,6 +131,7 @@ impl Driver<'_> {
         let is_flushed = matches!(trigger, Trigger::Flushed)
             && self.external_node().io.unsynced.records.is_empty()
             && !result.outputs.iter().any(is_write);
+
         has_changed
             && (is_flushed || !self.cluster().capabilities.persistence)
             && self.hosts[self.index].disk.pending().next().is_none()
@@ -150,6 +165,7 @@ impl Driver<'_> {
         let base = node.log.base().index;
         let last = node.log.last().index;
         let changed = node.io.unsynced.first.take();
+
         // A change that reaches into the snapshot replaces the whole stored log.
         let drops_log = changed.is_some_and(|first| first <= base);
         let has_new_snapshot = node.io.unsynced.snapshot != base;
@@ -159,31 +175,37 @@ impl Driver<'_> {
         } else {
             None
         };
+
         let first = changed.map(|first| first.max(base.next()));
         let entries = first.into_iter().flat_map(|first| node.log.suffix(first));
+
         PendingWrite {
+            // Only a sync or flush gets a number, in `begin_sync`.
             id: WriteId(0),
             hard_state: Some(node.hard_state()),
             log: first.map(|first| LogWrite { first, last }),
             entries: entries.cloned().collect(),
             compact: snapshot.as_ref().map(|_| base),
-            snapshot: snapshot.map(|snapshot| {
-                Box::new(if drops_log {
-                    SnapshotWrite::Part {
-                        snapshot,
-                        offset: 0,
-                        data: Vec::new(),
-                        installs: Some(Install::DropLog),
-                    }
-                } else {
-                    SnapshotWrite::Taken(snapshot)
-                })
-            }),
+            snapshot: snapshot.map(|snapshot| Box::new(snapshot_write(snapshot, drops_log))),
             done_at: self.cx.now,
             term: node.term,
             issued_in: self.cx.events,
             removes_stale_log: false,
             records: None,
         }
+    }
+}
+
+/// Returns the write that the core would issue for `snapshot`, without its data. Only installing
+/// a snapshot can drop the log.
+fn snapshot_write(snapshot: Arc<Snapshot>, drops_log: bool) -> SnapshotWrite {
+    if !drops_log {
+        return SnapshotWrite::Taken(snapshot);
+    }
+    SnapshotWrite::Part {
+        snapshot,
+        offset: 0,
+        data: Vec::new(),
+        installs: Some(Install::DropLog),
     }
 }

@@ -15,7 +15,9 @@ use crate::context::Context;
 use crate::event::LossReason;
 use crate::host::{Host, host_index};
 use crate::kv::Command;
-use crate::message::{Address, DeliveryOutcome, MessageId, MessageKind, Packet, Seal, Tampering};
+use crate::message::{
+    Address, DeliveryOutcome, InFlightMessage, MessageId, MessageKind, Packet, Seal, Tampering,
+};
 use crate::net::link_faults::server_pairs;
 use crate::net::security::channels::{ReceiverPolicy, SecureChannels};
 use crate::net::security::forgery::CapturedMessage;
@@ -72,38 +74,37 @@ impl Network {
     ) -> Result<(), SkipReason> {
         let security = self.security.get_or_insert_default();
         match attack {
-            Attack::Tap { .. } => {
-                let mut changed = false;
-                for ends in server_pairs(groups) {
-                    let tap = security.taps.entry(ends).or_default();
-                    changed |= !std::mem::replace(&mut tap.eavesdropping, true);
-                }
-                return require_change(changed);
-            }
+            Attack::Tap { .. } => require_change(security.eavesdrop(groups)),
+            Attack::StealKeys(_) => require_change(security.steal_keys(groups)),
             Attack::Alter { message, forgery } => {
-                for ends in server_pairs(groups) {
-                    let forgeries = &mut security.taps.entry(ends).or_default().forgeries;
-                    forgeries.retain(|(kind, _)| *kind != message.kind);
-                    forgeries.push((message.kind, forgery.clone()));
-                }
-                return Ok(());
-            }
-            Attack::StealKeys(_) => {
-                let generation = security.channels.generation;
-                let servers = groups.iter().flatten();
-                let previous = servers.map(|&id| security.stolen.insert(id, generation));
-                return require_change(previous.filter(|old| *old != Some(generation)).count() > 0);
+                security.start_altering(groups, message.kind, forgery);
+                Ok(())
             }
             Attack::RenewKeys => {
                 security.channels.rotate_keys(cx.now);
-                return Ok(());
+                Ok(())
             }
             Attack::ForgeChange(_) => {
                 security.injected += 1;
-                return Ok(());
+                Ok(())
             }
-            _ => {}
+            Attack::Replay(_)
+            | Attack::Redirect { .. }
+            | Attack::Forge { .. }
+            | Attack::Hold(_)
+            | Attack::Release(_) => self.attack_messages(cx, hosts, attack, groups),
         }
+    }
+
+    /// Injects, holds or releases messages on each link from the first of `groups` to the second.
+    /// A third group holds the new receivers of a redirected message.
+    fn attack_messages(
+        &mut self,
+        cx: &mut Context,
+        hosts: &[Host],
+        attack: &Attack,
+        groups: &[Vec<ServerId>],
+    ) -> Result<(), SkipReason> {
         let mut changed = false;
         for ends in server_pairs(groups) {
             changed |= match attack {
@@ -122,16 +123,18 @@ impl Network {
                 _ => false,
             };
         }
-        if changed {
-            return Ok(());
+
+        if !changed {
+            return Err(SkipReason::NotPossible(FailedPrecondition::NoSuchMessage));
         }
-        Err(SkipReason::NotPossible(FailedPrecondition::NoSuchMessage))
+        Ok(())
     }
 
     /// Removes all taps and tampering rules. Returns whether there were any.
     pub(crate) fn remove_taps(&mut self) -> bool {
-        let security = self.security.as_mut();
-        security.is_some_and(|security| !std::mem::take(&mut security.taps).is_empty())
+        self.security
+            .as_mut()
+            .is_some_and(|security| !std::mem::take(&mut security.taps).is_empty())
     }
 
     /// Creates the security state if the settings enable protection or a rate limit.
@@ -152,6 +155,7 @@ impl Network {
         let Some(security) = &mut self.security else {
             return;
         };
+
         let committed = cx.event.notes.iter().filter_map(|(_, note)| match note {
             Note::ConfigurationCommitted { index } => Some(*index),
             _ => None,
@@ -173,46 +177,21 @@ impl Network {
         else {
             return;
         };
-        let (Some(ends), Packet::Raft(message)) = (in_flight.id.servers(), &mut in_flight.packet)
-        else {
+        let (Some(ends), Packet::Raft(_)) = (in_flight.id.servers(), &in_flight.packet) else {
             return;
         };
+
+        // The network made the duplicate, not the sender, so it gets no seal of its own.
         if let Some((seal, tampering)) = inherited {
-            (in_flight.seal, in_flight.tampering) = (seal, tampering);
+            in_flight.seal = seal;
+            in_flight.tampering = tampering;
             return;
         }
+
         if protection != Protection::Off {
             in_flight.seal = Some(Box::new(security.channels.seal(protection, ends)));
         }
-        let has_keys = security.attacker_has_keys(ends.0);
-        if let Some(tap) = security.taps.get_mut(&ends) {
-            let captured = if tap.eavesdropping {
-                count_commands(message)
-            } else {
-                0
-            };
-            if protection < Protection::Encryption || has_keys {
-                security.commands_read += captured;
-            } else {
-                security.commands_hidden += captured;
-            }
-            let seal = in_flight.seal.as_deref().copied();
-            let captured = CapturedMessage {
-                message: message.clone(),
-                seal,
-            };
-            tap.captured.insert(in_flight.id.kind, captured);
-            let forgery = tap
-                .forgeries
-                .iter()
-                .find(|(kind, _)| *kind == in_flight.id.kind);
-            if forgery.is_some_and(|(_, forgery)| forgery.alter(message)) {
-                in_flight.tampering = Some(Tampering::Altered);
-                if let Some(seal) = &mut in_flight.seal {
-                    seal.intact = has_keys;
-                }
-            }
-        }
+        security.intercept(in_flight, ends, protection);
     }
 
     /// Returns the reason why the receiver rejects an arriving message, or `None` if it accepts it.
@@ -228,12 +207,14 @@ impl Network {
             protection,
             rate_limit: cx.settings.limit_override(ResourceLimit::MessagesPerSecond),
         };
+
         // A message queued at a slow server was already verified on arrival.
         let in_flight = self
             .queue
             .get(slot)
             .filter(|in_flight| !in_flight.was_queued)?;
         let ends = in_flight.id.servers()?;
+
         let security = self.security.as_mut()?;
         let seal = in_flight.seal.as_deref();
         security.channels.verify(&policy, seal, ends, cx.now)
@@ -254,17 +235,23 @@ impl Network {
         let Some(captured) = tap.and_then(|tap| tap.captured.get(&kind)).cloned() else {
             return false;
         };
+
         let ends = match redirect_to {
+            // A message reflected to its sender appears to come from its original receiver.
             Some(other) if other == from => (to, from),
             Some(other) => (from, other),
             None => (from, to),
         };
         let mut message = captured.message;
         (message.from, message.to) = ends;
-        let tampering = redirect_to.map_or(Tampering::Replayed, |_| Tampering::Redirected);
+        let tampering = match redirect_to {
+            Some(_) => Tampering::Redirected,
+            None => Tampering::Replayed,
+        };
         self.inject_message(cx, hosts, message, captured.seal, tampering)
     }
 
+    /// Injects a forged message. Returns `false` if the receiver is unknown.
     fn forge(
         &mut self,
         cx: &mut Context,
@@ -273,13 +260,16 @@ impl Network {
         ends: ServerPair,
         forgery: &Forgery,
     ) -> bool {
-        let protection = cx.settings.options.protection;
-        let Some(host) = hosts.get(host_index(ends.1)) else {
+        let (from, to) = ends;
+        let Some(host) = hosts.get(host_index(to)) else {
             return false;
         };
         let message = forgery.forge(kind, ends, &host.node);
+
+        // The attacker can seal the message only with stolen keys, which may be outdated by now.
+        let protection = cx.settings.options.protection;
         let seal = self.security.as_mut().and_then(|security| {
-            let generation = *security.stolen.get(&ends.0)?;
+            let generation = *security.stolen.get(&from)?;
             let seal = security.channels.seal(protection, ends);
             Some(Seal {
                 key_generation: generation,
@@ -289,6 +279,7 @@ impl Network {
         self.inject_message(cx, hosts, message, seal, Tampering::Forged)
     }
 
+    /// Puts an attacker's message on its link, without passing it through any tap.
     fn inject_message(
         &mut self,
         cx: &mut Context,
@@ -300,9 +291,11 @@ impl Network {
         let Some(security) = &mut self.security else {
             return false;
         };
+
         let number = FIRST_FORGED_NUMBER + security.injected;
         security.injected += 1;
-        let (from, to) = (Address::Server(message.from), Address::Server(message.to));
+        let from = Address::Server(message.from);
+        let to = Address::Server(message.to);
         let packet = Packet::Raft(message);
         let id = MessageId {
             from,
@@ -311,11 +304,13 @@ impl Network {
             term: packet.term(),
             number,
         };
+
         let link_index = self.link_index(from, to);
         if self.links[link_index].in_flight >= link::DEFAULT_CAPACITY {
             // The link is full, so the injected message is dropped.
             return true;
         }
+
         let slot = self.enqueue_packet(cx, hosts, link_index, id, packet, None);
         if let Some(in_flight) = self.queue.get_mut(slot) {
             in_flight.seal = seal.map(Box::new);
@@ -325,35 +320,36 @@ impl Network {
     }
 
     fn hold_latest(&mut self, cx: &Context, kind: MessageKind, ends: ServerPair) -> bool {
-        let messages = self.matching_messages(kind, ends, false);
-        let latest = messages.into_iter().max_by_key(|&(sent_at, ..)| sent_at);
-        latest.is_some_and(|(_, _, slot)| self.hold_message(cx, slot))
+        let latest = self
+            .matching_messages(kind, ends)
+            .filter(|(_, message)| message.held_at.is_none())
+            .max_by_key(|(_, message)| message.sent_at)
+            .map(|(slot, _)| slot);
+        latest.is_some_and(|slot| self.hold_message(cx, slot))
     }
 
     fn release_oldest(&mut self, cx: &Context, kind: MessageKind, ends: ServerPair) -> bool {
-        let messages = self.matching_messages(kind, ends, true);
-        let oldest = messages.into_iter().min_by_key(|&(sent_at, ..)| sent_at);
-        oldest.is_some_and(|(_, _, slot)| self.release_message(cx, slot))
+        let oldest = self
+            .matching_messages(kind, ends)
+            .filter(|(_, message)| message.held_at.is_some())
+            .min_by_key(|(_, message)| message.sent_at)
+            .map(|(slot, _)| slot);
+        oldest.is_some_and(|slot| self.release_message(cx, slot))
     }
 
-    /// Returns the send time, ID and slot of each matching message that is set to arrive. `held`
-    /// selects either held or moving messages.
+    /// Returns each message of this kind on this link that is set to arrive, with its slot.
     fn matching_messages(
         &self,
         kind: MessageKind,
         ends: ServerPair,
-        held: bool,
-    ) -> Vec<(raftworks_core::Time, MessageId, u32)> {
-        let slots = self.queue.slots().into_iter();
-        let found = slots.filter_map(|slot| {
+    ) -> impl Iterator<Item = (u32, &InFlightMessage)> {
+        self.queue.slots().into_iter().filter_map(move |slot| {
             let message = self.queue.get(slot)?;
             let is_match = message.id.kind == kind
                 && message.id.servers() == Some(ends)
-                && message.outcome == DeliveryOutcome::Arrives
-                && message.held_at.is_some() == held;
-            is_match.then_some((message.sent_at, message.id, slot))
-        });
-        found.collect()
+                && message.outcome == DeliveryOutcome::Arrives;
+            is_match.then_some((slot, message))
+        })
     }
 }
 
@@ -374,6 +370,80 @@ impl TransportSecurity {
         self.injected > 0 || self.taps.values().any(|tap| !tap.forgeries.is_empty())
     }
 
+    /// Starts eavesdropping on the links from the first of `groups` to the second. Returns whether
+    /// that is new for any of them.
+    fn eavesdrop(&mut self, groups: &[Vec<ServerId>]) -> bool {
+        let mut changed = false;
+        for ends in server_pairs(groups) {
+            let tap = self.taps.entry(ends).or_default();
+            changed |= !tap.eavesdropping;
+            tap.eavesdropping = true;
+        }
+        changed
+    }
+
+    /// Applies `forgery` to future messages of this kind from the first of `groups` to the second,
+    /// replacing any earlier forgery for them.
+    fn start_altering(&mut self, groups: &[Vec<ServerId>], kind: MessageKind, forgery: &Forgery) {
+        for ends in server_pairs(groups) {
+            let forgeries = &mut self.taps.entry(ends).or_default().forgeries;
+            forgeries.retain(|(other, _)| *other != kind);
+            forgeries.push((kind, forgery.clone()));
+        }
+    }
+
+    /// Steals the current keys of the servers in `groups`. Returns whether the attacker lacked any.
+    fn steal_keys(&mut self, groups: &[Vec<ServerId>]) -> bool {
+        let generation = self.channels.generation;
+        let mut changed = false;
+        for &server in groups.iter().flatten() {
+            changed |= self.stolen.insert(server, generation) != Some(generation);
+        }
+        changed
+    }
+
+    /// Lets the attacker read, capture and alter a Raft message, if its link is tapped.
+    fn intercept(
+        &mut self,
+        in_flight: &mut InFlightMessage,
+        ends: ServerPair,
+        protection: Protection,
+    ) {
+        let (sender, _) = ends;
+        let has_keys = self.attacker_has_keys(sender);
+        let (Some(tap), Packet::Raft(message)) = (self.taps.get_mut(&ends), &mut in_flight.packet)
+        else {
+            return;
+        };
+
+        if tap.eavesdropping {
+            let commands = count_commands(message);
+            if protection < Protection::Encryption || has_keys {
+                self.commands_read += commands;
+            } else {
+                self.commands_hidden += commands;
+            }
+        }
+
+        // Capture before altering, so that a replay resends the genuine message.
+        let kind = in_flight.id.kind;
+        let captured = CapturedMessage {
+            message: message.clone(),
+            seal: in_flight.seal.as_deref().copied(),
+        };
+        tap.captured.insert(kind, captured);
+
+        if let Some((_, forgery)) = tap.forgeries.iter().find(|(other, _)| *other == kind)
+            && forgery.alter(message)
+        {
+            in_flight.tampering = Some(Tampering::Altered);
+            // With the sender's keys, the attacker can seal the altered message again.
+            if let Some(seal) = &mut in_flight.seal {
+                seal.intact = has_keys;
+            }
+        }
+    }
+
     /// Returns whether the attacker has this server's current keys.
     fn attacker_has_keys(&self, server: ServerId) -> bool {
         self.stolen.get(&server) == Some(&self.channels.generation)
@@ -381,11 +451,11 @@ impl TransportSecurity {
 }
 
 fn count_commands(message: &Message<Command>) -> u64 {
-    match &message.body {
-        Body::AppendEntries { entries, .. } => {
-            let commands = entries.iter().filter(|entry| entry.command().is_some());
-            commands.count() as u64
-        }
-        _ => 0,
-    }
+    let Body::AppendEntries { entries, .. } = &message.body else {
+        return 0;
+    };
+    entries
+        .iter()
+        .filter(|entry| entry.command().is_some())
+        .count() as u64
 }

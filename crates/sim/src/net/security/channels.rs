@@ -29,7 +29,9 @@ pub(crate) struct SecureChannels {
 /// Sequence numbers, replay window and rate limit for one direction of a link.
 #[derive(Clone, Copy, Debug, Default)]
 struct ChannelState {
+    /// The sequence number of the last message sealed.
     last_sent: u64,
+    /// The highest sequence number received.
     highest: u64,
     /// Replay window: bit `i` is set if sequence number `highest - i` has been received.
     replay_window: u64,
@@ -58,6 +60,7 @@ impl ChannelState {
             self.highest = sequence;
             return true;
         }
+
         let bit = 1_u64.checked_shl((self.highest - sequence) as u32);
         let is_new = bit.is_some_and(|bit| self.replay_window & bit == 0);
         self.replay_window |= bit.unwrap_or(0);
@@ -116,9 +119,10 @@ impl SecureChannels {
         if protection < Protection::AntiReplay && policy.rate_limit.is_none() {
             return None;
         }
-        let link = self.links.entry(endpoints).or_default();
+
         // Work on a copy so that a rejected message changes no state, and verifying it again gives
         // the same result.
+        let link = self.links.entry(endpoints).or_default();
         let mut updated = *link;
         if protection >= Protection::AntiReplay
             && !seal.is_some_and(|seal| updated.accept_sequence(seal.sequence))
@@ -130,6 +134,7 @@ impl SecureChannels {
         {
             return Some(LossReason::RateLimited);
         }
+
         *link = updated;
         None
     }
@@ -167,8 +172,9 @@ mod tests {
 
     /// Returns how many of the messages that arrive at `times` pass the rate limiter.
     fn count_admitted(link: &mut ChannelState, times: impl Iterator<Item = u64>) -> usize {
-        let accepted = times.filter(|&us| link.within_rate_limit(100, Time(us)));
-        accepted.count()
+        times
+            .filter(|&us| link.within_rate_limit(100, Time(us)))
+            .count()
     }
 
     #[test]
@@ -180,8 +186,10 @@ mod tests {
             109,
             "100, and at first 10 at once"
         );
+
         // Unused allowance accumulates only up to the burst size.
         assert_eq!(count_admitted(&mut link, [60_000_000; 99].into_iter()), 10);
+
         // Even the lowest rate admits one message.
         assert!(ChannelState::default().within_rate_limit(1, Time(0)));
     }

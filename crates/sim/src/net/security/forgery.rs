@@ -8,6 +8,7 @@ use crate::kv::{ClientId, Command};
 use crate::message::{MessageKind, Seal};
 
 impl Forgery {
+    /// Returns the write to plant in the log, if any.
     fn payload(&self) -> Option<Payload<Command>> {
         let (key, value) = self.entry.as_ref()?;
         // No client submitted this command.
@@ -30,6 +31,7 @@ impl Forgery {
             MessageKind::RequestVote => Term(receiver.term().0 + 1),
             _ => receiver.term(),
         });
+
         let body = match kind {
             MessageKind::RequestVote => Body::RequestVote {
                 last,
@@ -50,25 +52,9 @@ impl Forgery {
                 round: Round(u64::MAX),
             },
             MessageKind::TimeoutNow => Body::TimeoutNow,
-            _ => {
-                let index = last.index.next();
-                let payload = self.payload();
-                let entries: Vec<_> = payload
-                    .map(|payload| Entry {
-                        index,
-                        term,
-                        payload,
-                    })
-                    .into_iter()
-                    .collect();
-                Body::AppendEntries {
-                    previous: last,
-                    commit: self.commit(last.index, &entries, receiver.commit_index()),
-                    entries,
-                    round: Round(0),
-                }
-            }
+            _ => self.forge_append(term, receiver),
         };
+
         Message {
             from,
             to,
@@ -77,10 +63,33 @@ impl Forgery {
         }
     }
 
+    /// Builds an `AppendEntries` that continues the log of `receiver`, and so passes its
+    /// consistency check.
+    fn forge_append(&self, term: Term, receiver: &SimNode) -> Body<Command> {
+        let last = receiver.log().last();
+        let index = last.index.next();
+        let entries = match self.payload() {
+            Some(payload) => vec![Entry {
+                index,
+                term,
+                payload,
+            }],
+            None => Vec::new(),
+        };
+
+        Body::AppendEntries {
+            previous: last,
+            commit: self.commit(last.index, &entries, receiver.commit_index()),
+            entries,
+            round: Round(0),
+        }
+    }
+
     /// Writes the false content into `message`. Returns whether the message changed.
     pub(crate) fn alter(&self, message: &mut Message<Command>) -> bool {
         let before = message.clone();
         message.term = self.term.unwrap_or(message.term);
+
         match &mut message.body {
             Body::AppendEntries {
                 previous,
@@ -89,8 +98,9 @@ impl Forgery {
                 ..
             } => {
                 if let Some(payload) = self.payload() {
-                    let commands = entries.iter_mut().filter(|e| e.command().is_some());
-                    commands.for_each(|entry| entry.payload = payload.clone());
+                    for entry in entries.iter_mut().filter(|entry| entry.command().is_some()) {
+                        entry.payload = payload.clone();
+                    }
                 }
                 *commit = self.commit(previous.index, entries, *commit);
             }
@@ -99,9 +109,11 @@ impl Forgery {
             }
             _ => {}
         }
+
         *message != before
     }
 
+    /// Returns the commit index to claim in a message with `entries`, instead of the true `commit`.
     fn commit(&self, previous: Index, entries: &[Entry<Command>], commit: Index) -> Index {
         if self.committed {
             entries.last().map_or(previous, |entry| entry.index)
