@@ -35,8 +35,9 @@ pub struct Checks {
 impl Checks {
     /// Creates the checks for a cluster that is about to be created with `settings`.
     pub fn new(settings: &ClusterSettings) -> Checks {
-        let ids = (1..=settings.servers).map(ServerId);
-        let initial: Vec<_> = ids.map(|id| settings.initial_configuration(id)).collect();
+        let initial: Vec<_> = (1..=settings.servers)
+            .map(|id| settings.initial_configuration(ServerId(id)))
+            .collect();
         Checks {
             safety: Checker::new(&settings.initial_members().into(), initial.iter()),
             coverage: Coverage::default(),
@@ -125,6 +126,7 @@ impl Observer for Checks {
             self.safety
                 .on_first_start(host.id(), host.disk().hard_state(), host.disk().entries());
         }
+
         for host in hosts {
             self.safety
                 .on_restart(host.id(), observed_state(host), host.node().configuration());
@@ -269,10 +271,11 @@ impl Observer for Checks {
         if self.safety.last_log_position(host.id()) == log.last() {
             return;
         }
+
         let is_still_leader = led_term == Some(node.term()) && node.is_leader();
         let base = log.base().index;
-        let indexes = base.next().0..=log.last().index.0;
-        let entries = indexes.filter_map(|index| log.get(Index(index)));
+        let entries =
+            (base.next().0..=log.last().index.0).filter_map(|index| log.get(Index(index)));
         self.safety
             .resync_log(host.id(), node.term(), is_still_leader, base, entries);
     }
@@ -321,6 +324,7 @@ impl Observer for Checks {
             node.configuration(),
             followers,
         );
+
         // The core promises nothing once a rule has been disabled.
         #[cfg(feature = "monitor")]
         if settings.options.rules.never_disabled() {

@@ -50,6 +50,9 @@ const ROLES: [Role; 4] = [
     Role::Leader,
 ];
 
+/// Labels of the per-verb counters, indexed by whether the action took effect.
+const ACTION_OUTCOMES: [&str; 2] = ["skipped", "done"];
+
 const EVENTS: [&str; 10] = [
     "delivered",
     "lost",
@@ -79,11 +82,12 @@ const EFFECTS: [&str; 10] = [
 /// Labels of the near-miss counters, for reads that reached an already deposed leader.
 const NEAR_MISSES: [&str; 2] = ["index", "lease"];
 
+// All counters are in one array, in which each group starts where the previous one ends.
 const MESSAGES_OFFSET: usize = 0;
 const DECISIONS_OFFSET: usize = MESSAGES_OFFSET + MESSAGE_KINDS.len() * DELIVERY_OUTCOMES.len();
 const ROLES_OFFSET: usize = DECISIONS_OFFSET + DECISIONS.len();
 const ACTIONS_OFFSET: usize = ROLES_OFFSET + ROLES.len() * ROLES.len();
-const EVENTS_OFFSET: usize = ACTIONS_OFFSET + VERBS.len() * 2;
+const EVENTS_OFFSET: usize = ACTIONS_OFFSET + VERBS.len() * ACTION_OUTCOMES.len();
 const EFFECTS_OFFSET: usize = EVENTS_OFFSET + EVENTS.len();
 const PROPERTIES_OFFSET: usize = EFFECTS_OFFSET + EFFECTS.len();
 const NEAR_MISSES_OFFSET: usize = PROPERTIES_OFFSET + PROPERTIES.len();
@@ -131,34 +135,23 @@ impl Coverage {
         for effect in &event.effects {
             self.counts[EFFECTS_OFFSET + effect_index(effect)] += 1;
         }
-        // The position of the event's label in `EVENTS`.
-        let kind = match &event.kind {
-            EventKind::Delivered { message, .. } => {
-                self.record_message(*message, DELIVERED);
-                0
-            }
+
+        self.counts[EVENTS_OFFSET + event_index(&event.kind)] += 1;
+        match &event.kind {
+            EventKind::Delivered { message, .. } => self.record_message(*message, DELIVERED),
             EventKind::Lost {
                 message, reason, ..
             } => {
                 self.record_message(*message, FIRST_LOSS + loss_index(*reason));
-                1
             }
-            EventKind::DeadlinePassed { .. } => 2,
-            EventKind::Written { .. } => 3,
-            EventKind::ClientActed { .. } => 4,
-            EventKind::Narrated => 5,
             EventKind::Acted {
                 action, skipped, ..
             } => {
-                let done = usize::from(skipped.is_none());
-                self.counts[ACTIONS_OFFSET + verb_index(action) * 2 + done] += 1;
-                6
+                let row = ACTIONS_OFFSET + verb_index(action) * ACTION_OUTCOMES.len();
+                self.counts[row + usize::from(skipped.is_none())] += 1;
             }
-            EventKind::WriteFailed { .. } => 7,
-            EventKind::Applied { .. } => 8,
-            EventKind::Polled { .. } => 9,
-        };
-        self.counts[EVENTS_OFFSET + kind] += 1;
+            _ => {}
+        }
     }
 
     fn record_message(&mut self, message: MessageId, outcome_index: usize) {
@@ -222,18 +215,18 @@ impl Coverage {
             LossReason::RateLimited,
         ];
         reasons.map(|reason| {
-            let messages = self.items().filter(|item| item.group == "message");
-            let rejected = messages.filter(|item| item.qualifier == reason.name());
-            rejected.map(|item| item.count).sum()
+            self.items()
+                .filter(|item| item.group == "message" && item.qualifier == reason.name())
+                .map(|item| item.count)
+                .sum()
         })
     }
 
     /// Returns the value of a counter, or `None` if no counter has that name.
     pub fn get(&self, group: &str, name: &str, qualifier: &str) -> Option<u64> {
-        let mut items = self.items();
-        let found =
-            items.find(|item| (item.group, item.name, item.qualifier) == (group, name, qualifier));
-        found.map(|item| item.count)
+        self.items()
+            .find(|item| (item.group, item.name, item.qualifier) == (group, name, qualifier))
+            .map(|item| item.count)
     }
 }
 
@@ -243,29 +236,25 @@ pub fn decision_labels(note: &Note) -> (&'static str, &'static str) {
     DECISIONS[decision(note) as usize]
 }
 
+/// Returns the group, name and qualifier of the counter at `index`.
 fn counter_name(index: usize) -> (&'static str, &'static str, &'static str) {
     if index < DECISIONS_OFFSET {
         let kind = MESSAGE_KINDS[index / DELIVERY_OUTCOMES.len()];
-        (
-            "message",
-            kind_keyword(kind),
-            DELIVERY_OUTCOMES[index % DELIVERY_OUTCOMES.len()],
-        )
+        let outcome = DELIVERY_OUTCOMES[index % DELIVERY_OUTCOMES.len()];
+        ("message", kind_keyword(kind), outcome)
     } else if index < ROLES_OFFSET {
         let (name, reason) = DECISIONS[index - DECISIONS_OFFSET];
         ("decision", name, reason)
     } else if index < ACTIONS_OFFSET {
         let index = index - ROLES_OFFSET;
-        let (from, to) = (ROLES[index / ROLES.len()], ROLES[index % ROLES.len()]);
+        let from = ROLES[index / ROLES.len()];
+        let to = ROLES[index % ROLES.len()];
         ("role", role_name(from), role_name(to))
     } else if index < EVENTS_OFFSET {
         let index = index - ACTIONS_OFFSET;
-        let qualifier = if index.is_multiple_of(2) {
-            "skipped"
-        } else {
-            "done"
-        };
-        ("action", VERBS[index / 2], qualifier)
+        let verb = VERBS[index / ACTION_OUTCOMES.len()];
+        let outcome = ACTION_OUTCOMES[index % ACTION_OUTCOMES.len()];
+        ("action", verb, outcome)
     } else if index < EFFECTS_OFFSET {
         ("event", EVENTS[index - EVENTS_OFFSET], "")
     } else if index < PROPERTIES_OFFSET {
@@ -288,6 +277,7 @@ fn role_name(role: Role) -> &'static str {
     }
 }
 
+/// Returns the position of `role` in [`ROLES`].
 fn role_index(role: Role) -> usize {
     match role {
         Role::Follower => 0,
@@ -297,6 +287,7 @@ fn role_index(role: Role) -> usize {
     }
 }
 
+/// Returns the position of `reason` in [`DELIVERY_OUTCOMES`], counted from [`FIRST_LOSS`].
 fn loss_index(reason: LossReason) -> usize {
     match reason {
         LossReason::Lost => 0,
@@ -311,6 +302,23 @@ fn loss_index(reason: LossReason) -> usize {
     }
 }
 
+/// Returns the position of the event's label in [`EVENTS`].
+fn event_index(kind: &EventKind) -> usize {
+    match kind {
+        EventKind::Delivered { .. } => 0,
+        EventKind::Lost { .. } => 1,
+        EventKind::DeadlinePassed { .. } => 2,
+        EventKind::Written { .. } => 3,
+        EventKind::ClientActed { .. } => 4,
+        EventKind::Narrated => 5,
+        EventKind::Acted { .. } => 6,
+        EventKind::WriteFailed { .. } => 7,
+        EventKind::Applied { .. } => 8,
+        EventKind::Polled { .. } => 9,
+    }
+}
+
+/// Returns the position of the effect's label in [`EFFECTS`].
 fn effect_index(effect: &Effect) -> usize {
     match effect {
         Effect::Restored { .. } => 0,
@@ -442,6 +450,7 @@ mod tests {
         first.record_role_change(Role::Follower, Role::Leader);
         let mut second = first.clone();
         second.record_role_change(Role::Leader, Role::Follower);
+
         first.merge(&second);
         assert_eq!(first.get("role", "follower", "leader"), Some(2));
         assert_eq!(first.get("role", "leader", "follower"), Some(1));

@@ -95,16 +95,16 @@ impl Downtime {
     /// counts as lasting until `to`.
     pub fn between(&self, from: Time, to: Time) -> u64 {
         let is_over = |outage: &Outage| outage.end.is_some_and(|end| end <= from);
-        let later = self
-            .outages
-            .iter_from(self.outages.partition_point(is_over));
-        let overlap = |outage: &Outage| {
+        let first = self.outages.partition_point(is_over);
+
+        let overlap_us = |outage: &Outage| {
             let end = outage.end.map_or(to, |end| end.min(to));
             end.0.saturating_sub(outage.start.max(from).0)
         };
-        later
+        self.outages
+            .iter_from(first)
             .take_while(|outage| outage.start < to)
-            .map(overlap)
+            .map(overlap_us)
             .sum()
     }
 
@@ -117,8 +117,10 @@ impl Downtime {
             had_leader && fingerprint == self.fingerprint && !may_break_quorum(world.event());
         self.fingerprint = fingerprint;
 
-        let mut leaders = world.hosts().iter().filter(|host| host.is_leader());
-        let working = leaders.find(|leader| self.is_working(world, leader, keeps_quorum));
+        let working = world
+            .hosts()
+            .iter()
+            .find(|host| host.is_leader() && self.is_working(world, host, keeps_quorum));
         let Some(working) = working else {
             if had_leader {
                 self.start_outage(world.now());
@@ -180,7 +182,9 @@ fn quorum_fingerprint(world: &World) -> u64 {
 
 /// Returns whether `event` may have cost a leader its quorum without changing the fingerprint.
 fn may_break_quorum(event: &Event) -> bool {
-    let mut notes = event.notes.iter();
     matches!(event.kind, EventKind::Acted { .. })
-        || notes.any(|(_, note)| matches!(note, Note::FollowerRegressed { .. }))
+        || event
+            .notes
+            .iter()
+            .any(|(_, note)| matches!(note, Note::FollowerRegressed { .. }))
 }

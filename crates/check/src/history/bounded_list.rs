@@ -76,10 +76,12 @@ mod tests {
             assert_eq!(window.get(index), Some(&index));
             assert!(window.end() - window.start() <= 2 * HALF_CAPACITY as u64);
         }
+
         assert_eq!(window.start(), 2 * HALF_CAPACITY as u64);
         assert_eq!(window.get(window.start() - 1), None);
         assert_eq!(window.get(window.end()), None);
         assert!(window.iter().copied().eq(window.start()..window.end()));
+
         let before = window.clone();
         *window
             .get_mut(window.start())

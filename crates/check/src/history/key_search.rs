@@ -80,6 +80,7 @@ impl KeySearch {
                 });
             }
         }
+
         KeySearch {
             search: LinearizabilitySearch::new(&calls),
             numbers,
@@ -129,6 +130,7 @@ impl KeySearch {
         if !self.complete {
             result = LinearizabilityResult::Unknown;
         }
+
         let order = verdict.order();
         let mut conflict = None;
         if stuck.is_some() {
@@ -137,6 +139,7 @@ impl KeySearch {
                 .rfind(|&&index| !self.calls[index].op.is_read_only());
             conflict = last_write.and_then(number);
         }
+
         KeyAnalysis {
             result,
             order: order.iter().filter_map(number).collect(),
@@ -173,11 +176,13 @@ fn register_op(record: &OperationRecord, values: &mut ValueInterner) -> Option<R
         }
         _ => 0,
     };
+
     // A read without a response constrains nothing, but a write without one may have taken effect.
     let read = outcome.map(|_| RegisterOp::Read(found));
     let Invocation::Command(command) = &record.invocation else {
         return read;
     };
+
     match command.kind() {
         CommandKind::Set { value } => Some(RegisterOp::Write(values.intern(Some(value)))),
         CommandKind::Get => read,

@@ -90,8 +90,10 @@ impl ContactedServers {
 
     /// Returns the servers of up to six most recent attempts, oldest first.
     pub fn servers(&self) -> impl Iterator<Item = ServerId> + '_ {
-        let kept = self.servers.iter().take(self.count as usize);
-        kept.map(|&id| ServerId(u64::from(id)))
+        self.servers
+            .iter()
+            .take(self.count as usize)
+            .map(|&id| ServerId(u64::from(id)))
     }
 }
 
@@ -204,6 +206,7 @@ impl History {
         must_follow: Index,
     ) -> u64 {
         let number = self.records.end();
+
         let slot = client.0 as usize;
         if self.clients.len() <= slot {
             self.clients.resize_with(slot + 1, SlidingWindow::default);
@@ -212,6 +215,7 @@ impl History {
         while self.clients[slot].end() < invocation.sequence() {
             self.clients[slot].push(number);
         }
+
         self.records.push(OperationRecord {
             number,
             client,

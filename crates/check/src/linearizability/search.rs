@@ -21,6 +21,14 @@ const MIN_DIAGNOSTIC_STEPS: u64 = 20_000;
 /// Sentinel for the end of the list, and for the response of an operation that has none.
 const NONE: u32 = u32::MAX;
 
+/// An invocation or a response. Events sort by time, and at equal times, responses come first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct CallEvent {
+    time: u64,
+    is_invocation: bool,
+    operation: usize,
+}
+
 /// An invocation or response event in the list of operations that are not linearized yet.
 #[derive(Clone, Copy, Debug)]
 struct ListNode {
@@ -33,9 +41,18 @@ struct ListNode {
     next: u32,
 }
 
+/// The bit that records whether an operation is linearized.
+#[derive(Clone, Copy, Debug)]
+struct OperationBit {
+    /// Whether the operation has a response, which decides the bit set that it belongs to.
+    is_completed: bool,
+    index: u32,
+}
+
 /// Stack frame for a linearized operation.
 #[derive(Clone, Copy, Debug)]
 struct StackFrame {
+    /// Index of the operation's invocation in the list.
     entry: u32,
     /// Value of the register before the operation.
     value: RegisterValue,
@@ -50,17 +67,20 @@ pub struct LinearizabilitySearch {
     ops: Vec<RegisterOp>,
     /// Linked list of events. Element 0 is the head sentinel.
     entries: Vec<ListNode>,
-    /// For each operation, whether it has a response, and its bit in the corresponding bit set.
-    bits: Vec<(bool, u32)>,
+    bits: Vec<OperationBit>,
+    /// The linearized operations that have a response.
     completed_bits: Vec<u64>,
+    /// The linearized operations that have no response.
     pending_bits: Vec<u64>,
     /// Number of completed operations that are not linearized yet.
     remaining: usize,
+    /// Index in `entries` of the event to try next.
     cursor: u32,
     value: RegisterValue,
     stack: Vec<StackFrame>,
     visited: VisitedStates,
     values: ValueCounts,
+    /// The longest partial linearization that has reached a dead end.
     longest: Vec<u32>,
     /// Number of leading operations that `longest` is known to share with the stack.
     shared: usize,
@@ -76,28 +96,20 @@ pub struct LinearizabilitySearch {
 impl LinearizabilitySearch {
     /// Prepares a search over `calls`, which may be in any order. The register is initially unset.
     pub fn new(calls: &[RegisterCall]) -> Self {
-        let mut events: Vec<(u64, bool, usize)> = Vec::with_capacity(calls.len() * 2);
-        for (index, call) in calls.iter().enumerate() {
-            // A read-only operation without a response constrains nothing.
-            if call.returned.is_none() && call.op.is_read_only() {
-                continue;
-            }
-            events.push((call.invoked, true, index));
-            if let Some(at) = call.returned {
-                events.push((at, false, index));
-            }
-        }
-        // At equal times, responses sort before invocations.
-        events.sort_unstable();
+        let events = sorted_events(calls);
         let completed_count = calls.iter().filter(|call| call.returned.is_some()).count();
         let pending_count = calls.len() - completed_count;
+
         let mut search = LinearizabilitySearch {
             ops: calls.iter().map(|call| call.op).collect(),
             entries: Vec::with_capacity(events.len() + 1),
             // `assign_bits` numbers the operations once they are in order.
             bits: calls
                 .iter()
-                .map(|call| (call.returned.is_some(), 0))
+                .map(|call| OperationBit {
+                    is_completed: call.returned.is_some(),
+                    index: 0,
+                })
                 .collect(),
             completed_bits: vec![0; completed_count.div_ceil(64)],
             pending_bits: vec![0; pending_count.div_ceil(64)],
@@ -114,6 +126,7 @@ impl LinearizabilitySearch {
             diagnostic_limit: None,
             finished: completed_count == 0,
         };
+
         search.link(&events, calls.len());
         search.assign_bits();
         search.cursor = search.first();
@@ -123,8 +136,8 @@ impl LinearizabilitySearch {
         search
     }
 
-    fn link(&mut self, events: &[(u64, bool, usize)], operations: usize) {
-        let mut invocations = vec![NONE; operations];
+    /// Builds the list of `events`, and points each invocation at its response.
+    fn link(&mut self, events: &[CallEvent], operations: usize) {
         self.entries.push(ListNode {
             operation: NONE,
             response: NONE,
@@ -132,13 +145,21 @@ impl LinearizabilitySearch {
             previous: NONE,
             next: if events.is_empty() { NONE } else { 1 },
         });
-        for (index, &(_, is_invocation, operation)) in events.iter().enumerate() {
+
+        let mut invocations = vec![NONE; operations];
+        for (index, event) in events.iter().enumerate() {
+            let CallEvent {
+                is_invocation,
+                operation,
+                ..
+            } = *event;
             let node = index as u32 + 1;
             if is_invocation {
                 invocations[operation] = node;
             } else if let Some(invocation) = self.entries.get_mut(invocations[operation] as usize) {
                 invocation.response = node;
             }
+
             self.entries.push(ListNode {
                 operation: operation as u32,
                 response: NONE,
@@ -155,14 +176,20 @@ impl LinearizabilitySearch {
 
     /// Assigns bits in order of invocation, so that the bit sets tend to fill from the front.
     fn assign_bits(&mut self) {
-        let mut counts = [0_u32; 2];
+        let mut completed = 0;
+        let mut pending = 0;
         for entry in &self.entries[1..] {
             if entry.is_response {
                 continue;
             }
-            let (is_completed, bit) = &mut self.bits[entry.operation as usize];
-            let count = &mut counts[usize::from(*is_completed)];
-            *bit = *count;
+
+            let bit = &mut self.bits[entry.operation as usize];
+            let count = if bit.is_completed {
+                &mut completed
+            } else {
+                &mut pending
+            };
+            bit.index = *count;
             *count += 1;
         }
     }
@@ -177,6 +204,7 @@ impl LinearizabilitySearch {
             // Operations without a response need not be linearized at all.
             self.finished |= self.remaining == 0;
         }
+
         if !self.finished {
             return None;
         }
@@ -202,6 +230,7 @@ impl LinearizabilitySearch {
                 order: to_indexes(&order),
             };
         }
+
         match self.stuck {
             Some((stuck, value)) if self.diagnostic_limit.is_some() => {
                 SearchVerdict::NotLinearizable {
@@ -212,17 +241,18 @@ impl LinearizabilitySearch {
             }
             _ => {
                 let current: Vec<u32> = self.order().collect();
-                let longer = current.len() > self.longest.len();
+                let is_longer = current.len() > self.longest.len();
                 SearchVerdict::Unknown {
-                    order: to_indexes(if longer { &current } else { &self.longest }),
+                    order: to_indexes(if is_longer { &current } else { &self.longest }),
                 }
             }
         }
     }
 
     fn order(&self) -> impl Iterator<Item = u32> + '_ {
-        let frames = self.stack.iter();
-        frames.map(|frame| self.entries[frame.entry as usize].operation)
+        self.stack
+            .iter()
+            .map(|frame| self.entries[frame.entry as usize].operation)
     }
 
     fn first(&self) -> u32 {
@@ -238,6 +268,7 @@ impl LinearizabilitySearch {
             self.finished = true;
             return;
         }
+
         let entry = match self.entries.get(self.cursor as usize) {
             Some(&entry) if !entry.is_response => entry,
             // An operation that has returned must precede every later invocation. This one is not
@@ -248,6 +279,7 @@ impl LinearizabilitySearch {
                 return;
             }
         };
+
         let op = self.ops[entry.operation as usize];
         if let Some(after) = self.try_apply(op, entry.response != NONE) {
             if self.push(self.cursor, after, op.is_read_only()) {
@@ -271,6 +303,7 @@ impl LinearizabilitySearch {
             // An operation without a response need not be linearized if it changes nothing.
             return if is_completed { Some(after) } else { None };
         }
+
         // The diagnostic pass does not prune, so that it gets as far as possible.
         let prunes = self.diagnostic_limit.is_none();
         if prunes && !self.values.can_overwrite(self.value, op, is_completed) {
@@ -284,18 +317,23 @@ impl LinearizabilitySearch {
     fn push(&mut self, index: u32, after: RegisterValue, is_final: bool) -> bool {
         let entry = self.entries[index as usize];
         debug_assert!(!entry.is_response, "only an invocation can be linearized");
+
         self.mark(entry.operation, true);
-        let (completed, pending) = (&self.completed_bits, &self.pending_bits);
-        if !self.visited.insert(completed, pending, after) {
+        let is_new = self
+            .visited
+            .insert(&self.completed_bits, &self.pending_bits, after);
+        if !is_new {
             self.mark(entry.operation, false);
             return false;
         }
+
         self.stack.push(StackFrame {
             entry: index,
             value: self.value,
             is_final,
         });
         self.value = after;
+
         let is_completed = entry.response != NONE;
         self.remaining -= usize::from(is_completed);
         let op = self.ops[entry.operation as usize];
@@ -308,24 +346,37 @@ impl LinearizabilitySearch {
     /// Undoes operations up to and including the latest one that has an alternative.
     fn backtrack(&mut self) {
         while let Some(frame) = self.stack.pop() {
-            let entry = self.entries[frame.entry as usize];
-            self.shared = self.shared.min(self.stack.len());
-            self.value = frame.value;
-            self.mark(entry.operation, false);
-            self.remaining += usize::from(entry.response != NONE);
-            let op = self.ops[entry.operation as usize];
-            self.values.add(op, entry.response != NONE);
-            self.relink(frame.entry);
+            self.undo(frame);
             if !frame.is_final {
-                self.cursor = entry.next;
+                self.cursor = self.entries[frame.entry as usize].next;
                 return;
             }
         }
+
+        // No alternative is left, so the history is not linearizable.
         if self.diagnostic_limit.is_some() {
             self.finished = true;
-            return;
+        } else {
+            self.start_diagnostic_pass();
         }
-        // The search space is exhausted. Start the diagnostic pass.
+    }
+
+    /// Reverts the operation of a frame that has just been popped.
+    fn undo(&mut self, frame: StackFrame) {
+        let entry = self.entries[frame.entry as usize];
+        self.shared = self.shared.min(self.stack.len());
+        self.value = frame.value;
+        self.mark(entry.operation, false);
+
+        let is_completed = entry.response != NONE;
+        self.remaining += usize::from(is_completed);
+        let op = self.ops[entry.operation as usize];
+        self.values.add(op, is_completed);
+        self.relink(frame.entry);
+    }
+
+    /// Starts over without pruning, to find the longest partial linearization.
+    fn start_diagnostic_pass(&mut self) {
         debug_assert_eq!(self.value, 0, "backtracking has restored the initial state");
         self.diagnostic_limit = Some(
             self.steps_done
@@ -344,6 +395,7 @@ impl LinearizabilitySearch {
         let Some(blocker) = self.entries.get(self.cursor as usize) else {
             return;
         };
+
         // Copying the whole stack each time would take quadratic time.
         self.longest.truncate(self.shared);
         for frame in &self.stack[self.shared..] {
@@ -351,19 +403,24 @@ impl LinearizabilitySearch {
                 .push(self.entries[frame.entry as usize].operation);
         }
         debug_assert_eq!(self.longest.len(), self.stack.len());
+
         self.shared = self.stack.len();
         self.stuck = Some((blocker.operation, self.value));
     }
 
     fn mark(&mut self, operation: u32, linearized: bool) {
-        let (is_completed, number) = self.bits[operation as usize];
+        let OperationBit {
+            is_completed,
+            index,
+        } = self.bits[operation as usize];
         let set = if is_completed {
             &mut self.completed_bits
         } else {
             &mut self.pending_bits
         };
-        let bit = 1 << (number % 64);
-        let word = &mut set[number as usize / 64];
+
+        let bit = 1 << (index % 64);
+        let word = &mut set[index as usize / 64];
         debug_assert_ne!(*word & bit != 0, linearized, "every call flips the bit");
         *word ^= bit;
     }
@@ -394,4 +451,30 @@ impl LinearizabilitySearch {
             }
         }
     }
+}
+
+/// Returns the invocations and responses of `calls` that matter to the search, in order.
+fn sorted_events(calls: &[RegisterCall]) -> Vec<CallEvent> {
+    let mut events = Vec::with_capacity(calls.len() * 2);
+    for (operation, call) in calls.iter().enumerate() {
+        // A read-only operation without a response constrains nothing.
+        if call.returned.is_none() && call.op.is_read_only() {
+            continue;
+        }
+
+        events.push(CallEvent {
+            time: call.invoked,
+            is_invocation: true,
+            operation,
+        });
+        if let Some(time) = call.returned {
+            events.push(CallEvent {
+                time,
+                is_invocation: false,
+                operation,
+            });
+        }
+    }
+    events.sort_unstable();
+    events
 }

@@ -21,6 +21,7 @@ impl ValueCounts {
         let mut values: Vec<_> = calls.iter().filter_map(|call| call.op.reads()).collect();
         values.sort_unstable();
         values.dedup();
+
         let mut counts = ValueCounts {
             readers: vec![0; values.len()],
             writers: vec![0; values.len()],
@@ -43,6 +44,7 @@ impl ValueCounts {
         let Some(slot) = self.slot(value) else {
             return true;
         };
+
         // A compare-and-set observes the value before it overwrites it.
         let is_reader = required_value(op, is_completed) == Some(value);
         let has_other_readers = self.readers[slot] > u32::from(is_reader);

@@ -11,6 +11,9 @@ use raftworks_sim::digest::{avalanche, mix};
 
 use super::RegisterValue;
 
+/// Number of words that precede the bit sets in a key.
+const HEADER_WORDS: usize = 2;
+
 /// Hash set with linear probing, whose variable-length keys are stored back to back in `words`.
 #[derive(Clone, Debug)]
 pub(super) struct VisitedStates {
@@ -19,6 +22,7 @@ pub(super) struct VisitedStates {
     /// two.
     table: Vec<u32>,
     count: usize,
+    /// Buffer for the key that is being inserted, reused to avoid an allocation per state.
     key: Vec<u64>,
 }
 
@@ -40,10 +44,12 @@ impl VisitedStates {
         value: RegisterValue,
     ) -> bool {
         self.make_key(completed, pending, value);
+
         // Keeping half of the slots empty makes probing short, and guarantees that it ends.
         if self.count * 2 >= self.table.len() {
             self.grow();
         }
+
         debug_assert!(self.table.len().is_power_of_two());
         let mask = self.table.len() - 1;
         let mut slot = hash(&self.key) as usize & mask;
@@ -54,6 +60,7 @@ impl VisitedStates {
                 _ => slot = (slot + 1) & mask,
             }
         }
+
         self.table[slot] = self.words.len() as u32 + 1;
         self.words.extend_from_slice(&self.key);
         self.count += 1;
@@ -63,30 +70,33 @@ impl VisitedStates {
     /// Encodes a state into `self.key`: two header words with the value and lengths, then both
     /// trimmed bit sets.
     fn make_key(&mut self, completed: &[u64], pending: &[u64], value: RegisterValue) {
-        let full = completed
+        let full_words = completed
             .iter()
             .take_while(|&&word| word == u64::MAX)
             .count();
-        let completed = trimmed(&completed[full..]);
+        let completed = trimmed(&completed[full_words..]);
         let pending = trimmed(pending);
+
         self.key.clear();
-        self.key.push(u64::from(value) | (full as u64) << 32);
+        self.key.push(u64::from(value) | (full_words as u64) << 32);
         self.key
             .push(completed.len() as u64 | (pending.len() as u64) << 32);
         self.key.extend_from_slice(completed);
         self.key.extend_from_slice(pending);
     }
 
+    /// Returns the key that a nonzero element of `table` refers to.
     fn key_at(&self, start: u32) -> &[u64] {
         let start = start as usize - 1;
         let lengths = self.words[start + 1];
-        let length = 2 + (lengths & 0xFFFF_FFFF) as usize + (lengths >> 32) as usize;
+        let length = HEADER_WORDS + (lengths & 0xFFFF_FFFF) as usize + (lengths >> 32) as usize;
         &self.words[start..start + length]
     }
 
     fn grow(&mut self) {
         let old = std::mem::take(&mut self.table);
         self.table = vec![0; old.len() * 2];
+
         let mask = self.table.len() - 1;
         for start in old.into_iter().filter(|&start| start != 0) {
             let mut slot = hash(self.key_at(start)) as usize & mask;
@@ -133,10 +143,12 @@ mod tests {
             );
             assert!(!visited.insert(completed, pending, value));
         }
+
         assert!(
             !visited.insert(&[1, 0, 0], &[0], 0),
             "empty words do not matter"
         );
+
         for n in 2..5_000_u64 {
             assert!(visited.insert(&[full, n << 1], &[], 3));
         }

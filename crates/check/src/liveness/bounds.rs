@@ -27,6 +27,12 @@ const MAX_BACKOFF_FACTOR: u64 = 64;
 /// Number of election rounds to wait for a leader that the timeouts do not guarantee.
 const UNGUARANTEED_ROUNDS: u64 = 30;
 
+/// Replication steps that a follower gets beyond one per missing entry and snapshot chunk.
+const SPARE_REPLICATION_STEPS: u64 = 16;
+
+/// Message delays that a client gets beyond its timeouts.
+const SPARE_CLIENT_MESSAGES: u64 = 16;
+
 /// Time limits for the liveness requirements, in microseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LivenessBounds {
@@ -62,11 +68,12 @@ impl LivenessBounds {
             return None;
         }
         let settings = &worst_case(settings, &healed.servers)?;
-        let timeout = settings.election_timeout;
-        let hop_us = 2 * healed.max_latency_us;
         if lag.asymmetric_candidates && follower_first_ppm(settings) == 0 {
             return None;
         }
+
+        let timeout = settings.election_timeout;
+        let hop_us = hop_us(healed);
         let failing_ppm = failing_round_ppm(settings, healed, lag);
         let rounds = failing_ppm.map_or(UNGUARANTEED_ROUNDS, rounds_for);
         let (_, longest_us) = timeout_spread_and_max(settings);
@@ -74,15 +81,8 @@ impl LivenessBounds {
         // An old leader may first have to notice that it has lost its quorum, and a restarted
         // server must wait out its lease.
         let start_us = 2 * timeout.max_us;
-        let steps = lag.entries + lag.snapshot_chunks + 16;
-        let ApplyLatency { apply_us, load_us } = settings.options.apply_latency;
-        // A server may load three snapshots: its own, one that was in flight, and the leader's
-        // latest.
-        let load_us = 3 * load_us;
-        let step_us = 2 * hop_us + settings.heartbeat_us + apply_us;
-        let max_attempts: u64 = settings.servers * 2;
-        let client_timeouts = settings.clients.iter().map(|client| client.timeout_us);
-        let max_latency_us = settings.link.latency.max_us;
+
+        let convergence_us = timeout.max_us + catch_up_us(settings, healed, lag);
         Some(LivenessBounds {
             leader_us: start_us + rounds * round_us,
             guarantees_leader: failing_ppm.is_some(),
@@ -90,15 +90,38 @@ impl LivenessBounds {
             // the follower's higher term.
             established_us: 2 * settings.heartbeat_us + 8 * hop_us,
             stable_leader_us: 2 * timeout.max_us,
-            response_us: max_attempts * client_timeouts.max().unwrap_or(0)
-                + 16 * max_latency_us
-                + timeout.max_us
-                // The client's entry may have to wait until the slowest follower has caught up.
-                + steps * step_us
-                + load_us,
-            convergence_us: timeout.max_us + steps * step_us + load_us,
+            // The client's entry may have to wait until the slowest follower has caught up.
+            response_us: reach_leader_us(settings) + convergence_us,
+            convergence_us,
         })
     }
+}
+
+/// Returns the longest time for one message and one disk write in the healed quorum.
+fn hop_us(healed: &HealedQuorum) -> u64 {
+    2 * healed.max_latency_us
+}
+
+/// Returns the time that the slowest follower gets to receive and apply what it lacks.
+fn catch_up_us(settings: &ClusterSettings, healed: &HealedQuorum, lag: &ReplicationLag) -> u64 {
+    let ApplyLatency { apply_us, load_us } = settings.options.apply_latency;
+    let steps = lag.entries + lag.snapshot_chunks + SPARE_REPLICATION_STEPS;
+    let step_us = 2 * hop_us(healed) + settings.heartbeat_us + apply_us;
+
+    // A server may load three snapshots: its own, one that was in flight, and the leader's latest.
+    steps * step_us + 3 * load_us
+}
+
+/// Returns the time that a client gets to reach the leader. It allows for two timeouts per server.
+fn reach_leader_us(settings: &ClusterSettings) -> u64 {
+    let attempts = 2 * settings.servers;
+    let timeout_us = settings
+        .clients
+        .iter()
+        .map(|client| client.timeout_us)
+        .max()
+        .unwrap_or(0);
+    attempts * timeout_us + SPARE_CLIENT_MESSAGES * settings.link.latency.max_us
 }
 
 /// Returns the probability that one round of elections fails, in parts per million, or `None` if
@@ -108,11 +131,10 @@ fn failing_round_ppm(
     healed: &HealedQuorum,
     lag: &ReplicationLag,
 ) -> Option<u64> {
-    let hop_us = 2 * healed.max_latency_us;
     let rivals = healed.servers.len() as u64 - 1;
     let (spread_us, _) = timeout_spread_and_max(settings);
     // An election takes one round trip, and PreVote adds another.
-    let election_us = 2 * hop_us * (1 + u64::from(settings.options.pre_vote));
+    let election_us = 2 * hop_us(healed) * (1 + u64::from(settings.options.pre_vote));
 
     let mut failing_ppm = 0;
     if rivals > 0 {
@@ -163,6 +185,7 @@ fn worst_case(settings: &ClusterSettings, quorum: &[ServerId]) -> Option<Cluster
     worst_case.election_timeout = DelayDistribution::between(longest - narrowest, longest);
     worst_case.heartbeat_us = heartbeat_us;
     worst_case.options.pre_vote = all().any(|config| config.pre_vote);
+
     let latencies = || quorum.iter().map(|&id| settings.server_apply_latency(id));
     worst_case.options.apply_latency = ApplyLatency {
         apply_us: latencies().map(|latency| latency.apply_us).max()?,
@@ -201,6 +224,7 @@ fn timeout_spread_and_max(settings: &ClusterSettings) -> (u64, u64) {
 /// million.
 fn follower_first_ppm(settings: &ClusterSettings) -> u64 {
     const SAMPLES: u64 = 64;
+
     let timeout = settings.election_timeout;
     let (low, high) = match settings.options.backoff {
         Backoff::CandidateRange { min_us, max_us } | Backoff::Both { min_us, max_us } => {
@@ -210,6 +234,7 @@ fn follower_first_ppm(settings: &ClusterSettings) -> u64 {
     };
     let width = (high - low).max(1);
     let spread = timeout.max_us - timeout.min_us;
+
     // Integrate over the follower's timeout by the midpoint rule.
     let mut sum_ppm = 0;
     for sample in 0..SAMPLES {

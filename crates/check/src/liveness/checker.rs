@@ -29,10 +29,18 @@ struct AcknowledgedLeader {
     last: Index,
 }
 
+/// A state that the cluster was in at the start of an election.
+#[derive(Clone, Copy, Debug)]
+struct ElectionState {
+    hash: u64,
+    occurrences: u32,
+}
+
 /// Checks that a cluster recovers, starting from the time its quorum is healed.
 #[derive(Clone, Debug)]
 pub struct LivenessChecker {
     guarantee: Guarantee,
+    /// The time limits, or `None` if recovery is not guaranteed.
     bounds: Option<LivenessBounds>,
     /// Time from which the election deadline counts.
     election_start: Time,
@@ -43,9 +51,8 @@ pub struct LivenessChecker {
     /// tenure.
     client_targets: Vec<u64>,
     met_at: [Option<Time>; REQUIREMENTS.len()],
-    /// Hash of the cluster state at the start of each election, and the number of times it
-    /// occurred.
-    election_states: Vec<(u64, u32)>,
+    election_states: Vec<ElectionState>,
+    /// The highest term for which an election state has been recorded.
     latest_term: Term,
     verdict: Option<LivenessVerdict>,
 }
@@ -59,6 +66,7 @@ impl LivenessChecker {
         let bounds = guarantee
             .as_ref()
             .and_then(|guarantee| bounds_for(world, guarantee));
+
         let mut liveness = LivenessChecker {
             guarantee: guarantee.unwrap_or_else(|| Guarantee {
                 healthy: healed.clone(),
@@ -102,11 +110,13 @@ impl LivenessChecker {
             return self.decide(None);
         };
         let now = world.now();
+
         if let Err(failure) = self.track_leader(world, bounds) {
             // The leader may have been stable for long enough before it was disrupted.
             self.met_at[LivenessRequirement::StableLeader as usize] = None;
             return self.fail(world, LivenessRequirement::StableLeader, failure);
         }
+
         let Some(tenure) = self.tenure else {
             self.record_election_state(world);
             if now > self.election_start.after_us(bounds.leader_us) {
@@ -115,6 +125,27 @@ impl LivenessChecker {
             }
             return;
         };
+        self.record_progress(world, tenure, bounds);
+
+        // The operations are tried last, because they need a cluster that has recovered.
+        let has_recovered = REQUIREMENTS.into_iter().all(|requirement| {
+            requirement == LivenessRequirement::Operations || !self.is_unmet(requirement)
+        });
+        if has_recovered {
+            self.check_operations(world, tenure);
+        } else if let Some((requirement, failure)) = self.overdue(world, tenure, bounds) {
+            self.fail(world, requirement, failure);
+        }
+    }
+
+    /// Marks the requirements that the cluster now meets under the leader of `tenure`.
+    fn record_progress(
+        &mut self,
+        world: &World,
+        tenure: AcknowledgedLeader,
+        bounds: LivenessBounds,
+    ) {
+        let now = world.now();
         if now >= tenure.undisturbed_since.after_us(bounds.stable_leader_us) {
             self.mark_met(LivenessRequirement::StableLeader, now);
         }
@@ -126,16 +157,6 @@ impl LivenessChecker {
         }
         if !world.host(tenure.leader).is_some_and(must_leave_joint) {
             self.mark_met(LivenessRequirement::LeavesJoint, now);
-        }
-
-        // The operations are tried last, because they need a cluster that has recovered.
-        let has_recovered = REQUIREMENTS.into_iter().all(|requirement| {
-            requirement == LivenessRequirement::Operations || !self.is_unmet(requirement)
-        });
-        if has_recovered {
-            self.check_operations(world, tenure);
-        } else if let Some((requirement, failure)) = self.overdue(world, tenure, bounds) {
-            self.fail(world, requirement, failure);
         }
     }
 
@@ -152,8 +173,12 @@ impl LivenessChecker {
         };
 
         // A client first finishes its pending request, then pauses, then sends the one that counts.
-        let clients = world.settings().clients.iter();
-        let think_time_us = clients.map(|client| client.think_time.max_us).max();
+        let think_time_us = world
+            .settings()
+            .clients
+            .iter()
+            .map(|client| client.think_time.max_us)
+            .max();
         let responses_us = 2 * bounds.response_us + think_time_us.unwrap_or(0);
         if is_overdue(Responses, responses_us) {
             let failure = LivenessFailure::Responses {
@@ -165,18 +190,22 @@ impl LivenessChecker {
 
         let leader = world.host(tenure.leader)?;
         if is_overdue(Convergence, bounds.convergence_us) {
-            let followers = self.guarantee.followers(world, leader);
-            let applied = followers.map(|host| (host.id(), host.node().last_applied()));
+            let applied = self
+                .guarantee
+                .followers(world, leader)
+                .map(|host| (host.id(), host.node().last_applied()));
             let failure = LivenessFailure::Convergence {
                 last: tenure.last,
                 applied: applied.collect(),
             };
             return Some((Convergence, failure));
         }
+
         // The leader must commit the joint configuration before it can append the new one (§6).
         if is_overdue(LeavesJoint, bounds.convergence_us + bounds.response_us) {
             return Some((LeavesJoint, LivenessFailure::LeavesJoint(tenure.leader)));
         }
+
         // Only a transfer delays stability, and the leader must give it up (dissertation §3.10).
         if is_overdue(StableLeader, 2 * bounds.stable_leader_us)
             && let Some(target) = leader.node().transfer_target()
@@ -221,8 +250,11 @@ impl LivenessChecker {
         bounds: LivenessBounds,
     ) -> Result<(), LivenessFailure> {
         let now = world.now();
-        let mut hosts = world.hosts().iter();
-        let current = hosts.find(|host| self.guarantee.acknowledges(world, host));
+        let current = world
+            .hosts()
+            .iter()
+            .find(|host| self.guarantee.acknowledges(world, host));
+
         if let Some(tenure) = &mut self.tenure {
             if let Some(leader) = current
                 && leader.id() == tenure.leader
@@ -234,6 +266,7 @@ impl LivenessChecker {
                 }
                 return Ok(());
             }
+
             let is_established = now >= tenure.undisturbed_since.after_us(bounds.established_us);
             if is_established
                 && let Some(lost) = world.host(tenure.leader)
@@ -243,6 +276,7 @@ impl LivenessChecker {
             }
             self.end_tenure(now);
         }
+
         if let Some(leader) = current {
             self.begin_tenure(world, leader);
         }
@@ -260,6 +294,7 @@ impl LivenessChecker {
             last: leader.node().log().last().index,
         });
         self.mark_met(LivenessRequirement::Leader, now);
+
         // The operations in flight were sent earlier, so only the one after them counts.
         let target = |client: &Client| client.completed() + client.in_flight().len() as u64 + 1;
         self.client_targets = world.clients().iter().map(target).collect();
@@ -273,6 +308,7 @@ impl LivenessChecker {
             self.election_start = now;
             self.restarts += 1;
         }
+
         self.tenure = None;
         self.met_at = [None; REQUIREMENTS.len()];
     }
@@ -281,8 +317,11 @@ impl LivenessChecker {
     /// leader was acknowledged.
     fn clients_progressed(&self, world: &World) -> bool {
         debug_assert!(self.tenure.is_some(), "the targets belong to a tenure");
-        let mut pairs = world.clients().iter().zip(&self.client_targets);
-        pairs.all(|(client, &target)| !client.is_generating() || client.completed() >= target)
+        world
+            .clients()
+            .iter()
+            .zip(&self.client_targets)
+            .all(|(client, &target)| !client.is_generating() || client.completed() >= target)
     }
 
     /// Returns whether the followers have applied the log that the tenure began with, and agree on
@@ -294,6 +333,7 @@ impl LivenessChecker {
         if followers.clone().any(lags) {
             return false;
         }
+
         // The clients keep writing, so only servers at the same index can be compared.
         let mut states: Vec<(Index, u64)> = Vec::new();
         for host in followers {
@@ -329,6 +369,7 @@ impl LivenessChecker {
             self.bounds = None;
             return self.decide(None);
         }
+
         self.decide(Some((requirement, failure)));
     }
 
@@ -337,6 +378,7 @@ impl LivenessChecker {
         assert!(self.verdict.is_none(), "the verdict is final");
         let guaranteed = self.bounds.is_some();
         let required: &[LivenessRequirement] = if guaranteed { &REQUIREMENTS } else { &[] };
+
         let mut results: Vec<RequirementResult> = Vec::new();
         for (&requirement, met_at) in required.iter().zip(self.met_at) {
             let missed = failure.take_if(|(missed, _)| *missed == requirement);
@@ -348,6 +390,7 @@ impl LivenessChecker {
                 });
             }
         }
+
         self.verdict = Some(LivenessVerdict {
             since: self.guarantee.healthy.since,
             quorum: self.guarantee.healthy.servers.clone(),
@@ -361,16 +404,19 @@ impl LivenessChecker {
     /// stored relative to the highest, so that states can repeat.
     fn record_election_state(&mut self, world: &World) {
         let hosts = || world.hosts().iter().filter(|host| host.is_up());
-        let highest = hosts().map(|host| host.node().term()).max();
-        let highest = highest.unwrap_or_default();
+        let highest = hosts()
+            .map(|host| host.node().term())
+            .max()
+            .unwrap_or_default();
         if highest <= self.latest_term {
             return;
         }
         self.latest_term = highest;
-        let mut state = Digest::new();
+
+        let mut digest = Digest::new();
         for host in hosts() {
             let node = host.node();
-            state.add_all(&[
+            digest.add_all(&[
                 host.id().0,
                 node.role() as u64,
                 highest.0 - node.term().0,
@@ -379,27 +425,40 @@ impl LivenessChecker {
                 node.leader().map_or(0, |id| id.0),
             ]);
         }
-        let state = state.value();
+        let hash = digest.value();
+
         match self
             .election_states
             .iter_mut()
-            .find(|(other, _)| *other == state)
+            .find(|state| state.hash == hash)
         {
-            Some((_, times)) => *times += 1,
-            None => self.election_states.push((state, 1)),
+            Some(state) => state.occurrences += 1,
+            None => self.election_states.push(ElectionState {
+                hash,
+                occurrences: 1,
+            }),
         }
     }
 
     fn no_leader_failure(&self, world: &World, within_us: u64) -> LivenessFailure {
-        let occurrences = self.election_states.iter().map(|(_, times)| *times).max();
+        let occurrences = self
+            .election_states
+            .iter()
+            .map(|state| state.occurrences)
+            .max();
         let returns = match occurrences {
             // The first occurrence of a state is not a return to it.
             Some(times) if times > LIVELOCK_RETURNS => Some(times - 1),
             _ => None,
         };
-        let healthy = &self.guarantee.healthy.servers;
-        let hosts = healthy.iter().filter_map(|&id| world.host(id));
-        let roles = hosts.map(|host| (host.id(), host.node().role(), host.node().term()));
+
+        let roles = self
+            .guarantee
+            .healthy
+            .servers
+            .iter()
+            .filter_map(|&id| world.host(id))
+            .map(|host| (host.id(), host.node().role(), host.node().term()));
         LivenessFailure::Leader {
             within_us,
             returns,
@@ -430,8 +489,8 @@ fn bounds_for(world: &World, guarantee: &Guarantee) -> Option<LivenessBounds> {
     LivenessBounds::compute(world.settings(), &guarantee.healthy, &lag)
 }
 
-/// Returns whether a removed server keeps starting elections, with neither pre-vote nor leader
-/// stickiness to protect the others (dissertation 4.2.3).
+/// Returns whether a removed server keeps starting elections, with neither PreVote nor leader
+/// stickiness to protect the others (dissertation §4.2.3).
 fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
     let ids = guarantee
         .healthy
@@ -439,10 +498,12 @@ fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
         .iter()
         .chain(&guarantee.stuck_disks);
     let hosts = || ids.clone().filter_map(|&id| world.host(id));
+
     // A removed server may never learn of its removal, so ask the best-informed server.
     let Some(latest) = hosts().max_by_key(|host| host.node().commit_index()) else {
         return false;
     };
+
     let is_disruptive = |host: &Host| {
         let is_removed = !latest.node().configuration().contains(host.id());
         is_removed && host.node().may_campaign() && !host.node().config().pre_vote
@@ -451,24 +512,31 @@ fn has_disruptive_server(world: &World, guarantee: &Guarantee) -> bool {
     hosts().any(is_disruptive) && hosts().any(is_disruptable)
 }
 
+/// Returns the most that a healed server may lack: the rest of the longest log, and a snapshot of
+/// the largest state machine.
 fn replication_lag(world: &World, healed: &HealedQuorum) -> ReplicationLag {
     let hosts = || world.hosts().iter();
-    let last = hosts().map(|host| host.node().log().last().index.0).max();
     let quorum = || healed.servers.iter().filter_map(|&id| world.host(id));
+
+    let last = hosts().map(|host| host.node().log().last().index.0).max();
     let min_applied = quorum().map(|host| host.node().last_applied().0).min();
-    let image = hosts()
+    let entries = last.unwrap_or(0).saturating_sub(min_applied.unwrap_or(0));
+
+    let image_bytes = hosts()
         .map(|host| host.store().image(true).len() as u64)
         .max();
+    let chunk_bytes = world.settings().options.chunk_bytes.max(1);
+    let snapshot_chunks = image_bytes.unwrap_or(0) / chunk_bytes + 1;
+
     let candidates = || quorum().filter(|host| host.node().may_campaign());
-    let requests_vote_from =
-        |host: &Host, other: &Host| host.node().configuration().is_voter(other.id());
     let asymmetric_candidates = candidates().any(|host| {
-        let mut others = candidates().filter(|other| other.id() != host.id());
-        others.any(|other| !requests_vote_from(host, other))
+        let configuration = host.node().configuration();
+        candidates().any(|other| other.id() != host.id() && !configuration.is_voter(other.id()))
     });
+
     ReplicationLag {
+        entries,
+        snapshot_chunks,
         asymmetric_candidates,
-        entries: last.unwrap_or(0).saturating_sub(min_applied.unwrap_or(0)),
-        snapshot_chunks: image.unwrap_or(0) / world.settings().options.chunk_bytes.max(1) + 1,
     }
 }

@@ -42,6 +42,10 @@ const MAX_NARROWNESS: u64 = 10;
 /// request. Until then, it may still be busy with a transfer or a membership change.
 const QUIET_ROUNDS: u64 = 4;
 
+/// The most entries for which the time limit allows a follower to catch up. The number of entries
+/// is a node's own claim, so it must not make the check endless.
+const MAX_CATCH_UP_ENTRIES: u64 = 10_000;
+
 /// The liveness check for one stretch of a recovery phase without further actions.
 #[derive(Clone, Debug)]
 pub(super) struct ExternalLiveness {
@@ -88,10 +92,18 @@ struct Duty {
 /// A period without a change of the leader.
 #[derive(Clone, Copy, Debug)]
 struct Tenure {
-    /// The reported leader and its term, or else only the sum of the healthy servers' terms.
-    leadership: (Option<ServerId>, u64),
+    leadership: Leadership,
     /// The number of requests before it began. Any later command is in an entry of the leader's term.
     after: u64,
+}
+
+/// The state whose change reveals an election.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Leadership {
+    /// The reported leader and its term.
+    Reported(ServerId, Term),
+    /// No leader is reported, which leaves only the sum of the healthy servers' terms.
+    Unreported { term_sum: u64 },
 }
 
 impl ExternalLiveness {
@@ -125,6 +137,7 @@ impl ExternalLiveness {
             tenure: None,
             verdict: None,
         };
+
         if !reports_status(world) && check.user_target.is_none() {
             check.decide(Vec::new());
         } else if !check.has_quorum(world) {
@@ -179,6 +192,7 @@ impl ExternalLiveness {
         if self.verdict.is_some() {
             return;
         }
+
         let now = world.now();
         self.watch_for_disruption(world);
         self.watch_elections(world);
@@ -188,13 +202,9 @@ impl ExternalLiveness {
             self.led_at = Some(now);
             self.update_duty(leader, now);
         }
+
         if let Some(leader) = reported.or_else(|| self.presumed_leader(world)) {
-            if self.written.is_none() && !self.has_pending_write(world) {
-                self.written = Some((now, leader.node().last_applied()));
-                if let Some(duty) = &mut self.duty {
-                    duty.until = Some(highest_pending(leader));
-                }
-            }
+            self.watch_writes(world, leader);
             if let Some((written_at, index)) = self.written
                 && self.laggards(world, leader, index).next().is_none()
                 && self.unanswered(leader).is_none()
@@ -207,10 +217,23 @@ impl ExternalLiveness {
                 ]);
             }
         }
-        if now <= self.since.after_us(self.limit_us) {
+
+        if now > self.since.after_us(self.limit_us) {
+            self.on_deadline(world);
+        }
+    }
+
+    /// Notes when the writes from before the start have completed. Later requests are no part of
+    /// the leader's duty.
+    fn watch_writes(&mut self, world: &World, leader: &Host) {
+        if self.written.is_some() || self.has_pending_write(world) {
             return;
         }
-        self.on_deadline(world);
+
+        self.written = Some((world.now(), leader.node().last_applied()));
+        if let Some(duty) = &mut self.duty {
+            duty.until = Some(highest_pending(leader));
+        }
     }
 
     /// Decides whether a cluster that has not recovered in time has failed.
@@ -222,6 +245,7 @@ impl ExternalLiveness {
         if !self.has_quorum(world) {
             return self.excuse(Excuse::NoQuorum);
         }
+
         // The user's write may be queued behind a read, which need not complete unless it is owed.
         let shows_no_leader =
             !reports_status(world) && self.written.is_none() && self.owed_read(world).is_none();
@@ -252,8 +276,10 @@ impl ExternalLiveness {
     /// Ends the tenure at any sign of an election, and begins the next as soon as possible.
     fn update_tenure(&mut self, world: &World, reported: Option<&Host>) {
         let leadership = match reported {
-            Some(leader) => (Some(leader.id()), leader.node().term().0),
-            None => (None, self.term_sum),
+            Some(leader) => Leadership::Reported(leader.id(), leader.node().term()),
+            None => Leadership::Unreported {
+                term_sum: self.term_sum,
+            },
         };
         self.tenure
             .take_if(|tenure| tenure.leadership != leadership);
@@ -285,6 +311,7 @@ impl ExternalLiveness {
         let node = leader.node();
         self.duty
             .take_if(|duty| (duty.leader, duty.term) != (leader.id(), node.term()));
+
         let quiet_us = QUIET_ROUNDS * node.config().election_timeout_max_us;
         // A leader cannot serve reads before it has committed an entry of its term (§8).
         let has_committed = node
@@ -306,16 +333,20 @@ impl ExternalLiveness {
         let duty = self.duty.filter(|duty| duty.leader == leader.id())?;
         let node = leader.node().external()?;
         let numbers = duty.after + 1..=duty.until?;
+
         if node
             .unanswered_proposals()
             .any(|number| numbers.contains(&number))
         {
             return Some(Operation::Write(duty.leader));
         }
-        let mut reads = node.unanswered_reads();
-        reads
+        if node
+            .unanswered_reads()
             .any(|number| numbers.contains(&number))
-            .then_some(Operation::Read(duty.leader))
+        {
+            return Some(Operation::Read(duty.leader));
+        }
+        None
     }
 
     fn hosts<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Host> {
@@ -330,11 +361,14 @@ impl ExternalLiveness {
     /// Returns whether the healthy servers all use one configuration, and are a quorum of it.
     fn is_agreed_quorum(&self, world: &World) -> bool {
         // A server that is still joining has no configuration to disagree with.
-        let configurations = self.hosts(world).map(|host| host.node().configuration());
-        let mut joined = configurations.filter(|configuration| configuration.members().is_some());
+        let mut joined = self
+            .hosts(world)
+            .map(|host| host.node().configuration())
+            .filter(|configuration| configuration.members().is_some());
         let Some(first) = joined.next() else {
             return false;
         };
+
         // With a declared `commit_quorum`, either kind of quorum can be the larger one.
         let is_healthy = |id| self.healthy.contains(&id);
         let is_quorum = first.missing(is_healthy).is_empty() && first.is_quorum(is_healthy);
@@ -343,9 +377,13 @@ impl ExternalLiveness {
 
     /// Returns the only healthy leader of a term that a quorum of healthy servers shares.
     fn leader<'a>(&self, world: &'a World) -> Option<&'a Host> {
-        let hosts = self.healthy.iter().filter_map(|&id| world.host(id));
-        let leaders = hosts.filter(|host| host.is_leader());
+        let leaders = self
+            .healthy
+            .iter()
+            .filter_map(|&id| world.host(id))
+            .filter(|host| host.is_leader());
         let leader = leaders.clone().max_by_key(|host| host.node().term())?;
+
         let claimants = leaders.filter(|host| host.node().term() == leader.node().term());
         let follows = |id| {
             self.hosts(world)
@@ -362,8 +400,10 @@ impl ExternalLiveness {
         if user(world).completed() < self.user_target? {
             return None;
         }
-        let hosts = self.healthy.iter().filter_map(|&id| world.host(id));
-        hosts.max_by_key(|host| host.node().last_applied())
+        self.healthy
+            .iter()
+            .filter_map(|&id| world.host(id))
+            .max_by_key(|host| host.node().last_applied())
     }
 
     /// Returns whether a write from before the start is pending. Reads do not count, because a
@@ -400,8 +440,10 @@ impl ExternalLiveness {
         }
         self.observed_at = now;
 
-        let terms = self.hosts(world).map(|host| host.node().term().0);
-        let term_sum = terms.fold(0, u64::wrapping_add);
+        let term_sum = self
+            .hosts(world)
+            .map(|host| host.node().term().0)
+            .fold(0, u64::wrapping_add);
         if term_sum != self.term_sum {
             self.term_sum = term_sum;
             self.new_term_at = Some(now);
@@ -418,6 +460,7 @@ impl ExternalLiveness {
         };
         let id = candidate.id();
         let term = candidate.node().term();
+
         // A server that is more than one term behind has not been adopting the candidate's terms.
         let is_disrupted = self.hosts(world).map(Host::node).any(|other| {
             let configuration = other.configuration();
@@ -440,9 +483,8 @@ impl ExternalLiveness {
     /// it as a voter. If the first does not campaign, neither may be able to win (dissertation
     /// §4.2.2).
     fn removed_voter(&self, world: &World) -> Option<(ServerId, ServerId)> {
-        // Servers that were removed long ago also qualify, so prefer the best informed.
-        let commit = |host: &Host| host.node().commit_index();
         let reports_log = world.capabilities()?.reports_log;
+        let commit = |host: &Host| host.node().commit_index();
         let is_older = |host: &Host, other: &Host| {
             if reports_log {
                 return host.node().log().last() < other.node().log().last();
@@ -450,6 +492,7 @@ impl ExternalLiveness {
             let last = |host: &Host| host.node().external().map(|node| node.status.last_index);
             (commit(host), last(host)) < (commit(other), last(other))
         };
+
         let pairs = self
             .hosts(world)
             .filter(|host| !host.node().configuration().is_voter(host.id()))
@@ -459,12 +502,14 @@ impl ExternalLiveness {
                 });
                 Some((removed, behind.max_by_key(|host| commit(host))?))
             });
+
+        // Servers that were removed long ago also qualify, so prefer the best informed.
         let (removed, behind) = pairs.max_by_key(|(removed, _)| commit(removed))?;
         Some((removed.id(), behind.id()))
     }
 
+    /// Returns the earliest stage of recovery that has failed, because the later ones depend on it.
     fn missed_requirement(&self, world: &World) -> (LivenessRequirement, LivenessFailure) {
-        // Blame the earliest stage of recovery, because the later ones depend on it.
         let owed_read = self.owed_read(world);
         if reports_status(world) && !self.is_recent(self.led_at) && owed_read.is_none() {
             let role = |host: &Host| (host.id(), host.node().role(), host.node().term());
@@ -476,6 +521,7 @@ impl ExternalLiveness {
             };
             return (LivenessRequirement::Leader, failure);
         }
+
         if let Some(read) = owed_read
             && !self.has_pending_write(world)
         {
@@ -483,6 +529,7 @@ impl ExternalLiveness {
             let failure = LivenessFailure::Operation(Operation::Read(server));
             return (LivenessRequirement::Responses, failure);
         }
+
         let Some((_, last)) = self.written else {
             let failure = LivenessFailure::Responses {
                 since: self.since,
@@ -490,6 +537,7 @@ impl ExternalLiveness {
             };
             return (LivenessRequirement::Responses, failure);
         };
+
         if let Some(leader) = self.leader(world)
             && self.laggards(world, leader, last).next().is_none()
             && let Some(operation) = self.unanswered(leader)
@@ -499,8 +547,11 @@ impl ExternalLiveness {
                 LivenessFailure::Operation(operation),
             );
         }
-        let applied = |host: &Host| (host.id(), host.node().last_applied());
-        let applied = self.hosts(world).map(applied).collect();
+
+        let applied = self
+            .hosts(world)
+            .map(|host| (host.id(), host.node().last_applied()))
+            .collect();
         let failure = LivenessFailure::Convergence { last, applied };
         (LivenessRequirement::Convergence, failure)
     }
@@ -571,14 +622,15 @@ fn healthy_group(world: &World, healed: &[ServerId]) -> Vec<ServerId> {
     };
     let has_no_fault = |host: &Host| has_healthy_disk(host) && !host.is_apply_paused();
     let is_healthy = |id| healed.contains(&id) && world.host(id).is_some_and(has_no_fault);
+
     // If every member hears from exactly the group, it is both fully connected and closed.
     let qualifies = |group: &Vec<ServerId>| {
         group
             .iter()
             .all(|&id| is_healthy(id) && senders_to(id) == *group)
     };
-    let groups = running().map(|host| senders_to(host.id()));
-    groups
+    running()
+        .map(|host| senders_to(host.id()))
         .filter(qualifies)
         .max_by_key(Vec::len)
         .unwrap_or_default()
@@ -591,7 +643,10 @@ fn election_rounds(config: &Config) -> Option<u64> {
     if 2 * width_us >= min_us {
         return Some(ELECTION_ROUNDS);
     }
-    (MAX_NARROWNESS * width_us >= min_us).then(|| ELECTION_ROUNDS * min_us / width_us)
+    if MAX_NARROWNESS * width_us < min_us {
+        return None;
+    }
+    Some(ELECTION_ROUNDS * min_us / width_us)
 }
 
 /// Returns the time limit. It allows for many split votes, a client that tries every server twice,
@@ -604,17 +659,20 @@ fn limit_us(world: &World) -> u64 {
     let rounds = configs().filter_map(election_rounds).max();
     let elections_us = rounds.unwrap_or(ELECTION_ROUNDS) * timeout_us.unwrap_or(0);
 
-    let clients = world.clients().iter();
-    let retry_us = clients.map(|client| client.settings().timeout_us).max();
+    let retry_us = world
+        .clients()
+        .iter()
+        .map(|client| client.settings().timeout_us)
+        .max();
     let retries_us = 2 * world.hosts().len() as u64 * retry_us.unwrap_or(0);
 
-    // The number of entries is the node's own claim, so it must not make the check endless.
-    let reported = nodes().filter_map(SimNode::external);
-    let entries = reported
+    let entries = nodes()
+        .filter_map(SimNode::external)
         .map(|node| node.status.last_index.max(node.commit.max(node.applied).0))
         .max();
     let heartbeat_us = configs().map(|config| config.heartbeat_interval_us).max();
-    let catch_up_us = 2 * entries.unwrap_or(0).min(10_000) * heartbeat_us.unwrap_or(0);
+    let catch_up_us =
+        2 * entries.unwrap_or(0).min(MAX_CATCH_UP_ENTRIES) * heartbeat_us.unwrap_or(0);
 
     elections_us + retries_us + catch_up_us
 }

@@ -35,8 +35,12 @@ impl Guarantee {
     /// Returns the guarantee in the recovery phase that `healed` started, or `None` if there is
     /// none.
     pub(super) fn of(world: &World, healed: &HealedQuorum) -> Option<Guarantee> {
-        let running = world.hosts().iter().filter(|host| host.is_running());
-        let running: Vec<ServerId> = running.map(Host::id).collect();
+        let running: Vec<ServerId> = world
+            .hosts()
+            .iter()
+            .filter(|host| host.is_running())
+            .map(Host::id)
+            .collect();
         let (servers, stuck_disks) = if healed.whole_cluster {
             let active = world.active_configurations();
             match clean_partition(world, &running, &active) {
@@ -49,6 +53,7 @@ impl Guarantee {
         } else {
             (healed.servers.clone(), Vec::new())
         };
+
         // A server that was not healed may send a higher term arbitrarily late, and a rate limit
         // may drop heartbeats.
         let rate_limit = world
@@ -73,8 +78,11 @@ impl Guarantee {
         world: &'a World,
         leader: &'a Host,
     ) -> impl Iterator<Item = &'a Host> + Clone {
-        let ids = self.healthy.servers.iter().copied();
-        ids.filter(|&id| leader.node().configuration().contains(id))
+        self.healthy
+            .servers
+            .iter()
+            .copied()
+            .filter(|&id| leader.node().configuration().contains(id))
             .filter(|&id| are_connected(world, leader.id(), id))
             .filter_map(|id| world.host(id))
     }
@@ -85,6 +93,7 @@ impl Guarantee {
         if !leader.is_leader() || !self.healthy.servers.contains(&leader.id()) {
             return false;
         }
+
         let mut followers = self.followers(world, leader);
         let is_follower = |id| followers.clone().any(|host| host.id() == id);
         can_commit_with(leader, is_follower) && followers.all(|host| is_following(host, leader))
@@ -120,8 +129,10 @@ pub(super) fn is_fully_connected(world: &World, group: &[ServerId]) -> bool {
 
 /// Returns whether no running server outside `group` can send to it.
 fn is_closed(world: &World, group: &[ServerId], running: &[ServerId]) -> bool {
-    let mut outside = running.iter().filter(|id| !group.contains(id));
-    outside.all(|&from| group.iter().all(|&to| !can_send(world, from, to)))
+    running
+        .iter()
+        .filter(|id| !group.contains(id))
+        .all(|&from| group.iter().all(|&to| !can_send(world, from, to)))
 }
 
 /// Finds a group that is cleanly partitioned from the rest and can make progress. Returns its
@@ -138,11 +149,15 @@ fn clean_partition(
         if !is_fully_connected(world, &group) || !is_closed(world, &group, running) {
             continue;
         }
+
         let (healthy, faulty): (Vec<ServerId>, Vec<ServerId>) = group
             .iter()
             .partition(|&&id| world.host(id).is_some_and(has_healthy_disk));
-        let mut faulty_hosts = faulty.iter().filter_map(|&id| world.host(id));
-        if faulty_hosts.all(is_stuck_follower) && world.can_make_progress(&healthy, active) {
+        let only_stuck_followers = faulty
+            .iter()
+            .filter_map(|&id| world.host(id))
+            .all(is_stuck_follower);
+        if only_stuck_followers && world.can_make_progress(&healthy, active) {
             return Some((healthy, faulty));
         }
     }
@@ -162,15 +177,16 @@ fn is_stuck_follower(host: &Host) -> bool {
 fn tolerates_partial_connectivity(world: &World, running: &[ServerId], active: &[Members]) -> bool {
     // PreVote keeps a poorly connected server from deposing the leader, and CheckQuorum makes a
     // poorly connected leader give way.
-    let mut hosts = running.iter().filter_map(|&id| world.host(id));
-    let is_protected = hosts.all(|host| {
+    let is_protected = running.iter().filter_map(|&id| world.host(id)).all(|host| {
         let config = host.node().config();
         config.pre_vote && config.check_quorum && has_healthy_disk(host)
     });
     if !is_protected {
         return false;
     }
-    // Otherwise a server could keep winning elections without ever reaching a commit quorum.
+
+    // If the commit quorum is the larger one, a server could keep winning elections without ever
+    // reaching it.
     let winners_commit = active.iter().all(|members| {
         let quorums = members.quorums();
         quorums.commit <= quorums.election

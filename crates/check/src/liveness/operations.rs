@@ -54,6 +54,7 @@ pub(super) fn check(world: &World, guarantee: &Guarantee, leader: &Host, limit_u
     operator.transfer()
 }
 
+/// The copy of the cluster, and the leader that it must keep.
 struct Operator<'a> {
     world: World,
     guarantee: &'a Guarantee,
@@ -68,35 +69,49 @@ impl Operator<'_> {
         self.act(Action::TakeOver);
         // Never retry within the time limit, even after a refusal.
         self.world.stop_clients(8 * self.limit_us);
-        let config = self.leader().node().config();
+
+        self.wait_until_idle()?;
+        self.catch_up()?;
+        self.lower_limits();
+        Ok(())
+    }
+
+    fn wait_until_idle(&mut self) -> Outcome {
         // Reads whose messages were lost stay pending until they time out.
+        let config = self.leader().node().config();
         let idle_us = config.election_timeout_max_us + config.read_timeout_us;
         let end = self.world.now().after_us(idle_us);
         while self.world.next_event_by(end, &mut ()).is_some() {
             self.check_leader()?;
         }
+
         // A read keeps the deadline that it started with, even if the timeout was lowered since.
         let end = end.after_us(MAX_READ_WAIT_US);
         while self.has_pending_reads() && self.world.next_event_by(end, &mut ()).is_some() {
             self.check_leader()?;
         }
-        self.catch_up()?;
-        let budgets = BUDGETS.map(|limit| Setting::Limit(limit, 1));
-        let capacities = CAPACITIES.map(|limit| Setting::Limit(limit, u64::MAX));
-        let timeout = Setting::ReadTimeout(self.limit_us);
-        // The wait above does not cover the reads that a follower with a stuck disk forwards.
-        if self.guarantee.stuck_disks.is_empty() {
-            self.act(Action::Switch(Setting::Limit(ResourceLimit::Reads, 1)));
-        }
-        for setting in budgets.into_iter().chain(capacities).chain([timeout]) {
-            self.act(Action::Switch(setting));
-        }
         Ok(())
     }
 
+    fn lower_limits(&mut self) {
+        // `wait_until_idle` does not cover the reads that a follower with a stuck disk forwards.
+        if self.guarantee.stuck_disks.is_empty() {
+            self.act(Action::Switch(Setting::Limit(ResourceLimit::Reads, 1)));
+        }
+        for budget in BUDGETS {
+            self.act(Action::Switch(Setting::Limit(budget, 1)));
+        }
+
+        for capacity in CAPACITIES {
+            self.act(Action::Switch(Setting::Limit(capacity, u64::MAX)));
+        }
+        self.act(Action::Switch(Setting::ReadTimeout(self.limit_us)));
+    }
+
     fn has_pending_reads(&self) -> bool {
-        let mut followers = self.followers().into_iter();
-        followers.any(|id| self.host(id).node().pending_reads() > 0)
+        self.followers()
+            .into_iter()
+            .any(|id| self.host(id).node().pending_reads() > 0)
     }
 
     /// Waits until every follower has applied the leader's whole log, and the leader knows it.
@@ -160,10 +175,14 @@ impl Operator<'_> {
     /// Expires the election timer of a follower with PreVote, which must not depose the leader even
     /// though its log is up to date.
     fn time_out_follower(&mut self) -> Outcome {
-        let followers = self.followers().into_iter();
-        let Some(id) = self.choose(followers.filter(|&id| self.is_timeout_harmless(id))) else {
+        let harmless = self
+            .followers()
+            .into_iter()
+            .filter(|&id| self.is_timeout_harmless(id));
+        let Some(id) = self.choose(harmless) else {
             return Ok(());
         };
+
         self.act(Action::TimeOut(id.into()));
         let end = self.world.now().after_us(self.limit_us);
         // A heartbeat could end the pre-vote early, which only makes this test weaker.
@@ -178,6 +197,7 @@ impl Operator<'_> {
         if id == self.leader || !self.host(id).node().config().pre_vote {
             return false;
         }
+
         // A server that has timed out no longer ignores the higher term of a removed server.
         let has_higher_term = |host: &Host| {
             host.is_running()
@@ -187,6 +207,7 @@ impl Operator<'_> {
         if self.world.hosts().iter().any(has_higher_term) {
             return false;
         }
+
         let followers = self.followers();
         can_commit_with(self.leader(), |other| {
             other != id && followers.contains(&other)
@@ -199,6 +220,7 @@ impl Operator<'_> {
         let Some(members) = configuration.members().cloned() else {
             return Ok(());
         };
+
         let voters = members.voters();
         if configuration.is_joint() {
             // Leaving would depose a leader that is not among the new voters (§6).
@@ -207,6 +229,7 @@ impl Operator<'_> {
             }
             return self.change(MemberChange::Leave);
         }
+
         // A single-server change resets flexible quorums, which the leader may have to refuse.
         if members.quorums() != Quorums::majority(voters.len()) {
             return Ok(());
@@ -253,10 +276,12 @@ impl Operator<'_> {
     fn change(&mut self, change: MemberChange) -> Outcome {
         let by = Some(self.leader.into());
         let accepted = self.act(Action::Change { change, by });
+
         // A transfer postpones the end of a joint configuration, but must not prevent it.
         if let Some(target) = self.unreachable_voter() {
             self.start_transfer(target);
         }
+
         self.wait_for(Operation::ChangeMembers(self.leader), |operator| {
             let leader = operator.leader().node();
             let is_committed = leader.configuration_index() <= leader.commit_index();
@@ -281,6 +306,7 @@ impl Operator<'_> {
         let Some(target) = self.unreachable_voter() else {
             return Ok(());
         };
+
         self.start_transfer(target);
         self.wait_for(Operation::AbortTransfer(target), |operator| {
             operator.leader().node().transfer_target().is_none()
@@ -294,6 +320,7 @@ impl Operator<'_> {
         let Some(target) = self.transfer_target() else {
             return Ok(());
         };
+
         self.start_transfer(target);
         let end = self.world.now().after_us(self.limit_us);
         while !self.guarantee.acknowledges(&self.world, self.host(target)) {
@@ -301,6 +328,7 @@ impl Operator<'_> {
                 return Err(LivenessFailure::Operation(Operation::Transfer(target)));
             }
         }
+
         self.leader = target;
         self.term = self.host(target).node().term();
         self.catch_up()?;
@@ -313,6 +341,7 @@ impl Operator<'_> {
         let followers = self.followers();
         let leader = self.leader();
         let configuration = leader.node().configuration();
+
         // A server that does not follow the leader could compete in that election.
         let may_interfere = |host: &Host| {
             let reaches = |&to: &ServerId| can_send(&self.world, host.id(), to);
@@ -321,12 +350,14 @@ impl Operator<'_> {
         if self.world.hosts().iter().any(may_interfere) || configuration.is_joint() {
             return None;
         }
+
         // So far, the followers only had to reach the leader and to form a commit quorum.
         if !is_fully_connected(&self.world, &followers)
             || !configuration.is_quorum(|id| followers.contains(&id))
         {
             return None;
         }
+
         let can_lead = |&id: &ServerId| {
             id != self.leader && configuration.is_voter(id) && self.host(id).node().may_campaign()
         };
@@ -349,6 +380,7 @@ impl Operator<'_> {
     ) -> Outcome {
         let completed = |world: &World| world.clients()[ClientId::USER.0 as usize].completed();
         let before = completed(&self.world);
+
         let mut served = false;
         self.act(request);
         self.wait_for(operation, |operator| {
@@ -396,8 +428,10 @@ impl Operator<'_> {
     }
 
     fn followers(&self) -> Vec<ServerId> {
-        let followers = self.guarantee.followers(&self.world, self.leader());
-        followers.map(Host::id).collect()
+        self.guarantee
+            .followers(&self.world, self.leader())
+            .map(Host::id)
+            .collect()
     }
 
     fn leader(&self) -> &Host {

@@ -50,6 +50,7 @@ impl RecoveryMonitor {
         {
             self.on_action(world, action);
         }
+
         match &mut self.checker {
             None => {}
             Some(Check::Core(checker)) => {
@@ -67,6 +68,7 @@ impl RecoveryMonitor {
             }
             return;
         }
+
         self.allows_faults =
             *action == Action::SettleAll || (self.allows_faults && is_understood(action));
         if self.allows_faults || *action == Action::Settle {

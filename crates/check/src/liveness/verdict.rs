@@ -122,11 +122,13 @@ impl fmt::Display for LivenessFailure {
                         " (livelock: the cluster returned to the same state {times} times)"
                     )?;
                 }
+
                 let mut separator = "; ";
                 for (id, role, term) in roles {
                     write!(f, "{separator}S{id} is {role} in term {term}")?;
                     separator = ", ";
                 }
+
                 if let Some((removed, behind)) = removed_voter {
                     write!(
                         f,
@@ -149,6 +151,7 @@ impl fmt::Display for LivenessFailure {
                 if applied.iter().all(|(_, index)| index >= last) {
                     write!(f, ", or the state machines differ")?;
                 }
+
                 let mut separator = ": ";
                 for (id, index) in applied {
                     write!(f, "{separator}S{id} applied {index}")?;
@@ -215,8 +218,7 @@ impl LivenessVerdict {
 
     /// Returns the result of the requirement that was missed, if any.
     pub fn missed(&self) -> Option<&RequirementResult> {
-        let mut results = self.results.iter();
-        results.find(|result| result.met_at.is_none())
+        self.results.iter().find(|result| result.met_at.is_none())
     }
 }
 

@@ -41,7 +41,9 @@ pub struct Suspicion {
 #[derive(Clone, Copy, Debug)]
 struct SuspectKey {
     result: LinearizabilityResult,
+    /// Number of responses since the key became suspect.
     responses: u64,
+    /// Value of `responses` at which the next search is due.
     search_after: u64,
 }
 
@@ -97,6 +99,7 @@ impl Checker {
         if let Some(record) = self.responses.history.get(number) {
             self.suspicions.mark_suspect(record.invocation.key().into());
         }
+
         if mismatch.is_some()
             && let Some(detail) = self.search_linearization(number, mismatch)
         {
@@ -112,10 +115,12 @@ impl Checker {
         if errors.guarantee == Guarantee::None {
             return;
         }
+
         if errors.guarantee == Guarantee::Command {
             self.results.record(Property::ExactlyOnce, errors.effect);
             self.results.record(Property::RealTimeOrder, errors.order);
         }
+
         if errors.state.is_none() && self.suspicions.suspect_keys.is_empty() {
             self.results.record_passes(Property::Linearizability, 1);
             return;
@@ -136,6 +141,7 @@ impl Checker {
         let client = record.client;
         let sequence = record.invocation.sequence();
         let key: Arc<str> = record.invocation.key().into();
+
         let due = self.suspicions.is_due(&key);
         if mismatch.is_none() && !due {
             return None;
@@ -144,14 +150,16 @@ impl Checker {
             // Further operations cannot make a history linearizable again.
             return mismatch;
         }
+
         let mut search = KeySearch::new(&self.responses.history, &key);
         let analysis = search.finish(STEP_BUDGET);
-        let detail = mismatch.unwrap_or(ViolationDetail::NotLinearizable { client, sequence });
         let result = analysis.result;
         self.suspicions.set_result(&key, result);
         if mismatch.is_none() && result != LinearizabilityResult::NotLinearizable {
             return None;
         }
+
+        let detail = mismatch.unwrap_or(ViolationDetail::NotLinearizable { client, sequence });
         self.suspicions.push(Suspicion {
             event: self.results.event(),
             time: self.results.time(),
@@ -160,6 +168,7 @@ impl Checker {
             detail,
             analysis,
         });
+
         // An order other than the log's explains the response.
         if result == LinearizabilityResult::Linearizable {
             return None;
@@ -185,21 +194,20 @@ impl Checker {
             (Arc::clone(key), key_search.finish(budget))
         };
         let searched: Vec<_> = self.suspicions.suspect_keys.keys().map(search).collect();
-        let any = |result: LinearizabilityResult| {
+
+        let any_key_is = |result: LinearizabilityResult| {
             searched
                 .iter()
                 .any(|(_, analysis)| analysis.result == result)
         };
-        Linearizability {
-            result: if any(LinearizabilityResult::NotLinearizable) {
-                LinearizabilityResult::NotLinearizable
-            } else if any(LinearizabilityResult::Unknown) {
-                LinearizabilityResult::Unknown
-            } else {
-                LinearizabilityResult::Linearizable
-            },
-            searched,
-        }
+        let result = if any_key_is(LinearizabilityResult::NotLinearizable) {
+            LinearizabilityResult::NotLinearizable
+        } else if any_key_is(LinearizabilityResult::Unknown) {
+            LinearizabilityResult::Unknown
+        } else {
+            LinearizabilityResult::Linearizable
+        };
+        Linearizability { result, searched }
     }
 }
 
@@ -219,6 +227,7 @@ impl Suspicions {
         let Some(suspect) = self.suspect_keys.get_mut(key) else {
             return false;
         };
+
         suspect.responses += 1;
         let due = suspect.responses >= suspect.search_after;
         if due {

@@ -46,6 +46,34 @@ const CALLS: [Check; 10] = [
     ("Server::readmit", readmits_only_regressed_followers),
 ];
 
+/// The round of every message that these checks make up.
+const ROUND: Round = Round(1);
+
+/// How far the check of `unload` starts before the last entry that is both applied and stable.
+const UNLOAD_DISTANCE: u64 = 8;
+
+/// The numbers of snapshot chunks that a server receives before and after an entry.
+#[derive(Clone, Copy)]
+struct Chunks {
+    before: u64,
+    after: u64,
+}
+
+const CHUNKS_AROUND_ENTRY: [Chunks; 3] = [
+    Chunks {
+        before: 0,
+        after: 0,
+    },
+    Chunks {
+        before: 0,
+        after: 2,
+    },
+    Chunks {
+        before: 1,
+        after: 1,
+    },
+];
+
 impl Checker {
     /// Checks a server's queries and, if `is_thorough`, its refusals of invalid calls.
     pub(crate) fn check_api(&mut self, host: &Host, is_thorough: bool) {
@@ -58,15 +86,17 @@ impl Checker {
     /// Checks that a server could recover from a crash at any step of its oldest pending write.
     pub(crate) fn check_crash_recovery(&mut self, host: &Host, settings: &ClusterSettings) {
         let steps = host.disk().write_steps();
+
         // Appends are all alike, so the first two and the whole write are enough.
-        let others = steps
+        let non_appends = steps
             .iter()
             .filter(|&&step| step != WriteStep::Append)
             .count();
         for done in 0..=steps.len() {
-            if done > others + 2 && done < steps.len() {
+            if done > non_appends + 2 && done < steps.len() {
                 continue;
             }
+
             let mut disk = host.disk().clone();
             disk.tear(&steps[..done]);
             self.check_contract(host.id(), "Saved::apply", finish_like_saved(&mut disk));
@@ -110,8 +140,9 @@ fn recovers_from(disk: &Disk, settings: &ClusterSettings, id: ServerId) -> bool 
     if !has_state_of(&server, disk, &saved) {
         return false;
     }
+
     // Snapshot chunks need writes of their own, which must not release the acknowledgment early.
-    for chunks in [(0, 0), (0, 2), (1, 1)] {
+    for chunks in CHUNKS_AROUND_ENTRY {
         if !acknowledges_after_writing(server.clone(), saved.clone(), chunks) {
             return false;
         }
@@ -131,16 +162,19 @@ fn recovers_from(disk: &Disk, settings: &ClusterSettings, id: ServerId) -> bool 
 fn has_state_of(server: &Server<Command>, disk: &Disk, saved: &Saved<Command>) -> bool {
     let covered = disk.covered().index;
     let last = disk.last();
-    let mut uncovered = (covered.next().0..=last.index.0).map(Index);
     let has_log = server.log().last() == last
         && saved.last() == last
-        && uncovered.all(|index| server.log().get(index) == disk.entry(index));
+        && (covered.next().0..=last.index.0)
+            .map(Index)
+            .all(|index| server.log().get(index) == disk.entry(index));
+
     // The server may discard a partial snapshot, but must not invent one.
     let stored = saved
         .partial
         .as_ref()
         .map(|(snapshot, bytes)| (snapshot, *bytes));
     let incoming = server.incoming_snapshot();
+
     has_log
         && server.term() == saved.hard_state.term
         && server.voted_for() == saved.hard_state.voted_for
@@ -155,7 +189,7 @@ fn has_state_of(server: &Server<Command>, disk: &Disk, saved: &Saved<Command>) -
 fn acknowledges_after_writing(
     mut server: Server<Command>,
     mut saved: Saved<Command>,
-    (before, after): (u64, u64),
+    chunks: Chunks,
 ) -> bool {
     let previous = server.log().last();
     let term = Term(server.term().0 + 1);
@@ -163,9 +197,10 @@ fn acknowledges_after_writing(
         term,
         index: previous.index.next(),
     };
+
     let from = ServerId(u64::MAX);
     let to = server.id();
-    for body in entry_between_chunks(from, previous, term, (before, after)) {
+    for body in entry_between_chunks(from, previous, term, chunks) {
         let message = Message {
             from,
             to,
@@ -207,16 +242,14 @@ fn entry_between_chunks(
     leader: ServerId,
     previous: Position,
     term: Term,
-    (before, after): (u64, u64),
+    Chunks { before, after }: Chunks,
 ) -> Vec<Body<Command>> {
-    let round = Round(1);
-    let entry = Entry {
-        index: previous.index.next(),
+    let position = Position {
         term,
-        payload: Payload::Noop,
+        index: previous.index.next(),
     };
     let snapshot = Arc::new(Snapshot {
-        last: entry.position(),
+        last: position,
         configuration: Arc::new(Configuration::new(vec![leader]).expect("one voter is valid")),
         taken_by: leader,
         // The last byte is never sent, so that the snapshot is not installed.
@@ -227,17 +260,28 @@ fn entry_between_chunks(
         offset,
         data: vec![0],
         done: false,
-        round,
+        round: ROUND,
     };
+
     let mut requests: Vec<_> = (0..before).map(chunk).collect();
-    requests.push(Body::AppendEntries {
-        previous,
-        entries: vec![entry],
-        commit: Index::ZERO,
-        round,
-    });
+    requests.push(append_noop(previous, position, Index::ZERO));
     requests.extend((before..before + after).map(chunk));
     requests
+}
+
+/// Returns a request that appends a no-op entry at `position`, after `previous`.
+fn append_noop(previous: Position, position: Position, commit: Index) -> Body<Command> {
+    let entry = Entry {
+        index: position.index,
+        term: position.term,
+        payload: Payload::Noop,
+    };
+    Body::AppendEntries {
+        previous,
+        entries: vec![entry],
+        commit,
+        round: ROUND,
+    }
 }
 
 /// Returns whether every output has been handled.
@@ -261,6 +305,7 @@ fn boundaries(host: &Host) -> impl Iterator<Item = Index> {
         node.stable_index(),
         log.last().index,
     ];
+
     let near = |index: Index| [index.previous(), index, index.next()];
     edges
         .into_iter()
@@ -274,6 +319,7 @@ fn stable_index_is_on_disk(host: &Host) -> bool {
     let matches = |entry: &Entry<_>| log.term_at(stable).is_none_or(|term| term == entry.term);
     let on_disk =
         stable <= host.disk().covered().index || host.disk().entry(stable).is_some_and(matches);
+
     // Every completion counts, in whatever order it was reported.
     let is_idle = is_drained(host) && oldest_unreported(host).is_none();
     on_disk && (!is_idle || stable == log.last().index)
@@ -294,6 +340,7 @@ fn commit_status_matches_progress(host: &Host) -> bool {
         None if id == host.id() => node.stable_index(),
         None => Index::ZERO,
     };
+
     boundaries(host).all(|index| {
         let is_pending = node.commit_index() < index && index <= node.log().last().index;
         match node.commit_status(index) {
@@ -317,6 +364,7 @@ fn proposal_status_matches_log(host: &Host) -> bool {
     let log = server.log();
     let commit = server.commit_index();
     let committed_term = log.term_at(commit).unwrap_or_default();
+
     boundaries(host).all(|index| {
         let actual = log.term_at(index);
         let near = actual.unwrap_or(committed_term).0;
@@ -347,6 +395,7 @@ fn waiting_reads_match_requests(host: &Host) -> bool {
         ReadStatus::NeedsQuorum { .. } => server.is_leader(),
         ReadStatus::NeedsApply { index, applied } => index > applied || !is_drained(host),
     };
+
     waiting
         .iter()
         .all(|&read| requested().any(|other| other == read))
@@ -360,6 +409,7 @@ fn first_index_starts_the_term(host: &Host) -> bool {
     let Some(first) = server.first_index_of_term() else {
         return !server.is_leader();
     };
+
     // Either entry may have been compacted.
     let log = server.log();
     log.term_at(first).is_none_or(|term| term == server.term())
@@ -376,6 +426,7 @@ fn deadline_covers_every_timer(host: &Host) -> bool {
         .latest_time()
         .after_us(server.election_timeout_us());
     let has_timer = server.is_leader() || server.may_campaign();
+
     match (server.deadline(), server.timer()) {
         (Some(deadline), Some(timer)) => {
             deadline <= timer && (server.is_leader() || timer <= latest_timeout)
@@ -401,6 +452,7 @@ fn next_to_apply_continues(host: &Host) -> bool {
     let is_restoring = node
         .snapshot()
         .is_some_and(|snapshot| snapshot.last.index > applied);
+
     match node.next_to_apply() {
         Some(Output::Apply { first, last }) => may_wait && first == applied.next() && last == ready,
         Some(Output::Restore(snapshot)) => may_wait && host.disk().image(&snapshot).is_some(),
@@ -418,12 +470,13 @@ fn snapshots_in_use_are_complete(host: &Host) -> bool {
     let transfers = sent
         .chain(server.incoming_snapshot())
         .map(|(snapshot, _)| snapshot);
+
     // A restart would load the snapshot on the disk, which can be older than the current one.
-    let mut needed = transfers
+    transfers
         .chain(server.snapshot())
         .chain(host.disk().snapshot())
-        .chain(host.disk().resumable_snapshot());
-    needed.all(|snapshot| server.snapshots_in_use().any(|used| used == snapshot))
+        .chain(host.disk().resumable_snapshot())
+        .all(|snapshot| server.snapshots_in_use().any(|used| used == snapshot))
 }
 
 /// Returns a copy of the host's server, and the latest time that was passed to it.
@@ -440,10 +493,12 @@ fn early_advance_is_harmless(host: &Host) -> bool {
     if deadline <= now {
         return true;
     }
+
     let before = (server.role(), server.term(), server.pending_reads());
     server.advance(Time(deadline.0 - 1));
     // A clock can also jump back.
     server.advance(Time(0));
+
     before == (server.role(), server.term(), server.pending_reads())
         && server.deadline() == Some(deadline)
         && (!is_drained(host) || server.poll().is_none())
@@ -453,22 +508,28 @@ fn unload_visits_applied_commands(host: &Host) -> bool {
     let node = host.node().core();
     let mut server = node.server().clone();
     let last = node.last_applied().min(node.stable_index());
-    let first = Index(last.0.saturating_sub(8));
+    let first = Index(last.0.saturating_sub(UNLOAD_DISTANCE));
+
     let mut visited = Vec::new();
     let next = server.unload(first, |index, command| {
         visited.push((index, command.clone()));
     });
-    let first = first.max(node.log().base().index.next());
-    let entries = node.log().range(first, last);
-    let commands = entries.filter_map(|entry| Some((entry.index, entry.command()?.clone())));
-    next == first.max(last.next()) && commands.eq(visited)
+
+    let first_in_log = first.max(node.log().base().index.next());
+    let commands = node
+        .log()
+        .range(first_in_log, last)
+        .filter_map(|entry| Some((entry.index, entry.command()?.clone())));
+    next == first_in_log.max(last.next()) && commands.eq(visited)
 }
 
 fn refuses_unissued_writes(host: &Host) -> bool {
     let (mut server, now) = copy_of(host);
     let next = host.disk().pending().last().map(|write| write.id.next());
-    let mut unissued = [WriteId(0), next.unwrap_or(WriteId(u64::MAX))].into_iter();
-    unissued.all(|id| server.written(now, id).is_err() && server.written_up_to(now, id).is_err())
+    let unissued = [WriteId(0), next.unwrap_or(WriteId(u64::MAX))];
+    unissued
+        .into_iter()
+        .all(|id| server.written(now, id).is_err() && server.written_up_to(now, id).is_err())
 }
 
 fn refuses_invalid_snapshots(host: &Host) -> bool {
@@ -476,8 +537,10 @@ fn refuses_invalid_snapshots(host: &Host) -> bool {
     let covered = server
         .snapshot()
         .map_or(Index::ZERO, |snapshot| snapshot.last.index);
-    let mut invalid = [covered, server.last_applied().next()].into_iter();
-    invalid.all(|index| server.snapshot_taken(index, 1).is_err())
+    let invalid = [covered, server.last_applied().next()];
+    invalid
+        .into_iter()
+        .all(|index| server.snapshot_taken(index, 1).is_err())
 }
 
 fn refuses_invalid_settings(host: &Host) -> bool {
@@ -490,6 +553,7 @@ fn refuses_invalid_settings(host: &Host) -> bool {
         |config| (config.lease_reads, config.leader_stickiness) = (true, false),
         |config| config.max_entries_per_message = 0,
     ];
+
     let mut server = host.node().core().server().clone();
     mistakes.into_iter().all(|make_invalid| {
         let mut config = server.config().clone();
@@ -512,7 +576,7 @@ fn malformed_messages(host: &Host) -> Vec<Message<Command>> {
     let last = node.log().last();
     let commit = node.commit_index();
     let next_term = Term(node.term().0 + 1);
-    let round = Round(1);
+
     // The current leader, so that only the contents are at fault, or else any other server.
     let from = match node.leader() {
         Some(leader) if leader != host.id() => leader,
@@ -525,44 +589,17 @@ fn malformed_messages(host: &Host) -> Vec<Message<Command>> {
         body,
     };
     let append = |previous, index, term| {
-        let entries = vec![Entry {
-            index,
-            term,
-            payload: Payload::Noop,
-        }];
         message(
             next_term,
-            Body::AppendEntries {
-                previous,
-                entries,
-                commit,
-                round,
-            },
+            append_noop(previous, Position { term, index }, commit),
         )
     };
+
     let valid = append(last, last.index.next(), next_term);
-    let snapshot = Arc::new(Snapshot {
-        last: Position {
-            term: next_term,
-            index: last.index.next(),
-        },
-        configuration: Arc::new(node.configuration().clone()),
-        taken_by: valid.from,
-        size_bytes: 2,
-    });
-    let chunk = |offset, done| {
-        let body = Body::InstallSnapshot {
-            snapshot: Arc::clone(&snapshot),
-            offset,
-            data: vec![0],
-            done,
-            round,
-        };
-        message(next_term, body)
-    };
+    let [ends_early, beyond_end] = malformed_chunks(host, from, next_term);
     let mut malformed = vec![
         Message {
-            to: valid.from,
+            to: from,
             ..valid.clone()
         },
         Message {
@@ -576,10 +613,10 @@ fn malformed_messages(host: &Host) -> Vec<Message<Command>> {
         // An entry that leaves a gap, and one from a later term than its leader's.
         append(last, last.index.plus(2), next_term),
         append(last, last.index.next(), Term(next_term.0 + 1)),
-        // A snapshot that ends too early, and a chunk beyond its end.
-        chunk(0, true),
-        chunk(2, false),
+        message(next_term, ends_early),
+        message(next_term, beyond_end),
     ];
+
     // No leader overwrites a committed entry (§5.4).
     if commit > Index::ZERO
         && let Some(term) = node.log().term_at(commit.previous())
@@ -587,14 +624,43 @@ fn malformed_messages(host: &Host) -> Vec<Message<Command>> {
         let index = commit.previous();
         malformed.push(append(Position { term, index }, commit, next_term));
     }
+
     // No follower has more entries than its leader, and a term has only one leader (§5.2).
     if node.is_leader() {
         let match_index = last.index.next();
-        let body = Body::AppendEntriesAccepted { match_index, round };
+        let body = Body::AppendEntriesAccepted {
+            match_index,
+            round: ROUND,
+        };
         malformed.push(message(node.term(), body));
         malformed.push(message(node.term(), Body::TimeoutNow));
     }
     malformed
+}
+
+/// Returns two invalid chunks of a snapshot from `leader`: a final one that ends too early, and one
+/// that lies beyond the end.
+fn malformed_chunks(host: &Host, leader: ServerId, term: Term) -> [Body<Command>; 2] {
+    let node = host.node().core();
+    let size_bytes = 2;
+    let snapshot = Arc::new(Snapshot {
+        last: Position {
+            term,
+            index: node.log().last().index.next(),
+        },
+        configuration: Arc::new(node.configuration().clone()),
+        taken_by: leader,
+        size_bytes,
+    });
+
+    let chunk = |offset, done| Body::InstallSnapshot {
+        snapshot: Arc::clone(&snapshot),
+        offset,
+        data: vec![0],
+        done,
+        round: ROUND,
+    };
+    [chunk(0, true), chunk(size_bytes, false)]
 }
 
 fn refuses_invalid_changes(host: &Host) -> bool {
@@ -616,6 +682,7 @@ fn set_address_changes_nothing_else(host: &Host) -> bool {
     if server.change_configuration(now, change).is_err() {
         return true;
     }
+
     let old = host.node().configuration().members().cloned();
     let expected = old.map(|members| members.with_address(host.id(), Arc::clone(&address)));
     let new = server.configuration();
@@ -635,6 +702,7 @@ fn refuses_invalid_transfers(host: &Host) -> bool {
 
 fn readmits_only_regressed_followers(host: &Host) -> bool {
     let mut server = host.node().core().server().clone();
-    let mut followers = host.node().followers();
-    followers.all(|follower| server.readmit(follower.id) == (follower.mode == Mode::Regressed))
+    host.node()
+        .followers()
+        .all(|follower| server.readmit(follower.id) == (follower.mode == Mode::Regressed))
 }

@@ -66,13 +66,14 @@ impl ElectionHistory {
         if latest.leader == leader {
             return Some(latest);
         }
-        let same = self
+
+        let own = self
             .up_to(term)
             .iter()
             .rev()
-            .take_while(|election| election.term == term);
-        let mut others = same.filter(|election| election.leader == leader);
-        Some(others.next().unwrap_or(latest))
+            .take_while(|election| election.term == term)
+            .find(|election| election.leader == leader);
+        Some(own.unwrap_or(latest))
     }
 
     fn up_to(&self, term: Term) -> &[WonElection] {
@@ -95,6 +96,7 @@ impl ElectionHistory {
         if self.recent.len() >= MAX_RETAINED_ELECTIONS {
             self.recent.remove(0);
         }
+
         let first = self.leaders.get_or_insert(election.term, election.leader);
         let offset = self.up_to(election.term).len();
         self.recent.insert(offset, election);

@@ -102,12 +102,15 @@ impl SessionChecker {
         index: Index,
         effect: ApplySummary,
     ) -> Result<(), DuplicateError> {
+        // Sequence number 0 belongs to no session, so such a command is never deduplicated.
         let sequence = command.sequence();
         if sequence == 0 {
             return Ok(());
         }
+
         let session = self.session_mut(command.client());
         session.first_pending.raise(index, command);
+
         if effect.executed {
             let (first, _) = session
                 .effects
@@ -118,6 +121,8 @@ impl SessionChecker {
                 Err(DuplicateError::AppliedTwice)
             };
         }
+
+        // A cached response may be discarded only once the client no longer awaits it.
         let same_response = match session.effects.get(sequence) {
             _ if effect.expired => sequence < session.first_pending.get(),
             Some((_, hash)) => hash == effect.result_hash,

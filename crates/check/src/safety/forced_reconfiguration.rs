@@ -1,11 +1,11 @@
 //! Tracks forced reconfigurations, in which an operator overwrites one server's list of cluster
 //! members because the cluster has permanently lost its quorum.
 //!
-//! Forcing a configuration loses nothing by itself. For example, if it is forced on two servers, the
-//! one with the longer log wins the election, and the other's log is overwritten. Committed entries
-//! are lost only when a forced entry is committed in a log that lacks them. The loss is reported
-//! then, once, and later events are checked against the surviving log. Clients may still observe
-//! the loss, which the linearizability check (I23) reports.
+//! Forcing a configuration loses nothing by itself. For example, if it is forced on two servers,
+//! the one with the longer log wins the election, and the other's log is overwritten. Committed
+//! entries are lost only when a forced entry is committed in a log that lacks them. The loss is
+//! reported then, once, and later events are checked against the surviving log. Clients may still
+//! observe the loss, which the linearizability check (I23) reports.
 
 use raftworks_core::{Index, ServerId, Term};
 
@@ -28,8 +28,9 @@ struct ForcedEntry {
 impl ForcedEntries {
     /// Returns the server on which an entry of `log`, up to `last`, was forced.
     pub(super) fn origin_in(&self, log: &HashedLog, last: Index) -> Option<ServerId> {
-        let mut entries = self.0.iter();
-        let forced = entries
+        let forced = self
+            .0
+            .iter()
             .find(|forced| forced.index <= last && log.get(forced.index) == Some(forced.entry))?;
         Some(forced.server)
     }
@@ -49,6 +50,7 @@ impl Checker {
     /// Records that `server` is about to start with a forced configuration.
     pub(crate) fn on_forced_reconfiguration(&mut self, server: ServerId) {
         self.faults.data_lost = true;
+
         let durable = &self.servers[server_slot(server)].durable;
         let index = durable.last().index;
         if let Some(entry) = durable.get(index) {
@@ -76,6 +78,7 @@ impl Checker {
                     last,
                 }
             });
+
         if !complete {
             self.committed.discard_after(kept);
             self.applied.truncate(kept.0 as usize);

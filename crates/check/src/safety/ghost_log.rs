@@ -64,14 +64,16 @@ impl GhostLog {
 
     /// Returns the configuration in effect at `index`.
     pub(super) fn configuration_at(&self, index: Index) -> &QuorumConfig {
-        let all = self.configurations.iter().rev();
-        let mut before = all.filter(|config| config.index <= index);
-        before.next().unwrap_or(&self.configurations[0])
+        self.configurations
+            .iter()
+            .rfind(|config| config.index <= index)
+            .unwrap_or(&self.configurations[0])
     }
 
     pub(super) fn latest_configuration(&self) -> &QuorumConfig {
-        let last = self.configurations.last();
-        last.unwrap_or(&self.configurations[0])
+        self.configurations
+            .last()
+            .unwrap_or(&self.configurations[0])
     }
 
     pub(super) fn push_configuration(&mut self, quorum_config: QuorumConfig) {
@@ -83,7 +85,6 @@ impl GhostLog {
     /// Records that `log` was committed up to `index` in `term`.
     pub(super) fn extend(&mut self, log: &HashedLog, index: Index, term: Term) -> ExtendResult {
         let known = self.log.len();
-        let mut changed = false;
         let last_known = Index(known.min(index.0));
         if !self.log.agrees_with(log, last_known) {
             return ExtendResult {
@@ -91,6 +92,8 @@ impl GhostLog {
                 conflict: Some(last_known),
             };
         }
+
+        let mut changed = false;
         for index in known + 1..=index.0 {
             if let Some(record) = log.get(Index(index)) {
                 self.log.push(record);
@@ -98,8 +101,24 @@ impl GhostLog {
                 changed = true;
             }
         }
-        // A commit in an older term can be discovered late. Lower the recorded terms to match.
-        for offset in (0..last_known.0 as usize).rev() {
+
+        // A commit in an older term can be discovered late.
+        changed |= self.lower_commit_terms(last_known, term);
+
+        debug_assert_eq!(self.terms.len() as u64, self.log.len());
+        ExtendResult {
+            changed,
+            conflict: None,
+        }
+    }
+
+    /// Lowers the commit terms of the entries up to `last` to at most `term`. Returns whether any
+    /// changed.
+    #[inline]
+    fn lower_commit_terms(&mut self, last: Index, term: Term) -> bool {
+        let mut changed = false;
+        for offset in (0..last.0 as usize).rev() {
+            // The terms are sorted, so all earlier ones are low enough too.
             if self.terms.get(offset).is_none_or(|known| *known <= term) {
                 break;
             }
@@ -108,11 +127,7 @@ impl GhostLog {
                 changed = true;
             }
         }
-        debug_assert_eq!(self.terms.len() as u64, self.log.len());
-        ExtendResult {
-            changed,
-            conflict: None,
-        }
+        changed
     }
 
     /// Discards all entries after `kept`, as if they had never been committed.
@@ -132,6 +147,7 @@ impl GhostLog {
         if self.log.agrees_with(log, Index(required as u64)) {
             return None;
         }
+
         let first = self.log.last_common_index(log).next();
         Some((first, self.commit_term_at(first)?))
     }

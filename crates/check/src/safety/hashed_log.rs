@@ -71,9 +71,11 @@ impl HashedLog {
 
     /// Returns the last index up to which both logs are identical.
     pub(super) fn last_common_index(&self, other: &HashedLog) -> Index {
-        let mut indexes = (1..=self.len().min(other.len())).rev().map(Index);
-        let common = indexes.find(|&index| self.agrees_with(other, index));
-        common.unwrap_or(Index::ZERO)
+        (1..=self.len().min(other.len()))
+            .rev()
+            .map(Index)
+            .find(|&index| self.agrees_with(other, index))
+            .unwrap_or(Index::ZERO)
     }
 
     /// Returns whether the log has an entry with this index and term.
@@ -90,6 +92,7 @@ impl HashedLog {
         if record.term != entry.term {
             return false;
         }
+
         let before = self.prefix_hash(entry.index.previous()).unwrap_or(0);
         record.prefix_hash == mix(before, entry_hash(entry.term, payload_hash(&entry.payload)))
     }
@@ -100,11 +103,8 @@ impl HashedLog {
 
     /// Appends an entry whose payload has the hash `payload`.
     pub(super) fn append_hashed(&mut self, term: Term, payload: u64) -> HashedEntry {
-        let prefix = mix(self.last_entry.prefix_hash, entry_hash(term, payload));
-        self.push(HashedEntry {
-            term,
-            prefix_hash: prefix,
-        })
+        let prefix_hash = mix(self.last_entry.prefix_hash, entry_hash(term, payload));
+        self.push(HashedEntry { term, prefix_hash })
     }
 
     pub(super) fn push(&mut self, record: HashedEntry) -> HashedEntry {
@@ -149,6 +149,7 @@ impl GhostEntries {
             self.first.push(GhostEntry { record, holders: 0 });
             return true;
         }
+
         match self.first.get(offset) {
             Some(ghost) if ghost.record.term == record.term => ghost.record == record,
             _ => {
@@ -177,8 +178,9 @@ impl GhostEntries {
         {
             return ghost.holders;
         }
-        let other = self.others.get(&(index, record.term));
-        other.map_or(0, |ghost| ghost.holders)
+        self.others
+            .get(&(index, record.term))
+            .map_or(0, |ghost| ghost.holders)
     }
 
     /// Records that `server` persisted the entry, and returns the updated set of holders.
@@ -196,6 +198,7 @@ impl GhostEntries {
         let Some(ghost) = ghost.filter(|ghost| ghost.record == record) else {
             return 0;
         };
+
         ghost.holders |= server_bit(server);
         ghost.holders
     }

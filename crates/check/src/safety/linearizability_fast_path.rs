@@ -30,7 +30,15 @@ pub(super) struct ResponseChecker {
     /// Highest log index of any command whose client has received a response.
     answered: Index,
     /// Commands that were applied before their clients sent them, which indicates a serious bug.
-    premature: Vec<(ClientId, u64, CommandEffect)>,
+    premature: Vec<PrematureCommand>,
+}
+
+/// A command that was applied although the history has no invocation of it.
+#[derive(Clone, Debug)]
+struct PrematureCommand {
+    client: ClientId,
+    sequence: u64,
+    effect: CommandEffect,
 }
 
 /// Maximum number of prematurely applied commands to retain.
@@ -48,6 +56,29 @@ struct KeyVersions {
 impl KeyVersions {
     fn current(&self) -> Option<&Arc<str>> {
         self.versions.last().map(|(_, value)| value)
+    }
+
+    /// Applies `command`, the entry at `index`, and returns the result that its client must get.
+    #[inline]
+    fn apply(&mut self, index: Index, command: &Command) -> CommandResult {
+        match command.kind() {
+            CommandKind::Set { value } => {
+                self.versions.push((index, Arc::clone(value)));
+                CommandResult::Done
+            }
+            CommandKind::CompareAndSet { expected, value }
+                if self.current() == expected.as_ref() =>
+            {
+                self.versions.push((index, Arc::clone(value)));
+                CommandResult::Done
+            }
+            CommandKind::CompareAndSet { .. } => CommandResult::Mismatch {
+                current: self.current().cloned(),
+            },
+            CommandKind::Get => CommandResult::Value {
+                value: self.current().cloned(),
+            },
+        }
     }
 
     /// Returns the latest version at or before `index`.
@@ -98,18 +129,23 @@ struct ReceivedResponse<'a> {
     sequence: u64,
     index: Index,
     outcome: &'a CommandResult,
+    /// Index of the key's latest version that any client had observed when the operation began.
     min_version: Index,
+    /// Highest index of any command that had completed when the operation began.
     must_follow: Index,
 }
 
 impl ResponseChecker {
     /// Records the invocation of an operation and returns its number in the history.
     pub(super) fn begin(&mut self, client: ClientId, invocation: &Invocation, now: Moment) -> u64 {
-        let seen = self.keys.get(invocation.key()).map(|key| key.last_observed);
-        let min_version = seen.unwrap_or(Index::ZERO);
+        let min_version = self
+            .keys
+            .get(invocation.key())
+            .map_or(Index::ZERO, |key| key.last_observed);
         let number = self
             .history
             .begin(client, invocation, now, min_version, self.answered);
+
         if let (Some(effect), Invocation::Command(command)) =
             (self.premature(client, invocation.sequence()), invocation)
         {
@@ -119,10 +155,10 @@ impl ResponseChecker {
     }
 
     fn premature(&self, client: ClientId, sequence: u64) -> Option<CommandEffect> {
-        let mut early = self.premature.iter();
-        let (_, _, effect) =
-            early.find(|(sender, number, _)| *sender == client && *number == sequence)?;
-        Some(effect.clone())
+        self.premature
+            .iter()
+            .find(|command| command.client == client && command.sequence == sequence)
+            .map(|command| command.effect.clone())
     }
 
     /// Applies a command to the reference store. Called the first time any server applies the
@@ -131,6 +167,8 @@ impl ResponseChecker {
         if self.is_duplicate(index, command) {
             return;
         }
+
+        // `entry` needs an owned key, so use it only for a new one.
         let key = match self.keys.get_mut(command.key()) {
             Some(key) => key,
             None => self
@@ -138,32 +176,22 @@ impl ResponseChecker {
                 .entry(Arc::clone(command.shared_key()))
                 .or_default(),
         };
-        let outcome = match command.kind() {
-            CommandKind::Set { value } => {
-                key.versions.push((index, Arc::clone(value)));
-                CommandResult::Done
-            }
-            CommandKind::CompareAndSet { expected, value }
-                if key.current() == expected.as_ref() =>
-            {
-                key.versions.push((index, Arc::clone(value)));
-                CommandResult::Done
-            }
-            CommandKind::CompareAndSet { .. } => CommandResult::Mismatch {
-                current: key.current().cloned(),
-            },
-            CommandKind::Get => CommandResult::Value {
-                value: key.current().cloned(),
-            },
-        };
+        let outcome = key.apply(index, command);
+
         let effect = CommandEffect { index, outcome, at };
         if self.history.record_effect(command, effect.clone()) {
             return;
         }
+
+        // The history has no such invocation. Keep the effect for `begin`, in case one follows.
         let client = command.client();
         let sequence = command.sequence();
         if sequence > 0 && self.premature.len() < MAX_PREMATURE {
-            self.premature.push((client, sequence, effect));
+            self.premature.push(PrematureCommand {
+                client,
+                sequence,
+                effect,
+            });
         }
     }
 
@@ -178,7 +206,8 @@ impl ResponseChecker {
             first_pending.discard_after(kept);
         }
         self.answered = self.answered.min(kept);
-        self.premature.retain(|(_, _, effect)| effect.index <= kept);
+        self.premature
+            .retain(|command| command.effect.index <= kept);
         self.history.discard_after(kept);
     }
 
@@ -188,8 +217,10 @@ impl ResponseChecker {
         let client = command.client();
         let sequence = command.sequence();
         if sequence == 0 {
+            // A command outside any session is never deduplicated.
             return false;
         }
+
         let slot = client.0 as usize;
         if self.first_pending.len() <= slot {
             self.first_pending
@@ -200,6 +231,7 @@ impl ResponseChecker {
         if sequence < first_pending.get() {
             return true;
         }
+
         match self.history.get_by_sequence(client, sequence) {
             Some(record) => record.effect.is_some(),
             None => self.premature(client, sequence).is_some(),
@@ -229,12 +261,26 @@ impl ResponseChecker {
             index,
         };
         self.history.set_status(number, status);
+
+        self.check_response(number, index, &outcome)
+    }
+
+    /// Checks that the log explains the `outcome` of an operation, which a server reported for
+    /// `index`. Records what the client has observed, for the operations that begin later.
+    #[inline]
+    fn check_response(
+        &mut self,
+        number: u64,
+        index: Index,
+        outcome: &CommandResult,
+    ) -> ResponseErrors {
         let Some(record) = self.history.get(number) else {
             return ResponseErrors::default();
         };
         if record.is_stale_read() {
             return ResponseErrors::default();
         }
+
         let key = match self.keys.get_mut(record.invocation.key()) {
             Some(key) => key,
             None => self.keys.entry(record.invocation.key().into()).or_default(),
@@ -243,10 +289,11 @@ impl ResponseChecker {
             client: record.client,
             sequence: record.invocation.sequence(),
             index,
-            outcome: &outcome,
+            outcome,
             min_version: record.min_version,
             must_follow: record.must_follow,
         };
+
         let (seen, errors) = match (&record.invocation, &record.effect) {
             (Invocation::Read { .. }, _) => (index, received.check_read(key)),
             (Invocation::Command(_), None) => (Index::ZERO, received.without_effect()),
@@ -268,6 +315,7 @@ impl ResponseChecker {
     ) -> Option<ViolationDetail> {
         self.history
             .set_status(number, OperationStatus::Failed { at, by });
+
         let record = self.history.get(number)?;
         let effect = record.effect.as_ref()?;
         Some(ViolationDetail::WrongResponse {
@@ -310,6 +358,7 @@ impl ReceivedResponse<'_> {
             CommandResult::Value { value: returned } => returned.as_ref() == value,
             _ => false,
         };
+
         let state = if !recent_enough {
             Some(self.stale_read(self.index))
         } else if !same {
@@ -352,9 +401,11 @@ impl ReceivedResponse<'_> {
             guarantee: Guarantee::Command,
             ..ResponseErrors::default()
         };
+
         if index <= self.must_follow {
             errors.order = Some(out_of_order);
         }
+
         // A command may read a version that was observed before it began, but not create it.
         let version = key.version_index(index);
         let changed = version == index;
@@ -380,9 +431,11 @@ mod tests {
             event: 0,
             time: raftworks_core::Time(0),
         };
+
         let mut checker = ResponseChecker::default();
         checker.apply(Index(2), &write(1, "a"), at);
         checker.apply(Index(3), &write(2, "b"), at);
+
         checker.discard_after(Index(1));
         checker.apply(Index(4), &write(1, "a"), at);
         assert_eq!(checker.keys["x"].current(), Some(&Arc::from("a")));

@@ -5,15 +5,24 @@
 
 use std::sync::Arc;
 
-use raftworks_core::{Configuration, Entry, HardState, Index, Payload, ServerId, Snapshot, Term};
+use raftworks_core::{
+    Configuration, Entry, HardState, Index, Payload, Position, Role, ServerId, Snapshot, Term,
+};
 use raftworks_sim::{Command, PendingWrite};
 
 use super::election_history::WonElection;
-use super::hashed_log::{self, HashedLog};
+use super::hashed_log::{HashedEntry, HashedLog};
 use super::property::Property;
 use super::quorum::{QuorumConfig, ServerSet, server_bit};
 use super::violation::ViolationDetail;
 use super::{Checker, ObservedState, server_slot};
+
+/// One of the two copies of a server's log.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum LogCopy {
+    Memory,
+    Durable,
+}
 
 /// Server startup.
 impl Checker {
@@ -27,6 +36,7 @@ impl Checker {
         for entry in entries {
             self.append(server, entry);
         }
+
         let record = self.record_mut(server);
         record.hard_state = hard_state;
         record.durable = record.memory.clone();
@@ -44,6 +54,7 @@ impl Checker {
         record.start();
         let durable = record.hard_state.term;
         record.observed = observed;
+
         self.results
             .check(Property::TermMonotonicity, observed.term == durable, || {
                 ViolationDetail::TermWrong {
@@ -66,6 +77,7 @@ impl Checker {
     ) {
         self.faults.data_lost = true;
         self.record_mut(server).wipe();
+
         if let Some(snapshot) = snapshot {
             self.on_snapshot_persisted(server, snapshot);
         }
@@ -100,11 +112,12 @@ impl Checker {
     ) {
         // Rewriting identical entries is not a change.
         let log = &self.record(server).memory;
-        let same = entries
+        let unchanged = entries
             .iter()
             .take_while(|entry| log.contains(entry))
             .count();
-        let first = Index(first.0 + same as u64);
+        let first = Index(first.0 + unchanged as u64);
+
         let removes = first.0 <= log.len();
         if is_leader {
             self.results
@@ -119,8 +132,10 @@ impl Checker {
         if removes {
             self.truncate_log(server, term, first);
         }
-        for entry in &entries[same..] {
+
+        for entry in &entries[unchanged..] {
             self.append(server, entry);
+            // Only the leader that creates a configuration has to obey the rules for changes.
             if let Payload::Configuration(configuration) = &entry.payload
                 && entry.term == term
                 && self.elections.leader(term) == Some(server)
@@ -131,7 +146,7 @@ impl Checker {
     }
 
     /// Returns the last recorded position of a server's in-memory log.
-    pub(crate) fn last_log_position(&self, server: ServerId) -> raftworks_core::Position {
+    pub(crate) fn last_log_position(&self, server: ServerId) -> Position {
         self.record(server).memory.last()
     }
 
@@ -147,6 +162,7 @@ impl Checker {
         base: Index,
         entries: impl DoubleEndedIterator<Item = &'a Entry<Command>>,
     ) {
+        // The hashes cover whole prefixes, so the search can stop at the last entry that matches.
         let log = &self.record(server).memory;
         let mut changed: Vec<Entry<Command>> = Vec::new();
         let mut first = base.next();
@@ -159,40 +175,55 @@ impl Checker {
             changed.push(entry.clone());
         }
         changed.reverse();
+
         self.on_log_changed(server, term, is_leader, first, &changed);
     }
 
     /// Truncates a server's in-memory log from `first` onwards and checks I12. `term` is a term
     /// whose leader asked for the truncation: entries that were committed later are exempt.
     pub(super) fn truncate_log(&mut self, server: ServerId, term: Term, first: Index) {
-        let record = &mut self.servers[server_slot(server)];
-        let commit = record.observed.commit;
-        let committed = self.committed.log();
-        // Checking the first entry is enough: if it is not committed, no later one is. An entry
-        // committed in a term after the server's own may be removed, because a message from an
-        // earlier leader can be delayed arbitrarily. Entries that a forced reconfiguration
-        // overwrites are reported when it commits.
-        //
-        // An external node may also drop an entry that is not yet durable, as a crash would.
-        let is_committed = committed.agrees_with(&record.memory, first)
-            && (self.external.is_none() || committed.agrees_with(&record.durable, first))
-            && !self.forced.precede(term)
-            && self
-                .committed
-                .commit_term_at(first)
-                .is_some_and(|commit_term| commit_term <= term);
+        // Checking the first entry is enough: if it is not committed, no later one is.
+        let commit = self.record(server).observed.commit;
+        let must_keep = self.must_keep_entry(server, term, first);
         self.results.check(
             Property::NoCommittedTruncation,
-            first > commit && !is_committed,
+            first > commit && !must_keep,
             || ViolationDetail::CommittedRemoved {
                 server,
                 index: first,
                 commit,
-                committed: Index(committed.len()),
+                committed: self.committed.last(),
             },
         );
+
+        let record = self.record_mut(server);
         record.memory.truncate_from(first);
         record.configuration_dirty |= record.configurations.truncate_from(first);
+    }
+
+    /// Returns whether a server's entry at `index` is committed, so that the leader of `term` must
+    /// not replace it.
+    fn must_keep_entry(&self, server: ServerId, term: Term, index: Index) -> bool {
+        if !self.is_committed_up_to(server, index) {
+            return false;
+        }
+
+        // An external node may drop an entry that is not yet durable, as a crash would.
+        let durable = &self.record(server).durable;
+        if self.external.is_some() && !self.committed.log().agrees_with(durable, index) {
+            return false;
+        }
+
+        // Entries that a forced reconfiguration overwrites are reported when it commits.
+        if self.forced.precede(term) {
+            return false;
+        }
+
+        // An entry that was committed in a later term may be removed, because a message from an
+        // earlier leader can be delayed arbitrarily.
+        self.committed
+            .commit_term_at(index)
+            .is_some_and(|commit_term| commit_term <= term)
     }
 
     /// Appends `entry` to a server's in-memory log, and checks Log Matching.
@@ -204,6 +235,7 @@ impl Checker {
             record.configurations.push(quorum_config);
             record.configuration_dirty = true;
         }
+
         let agrees = self.ghost_entries.register(entry.index, appended);
         self.results.check(Property::LogMatching, agrees, || {
             ViolationDetail::LogsDiffer {
@@ -220,6 +252,7 @@ impl Checker {
         let Some(log) = self.snapshot_prefix(&self.record(server).memory, snapshot) else {
             return;
         };
+
         // The prefix is the log of the leader that created its last entry, so the entries
         // committed up to that leader's term must be in it (§5.4.3).
         self.truncate_conflicts(server, snapshot.last.term, &log);
@@ -243,14 +276,19 @@ impl Checker {
         if own.has_position(snapshot.last) {
             return None;
         }
+
         // The prefix is usually committed. If not, the server that took the snapshot had the
         // entries.
         let taker = self.servers.get(server_slot(snapshot.taken_by));
-        let others = taker.into_iter().chain(&self.servers);
-        let others = others.flat_map(|record| [&record.memory, &record.durable]);
-        let mut all = std::iter::once(self.committed.log()).chain(others);
-        let source = all.find(|log| log.has_position(snapshot.last));
-        let mut log = source.cloned().unwrap_or_default();
+        let server_logs = taker
+            .into_iter()
+            .chain(&self.servers)
+            .flat_map(|record| [&record.memory, &record.durable]);
+        let mut log = std::iter::once(self.committed.log())
+            .chain(server_logs)
+            .find(|log| log.has_position(snapshot.last))
+            .cloned()
+            .unwrap_or_default();
         log.truncate_from(snapshot.last.index.next());
         Some(log)
     }
@@ -310,23 +348,28 @@ impl Checker {
                 record.durable_configurations.push(quorum_config);
             }
         }
+
         // Only entries from the server's own term at that time count toward commitment (§5.4.2).
         // Committing one also commits all earlier entries.
-        let own = entries.iter().rev().take_while(|entry| entry.term == term);
-        for entry in own {
-            let index = entry.index;
-            let Some(hashed) = self.record(server).durable.get(index) else {
-                continue;
-            };
-            let holders = self.ghost_entries.add_holder(index, hashed, server);
-            let quorum_config = self.servers[server_slot(server)]
-                .durable_configurations
-                .at(index);
-            if quorum_config.is_commit_quorum(holders)
-                || self.commits_under_leader_configuration(index, hashed, holders)
-            {
-                self.commit(server, index, term);
-            }
+        for entry in entries.iter().rev().take_while(|entry| entry.term == term) {
+            self.count_replica(server, entry.index, term);
+        }
+    }
+
+    /// Records that `server` has persisted its entry at `index` in that entry's `term`, and commits
+    /// the entry if a quorum has done so.
+    #[inline]
+    fn count_replica(&mut self, server: ServerId, index: Index, term: Term) {
+        let Some(entry) = self.record(server).durable.get(index) else {
+            return;
+        };
+        let holders = self.ghost_entries.add_holder(index, entry, server);
+
+        let quorum_config = self.record(server).durable_configurations.at(index);
+        if quorum_config.is_commit_quorum(holders)
+            || self.commits_under_leader_configuration(index, entry, holders)
+        {
+            self.commit(server, index, term);
         }
     }
 
@@ -335,15 +378,15 @@ impl Checker {
     fn commits_under_leader_configuration(
         &self,
         index: Index,
-        entry: hashed_log::HashedEntry,
+        entry: HashedEntry,
         holders: ServerSet,
     ) -> bool {
-        let leader = self.elections.leader(entry.term);
-        let Some(leader) = leader.map(|leader| self.record(leader)) else {
+        let Some(id) = self.elections.leader(entry.term) else {
             return false;
         };
-        let is_leader = leader.observed.role == raftworks_core::Role::Leader
-            && leader.observed.term == entry.term;
+
+        let leader = self.record(id);
+        let is_leader = leader.observed.role == Role::Leader && leader.observed.term == entry.term;
         let latest = leader.configurations.latest();
         is_leader
             && latest.index > index
@@ -359,27 +402,26 @@ impl Checker {
             self.discard_lost_entries(origin, &durable.clone());
         }
         self.forced.on_commit(term);
+
         // The followers alone can form the quorum, before the leader has written the entry.
         let is_durable = self.record(server).durable.len() >= index.0;
-        self.commit_log(server, index, term, is_durable);
+        let copy = if is_durable {
+            LogCopy::Durable
+        } else {
+            LogCopy::Memory
+        };
+        self.commit_log(server, index, term, copy);
     }
 
-    /// Adds a server's log up to `index` to the ghost log: the one on its disk if `is_durable`, and
-    /// otherwise the one in its memory.
+    /// Adds one `copy` of a server's log, up to `index`, to the ghost log.
     #[inline]
-    pub(super) fn commit_log(
-        &mut self,
-        server: ServerId,
-        index: Index,
-        term: Term,
-        is_durable: bool,
-    ) {
+    pub(super) fn commit_log(&mut self, server: ServerId, index: Index, term: Term, copy: LogCopy) {
         let record = &self.servers[server_slot(server)];
-        let (log, configurations) = if is_durable {
-            (&record.durable, &record.durable_configurations)
-        } else {
-            (&record.memory, &record.configurations)
+        let (log, configurations) = match copy {
+            LogCopy::Memory => (&record.memory, &record.configurations),
+            LogCopy::Durable => (&record.durable, &record.durable_configurations),
         };
+
         let previous = self.committed.last();
         let result = self.committed.extend(log, index, term);
         let conflict = result.conflict;
@@ -393,9 +435,11 @@ impl Checker {
         if !result.changed {
             return;
         }
+
         for quorum_config in configurations.between(previous, index) {
             self.committed.push_configuration(*quorum_config);
         }
+
         // The leader of an old term can commit late. Leaders already elected in later terms must
         // have the entry as well.
         let later: Vec<WonElection> = self.elections.after(term).to_vec();
@@ -415,20 +459,23 @@ impl Checker {
             record.received_votes.add(term, leader);
             self.record_vote(leader, term, leader);
         }
+
         let votes = self.delivered_votes(leader, term);
         let configuration = *self.record(leader).configurations.latest();
         // Every vote of the core is observed, so none has to be assumed.
         let possible_votes = 0;
         self.check_election_quorum(leader, term, votes, possible_votes, [configuration]);
-        // The core wins a term twice only if a quorum has lost its state. Terms then no longer order
-        // the elections, so a commit in any term counts.
+
+        // The core wins a term twice only if a quorum has lost its state. Terms then no longer
+        // order the elections, so a commit in any term counts.
         if self.elections.leader(term) == Some(leader) {
             self.check_repeated_leader(leader, term, Term(u64::MAX));
         }
         self.record_election(leader, term);
     }
 
-    /// Checks that a server that leads `term` again has the entries committed in terms below `before`.
+    /// Checks that a server that leads `term` again has the entries that were committed in terms
+    /// below `before`.
     pub(super) fn check_repeated_leader(&mut self, leader: ServerId, term: Term, before: Term) {
         let log = self.record(leader).memory.clone();
         self.check_completeness(leader, term, &log, before);
@@ -443,6 +490,7 @@ impl Checker {
             log: Arc::new(self.record(leader).memory.clone()),
         };
         self.check_completeness(leader, term, &election.log, term);
+
         let oldest = self.oldest_term().min(self.committed.latest_term());
         let first = self.elections.add(election, oldest);
         self.results
@@ -458,9 +506,11 @@ impl Checker {
     /// Returns the servers that voted for `leader` in `term`, and whose votes were delivered to it.
     fn delivered_votes(&self, leader: ServerId, term: Term) -> ServerSet {
         let arrived = self.record(leader).received_votes.in_term(term);
-        let servers = (1..=self.servers.len() as u64).map(ServerId);
-        let voted = servers.filter(|&voter| self.record(voter).votes.get(term) == Some(leader));
-        arrived & voted.fold(0, |votes, voter| votes | server_bit(voter))
+        let cast: ServerSet = (1..=self.servers.len() as u64)
+            .map(ServerId)
+            .filter(|&voter| self.record(voter).votes.get(term) == Some(leader))
+            .fold(0, |votes, voter| votes | server_bit(voter));
+        arrived & cast
     }
 
     /// Checks that a quorum of one of `configurations` has elected `leader` (§5.2).
@@ -491,6 +541,7 @@ impl Checker {
             // Any entries that this leader lacks are reported when its forced entry commits.
             return;
         }
+
         let missing = self.committed.first_missing(log, before);
         self.results
             .check(Property::LeaderCompleteness, missing.is_none(), || {

@@ -22,6 +22,7 @@ impl Checker {
         if self.external.is_some() {
             return self.on_external_configuration(leader, term, next);
         }
+
         let before = *self.record(leader).configurations.at(index.previous());
         let broken = self.broken_change_rule(leader, term, &before, &next);
         self.check_change(leader, &next, broken);
@@ -43,20 +44,23 @@ impl Checker {
             }
             return Some(ConfigurationRule::OneAtATime);
         }
+
         // Until the leader commits an entry of its term, an earlier leader's change may still win.
         if let Some(election) = self.elections.find(term) {
-            // A library's first leader may lead the term of the entries that the cluster starts with.
+            // A library's first leader may lead the term of the entries that the cluster starts
+            // with.
             let last = election.log.last();
             let inherits_own = self.external.is_some() && last.term == term;
-            let own = if inherits_own {
+            let own_entry = if inherits_own {
                 last.index
             } else {
                 last.index.next()
             };
-            if !self.is_committed_up_to(leader, own) {
+            if !self.is_committed_up_to(leader, own_entry) {
                 return Some(ConfigurationRule::OwnTermFirst);
             }
         }
+
         if !next.may_follow(before) {
             return Some(ConfigurationRule::OneVoter);
         }
@@ -98,6 +102,7 @@ impl Checker {
             if superseded || theirs.is_identical(next) {
                 continue;
             }
+
             let hazard = theirs
                 .declared_by(self.external.as_ref())
                 .has_overlap_hazard(next);
@@ -118,13 +123,13 @@ impl Checker {
         let record = self.record(leader);
         let latest = record.configurations.latest();
         let uncommitted = self.committed.last().next().0..index.0;
-        let mut uncommitted = uncommitted.rev().map(Index);
-        let commit_index = uncommitted.find(|&index| {
+        let commit_index = uncommitted.rev().map(Index).find(|&index| {
             record.memory.get(index).is_some_and(|entry| {
                 entry.term == term
                     && latest.is_commit_quorum(self.ghost_entries.holders(index, entry))
             })
         });
+
         if let Some(index) = commit_index {
             self.commit(leader, index, term);
         }

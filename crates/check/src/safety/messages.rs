@@ -8,6 +8,7 @@ use raftworks_sim::Command;
 
 use super::hashed_log::HashedLog;
 use super::property::Property;
+use super::server_record::DeliveredRequest;
 use super::violation::ViolationDetail;
 use super::{Checker, server_slot};
 
@@ -17,6 +18,7 @@ impl Checker {
     pub(crate) fn on_sent(&mut self, message: &Message<Command>) {
         let Message { from, to, term, .. } = *message;
         self.check_term_durable(from, term);
+
         match &message.body {
             Body::AppendEntries {
                 previous, entries, ..
@@ -40,7 +42,11 @@ impl Checker {
     pub(crate) fn on_delivered(&mut self, message: &Message<Command>) {
         match &message.body {
             Body::RequestVote { last, .. } => {
-                let request = (message.from, message.term, *last);
+                let request = DeliveredRequest {
+                    candidate: message.from,
+                    term: message.term,
+                    last: *last,
+                };
                 self.record_mut(message.to).vote_request = Some(request);
             }
             Body::RequestVoteReply { granted: true } => {
@@ -117,9 +123,10 @@ impl Checker {
             // The term had no leader, or is so old that no server can still be in it.
             return;
         };
-        let record = self.record(server).durable.get(claimed);
-        let holds = record.is_some_and(|record| election.leader_had(claimed, record));
-        let truthful = holds && election.leader == leader;
+
+        let stored = self.record(server).durable.get(claimed);
+        let is_leaders_entry = stored.is_some_and(|entry| election.leader_had(claimed, entry));
+        let truthful = is_leaders_entry && election.leader == leader;
         self.results.check(Property::AckTruthful, truthful, || {
             ViolationDetail::FalseAck {
                 server,
@@ -128,6 +135,8 @@ impl Checker {
                 claimed,
             }
         });
+
+        // Only a truthful acknowledgment can justify the leader's match index (I16).
         let leadership = &mut self.servers[server_slot(leader)].leadership;
         if truthful && leadership.term == term {
             leadership.acknowledge(server_slot(server), claimed);
@@ -158,24 +167,35 @@ impl Checker {
             // poll.
             None
         } else {
-            let log = &self.record(server).memory;
-            let absent = first_absent(log, previous, entries);
-            absent.map(|index| match log.get(index) {
-                Some(entry) if index == previous.index => ViolationDetail::WrongPreviousTerm {
-                    server,
-                    index,
-                    sent: previous.term,
-                    actual: entry.term,
-                },
-                _ => ViolationDetail::AppendNotInLog {
-                    server,
-                    term,
-                    index,
-                },
-            })
+            log_mismatch(server, term, &self.record(server).memory, previous, entries)
         };
         self.results.record(Property::AppendsFromLeaders, violation);
     }
+}
+
+/// Describes how a request that `server` sent in `term` differs from its `log`, if it does.
+#[inline]
+fn log_mismatch(
+    server: ServerId,
+    term: Term,
+    log: &HashedLog,
+    previous: Position,
+    entries: &[Entry<Command>],
+) -> Option<ViolationDetail> {
+    let index = first_absent(log, previous, entries)?;
+    Some(match log.get(index) {
+        Some(entry) if index == previous.index => ViolationDetail::WrongPreviousTerm {
+            server,
+            index,
+            sent: previous.term,
+            actual: entry.term,
+        },
+        _ => ViolationDetail::AppendNotInLog {
+            server,
+            term,
+            index,
+        },
+    })
 }
 
 /// Returns the first index at which an `AppendEntries` request differs from `log`.

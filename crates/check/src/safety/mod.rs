@@ -100,8 +100,16 @@ pub(crate) struct Checker {
     /// Present if the nodes are external, and a quorum must confirm their reads.
     reads: Option<ReadRecords>,
     pub(crate) acknowledged: AcknowledgedCommands,
-    /// Explanations of violations by external nodes, each with the violation's position.
-    causes: Vec<(usize, CommitFault, String)>,
+    causes: Vec<Cause>,
+}
+
+/// The explanation of an external node's unjustified commit.
+#[derive(Clone, Debug)]
+struct Cause {
+    /// Position of the violation in [`Checker::violations`].
+    violation: usize,
+    fault: CommitFault,
+    explanation: String,
 }
 
 /// The faults that have occurred in a run and that void some promises.
@@ -128,11 +136,12 @@ impl Checker {
         cluster: &Configuration,
         initial: impl ExactSizeIterator<Item = &'a Configuration>,
     ) -> Checker {
-        let servers = initial.len();
-        let initial = initial
-            .map(|initial| ServerRecord::new(servers, QuorumConfig::new(Index::ZERO, initial)));
+        let count = initial.len();
+        let servers = initial
+            .map(|initial| ServerRecord::new(count, QuorumConfig::new(Index::ZERO, initial)))
+            .collect();
         Checker {
-            servers: initial.collect(),
+            servers,
             ghost_entries: GhostEntries::default(),
             committed: GhostLog::new(QuorumConfig::new(Index::ZERO, cluster)),
             elections: ElectionHistory::default(),
@@ -157,6 +166,7 @@ impl Checker {
         for record in &mut self.servers {
             record.leadership.add_follower();
         }
+
         let initial = QuorumConfig::new(Index::ZERO, initial);
         let record = ServerRecord::new(self.servers.len() + 1, initial);
         self.servers.push(record);
@@ -169,11 +179,11 @@ impl Checker {
 
     /// Returns the explanation of the violation at `position`, if it has one.
     pub(crate) fn cause(&self, position: usize) -> Option<(CommitFault, &str)> {
-        let (_, fault, explanation) = self
+        let cause = self
             .causes
             .iter()
-            .find(|(violation, ..)| *violation == position)?;
-        Some((*fault, explanation))
+            .find(|cause| cause.violation == position)?;
+        Some((cause.fault, cause.explanation.as_str()))
     }
 
     /// Returns the warnings found so far: hazards that could lead to a violation.
@@ -183,7 +193,8 @@ impl Checker {
 
     /// Returns the number of times `property` was evaluated.
     pub(crate) fn evaluations(&self, property: Property) -> u64 {
-        // These two also pass on a leader's own vote and on undescribed messages, which proves nothing.
+        // These two also pass on a leader's own vote and on undescribed messages, which proves
+        // nothing.
         let needs_votes = matches!(
             property,
             Property::OneVotePerTerm | Property::LeadershipQuorum
@@ -201,8 +212,9 @@ impl Checker {
 
     /// Ends the current event, reporting a violation of I24 if it aborted the run.
     pub(crate) fn end_event(&mut self, abort_reason: Option<&AbortReason>) {
-        let abort_reason = abort_reason.filter(|reason| reason.is_violation());
-        let violation = abort_reason.map(|&reason| ViolationDetail::Aborted(reason));
+        let violation = abort_reason
+            .filter(|reason| reason.is_violation())
+            .map(|&reason| ViolationDetail::Aborted(reason));
         self.results.record(Property::RunsOn, violation);
     }
 
@@ -242,9 +254,12 @@ impl Checker {
 
     /// Returns the lowest persisted term, ignoring servers that are still in term 0.
     fn oldest_term(&self) -> Term {
-        let terms = self.servers.iter().map(|record| record.hard_state.term);
-        let nonzero = terms.filter(|&term| term > Term(0));
-        nonzero.min().unwrap_or_default()
+        self.servers
+            .iter()
+            .map(|record| record.hard_state.term)
+            .filter(|&term| term > Term(0))
+            .min()
+            .unwrap_or_default()
     }
 }
 

@@ -36,6 +36,7 @@ impl VoterSet {
         let quorums = members.quorums();
         let election = quorums.election as u32;
         let commit = quorums.commit as u32;
+
         // Accept custom quorum sizes only if they are safe: every election quorum must intersect
         // every other election quorum and every commit quorum.
         let is_safe = 2 * election > count && election + commit > count;
@@ -62,6 +63,7 @@ impl VoterSet {
             (self.commit_quorum, other.election_quorum),
         ];
         pairs.iter().any(|&(first, second)| {
+            // Each quorum takes as few voters as it can from the common ones.
             let from_common = first.saturating_sub(self.count - common)
                 + second.saturating_sub(other.count - common);
             from_common <= common
@@ -98,6 +100,7 @@ impl QuorumConfig {
         let Some(capabilities) = external else {
             return self;
         };
+
         for set in self.members.iter_mut().chain(&mut self.outgoing) {
             let sizes = capabilities.commit_quorum.sizes(set.count as usize);
             set.election_quorum = sizes.election as u32;
@@ -208,28 +211,36 @@ impl ConfigurationHistory {
     }
 
     pub(super) fn latest(&self) -> &QuorumConfig {
-        let last = self.0.last();
-        last.expect("at least one configuration is retained")
+        self.0
+            .last()
+            .expect("at least one configuration is retained")
     }
 
     /// Returns the configuration in effect at `index`.
     pub(super) fn at(&self, index: Index) -> &QuorumConfig {
-        let before = self.0.iter().rev().find(|config| config.index <= index);
-        before.unwrap_or(&self.0[0])
+        self.0
+            .iter()
+            .rfind(|config| config.index <= index)
+            .unwrap_or(&self.0[0])
     }
 
     /// Returns the configuration that introduced the voters in effect at `index`.
     pub(super) fn voter_change_at(&self, index: Index) -> &QuorumConfig {
         let current = self.at(index);
-        let earlier = self.0.iter().rev().filter(|config| config.index <= index);
-        let unchanged = earlier.take_while(|config| config.has_same_voters(current));
-        unchanged.last().unwrap_or(current)
+        self.0
+            .iter()
+            .rev()
+            .filter(|config| config.index <= index)
+            .take_while(|config| config.has_same_voters(current))
+            .last()
+            .unwrap_or(current)
     }
 
     /// Returns the configurations with an index greater than `after` and at most `last`.
     pub(super) fn between(&self, after: Index, last: Index) -> impl Iterator<Item = &QuorumConfig> {
         let offset = self.0.partition_point(|config| config.index <= after);
-        let rest = self.0[offset..].iter();
-        rest.take_while(move |config| config.index <= last)
+        self.0[offset..]
+            .iter()
+            .take_while(move |config| config.index <= last)
     }
 }

@@ -1,9 +1,9 @@
 //! Checks that a quorum confirms each read of an external node (§8). Build applies the same rule.
 //!
 //! An unconfirmed answer is rarely stale, because that also takes a new leader and a new write. So
-//! this check does not wait for the stale answer. It requires that the server has heard from a quorum
-//! since the read arrived. A round of heartbeats does that, and so does committing the read through
-//! the log. The contents of the messages do not matter, so they need no description.
+//! this check does not wait for the stale answer. It requires that the server has heard from a
+//! quorum since the read arrived. A round of heartbeats does that, and so does committing the read
+//! through the log. The contents of the messages do not matter, so they need no description.
 //!
 //! A follower can serve reads by asking the leader. Every message therefore carries all that its
 //! sender has heard, as a vector clock does.
@@ -56,8 +56,9 @@ impl VectorClock {
     }
 
     fn stamps(&self) -> impl Iterator<Item = (ServerId, Stamp)> {
-        let stamps = (1..).zip(&self.0);
-        stamps.filter_map(|(id, &stamp)| Some((ServerId(id), stamp?)))
+        (1..)
+            .zip(&self.0)
+            .filter_map(|(id, &stamp)| Some((ServerId(id), stamp?)))
     }
 }
 
@@ -80,12 +81,16 @@ struct UsedConfiguration {
 impl ReadRecords {
     /// Records the quorums that `server` uses from now on.
     pub(super) fn use_quorums(&mut self, server: ServerId, quorums: QuorumConfig) {
-        let mut history = self.configurations.iter_mut();
-        match history.rfind(|used| used.server == server) {
+        let latest = self
+            .configurations
+            .iter_mut()
+            .rfind(|used| used.server == server);
+        match latest {
             Some(used) if used.quorums.is_identical(&quorums) => return,
             Some(used) => used.until = self.messages.len() as u64,
             None => {}
         }
+
         self.configurations.push(UsedConfiguration {
             server,
             quorums,
@@ -110,6 +115,7 @@ impl Checker {
         let Some(reads) = &mut self.reads else {
             return;
         };
+
         let stamp = Stamp {
             order: reads.messages.len() as u64 + 1,
             time: self.results.time(),
@@ -134,6 +140,7 @@ impl Checker {
         let Some(reads) = &self.reads else {
             return;
         };
+
         // Only a lease would need the time of the arrival.
         let arrival = Stamp {
             order: sent_before,
@@ -141,6 +148,7 @@ impl Checker {
         };
         let others = self.record(server).external.clock.confirmers(arrival, 0);
         let servers = others.fold(server_bit(server), |set, id| set | server_bit(id));
+
         let is_confirmed = reads.is_quorum(servers, sent_before);
         self.results.check(Property::ReadRules, is_confirmed, || {
             ViolationDetail::UnconfirmedRead { server }

@@ -40,14 +40,19 @@ impl Requirement {
     /// Returns the first thing that an implementation with these `capabilities` lacks for a check
     /// of `property`, or `None` if the property is checked.
     pub fn missing_for(property: Property, capabilities: &Capabilities) -> Option<Requirement> {
-        let mut requirements = requirements(property).iter().copied();
-        requirements.find(|requirement| !requirement.is_provided_by(capabilities))
+        requirements(property)
+            .iter()
+            .copied()
+            .find(|requirement| !requirement.is_provided_by(capabilities))
     }
 
-    /// Like [`missing_for`](Requirement::missing_for), for liveness. Without writes, only a reported
-    /// leader shows that a cluster has recovered.
+    /// Like [`missing_for`](Requirement::missing_for), for liveness. Without writes, only a
+    /// reported leader shows that a cluster has recovered.
     pub fn missing_for_liveness(capabilities: &Capabilities) -> Option<Requirement> {
-        (capabilities.elections_only && !capabilities.reports_status).then_some(Requirement::Status)
+        if capabilities.elections_only && !capabilities.reports_status {
+            return Some(Requirement::Status);
+        }
+        None
     }
 
     fn is_provided_by(self, capabilities: &Capabilities) -> bool {

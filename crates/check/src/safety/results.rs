@@ -129,10 +129,13 @@ impl CheckResults {
         if self.disabled.contains(&property) {
             return;
         }
+
         let list = match severity {
             Severity::Warning => &mut self.warnings,
             Severity::Violation => &mut self.violations,
         };
+
+        // A violation may be found again at every later event. Keep only its first occurrence.
         let earlier = || {
             list.iter()
                 .filter(|violation| violation.property == property)

@@ -68,6 +68,15 @@ impl From<&FollowerProgress> for ObservedProgress {
     }
 }
 
+/// The contents of a `RequestVote` message that was delivered to the core.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct DeliveredRequest {
+    pub(super) candidate: ServerId,
+    pub(super) term: Term,
+    /// The end of the candidate's log.
+    pub(super) last: Position,
+}
+
 /// A vote request, as the voter received it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct VoteRequest {
@@ -175,8 +184,8 @@ impl LeaderRecord {
 
     /// Records that a follower truthfully acknowledged the log up to `index`.
     pub(super) fn acknowledge(&mut self, follower: usize, index: Index) {
-        let acked = &mut self.followers[follower].acknowledged;
-        *acked = index.max(*acked);
+        let acknowledged = &mut self.followers[follower].acknowledged;
+        *acknowledged = index.max(*acknowledged);
     }
 
     /// Starts a new pass over the followers.
@@ -194,6 +203,7 @@ impl LeaderRecord {
     ) -> Option<ProgressCheck> {
         let slot = (progress.id.0 as usize).checked_sub(1)?;
         let follower = self.followers.get_mut(slot)?;
+
         // The match index may restart if the follower lost its disk, or was removed and added
         // again.
         let restarted = progress.regressed || follower.last_pass + 1 != self.pass;
@@ -204,6 +214,7 @@ impl LeaderRecord {
         };
         follower.matched = progress.match_index;
         follower.last_pass = self.pass;
+
         Some(ProgressCheck {
             progress,
             acknowledged: follower.acknowledged,
@@ -232,8 +243,8 @@ pub(super) struct ServerRecord {
     /// Candidate that the server voted for in each term.
     pub(super) votes: WriteOnceMap<Term, ServerId>,
     pub(super) received_votes: ReceivedVotes,
-    /// Candidate, term and last log position of the vote request delivered in the current event.
-    pub(super) vote_request: Option<(ServerId, Term, Position)>,
+    /// The vote request that was delivered in the current event.
+    pub(super) vote_request: Option<DeliveredRequest>,
     pub(super) observed: ObservedState,
     /// Index of the last entry that the state machine applied or was restored to.
     pub(super) applied: Index,

@@ -8,9 +8,14 @@ use raftworks_core::{Configuration, Index, Role, ServerId, Term};
 use super::property::{Property, Severity};
 use super::quorum::QuorumConfig;
 use super::results::CheckResults;
-use super::server_record::{ObservedProgress, ObservedState, ProgressCheck, VoteRequest};
+use super::server_record::{
+    DeliveredRequest, ObservedProgress, ObservedState, ProgressCheck, VoteRequest,
+};
 use super::violation::{ConfigurationRule, ViolationDetail};
 use super::{Checker, server_slot};
+
+/// Number of evaluations of I16 per follower: one for each condition in a [`ProgressCheck`].
+const CHECKS_PER_FOLLOWER: u64 = 3;
 
 impl Checker {
     /// Checks a server's state after an event against its previous state and the checker's records.
@@ -26,23 +31,10 @@ impl Checker {
         let vote_request = record.vote_request.take();
         let configuration_dirty =
             record.configuration_dirty || observed.configuration != before.configuration;
+
         self.check_term_monotonic(server, before.term, observed.term);
-        if let Some((candidate, term, theirs)) = vote_request {
-            let vote = (term, Some(candidate));
-            // The server may repeat an earlier vote without comparing the logs again.
-            let had_voted = (before.term, before.voted_for) == vote;
-            if !had_voted && (observed.term, observed.voted_for) == vote {
-                let own = self.record(server).memory.last();
-                self.check_vote_up_to_date(
-                    server,
-                    VoteRequest {
-                        candidate,
-                        term,
-                        theirs,
-                        own,
-                    },
-                );
-            }
+        if let Some(request) = vote_request {
+            self.check_vote_if_granted(server, request, before, observed);
         }
         self.check_indexes(server, before, observed);
         if observed.role == Role::Leader {
@@ -53,21 +45,44 @@ impl Checker {
         }
     }
 
+    /// Checks the election restriction if `voter` has granted `request` in this event.
+    #[inline]
+    fn check_vote_if_granted(
+        &mut self,
+        voter: ServerId,
+        request: DeliveredRequest,
+        before: ObservedState,
+        after: ObservedState,
+    ) {
+        // The server may repeat an earlier vote without comparing the logs again.
+        let vote = (request.term, Some(request.candidate));
+        let had_voted = (before.term, before.voted_for) == vote;
+        if had_voted || (after.term, after.voted_for) != vote {
+            return;
+        }
+
+        let granted = VoteRequest {
+            candidate: request.candidate,
+            term: request.term,
+            theirs: request.last,
+            own: self.record(voter).memory.last(),
+        };
+        self.check_vote_up_to_date(voter, granted);
+    }
+
     #[inline]
     fn check_indexes(&mut self, server: ServerId, before: ObservedState, observed: ObservedState) {
         let commit = observed.commit;
         self.check_index_order(server, observed.applied, commit, commit, observed.last);
+
         // Both indexes share one evaluation, which reports the commit index first.
-        if commit < before.commit {
-            self.check_index_monotonic(Severity::Violation, server, before.commit, commit);
+        let (from, to) = if commit < before.commit {
+            (before.commit, commit)
         } else {
-            self.check_index_monotonic(
-                Severity::Violation,
-                server,
-                before.applied,
-                observed.applied,
-            );
-        }
+            (before.applied, observed.applied)
+        };
+        self.check_index_monotonic(Severity::Violation, server, from, to);
+
         if commit > before.commit {
             self.check_commit(server, commit);
         }
@@ -83,13 +98,14 @@ impl Checker {
     ) {
         let leadership = &mut self.servers[server_slot(leader)].leadership;
         leadership.begin_pass();
+
         let mut passed = 0;
         for progress in followers {
             let Some(check) = leadership.check_progress(progress, last.next()) else {
                 continue;
             };
             if check.truthful && check.monotonic && check.in_range {
-                passed += 3;
+                passed += CHECKS_PER_FOLLOWER;
             } else {
                 report_match_acknowledged(&mut self.results, leader, check);
                 report_progress(&mut self.results, Severity::Violation, leader, last, check);
@@ -232,6 +248,7 @@ pub(super) fn report_progress(
         next_index,
         ..
     } = check.progress;
+
     results.check_as(severity, Property::MatchTruthful, check.monotonic, || {
         ViolationDetail::MatchDecreased {
             leader,

@@ -45,12 +45,14 @@ impl Checker {
                     before,
                 }
             });
+
         let current = AppliedEntry {
             entry_hash: hashed_log::entry_hash(entry.term, payload_hash(&entry.payload)),
             digest,
             effect,
         };
         match self.applied.get(index.0 as usize - 1).copied() {
+            // `applied` cannot have gaps, so an entry that skips ahead is not recorded.
             None if self.applied.len() as u64 + 1 != index.0 => {}
             None => self.record_first_application(entry, current),
             Some(first) => self.check_repeat_application(server, entry, current, first),
@@ -62,6 +64,7 @@ impl Checker {
         let Some(command) = entry.command() else {
             return;
         };
+
         let moment = self.moment();
         self.responses.apply(entry.index, command, moment);
         let result = self
@@ -85,14 +88,18 @@ impl Checker {
         if !same {
             return;
         }
+
         if let Some(command) = entry.command() {
-            let result = match (current.effect == first.effect, current.effect.executed) {
-                (true, _) => Ok(()),
-                (false, true) => Err(DuplicateError::AppliedTwice),
-                (false, false) => Err(DuplicateError::DifferentResponse),
+            let result = if current.effect == first.effect {
+                Ok(())
+            } else if current.effect.executed {
+                Err(DuplicateError::AppliedTwice)
+            } else {
+                Err(DuplicateError::DifferentResponse)
             };
             self.check_exactly_once(command, index, result);
         }
+
         self.results.check(
             Property::StateMachineSafety,
             current.digest == first.digest,
@@ -139,15 +146,16 @@ impl Checker {
     pub(crate) fn on_snapshot_installed(&mut self, server: ServerId, snapshot: &Snapshot) {
         let record = self.record(server);
         let last = snapshot.last.index;
-        let kept = record.memory.has_position(snapshot.last);
+        let keeps_log = record.memory.has_position(snapshot.last);
         let fault = if record.observed.commit > last || record.observed.applied > last {
             Some(SnapshotFault::LowersIndices)
-        } else if kept && !self.is_committed_up_to(server, last) {
+        } else if keeps_log && !self.is_committed_up_to(server, last) {
             Some(SnapshotFault::Suffix)
         } else {
             self.snapshot_fault(snapshot, None)
         };
         self.check_snapshot(server, snapshot.last, fault);
+
         self.replace_log_with_snapshot(server, snapshot);
     }
 
@@ -201,10 +209,12 @@ impl Checker {
         if !self.committed.log().has_position(last) {
             return Some(SnapshotFault::LastEntry);
         }
+
         let committed = self.committed.configuration_at(last.index);
         if !QuorumConfig::new(last.index, &snapshot.configuration).is_identical(committed) {
             return Some(SnapshotFault::Configuration);
         }
+
         if let Some(digest) = digest
             && let Some(expected) = self.applied.get(last.index.0 as usize - 1)
             && digest != expected.digest

@@ -53,7 +53,8 @@ pub enum ViolationDetail {
         /// Term of the entry.
         term: Term,
     },
-    /// A leader lacks an entry that was committed in an earlier term, or before it led its term again.
+    /// A leader lacks an entry that was committed in an earlier term, or before it led its term
+    /// again.
     LeaderLacks {
         /// Leader that lacks the entry.
         leader: ServerId,
@@ -547,13 +548,7 @@ impl fmt::Display for ViolationDetail {
                 votes,
             } => {
                 write!(f, "S{leader} became leader of term {term} with ")?;
-                let mut voters = (0..128_u32).filter(|bit| votes >> bit & 1 == 1);
-                match voters.next() {
-                    None => return f.write_str("no valid votes"),
-                    Some(first) => write!(f, "valid votes from {}", first + 1)?,
-                }
-                voters.try_for_each(|bit| write!(f, ", {}", bit + 1))?;
-                f.write_str(" only")
+                write_votes(f, *votes)
             }
             ViolationDetail::TermWrong {
                 server,
@@ -870,4 +865,20 @@ impl fmt::Display for ViolationDetail {
             }
         }
     }
+}
+
+/// Lists the voters in the bit set `votes`, in which bit 0 is server 1.
+fn write_votes(f: &mut fmt::Formatter<'_>, votes: u128) -> fmt::Result {
+    let mut voters = (0..u128::BITS)
+        .filter(|bit| (votes >> bit) & 1 == 1)
+        .map(|bit| bit + 1);
+    let Some(first) = voters.next() else {
+        return f.write_str("no valid votes");
+    };
+
+    write!(f, "valid votes from {first}")?;
+    for voter in voters {
+        write!(f, ", {voter}")?;
+    }
+    f.write_str(" only")
 }

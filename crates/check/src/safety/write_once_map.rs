@@ -56,6 +56,7 @@ impl<K: Copy + Ord, T: Copy> WriteOnceMap<K, T> {
         if let Some(existing) = self.get(key) {
             return existing;
         }
+
         match self.ascending.last() {
             Some(&(last, _)) if last > key => {
                 self.out_of_order.insert(key, value);

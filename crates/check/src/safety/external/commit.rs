@@ -5,8 +5,9 @@ use raftworks_sim::external::CommitQuorum;
 use raftworks_sim::host::ExternalNode;
 
 use crate::safety::hashed_log::HashedEntry;
+use crate::safety::logs::LogCopy;
 use crate::safety::quorum::{ServerSet, server_bit};
-use crate::safety::{Checker, CommitFault, Property};
+use crate::safety::{Cause, Checker, CommitFault, Property};
 
 impl Checker {
     /// Adds as much of a node's committed log to the ghost log as is justified already. Its
@@ -15,17 +16,23 @@ impl Checker {
         if !self.reports_log() {
             return;
         }
-        let new = self.committed.last().next().0..=node.commit.0;
-        let mut newest_first = new.rev().map(Index);
-        if let Some(index) = newest_first.find(|&index| self.has_commit_quorum(node, index)) {
+
+        let claimed = self.committed.last().next().0..=node.commit.0;
+        let justified = claimed
+            .rev()
+            .map(Index)
+            .find(|&index| self.has_commit_quorum(node, index));
+        if let Some(index) = justified {
             self.extend_committed(node.config.id, index, node.term);
         }
     }
 
+    /// Checks a node's new commit index, and adds the entries up to it to the ghost log.
     pub(super) fn check_external_commit(&mut self, node: &ExternalNode) {
         let server = node.config.id;
         let commit = node.commit;
         let is_known = self.is_committed_up_to(server, commit);
+
         let position = self.violations().len();
         if !is_known && self.has_commit_quorum(node, commit) {
             // This report is what commits the entries, so the ghost log cannot have them yet.
@@ -35,8 +42,13 @@ impl Checker {
         }
         if self.violations().len() > position {
             let (fault, explanation) = self.unjustified_commit_cause(node);
-            self.causes.push((position, fault, explanation));
+            self.causes.push(Cause {
+                violation: position,
+                fault,
+                explanation,
+            });
         }
+
         // Also accept an unjustified commit. The node acts on it, so later leaders must honor it.
         if !is_known || node.role == Role::Leader {
             self.extend_committed(server, commit, node.term);
@@ -52,11 +64,13 @@ impl Checker {
             let text = format!("The log of S{server} has no entry {commit}.");
             return (CommitFault::MissingEntry, text);
         };
+
         let shared = commit.min(self.committed.last());
         if !self.is_committed_up_to(server, shared) {
             let text = format!("Entry {shared} of S{server} conflicts with the committed log.");
             return (CommitFault::Conflict, text);
         }
+
         let holders = self.holders(commit, entry);
         let stored = format!("Entry {commit} has been stored by {}", list(holders));
         if record
@@ -72,19 +86,20 @@ impl Checker {
             );
             return (CommitFault::OldTerm, text);
         }
+
         let needed = match record.external.quorums().next_back() {
             Some(quorums) if quorums.is_joint() => "both the old and the new voters".to_owned(),
             Some(quorums) if quorums.voters() != 0 => list(quorums.voters()),
             _ => "the voters".to_owned(),
         };
-        if self
+        let has_custom_quorum = self
             .external
-            .is_some_and(|declared| declared.commit_quorum != CommitQuorum::Majority)
-        {
-            let text = format!("{stored}, which is not the declared quorum of {needed}.");
-            return (CommitFault::NoQuorum, text);
-        }
-        let text = format!("{stored}, but a quorum is a majority of {needed}.");
+            .is_some_and(|declared| declared.commit_quorum != CommitQuorum::Majority);
+        let text = if has_custom_quorum {
+            format!("{stored}, which is not the declared quorum of {needed}.")
+        } else {
+            format!("{stored}, but a quorum is a majority of {needed}.")
+        };
         (CommitFault::NoQuorum, text)
     }
 
@@ -97,11 +112,18 @@ impl Checker {
         };
         let holders = self.holders(index, entry);
         let is_own_term = [node.term, record.external.finished.term].contains(&entry.term);
+
         // The configuration that precedes the entry in the log suffices too, since a server that
-        // lacks the entry has no later one. hashicorp/raft may commit a change of membership so.
-        let preceding = record.configurations.at(Index(index.0.saturating_sub(1)));
-        let preceding = preceding.declared_by(self.external.as_ref());
-        let preceding = self.appends_configurations().then_some(preceding);
+        // lacks the entry has no later one. hashicorp/raft may commit a membership change
+        // this way.
+        let previous = Index(index.0.saturating_sub(1));
+        let preceding = self.appends_configurations().then(|| {
+            record
+                .configurations
+                .at(previous)
+                .declared_by(self.external.as_ref())
+        });
+
         record.external.quorums().chain(preceding).any(|quorums| {
             let is_on_all_voters = quorums.voters() & !holders == 0;
             quorums.is_commit_quorum(holders) && (is_own_term || is_on_all_voters)
@@ -110,9 +132,10 @@ impl Checker {
 
     /// Returns the servers on which `entry` is or once was durable.
     fn holders(&self, index: Index, entry: HashedEntry) -> ServerSet {
-        let servers = (1..=self.servers.len() as u64).map(ServerId);
-        let holders = servers.filter(|&id| self.has_stored(id, index, entry));
-        holders.fold(0, |set, id| set | server_bit(id))
+        (1..=self.servers.len() as u64)
+            .map(ServerId)
+            .filter(|&id| self.has_stored(id, index, entry))
+            .fold(0, |set, id| set | server_bit(id))
     }
 
     /// Returns whether `entry` is or once was durable on `server`.
@@ -123,16 +146,17 @@ impl Checker {
 
     pub(super) fn extend_committed(&mut self, server: ServerId, index: Index, term: Term) {
         if index > Index::ZERO {
-            self.commit_log(server, index, term, false);
+            self.commit_log(server, index, term, LogCopy::Memory);
         }
     }
 }
 
 /// Formats `servers` for use in a sentence.
 fn list(servers: ServerSet) -> String {
-    let ids =
-        (1..=u64::from(ServerSet::BITS)).filter(|&id| servers & server_bit(ServerId(id)) != 0);
-    let ids: Vec<String> = ids.map(|id| id.to_string()).collect();
+    let ids: Vec<String> = (1..=u64::from(ServerSet::BITS))
+        .filter(|&id| servers & server_bit(ServerId(id)) != 0)
+        .map(|id| id.to_string())
+        .collect();
     match ids.as_slice() {
         [] => "no server".to_owned(),
         [id] => format!("server {id}"),

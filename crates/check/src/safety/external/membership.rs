@@ -4,6 +4,7 @@ use raftworks_core::{Index, ServerId, Term};
 use raftworks_sim::external::MembershipModel;
 use raftworks_sim::host::ExternalNode;
 
+use super::AppendedChange;
 use crate::safety::Checker;
 use crate::safety::quorum::QuorumConfig;
 use crate::safety::violation::ConfigurationRule;
@@ -16,16 +17,18 @@ impl Checker {
         term: Term,
         next: QuorumConfig,
     ) {
-        let configurations = &self.record(leader).configurations;
-        let before = configurations
+        let before = self
+            .record(leader)
+            .configurations
             .voter_change_at(next.index.previous())
             .declared_by(self.external.as_ref());
         // A change to the learners is always safe, and the first voters have no predecessors.
         if !self.appends_configurations() || next.has_same_voters(&before) || before.voters() == 0 {
             return;
         }
-        let external = &mut self.record_mut(leader).external;
-        external.appended.push((term, before, next));
+
+        let change = AppendedChange { term, before, next };
+        self.record_mut(leader).external.appended.push(change);
     }
 
     /// Checks the configurations that a node has appended in this step, now that its commit index
@@ -34,11 +37,14 @@ impl Checker {
         if !self.appends_configurations() {
             return;
         }
+
         let server = node.config.id;
-        for (term, before, next) in std::mem::take(&mut self.record_mut(server).external.appended) {
+        let appended = std::mem::take(&mut self.record_mut(server).external.appended);
+        for AppendedChange { term, before, next } in appended {
             let broken = self.broken_external_change_rule(server, term, &before, &next);
             self.check_change(server, &next, broken);
         }
+
         let record = self.record(server);
         // A node that installs a snapshot in the background adopts its members with its state.
         if let Some(in_use) = record.external.reported_quorums
@@ -61,6 +67,7 @@ impl Checker {
         if next.is_joint() && next.may_follow(before) {
             return None;
         }
+
         // Joint consensus is safe without an entry from the leader's term, if the quorums overlap.
         if (before.is_joint() || next.is_joint()) && self.is_committed_up_to(leader, before.index) {
             if next.has_overlap_hazard(before) {
@@ -68,6 +75,7 @@ impl Checker {
             }
             return None;
         }
+
         self.broken_change_rule(leader, term, before, next)
     }
 

@@ -49,8 +49,10 @@ impl Checker {
         {
             return;
         }
+
         self.stamp_message(from);
         self.record_sent_entries(from, info);
+
         match info {
             // A candidate's own vote binds it once that vote is durable or has elected it.
             MessageInfo::RequestVote { term, .. }
@@ -101,10 +103,12 @@ impl Checker {
 
     /// Returns whether any message has been described as a granted vote.
     pub(in crate::safety) fn has_seen_granted_vote(&self) -> bool {
-        let mut records = self.servers.iter();
-        records.any(|record| record.external.promises.vote.is_some())
+        self.servers
+            .iter()
+            .any(|record| record.external.promises.vote.is_some())
     }
 
+    /// Records the highest entry that a message may carry. An undescribed one may carry any.
     fn record_sent_entries(&mut self, server: ServerId, info: MessageInfo) {
         let record = self.record_mut(server);
         let last = match info {
@@ -116,8 +120,9 @@ impl Checker {
             MessageInfo::Other => record.memory.len(),
             _ => return,
         };
-        let last = Index(last.min(record.memory.len()));
-        record.external.highest_sent = record.external.highest_sent.max(last);
+
+        let sent = Index(last.min(record.memory.len()));
+        record.external.highest_sent = record.external.highest_sent.max(sent);
     }
 
     /// Records that a message relies on `term`, which must therefore be durable.
@@ -134,10 +139,15 @@ impl Checker {
         if has_voted_for_other && self.elections.leader(term) == Some(candidate) {
             return;
         }
+
         self.promise_vote(voter, term, candidate);
-        let mut requests = self.record(voter).external.vote_requests.iter();
-        let request =
-            requests.find(|request| request.candidate == candidate && request.term == term);
+
+        let request = self
+            .record(voter)
+            .external
+            .vote_requests
+            .iter()
+            .find(|request| request.candidate == candidate && request.term == term);
         // A voter with entries from this term already follows the candidate.
         if let Some(&request) = request
             && request.own.term < term
@@ -145,6 +155,7 @@ impl Checker {
         {
             self.check_vote_up_to_date(voter, request);
         }
+
         self.record_vote(voter, term, candidate);
     }
 
@@ -154,16 +165,19 @@ impl Checker {
         let promises = &mut record.external.promises;
         promises.term = promises.term.max(term);
         promises.vote = promises.vote.max(Some((term, candidate)));
-        let durable_term = record.hard_state.term;
+
         // If the node hides its vote, a durable term proves too little to count as an evaluation.
+        let durable_term = record.hard_state.term;
         if !record.external.reports_votes && durable_term >= term {
             return;
         }
+
         // A node with a later term on its disk can never vote in this one again.
         if durable_term > term {
             self.results.record_passes(Property::VoteDurable, 1);
             return;
         }
+
         self.check_vote_durable(voter, term, candidate);
     }
 
@@ -182,18 +196,26 @@ impl Checker {
         if claimed == Index::ZERO || is_deposed || !self.reports_log() {
             return;
         }
+
         self.promise_term(server, term);
         if let Some(entry) = self.superseded_entry(server, leader, term, claimed) {
             self.ghost_entries.add_holder(claimed, entry, server);
             return self.results.record_passes(Property::AckTruthful, 1);
         }
+
         // A later leader may have replaced the entry before any report showed it.
         if self.may_have_missed_term(server, term)
             && !self.has_entry_of(server, leader, term, claimed)
         {
             return;
         }
+
         self.check_acknowledgment(server, leader, term, claimed);
+        self.promise_entry(server, leader, term, claimed);
+    }
+
+    /// Records an acknowledgment that a restart must honor, unless a higher one is known.
+    fn promise_entry(&mut self, server: ServerId, leader: ServerId, term: Term, claimed: Index) {
         let record = self.record_mut(server);
         let promised = &mut record.external.promises.ack;
         if promised.is_none_or(|ack| (term, claimed) > (ack.term, ack.index)) {
@@ -207,8 +229,8 @@ impl Checker {
         }
     }
 
-    /// Returns whether the reports of `server` may lack its last state in `term`. When a stall ends,
-    /// a node handles all the inputs that have waited for it in one step.
+    /// Returns whether the reports of `server` may lack its last state in `term`. When a stall
+    /// ends, a node handles all the inputs that have waited for it in one step.
     fn may_have_missed_term(&self, server: ServerId, term: Term) -> bool {
         self.has_threads() && self.record(server).observed.term > term
     }
@@ -218,6 +240,7 @@ impl Checker {
         if !self.may_have_missed_term(server, term) {
             return false;
         }
+
         let record = self.record(server);
         let mut votes = server_bit(server);
         for received in [&record.received_votes, &record.external.possible_votes] {
@@ -226,12 +249,15 @@ impl Checker {
             }
             votes |= received.in_term(term);
         }
-        let mut configurations = record.external.quorums();
-        configurations.any(|quorums| quorums.is_election_quorum(votes))
+
+        record
+            .external
+            .quorums()
+            .any(|quorums| quorums.is_election_quorum(votes))
     }
 
-    /// Returns whether `server` has, in memory or on disk, the entry that `leader` had at `index` in
-    /// `term`.
+    /// Returns whether `server` has, in memory or on disk, the entry that `leader` had at `index`
+    /// in `term`.
     fn has_entry_of(&self, server: ServerId, leader: ServerId, term: Term, index: Index) -> bool {
         let Some(election) = self.elections.won_by(term, leader) else {
             return false;
@@ -244,8 +270,8 @@ impl Checker {
             .any(|entry| election.leader_had(index, entry))
     }
 
-    /// Returns the entry at `index` that `server` had from `leader` at the end of `term`, if a later
-    /// term is durable on it.
+    /// Returns the entry at `index` that `server` had from `leader` at the end of `term`, if a
+    /// later term is durable on it.
     ///
     /// With background writes, one flush can cover both an entry and its replacement from a later
     /// term. The acknowledgment that waited for the flush is then no worse than a delayed one.
@@ -260,17 +286,15 @@ impl Checker {
         if record.hard_state.term <= term {
             return None;
         }
-        let mut past_logs = record.external.past_logs.iter();
-        let (_, log) = past_logs.find(|(past_term, _)| *past_term == term)?;
+
+        let (_, log) = record
+            .external
+            .past_logs
+            .iter()
+            .find(|(past_term, _)| *past_term == term)?;
         let entry = log.get(index)?;
-        if !self
-            .elections
-            .won_by(term, leader)?
-            .leader_had(index, entry)
-        {
-            return None;
-        }
-        Some(entry)
+        let election = self.elections.won_by(term, leader)?;
+        election.leader_had(index, entry).then_some(entry)
     }
 }
 

@@ -78,9 +78,16 @@ pub(super) struct ExternalRecord {
     past_logs: Vec<(Term, HashedLog)>,
     /// The highest index whose entry the node may have sent since it started.
     highest_sent: Index,
-    /// The changes that the node has appended as leader in the current step: its term, and the
-    /// configurations before and after.
-    appended: Vec<(Term, QuorumConfig, QuorumConfig)>,
+    /// The changes that the node has appended as leader in the current step.
+    appended: Vec<AppendedChange>,
+}
+
+/// A change of the voters that the leader of `term` has appended.
+#[derive(Clone, Copy, Debug)]
+struct AppendedChange {
+    term: Term,
+    before: QuorumConfig,
+    next: QuorumConfig,
 }
 
 impl ExternalRecord {
@@ -93,11 +100,15 @@ impl ExternalRecord {
 
     /// Keeps `request`, unless an earlier one from the same candidate takes precedence.
     fn add_vote_request(&mut self, request: VoteRequest) {
-        let mut requests = self.vote_requests.iter_mut();
-        let Some(earlier) = requests.find(|other| other.candidate == request.candidate) else {
+        let Some(earlier) = self
+            .vote_requests
+            .iter_mut()
+            .find(|other| other.candidate == request.candidate)
+        else {
             self.vote_requests.push(request);
             return;
         };
+
         if earlier.term > request.term {
             return;
         }

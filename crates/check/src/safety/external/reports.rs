@@ -5,6 +5,7 @@ use raftworks_sim::Command;
 use raftworks_sim::host::ExternalNode;
 
 use super::PAST_TERMS;
+use super::snapshots::SnapshotOrigin;
 use crate::safety::quorum::{QuorumConfig, server_bit};
 use crate::safety::server_state::report_progress;
 use crate::safety::violation::ViolationDetail;
@@ -14,27 +15,17 @@ impl Checker {
     /// Checks a node's latest report. Its log has changed from index `first` on.
     pub(crate) fn on_external_report(&mut self, node: &ExternalNode, first: Option<Index>) {
         let server = node.config.id;
-        let quorums = QuorumConfig::new(Index::ZERO, &node.configuration);
-        if let Some(reads) = &mut self.reads {
-            reads.use_quorums(server, quorums);
-        }
-        let record = self.record_mut(server);
-        let before = record.observed;
-        record.external.reported_quorums = Some(quorums);
-        record.external.has_reported = true;
-        record.external.reports_votes |= node.voted_for.is_some();
-        if node.term > before.term {
-            let past_logs = &mut record.external.past_logs;
-            past_logs.drain(..past_logs.len().saturating_sub(PAST_TERMS - 1));
-            past_logs.push((before.term, record.memory.clone()));
-        }
+        let before = self.record(server).observed;
+        self.record_report(node);
         self.check_term_monotonic(server, before.term, node.term);
+
         let base = node.log.base();
         if self.reports_log() && base != self.record(server).external.snapshot {
-            self.check_snapshot_base(server, base, false);
+            self.check_snapshot_base(server, base, SnapshotOrigin::Reported);
         }
         let was_leader = before.role == Role::Leader && before.term == node.term;
         self.replay_log_change(node, first, was_leader);
+
         let has_threads = self.has_threads();
         let record = self.record_mut(server);
         if has_threads {
@@ -45,26 +36,53 @@ impl Checker {
         record.observed.term = node.term;
         record.observed.role = node.role;
         record.external.snapshot = base;
+
         self.accept_justified_commit(node);
+    }
+
+    /// Records the quorums in a node's report and, if it has left a term, its log in that term.
+    fn record_report(&mut self, node: &ExternalNode) {
+        let server = node.config.id;
+        let quorums = QuorumConfig::new(Index::ZERO, &node.configuration);
+        if let Some(reads) = &mut self.reads {
+            reads.use_quorums(server, quorums);
+        }
+
+        let record = self.record_mut(server);
+        record.external.reported_quorums = Some(quorums);
+        record.external.has_reported = true;
+        record.external.reports_votes |= node.voted_for.is_some();
+
+        // An acknowledgment from the old term may still be sent, after its entry was replaced.
+        if node.term > record.observed.term {
+            let past_logs = &mut record.external.past_logs;
+            past_logs.drain(..past_logs.len().saturating_sub(PAST_TERMS - 1));
+            past_logs.push((record.observed.term, record.memory.clone()));
+        }
     }
 
     /// Records the change to a node's log from `first` on, and any election that it has won.
     fn replay_log_change(&mut self, node: &ExternalNode, first: Option<Index>, was_leader: bool) {
-        let changed = first.into_iter().flat_map(|first| node.log.suffix(first));
-        let entries: Vec<_> = changed.cloned().collect();
+        let entries: Vec<_> = first
+            .into_iter()
+            .flat_map(|first| node.log.suffix(first))
+            .cloned()
+            .collect();
         let is_leader = node.role == Role::Leader;
         let leads_again =
             is_leader && !was_leader && self.elections.leader(node.term) == Some(node.config.id);
+
         // A leader wins with the log that it has before it appends its first entry.
         if is_leader && !was_leader {
-            let old = entries
+            let inherited = entries
                 .iter()
                 .take_while(|entry| entry.term < node.term)
                 .count();
-            self.replace_suffix(node, first, &entries[..old], false);
+            self.replace_suffix(node, first, &entries[..inherited], was_leader);
             self.on_external_elected(node.config.id, node.term);
         }
         self.replace_suffix(node, first, &entries, is_leader);
+
         // A leader that resumes its term may have missed later terms, but not its own commits.
         if leads_again {
             let next_term = Term(node.term.0.saturating_add(1));
@@ -103,9 +121,11 @@ impl Checker {
         let server = node.config.id;
         let record = &mut self.servers[server_slot(server)];
         let before = record.external.finished;
-        if !std::mem::take(&mut record.external.has_reported) && node.applied == before.applied {
+        let has_reported = std::mem::take(&mut record.external.has_reported);
+        if !has_reported && node.applied == before.applied {
             return;
         }
+
         self.check_external_indexes(node, before.commit);
         if self.reports_log() {
             if node.commit > before.commit {
@@ -114,6 +134,7 @@ impl Checker {
             self.check_external_progress(node);
             self.check_external_configuration(node);
         }
+
         let record = self.record_mut(server);
         record.observed.commit = node.commit;
         record.observed.applied = node.applied;
@@ -129,9 +150,11 @@ impl Checker {
         } else {
             commit.max(Index(node.status.last_index))
         };
+
         let external = &mut self.record_mut(server).external;
         let highest_commit = external.highest_commit.max(commit);
         external.highest_commit = highest_commit;
+
         self.check_index_order(server, node.applied, commit, highest_commit, last);
         self.check_index_monotonic(Severity::Warning, server, previous_commit, commit);
     }
@@ -139,6 +162,7 @@ impl Checker {
     fn check_external_progress(&mut self, node: &ExternalNode) {
         let leader = node.config.id;
         let last = node.log.last().index;
+
         self.record_mut(leader).leadership.begin_pass();
         for progress in &node.followers {
             let leadership = &mut self.record_mut(leader).leadership;

@@ -9,6 +9,15 @@ use crate::safety::hashed_log::HashedLog;
 use crate::safety::violation::{SnapshotFault, ViolationDetail};
 use crate::safety::{ApplySummary, Checker, Property};
 
+/// How the checker has learned of a node's snapshot.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum SnapshotOrigin {
+    /// The node reported it while running.
+    Reported,
+    /// The node started with it.
+    Recovered,
+}
+
 impl Checker {
     /// Checks that a new snapshot ends with an entry of the node's log or with a committed one. In
     /// the second case, the snapshot replaces the log.
@@ -16,7 +25,7 @@ impl Checker {
         &mut self,
         server: ServerId,
         last: Position,
-        is_recovered: bool,
+        origin: SnapshotOrigin,
     ) {
         let prefix = if let Some(prefix) = self.prefix_up_to(server, last) {
             self.check_snapshot(server, last, None);
@@ -28,7 +37,8 @@ impl Checker {
         if self.record(server).memory.agrees_with(&prefix, last.index) {
             return;
         }
-        if !is_recovered {
+
+        if origin == SnapshotOrigin::Reported {
             self.truncate_conflicts(server, last.term, &prefix);
         }
         let quorums = *self.committed.configuration_at(last.index);
@@ -69,6 +79,7 @@ impl Checker {
     ) {
         let server = node.config.id;
         let index = entry.index;
+
         // The log is only a description, so a mismatch breaks a rule, not a guarantee.
         if let Some(logged) = node.log.get(index) {
             let is_same = logged.command() == entry.command();
@@ -76,6 +87,7 @@ impl Checker {
                 ViolationDetail::AppliedUnlikeLog { server, index }
             });
         }
+
         self.on_applied(server, entry, effect, digest);
     }
 

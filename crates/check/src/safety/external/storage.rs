@@ -6,6 +6,7 @@ use raftworks_sim::external::Capabilities;
 use raftworks_sim::host::ExternalNode;
 
 use super::placeholder_log;
+use super::snapshots::SnapshotOrigin;
 use crate::safety::reads::ReadRecords;
 use crate::safety::server_record::ObservedState;
 use crate::safety::violation::ViolationDetail;
@@ -15,10 +16,12 @@ impl Checker {
     /// Switches to the checks for external nodes.
     pub(crate) fn set_external(&mut self, capabilities: Capabilities) {
         self.external = Some(capabilities);
-        let unchecked = PROPERTIES.into_iter();
-        let unchecked = unchecked
+
+        let unchecked = PROPERTIES
+            .into_iter()
             .filter(|&property| Requirement::missing_for(property, &capabilities).is_some());
         self.results.disable(unchecked);
+
         if Requirement::missing_for(Property::ReadRules, &capabilities).is_none() {
             self.reads = Some(ReadRecords::default());
         }
@@ -59,6 +62,7 @@ impl Checker {
         if !self.faults.data_lost {
             self.check_promises_kept(node);
         }
+
         let record = self.record_mut(server);
         record.durable = record.memory.clone();
         record.hard_state = node.hard_state();
@@ -66,12 +70,14 @@ impl Checker {
             term: node.term,
             ..ObservedState::default()
         };
+
         let old = std::mem::take(&mut *record.external);
         record.external.finished = record.observed;
         record.external.snapshot = node.log.base();
         record.external.reports_votes = old.reports_votes;
         record.external.promises = old.promises;
         record.external.clock = old.clock;
+
         // The disk may hold the results of a step that the crash interrupted. That step committed
         // its entries under the membership from before.
         if !is_bootstrap {
@@ -79,6 +85,7 @@ impl Checker {
         }
     }
 
+    /// Replaces the record of a node's in-memory log with the log that it has started with.
     fn load_recovered_log(&mut self, node: &ExternalNode, is_bootstrap: bool) {
         let server = node.config.id;
         let base = node.log.base();
@@ -86,10 +93,11 @@ impl Checker {
             self.record_mut(server).wipe();
             self.fill_log(server, base);
         } else if base.index > Index::ZERO && self.reports_log() {
-            self.check_snapshot_base(server, base, true);
+            self.check_snapshot_base(server, base, SnapshotOrigin::Recovered);
             let quorums = *self.committed.configuration_at(base.index);
             self.record_mut(server).configurations.reset(quorums);
         }
+
         let record = self.record_mut(server);
         record.memory.truncate_from(base.index.next());
         record.configurations.truncate_from(base.index.next());
@@ -103,6 +111,7 @@ impl Checker {
         let server = node.config.id;
         let promises = self.record(server).external.promises;
         self.check_term_monotonic(server, promises.term, node.term);
+
         let record = &self.servers[server_slot(server)];
         if let Some((term, candidate)) = promises.vote
             && term == node.term
@@ -119,6 +128,7 @@ impl Checker {
                 }
             });
         }
+
         // Only the leader of a later term may have replaced the acknowledged entries.
         if let Some(ack) = promises.ack
             && record.observed.term == ack.term
@@ -142,8 +152,10 @@ impl Checker {
             self.record_mut(server).durable =
                 prefix.unwrap_or_else(|| placeholder_log(snapshot.last));
         }
+
         let record = &mut self.servers[server_slot(server)];
         record.hard_state = write.hard_state.unwrap_or(record.hard_state);
+
         // A write from before a durable snapshot may continue a log that the snapshot has replaced.
         if let Some(log) = write.log
             && (record.external.durable_snapshot.is_none()
@@ -155,6 +167,7 @@ impl Checker {
                 self.ghost_entries.add_holder(entry.index, hashed, server);
             }
         }
+
         self.cover_durable_snapshot(server);
     }
 
@@ -165,7 +178,8 @@ impl Checker {
         self.cover_durable_snapshot(server);
     }
 
-    /// Replaces the durable log with the prefix that such a snapshot covers, unless it contains that.
+    /// Replaces the durable log with the prefix that the durable snapshot covers, unless the log
+    /// already has the snapshot's last entry.
     fn cover_durable_snapshot(&mut self, server: ServerId) {
         let record = self.record(server);
         if let Some(last) = record.external.durable_snapshot

@@ -38,6 +38,7 @@ impl Checker {
         if self.faults.attacked || !self.violations().is_empty() {
             return;
         }
+
         let server = host.id();
         let record = self.record(server);
         let durable = record
@@ -58,6 +59,7 @@ impl Checker {
                 !earlier_lease_is_valid(hosts, host, now),
             );
         }
+
         for (property, times) in MONITORED.into_iter().zip(monitor.end_event()) {
             self.results.record_passes(property, times.into());
         }

@@ -26,12 +26,21 @@ pub(super) struct Elections {
     /// The servers that have answered the current PreVote round, and those that granted it.
     answered: ServerSet,
     pre_votes: ServerSet,
-    /// Term and last entry at the start of the latest election, and whether it is a transfer.
-    candidacy: (Term, Position, bool),
+    candidacy: Candidacy,
     /// The commit index at which the server last was a voter in a committed configuration.
     voter_at: Option<Index>,
     /// The earliest and latest time that the timer may be set to.
-    timer: (Time, Time),
+    timer_earliest: Time,
+    timer_latest: Time,
+}
+
+/// The start of the server's latest election, which its vote requests must describe.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+struct Candidacy {
+    term: Term,
+    last: Position,
+    /// Whether the election is part of a leadership transfer.
+    transfer: bool,
 }
 
 impl Elections {
@@ -44,17 +53,16 @@ impl Elections {
             writing_vote: false,
             answered: 0,
             pre_votes: 0,
-            candidacy: (Term(0), Position::default(), false),
+            candidacy: Candidacy::default(),
             voter_at: None,
-            timer: (
-                now.after_us(config.election_timeout_min_us),
-                now.after_us(config.election_timeout_max_us),
-            ),
+            timer_earliest: now.after_us(config.election_timeout_min_us),
+            timer_latest: now.after_us(config.election_timeout_max_us),
         }
     }
 }
 
 impl Monitor {
+    /// Checks the server's term, vote, role and timer after `step`.
     pub(super) fn check_elections(&mut self, step: &Step<'_>) {
         let (before, after) = (&step.before, &step.after);
         let (term, granted_to) = match &step.input {
@@ -75,6 +83,7 @@ impl Monitor {
             && !after.may_campaign
             && !step.node.configuration().contains(self.config.id);
         let times_out = expires && !gives_up;
+
         let campaigns = self.must_campaign(step, times_out);
         let has_campaigned = after.term > term && after.role == Role::Candidate;
         self.check(Promise::Campaign, has_campaigned == campaigns);
@@ -125,6 +134,7 @@ impl Monitor {
             self.elections.writing_vote = false;
             return;
         }
+
         if vote.is_none() || self.vote_is_durable() {
             self.elections.writing_vote = false;
         } else if is_new {
@@ -152,7 +162,7 @@ impl Monitor {
         // because the leader itself has asked for the election (dissertation §4.2.3).
         let is_sticky = is_pre_vote || (self.config.leader_stickiness && !request.transfer);
         if is_sticky && self.protects_leader(step, message.from) {
-            self.expect_response(message.from, response, false);
+            self.expect_response(message.from, response);
             return (before.term, None);
         }
 
@@ -167,6 +177,7 @@ impl Monitor {
                     && (is_new_term || before.vote.is_none_or(|id| id == message.from))
             }
         };
+
         // The later last term wins, and then the longer log (§5.4.1).
         let rank = |last: Position| (last.term, last.index);
         let is_up_to_date = rank(request.last) >= rank(before.last);
@@ -176,11 +187,17 @@ impl Monitor {
 
         let still_leads = before.leads() && !is_new_term;
         let grants = is_available && is_up_to_date && !still_leads;
-        self.expect_response(message.from, response, grants);
-        if !grants || is_pre_vote {
+        if !grants {
+            self.expect_response(message.from, response);
             return (term, None);
         }
-        (term, Some(message.from))
+
+        self.expect_grant(message.from, response);
+        if is_pre_vote {
+            (term, None)
+        } else {
+            (term, Some(message.from))
+        }
     }
 
     /// Checks that a server may campaign once it has refused a candidate for its older log.
@@ -204,6 +221,7 @@ impl Monitor {
             // A higher term makes the server forget the leader, but not its promise to it.
             return leases && is_recent(self.elections.leader_contact);
         };
+
         // The server may have supported another leader's lease before it restarted.
         if leases && is_recent(self.elections.started_at) {
             return true;
@@ -221,6 +239,7 @@ impl Monitor {
         if matches!(step.input, Input::Campaign | Input::TimeOut) {
             self.check_forced_election(step);
         }
+
         let mut transfer = false;
         let campaigns = match step.input {
             Input::Campaign => step.accepted(),
@@ -246,8 +265,13 @@ impl Monitor {
             }
             _ => false,
         };
+
         if campaigns {
-            self.elections.candidacy = (step.after.term, before.last, transfer);
+            self.elections.candidacy = Candidacy {
+                term: step.after.term,
+                last: before.last,
+                transfer,
+            };
         }
         campaigns
     }
@@ -275,12 +299,18 @@ impl Monitor {
         self.quorums.is_election_quorum(elections.pre_votes)
     }
 
+    /// Checks that a request for a vote or pre-vote describes the election that it belongs to.
     pub(super) fn check_vote_request(&mut self, message: &Message<Command>) {
         let candidacy = self.elections.candidacy;
         let truthful = match message.body {
             // A request from an earlier election may still have been waiting to be sent.
             Body::RequestVote { last, transfer, .. } => {
-                message.term < candidacy.0 || (message.term, last, transfer) == candidacy
+                let described = Candidacy {
+                    term: message.term,
+                    last,
+                    transfer,
+                };
+                message.term < candidacy.term || described == candidacy
             }
             Body::RequestPreVote { term, .. } => term.0.checked_sub(1) == Some(message.term.0),
             _ => true,
@@ -292,7 +322,9 @@ impl Monitor {
     fn check_timer(&mut self, step: &Step<'_>, restarts: bool) {
         let (before, after) = (&step.before, &step.after);
         let (min_us, max_us) = timeout_range_us(&self.config, after.role);
-        let (mut earliest, mut latest) = self.elections.timer;
+
+        let mut earliest = self.elections.timer_earliest;
+        let mut latest = self.elections.timer_latest;
         if restarts || step.timer_fires(self.now) || before.leads() != after.leads() {
             earliest = self.now.after_us(min_us);
             latest = self.now.after_us(max_us);
@@ -302,11 +334,14 @@ impl Monitor {
         }
 
         let Some(at) = after.timer else {
-            self.elections.timer = (earliest, latest);
+            self.elections.timer_earliest = earliest;
+            self.elections.timer_latest = latest;
             return self.check(Promise::Timer, !after.may_campaign && !after.leads());
         };
+
         // The server has drawn its timeout, so the timer must keep this value until it restarts.
-        self.elections.timer = (at, at);
+        self.elections.timer_earliest = at;
+        self.elections.timer_latest = at;
         let on_time = (earliest..=latest).contains(&at);
         self.check(Promise::Timer, on_time && wakes_by(step.node, at));
     }
@@ -320,7 +355,7 @@ impl Monitor {
                 ..
             }) => !step.node.configuration().is_voter(self.config.id),
             // A slow write of the vote extends an election.
-            Input::Written(..) if self.elections.writing_vote => self.vote_is_durable(),
+            Input::Written { .. } if self.elections.writing_vote => self.vote_is_durable(),
             // A leader announces a committed configuration at once.
             _ => step.after.leads() && step.after.commit > step.before.commit,
         }
@@ -335,6 +370,7 @@ impl Monitor {
         if committed {
             self.elections.voter_at = if is_voter { Some(after.commit) } else { None };
         }
+
         // A server that is allowed but not needed may decide either way.
         let is_allowed = is_voter || !committed || self.elections.vote_requested;
         let is_needed = is_voter || self.elections.voter_at == Some(after.commit);

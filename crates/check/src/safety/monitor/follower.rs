@@ -10,6 +10,7 @@ use raftworks_core::{Body, Index, Message, Position, Round, ServerId, Term};
 use raftworks_sim::Command;
 
 use super::input::{Append, Chunk, Input, Received, Rpc};
+use super::snapshots::ChunkReceipt;
 use super::storage::STUCK_TIMEOUTS;
 use super::{Monitor, Promise, Step};
 
@@ -24,8 +25,38 @@ pub(super) enum ResponseKind {
     Vote(Option<Term>),
     Accepted(Index, Round),
     Rejected(Index, Round),
-    /// The number of bytes received, and whether the snapshot is installed.
-    Chunk(Position, Round, u64, bool),
+    /// A response to a chunk of the snapshot that ends at the given position.
+    Chunk(Position, Round, ChunkReceipt),
+}
+
+impl ResponseKind {
+    #[inline]
+    fn of(body: &Body<Command>) -> Option<ResponseKind> {
+        Some(match *body {
+            Body::RequestVoteReply { .. } => ResponseKind::Vote(None),
+            Body::RequestPreVoteReply { term, .. } => ResponseKind::Vote(Some(term)),
+            Body::AppendEntriesAccepted { match_index, round } => {
+                ResponseKind::Accepted(match_index, round)
+            }
+            Body::AppendEntriesRejected { probed, round, .. } => {
+                ResponseKind::Rejected(probed, round)
+            }
+            Body::InstallSnapshotReply {
+                last,
+                received,
+                installed,
+                round,
+            } => ResponseKind::Chunk(
+                last,
+                round,
+                ChunkReceipt {
+                    received,
+                    installed,
+                },
+            ),
+            _ => return None,
+        })
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -46,6 +77,17 @@ pub(super) struct Responses {
     overflowed: bool,
 }
 
+impl Responses {
+    fn push(&mut self, response: Response) {
+        if self.overflowed || self.owed.len() >= MAX_HELD_RESPONSES {
+            self.overflowed = true;
+            self.owed.clear();
+            return;
+        }
+        self.owed.push_back(response);
+    }
+}
+
 impl Monitor {
     /// Checks the log and commit index, except for changes that the server makes as leader.
     pub(super) fn check_log(&mut self, step: &Step<'_>) {
@@ -57,6 +99,7 @@ impl Monitor {
             },
             _ => (step.before.last, step.before.commit),
         };
+
         if !step.after.leads() && !step.led_this_term() {
             self.check(Promise::Log, step.after.last == last);
             self.check(Promise::FollowerCommit, step.after.commit == commit);
@@ -77,7 +120,7 @@ impl Monitor {
             // Rounds restart in each term, so a round from an earlier term must not be echoed.
             let round = if is_current { append.round } else { Round(0) };
             let rejected = ResponseKind::Rejected(append.previous, round);
-            self.expect_response(message.from, rejected, false);
+            self.expect_response(message.from, rejected);
             return (before.last, before.commit);
         }
 
@@ -88,13 +131,13 @@ impl Monitor {
             self.storage.log_changed(first);
         }
         let accepted = ResponseKind::Accepted(append.last.index, append.round);
-        self.expect_response(message.from, accepted, false);
+        self.expect_response(message.from, accepted);
 
         // That response waits for the disk, so a slow follower sends a second one meanwhile.
         let stable = step.node.stable_index().min(append.last.index);
         if self.must_reassure_leader() && (stable < append.last.index || !self.vote_is_durable()) {
             let interim = ResponseKind::Accepted(stable, append.round);
-            self.expect_response(message.from, interim, false);
+            self.expect_response(message.from, interim);
         }
 
         // The request vouches only for the entries up to its last one (Figure 2).
@@ -113,22 +156,23 @@ impl Monitor {
         let covered = chunk.snapshot.last;
         let unchanged = (before.last, before.commit);
         if message.term < before.term {
-            let refusal = ResponseKind::Chunk(covered, Round(0), 0, false);
-            self.expect_response(message.from, refusal, false);
+            let refusal = ResponseKind::Chunk(covered, Round(0), ChunkReceipt::partial(0));
+            self.expect_response(message.from, refusal);
             return unchanged;
         }
+
         if self.must_reassure_leader() {
             let interim = ResponseKind::Accepted(Index::ZERO, chunk.round);
-            self.expect_response(message.from, interim, false);
+            self.expect_response(message.from, interim);
         }
 
         // A server does not respond to a chunk that it drops.
-        let Some((received, installed)) = self.check_chunk(step.node, chunk, before.commit) else {
+        let Some(receipt) = self.check_chunk(step.node, chunk, before.commit) else {
             return unchanged;
         };
-        let response = ResponseKind::Chunk(covered, chunk.round, received, installed);
-        self.expect_response(message.from, response, false);
-        if !installed || covered.index <= before.commit {
+        let response = ResponseKind::Chunk(covered, chunk.round, receipt);
+        self.expect_response(message.from, response);
+        if !receipt.installed || covered.index <= before.commit {
             return unchanged;
         }
 
@@ -148,52 +192,53 @@ impl Monitor {
         let Some(since) = self.storage.oldest_write() else {
             return false;
         };
+
         let stuck_us = config
             .election_timeout_max_us
             .saturating_mul(STUCK_TIMEOUTS);
         (config.election_timeout_min_us..stuck_us).contains(&(self.now.0 - since.0))
     }
 
-    /// Records that the server owes a response in its current term.
-    pub(super) fn expect_response(&mut self, to: ServerId, kind: ResponseKind, granted: bool) {
-        let responses = &mut self.responses;
-        if responses.overflowed || responses.owed.len() >= MAX_HELD_RESPONSES {
-            responses.overflowed = true;
-            responses.owed.clear();
-            return;
-        }
-        responses.owed.push_back(Response {
+    /// Records that the server owes a response that grants no vote.
+    pub(super) fn expect_response(&mut self, to: ServerId, kind: ResponseKind) {
+        let response = self.response(to, kind);
+        self.responses.push(response);
+    }
+
+    /// Records that the server owes a response that grants a vote or pre-vote.
+    pub(super) fn expect_grant(&mut self, to: ServerId, kind: ResponseKind) {
+        let response = Response {
+            granted: true,
+            ..self.response(to, kind)
+        };
+        self.responses.push(response);
+    }
+
+    /// Returns a response in the server's current term that grants no vote.
+    fn response(&self, to: ServerId, kind: ResponseKind) -> Response {
+        Response {
             to,
             term: self.state.term,
             kind,
-            granted,
+            granted: false,
             snapshot_changes: self.snapshots.count(),
-        });
+        }
     }
 
+    /// Checks that the server owes the response that it sends.
     pub(super) fn check_response(&mut self, message: &Message<Command>) {
         if self.responses.overflowed {
             return;
         }
-        let (kind, granted) = match message.body {
-            Body::RequestVoteReply { granted } => (ResponseKind::Vote(None), granted),
-            Body::RequestPreVoteReply { term, granted } => {
-                (ResponseKind::Vote(Some(term)), granted)
-            }
-            Body::AppendEntriesAccepted { match_index, round } => {
-                (ResponseKind::Accepted(match_index, round), false)
-            }
-            Body::AppendEntriesRejected { probed, round, .. } => {
-                (ResponseKind::Rejected(probed, round), false)
-            }
-            Body::InstallSnapshotReply {
-                last,
-                received,
-                installed,
-                round,
-            } => (ResponseKind::Chunk(last, round, received, installed), false),
-            _ => return,
+        let Some(kind) = ResponseKind::of(&message.body) else {
+            return;
         };
+        let granted = matches!(
+            message.body,
+            Body::RequestVoteReply { granted: true }
+                | Body::RequestPreVoteReply { granted: true, .. }
+        );
+
         let owed = &mut self.responses.owed;
         let sent = (message.to, message.term, kind);
         let is_same_request =
@@ -207,10 +252,11 @@ impl Monitor {
         let Some(expected) = position.and_then(|position| owed.remove(position)) else {
             return self.check(Promise::Response, false);
         };
+
         match kind {
             ResponseKind::Vote(_) => self.check(Promise::Vote, granted == expected.granted),
             // `check_acknowledgment` covers the acknowledgment of a complete snapshot.
-            ResponseKind::Chunk(_, _, 1.., false) => {
+            ResponseKind::Chunk(_, _, receipt) if receipt.received > 0 && !receipt.installed => {
                 let is_durable = self.snapshots.durable >= expected.snapshot_changes;
                 self.check(Promise::SnapshotDurable, is_durable);
             }
@@ -228,6 +274,7 @@ impl Monitor {
         {
             owed.pop_front();
         }
+
         if !owed.is_empty() && self.storage.oldest_write().is_none() {
             owed.clear();
             self.check(Promise::Response, false);

@@ -16,8 +16,11 @@ use crate::safety::quorum::{ServerSet, server_bit};
 pub(crate) enum Input {
     Timer,
     Message(Received),
-    /// The report that the writes from the first ID to the second are durable.
-    Written(WriteId, WriteId),
+    /// The report that the writes from `first` to `last` are durable.
+    Written {
+        first: WriteId,
+        last: WriteId,
+    },
     Propose {
         size_bytes: u64,
     },
@@ -42,6 +45,7 @@ pub(super) fn locked_out(node: &CoreNode) -> ServerSet {
     servers.fold(0, |set, id| set | server_bit(id))
 }
 
+/// Returns the current quorums if `change` concerns no voter, and so must leave them unchanged.
 fn kept_quorums(node: &CoreNode, change: &Change) -> Option<Quorums> {
     let (Change::AddLearner(id) | Change::Remove(id)) = change else {
         return None;
@@ -61,6 +65,7 @@ pub(crate) struct Received {
     pub(super) rpc: Rpc,
 }
 
+/// The contents of a received message.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Rpc {
     VoteRequest(VoteRequest),
@@ -78,6 +83,7 @@ pub(super) enum Rpc {
     ReadIndexReply(ReadId, Option<Index>),
 }
 
+/// What a follower's response says about its log.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Outcome {
     /// The follower has stored the log up to this index.
@@ -89,6 +95,7 @@ pub(super) enum Outcome {
     Partial { received: u64, known: Option<u64> },
 }
 
+/// A summary of an `InstallSnapshot` request.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Chunk {
     pub(super) snapshot: SnapshotId,
@@ -99,6 +106,7 @@ pub(super) struct Chunk {
     pub(super) round: Round,
 }
 
+/// A request for a vote or a pre-vote.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct VoteRequest {
     /// The proposed term, if this is a request for a pre-vote.
@@ -107,6 +115,7 @@ pub(super) struct VoteRequest {
     pub(super) transfer: bool,
 }
 
+/// A summary of an `AppendEntries` request, compared with the log that it finds.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Append {
     pub(super) previous: Index,
@@ -134,8 +143,14 @@ impl Input {
                     .any(|id| id == message.from),
                 rpc: Rpc::of(node, message),
             }),
-            NodeInput::Written(write) => Input::Written(*write, *write),
-            NodeInput::WrittenUpTo(write) => Input::Written(WriteId(0), *write),
+            NodeInput::Written(write) => Input::Written {
+                first: *write,
+                last: *write,
+            },
+            NodeInput::WrittenUpTo(write) => Input::Written {
+                first: WriteId(0),
+                last: *write,
+            },
             NodeInput::Propose(command) => Input::Propose {
                 size_bytes: command.size_bytes(),
             },
@@ -158,10 +173,6 @@ impl Input {
 
 impl Rpc {
     fn of(node: &CoreNode, message: &Message<Command>) -> Rpc {
-        let log = node.log();
-        // Compacted entries are committed, so they match the log of every later leader.
-        let has =
-            |at: Position| at.index < log.base().index || log.term_at(at.index) == Some(at.term);
         match message.body {
             Body::RequestPreVote { term, last } => Rpc::VoteRequest(VoteRequest {
                 proposed: Some(term),
@@ -180,18 +191,7 @@ impl Rpc {
                 ref entries,
                 commit,
                 round,
-            } => {
-                let known = entries.iter().take_while(|entry| has(entry.position()));
-                let new = &entries[known.count()..];
-                Rpc::Append(Append {
-                    previous: previous.index,
-                    matches: has(previous),
-                    first_new: new.first().map(|entry| entry.index),
-                    last: entries.last().map_or(previous, Entry::position),
-                    commit,
-                    round,
-                })
-            }
+            } => Rpc::Append(Append::of(node, previous, entries, commit, round)),
             Body::InstallSnapshot {
                 ref snapshot,
                 offset,
@@ -202,7 +202,7 @@ impl Rpc {
                 snapshot: SnapshotId::of(snapshot),
                 offset,
                 end: offset.saturating_add(data.len() as u64),
-                in_log: has(snapshot.last),
+                in_log: log_matches(node, snapshot.last),
                 round,
             }),
             Body::AppendEntriesAccepted { match_index, round } => {
@@ -234,4 +234,35 @@ impl Rpc {
             Body::ReadIndexReply { read, index } => Rpc::ReadIndexReply(read, index),
         }
     }
+}
+
+impl Append {
+    #[inline]
+    fn of(
+        node: &CoreNode,
+        previous: Position,
+        entries: &[Entry<Command>],
+        commit: Index,
+        round: Round,
+    ) -> Append {
+        let first_new = entries
+            .iter()
+            .find(|entry| !log_matches(node, entry.position()));
+        Append {
+            previous: previous.index,
+            matches: log_matches(node, previous),
+            first_new: first_new.map(|entry| entry.index),
+            last: entries.last().map_or(previous, Entry::position),
+            commit,
+            round,
+        }
+    }
+}
+
+/// Returns whether the node's log matches a leader's log that has an entry at `position`.
+#[inline]
+fn log_matches(node: &CoreNode, position: Position) -> bool {
+    // Compacted entries are committed, so they match the log of every later leader.
+    let log = node.log();
+    position.index < log.base().index || log.term_at(position.index) == Some(position.term)
 }

@@ -19,6 +19,9 @@ use crate::safety::quorum::{ServerSet, server_bit};
 /// Number of rounds whose send times are kept. An older round counts as the oldest one kept.
 const MAX_ROUNDS: usize = 128;
 
+/// The denominator of a clock drift in parts per million.
+const MILLION: u128 = 1_000_000;
+
 /// A leader's exchange with one follower in the current term.
 #[derive(Clone, Debug)]
 pub(super) struct Follower {
@@ -30,17 +33,29 @@ pub(super) struct Follower {
     heard_at: Time,
     /// The first round sent to the follower since `acknowledged` last advanced.
     round_after_ack: Option<Round>,
-    /// The index that the follower must store next to catch up or keep up, and since when.
-    catch_up: (Index, Time),
+    catch_up: CatchUp,
     has_caught_up: bool,
     /// The data in the last request that had any.
     last_data: Option<Data>,
     /// Number of responses that reported missing data. Each justifies sending that data again.
     resends_allowed: u32,
-    /// Last index and size of each pipelined request that is not acknowledged yet.
-    in_flight: VecDeque<(Index, u64)>,
+    in_flight: VecDeque<InFlight>,
     regressed: bool,
     pub(super) transfer: Transfer,
+}
+
+/// The index that a follower must store next to catch up or keep up, and since when.
+#[derive(Clone, Copy, Debug)]
+struct CatchUp {
+    target: Index,
+    since: Time,
+}
+
+/// A pipelined request that is not acknowledged yet.
+#[derive(Clone, Copy, Debug)]
+struct InFlight {
+    last: Index,
+    bytes: u64,
 }
 
 /// The start of the data in a request.
@@ -60,13 +75,26 @@ impl Follower {
             round_sent_at: None,
             heard_at: now,
             round_after_ack: None,
-            catch_up: (target, now),
+            catch_up: CatchUp { target, since: now },
             has_caught_up: false,
             last_data: None,
             resends_allowed: 0,
             in_flight: VecDeque::new(),
             regressed: false,
             transfer: Transfer::new(now),
+        }
+    }
+
+    /// Records a response to a request of `round`, which was first sent at `sent_at`.
+    #[inline]
+    fn on_response(&mut self, round: Round, sent_at: Option<Time>, outcome: Outcome, now: Time) {
+        self.heard_at = now;
+        if !matches!(outcome, Outcome::Stored(_)) {
+            self.resends_allowed += 1;
+        }
+        if round > self.round {
+            self.round = round;
+            self.round_sent_at = sent_at;
         }
     }
 
@@ -77,22 +105,38 @@ impl Follower {
             self.acknowledged = index;
             self.round_after_ack = None;
         }
-        self.in_flight.retain(|&(end, _)| end > index);
+        self.in_flight.retain(|request| request.last > index);
 
         // A follower has caught up once it has the whole log, or once a round takes less than an
         // election timeout (dissertation §4.2.1).
-        let (target, since) = self.catch_up;
+        let CatchUp { target, since } = self.catch_up;
         if !self.has_caught_up && target <= self.acknowledged {
             self.has_caught_up = self.acknowledged >= last || now < since.after_us(timeout_us);
             if !self.has_caught_up {
-                self.catch_up = (last, now);
+                self.catch_up = CatchUp {
+                    target: last,
+                    since: now,
+                };
             }
+        }
+    }
+
+    /// Follows the leader's replication `mode`, and forgets what no longer holds in it.
+    #[inline]
+    fn on_mode_observed(&mut self, mode: Mode) {
+        self.regressed = mode == Mode::Regressed;
+        self.transfer.is_running = mode == Mode::Snapshot;
+        if self.regressed {
+            self.acknowledged = Index::ZERO;
+        }
+        if mode != Mode::Replicate {
+            self.in_flight.clear();
         }
     }
 
     /// Returns whether the follower has caught up, and has kept up within `timeout_us` since.
     fn is_ready_to_vote(&self, now: Time, timeout_us: u64) -> bool {
-        let (target, since) = self.catch_up;
+        let CatchUp { target, since } = self.catch_up;
         let lags = self.acknowledged < target && since.after_us(timeout_us) <= now;
         let is_silent = self.heard_at.after_us(timeout_us) <= now;
         self.has_caught_up && !lags && !is_silent
@@ -104,8 +148,11 @@ impl Follower {
             return;
         }
         self.has_caught_up = self.is_ready_to_vote(now, timeout_us);
-        if !self.has_caught_up || self.acknowledged >= self.catch_up.0 {
-            self.catch_up = (last, now);
+        if !self.has_caught_up || self.acknowledged >= self.catch_up.target {
+            self.catch_up = CatchUp {
+                target: last,
+                since: now,
+            };
         }
     }
 
@@ -150,6 +197,21 @@ pub(super) struct Leadership {
 }
 
 impl Leadership {
+    /// Creates the record of a server that has won an election in `step`.
+    fn begin(step: &Step<'_>) -> Leadership {
+        let before = &step.before;
+        let uncommitted = step
+            .node
+            .log()
+            .range(before.commit.next(), before.last.index);
+        Leadership {
+            first_index: before.last.index.next(),
+            just_elected: true,
+            uncommitted_bytes: size_bytes(uncommitted),
+            ..Leadership::default()
+        }
+    }
+
     /// Returns the latest round in which a request has been sent.
     pub(super) fn last_round(&self) -> Round {
         self.rounds.back().map_or(Round(0), |&(round, _)| round)
@@ -157,12 +219,12 @@ impl Leadership {
 
     /// Returns the time at which `round` was first sent, or else the next round that is kept.
     fn round_sent_at(&self, round: Round) -> Option<Time> {
-        let later = self
-            .rounds
+        self.rounds
             .iter()
             .rev()
-            .take_while(|&&(sent, _)| sent >= round);
-        later.last().map(|&(_, at)| at)
+            .take_while(|&&(sent, _)| sent >= round)
+            .last()
+            .map(|&(_, at)| at)
     }
 
     /// Records that a request of `round` is being sent.
@@ -186,8 +248,8 @@ fn lease_us(config: &Config) -> u64 {
     if !config.lease_reads {
         return 0;
     }
-    let drift = 1_000_000 + u128::from(config.max_clock_drift_ppm);
-    (u128::from(config.election_timeout_min_us) * 1_000_000 / drift) as u64
+    let drift = MILLION + u128::from(config.max_clock_drift_ppm);
+    (u128::from(config.election_timeout_min_us) * MILLION / drift) as u64
 }
 
 pub(super) fn size_bytes<'a>(entries: impl Iterator<Item = &'a Entry<Command>>) -> u64 {
@@ -217,6 +279,7 @@ impl Monitor {
         if config.check().is_err() {
             return;
         }
+
         if lease_us(config) > lease_us(&self.config) {
             self.leadership.lease_from = self.now;
         }
@@ -224,43 +287,53 @@ impl Monitor {
         self.config = config.clone();
     }
 
-    /// Returns the followers that satisfy `has`, and the leader if `own` is set.
-    fn servers(&self, own: bool, has: impl Fn(&Follower) -> bool) -> ServerSet {
-        let own = if own { server_bit(self.config.id) } else { 0 };
-        let followers = self
-            .leadership
+    fn followers_where(&self, predicate: impl Fn(&Follower) -> bool) -> ServerSet {
+        self.leadership
             .followers
             .iter()
-            .filter(|follower| has(follower));
-        followers.fold(own, |set, follower| set | server_bit(follower.id))
+            .filter(|follower| predicate(follower))
+            .fold(0, |set, follower| set | server_bit(follower.id))
     }
 
-    /// Returns whether [`Monitor::servers`] are a quorum before or after the input.
-    pub(super) fn has_quorum(
-        &self,
-        step: &Step<'_>,
-        own: bool,
-        has: impl Fn(&Follower) -> bool,
-    ) -> bool {
-        let servers = self.servers(own, has);
+    /// Returns the leader and those of its followers that satisfy `predicate`.
+    pub(super) fn leader_and_followers(&self, predicate: impl Fn(&Follower) -> bool) -> ServerSet {
+        server_bit(self.config.id) | self.followers_where(predicate)
+    }
+
+    /// Returns the servers that are known to have stored `index`, if the leader's own log is
+    /// durable up to `stable`.
+    #[inline]
+    fn holders(&self, index: Index, stable: Index) -> ServerSet {
+        let followers = self.followers_where(|follower| follower.acknowledged >= index);
+        if stable >= index {
+            followers | server_bit(self.config.id)
+        } else {
+            followers
+        }
+    }
+
+    /// Returns whether `servers` are a quorum before or after the input.
+    #[inline]
+    pub(super) fn has_quorum(&self, step: &Step<'_>, servers: ServerSet) -> bool {
         self.quorums.is_commit_quorum(servers) || step.quorums_before.is_commit_quorum(servers)
     }
 
     pub(super) fn heard_from_quorum(&self, within_us: u64) -> bool {
-        let heard = self.servers(true, |follower| {
-            self.now < follower.heard_at.after_us(within_us)
-        });
+        let heard =
+            self.leader_and_followers(|follower| self.now < follower.heard_at.after_us(within_us));
         self.quorums.is_commit_quorum(heard)
     }
 
     /// Returns whether the follower `id` has responded within the maximum election timeout.
     pub(super) fn is_responsive(&self, id: ServerId) -> bool {
         let timeout_us = self.config.election_timeout_max_us;
-        let mut followers = self.leadership.followers.iter();
-        followers
+        self.leadership
+            .followers
+            .iter()
             .any(|follower| follower.id == id && self.now < follower.heard_at.after_us(timeout_us))
     }
 
+    /// Updates the record of a follower, if the input is a current response from it.
     pub(super) fn record_acknowledgment(&mut self, step: &Step<'_>) {
         // A response from another term says nothing about the follower's current log.
         if !step.led_this_term() {
@@ -272,28 +345,28 @@ impl Monitor {
         let Rpc::Response(round, outcome) = message.rpc else {
             return;
         };
+
         // Nor does one from before the follower was removed and added again.
-        let mut followers = step.node.server().followers().iter();
-        let progress = followers.find(|progress| progress.id() == message.from);
+        let progress = step
+            .node
+            .server()
+            .followers()
+            .iter()
+            .find(|progress| progress.id() == message.from);
         if progress.is_some_and(|progress| round < progress.first_round()) {
             return;
         }
+
         let sent_at = self.leadership.round_sent_at(round);
         let Some(follower) = self.leadership.follower(message.from) else {
             return;
         };
-        follower.heard_at = self.now;
-        let is_receiving = step.node.outgoing_snapshot(message.from).is_some();
-        if !is_receiving || matches!(outcome, Outcome::Partial { .. }) {
+        let is_receiving_snapshot = step.node.outgoing_snapshot(message.from).is_some();
+        follower.on_response(round, sent_at, outcome, self.now);
+        if !is_receiving_snapshot || matches!(outcome, Outcome::Partial { .. }) {
             follower.transfer.heard_at = self.now;
         }
-        if !matches!(outcome, Outcome::Stored(_)) {
-            follower.resends_allowed += 1;
-        }
-        if round > follower.round {
-            follower.round = round;
-            follower.round_sent_at = sent_at;
-        }
+
         match outcome {
             // A follower that has lost data does not count until it is readmitted.
             Outcome::Stored(index) if !follower.regressed => {
@@ -315,29 +388,22 @@ impl Monitor {
         }
     }
 
+    /// Checks what the server has done as leader in `step`, and that it admits the right proposals.
     pub(super) fn check_leadership(&mut self, step: &Step<'_>) {
-        let (before, after) = (&step.before, &step.after);
         self.check_admission(step);
+
         if step.led_this_term() {
             self.check_step_down(step);
-        } else if after.leads() {
-            let uncommitted = step
-                .node
-                .log()
-                .range(before.commit.next(), before.last.index);
-            self.leadership = Leadership {
-                first_index: before.last.index.next(),
-                just_elected: true,
-                uncommitted_bytes: size_bytes(uncommitted),
-                ..Leadership::default()
-            };
+        } else if step.after.leads() {
+            self.leadership = Leadership::begin(step);
         } else {
             return;
         }
+
         // A leader can still append and commit in the step in which it steps down.
         self.check_own_entries(step);
         self.check_commit(step);
-        if after.leads() {
+        if step.after.leads() {
             self.check_lease(step);
             self.check_followers(step);
             self.check_transfer(step);
@@ -349,7 +415,9 @@ impl Monitor {
         let Input::Propose { size_bytes } = step.input else {
             return;
         };
-        let (before, config) = (&step.before, &self.config);
+
+        let before = &step.before;
+        let config = &self.config;
         let entries_after = |index: Index| before.last.index.0.saturating_sub(index.0);
         let bytes = self.leadership.uncommitted_bytes;
         let allowed = before.leads()
@@ -359,6 +427,7 @@ impl Monitor {
             && entries_after(before.base) < config.max_log_entries
             // With no bytes pending, even a command above the limit is accepted.
             && (bytes == 0 || bytes + size_bytes <= config.max_uncommitted_bytes);
+
         let accepted = *step.reply == NodeReply::Proposed(step.after.last);
         if accepted {
             self.leadership.uncommitted_bytes += size_bytes;
@@ -377,12 +446,14 @@ impl Monitor {
             && !self.heard_from_quorum(self.config.election_timeout_max_us)
     }
 
+    /// Checks that a leader steps down within its term exactly when it has a reason to.
     fn check_step_down(&mut self, step: &Step<'_>) {
         let after = &step.after;
         let lost_quorum = self.has_lost_quorum(step);
         // A removed leader steps down once the change is committed (dissertation §4.2.2).
         let is_voter = step.node.configuration().is_voter(self.config.id);
         let removed = after.configuration <= after.commit && !is_voter;
+
         let holds = if after.leads() {
             // A server that was elected as a non-voter may stay until its first commit.
             let has_committed = after.commit >= self.leadership.first_index;
@@ -404,9 +475,11 @@ impl Monitor {
         if appends {
             self.storage.log_changed(before.last.index.next());
         }
+
         let last = before.last.index.0.saturating_add(appends.into());
         let holds = after.last.term == after.term && after.last.index.0 == last;
         self.check(Promise::Log, holds);
+
         if let Input::ChangeMembership { locked_out, kept } = step.input {
             self.check_change(step, locked_out);
             if let Some(quorums) = kept {
@@ -421,12 +494,14 @@ impl Monitor {
         if !before.leaves_joint || after.transfer.is_some() {
             return false;
         }
+
         // Stepping down also ends a transfer, but too late to append anything.
         let expires =
             matches!(step.input, Input::Timer) && self.leadership.transfer_deadline <= self.now;
         if before.transfer.is_some() && !expires {
             return false;
         }
+
         before.configuration.max(self.leadership.first_index) <= after.commit
     }
 
@@ -438,10 +513,11 @@ impl Monitor {
         // of its own term, it may be unaware of a change that an earlier leader started.
         let is_free = before.configuration.max(self.leadership.first_index) <= before.commit
             && before.transfer.is_none();
-        let ready = self.servers(true, |follower| {
+        let ready = self.leader_and_followers(|follower| {
             let timeout_us = self.config.election_timeout_max_us;
             follower.is_ready_to_vote(self.now, timeout_us) || !self.config.require_catch_up
         });
+
         let holds = match step.reply {
             NodeReply::Accepted => {
                 let added = self.quorums.voters() & !step.quorums_before.voters();
@@ -483,10 +559,9 @@ impl Monitor {
         // current term (§5.4.2), and the leader's own copy only once it is durable.
         if after.commit > before.commit {
             let index = after.commit;
-            let stored = self.has_quorum(step, stable >= index, |follower| {
-                follower.acknowledged >= index
-            });
+            let stored = self.has_quorum(step, self.holders(index, stable));
             self.check(Promise::LeaderCommit, stored && index >= first);
+
             let leadership = &mut self.leadership;
             let committed = size_bytes(step.node.log().range(before.commit.next(), index));
             leadership.uncommitted_bytes = leadership.uncommitted_bytes.saturating_sub(committed);
@@ -496,7 +571,7 @@ impl Monitor {
         // Nor must it be too low: the next entry that could be committed must lack a quorum.
         let next = after.commit.next().max(first);
         if after.leads() && next <= after.last.index {
-            let stored = self.servers(stable >= next, |follower| follower.acknowledged >= next);
+            let stored = self.holders(next, stable);
             self.check(
                 Promise::LeaderCommit,
                 !self.quorums.is_commit_quorum(stored),
@@ -504,10 +579,12 @@ impl Monitor {
         }
     }
 
+    /// Checks that a lease rests on a quorum's responses, and is not held during a transfer.
     fn check_lease(&mut self, step: &Step<'_>) {
         let Some(until) = step.after.lease else {
             return;
         };
+
         // A transfer's vote requests bypass leader stickiness, and a `TimeoutNow` that was sent can
         // arrive at any later time in this term.
         let transferred = step.after.transfer.is_some() || self.leadership.targets_asked != 0;
@@ -519,7 +596,8 @@ impl Monitor {
         // A lease counts from the sending of the requests that a quorum has answered, not from the
         // arrival of the responses (dissertation §6.4.1).
         let start = Time(until.0.saturating_sub(lease_us(&self.config)));
-        let granted = self.has_quorum(step, true, |follower| follower.round_sent_at >= Some(start));
+        let answered = self.leader_and_followers(|follower| follower.round_sent_at >= Some(start));
+        let granted = self.has_quorum(step, answered);
         // A failed transfer reveals the lease from before it, which has expired by then. An earlier
         // configuration may have granted it.
         let is_leftover = step.before.transfer.is_some() && until <= self.now;
@@ -538,6 +616,7 @@ impl Monitor {
             self.leadership.heartbeats_due = tracked & !server_bit(self.config.id);
         }
         self.leadership.heartbeats_due &= tracked;
+
         if before.leads() && step.timer_fires(self.now) {
             let timeout_us = self.config.election_timeout_max_us;
             for follower in &mut self.leadership.followers {
@@ -549,8 +628,8 @@ impl Monitor {
         let commits = |index| before.commit < index && index <= after.commit;
         let commits_configuration = commits(before.configuration) || commits(after.configuration);
         if !before.leads() || before.configuration != after.configuration || commits_configuration {
-            let mut members = step.node.configuration().all().into_iter();
-            let tracks_all = members.all(|id| tracked & server_bit(id) != 0);
+            let members = step.node.configuration().all();
+            let tracks_all = members.into_iter().all(|id| tracked & server_bit(id) != 0);
             self.check(Promise::Heartbeat, tracks_all);
         }
     }
@@ -564,6 +643,7 @@ impl Monitor {
         } else {
             step.before.last.index
         };
+
         let followers = &mut self.leadership.followers;
         let mut tracked = server_bit(self.config.id);
         let mut matches = true;
@@ -582,18 +662,13 @@ impl Monitor {
             }
             let follower = &mut followers[count];
             debug_assert_eq!(follower.id, progress.id);
-            follower.regressed = progress.mode == Mode::Regressed;
-            follower.transfer.is_running = progress.mode == Mode::Snapshot;
-            if follower.regressed {
-                follower.acknowledged = Index::ZERO;
-            }
-            if progress.mode != Mode::Replicate {
-                follower.in_flight.clear();
-            }
+            follower.on_mode_observed(progress.mode);
+
             matches &= progress.match_index == follower.acknowledged;
             tracked |= server_bit(progress.id);
             count += 1;
         }
+
         followers.truncate(count);
         self.check(Promise::MatchIndex, matches);
         tracked
@@ -617,6 +692,7 @@ impl Monitor {
             Input::Timer if self.leadership.transfer_deadline <= self.now => target = None,
             _ => {}
         }
+
         let wakes_up = target.is_none() || wakes_by(step.node, self.leadership.transfer_deadline);
         self.check(Promise::Timeout, step.after.transfer == target && wakes_up);
 
@@ -637,6 +713,7 @@ impl Monitor {
         if message.term != self.state.term || !self.state.leads() {
             return;
         }
+
         let to = message.to;
         match &message.body {
             Body::AppendEntries {
@@ -689,6 +766,7 @@ impl Monitor {
         if is_current && let Some(follower) = self.leadership.follower(to) {
             follower.round_after_ack.get_or_insert(round);
         }
+
         // A follower that needs compacted entries gets heartbeats that match any log.
         if is_current
             && previous < self.state.base
@@ -698,7 +776,9 @@ impl Monitor {
         {
             self.check_snapshot_wait(node, to);
         }
+
         self.check(Promise::LeaderCommit, commit <= self.state.commit);
+
         let Some(last) = entries.last() else {
             return;
         };
@@ -711,6 +791,7 @@ impl Monitor {
         }
     }
 
+    /// Checks the size of a request with `entries`, and of the requests in flight before it.
     fn check_flow_control(
         &mut self,
         node: &CoreNode,
@@ -723,16 +804,17 @@ impl Monitor {
         // A single entry may exceed the size limit, or it could never be sent.
         let mut allowed = entries.len() as u64 <= config.max_entries_per_message
             && (bytes <= config.max_bytes_per_message || entries.len() == 1);
+
         // Requests are pipelined only once the follower's log is known to match.
         if node
             .follower(to)
             .is_some_and(|progress| progress.mode == Mode::Replicate)
             && let Some(Follower { in_flight, .. }) = self.leadership.follower(to)
         {
-            let bytes_in_flight: u64 = in_flight.iter().map(|&(_, bytes)| bytes).sum();
+            let bytes_in_flight: u64 = in_flight.iter().map(|request| request.bytes).sum();
             allowed &= in_flight.len() < config.max_messages_in_flight as usize
                 && bytes_in_flight < config.max_bytes_in_flight;
-            in_flight.push_back((last, bytes));
+            in_flight.push_back(InFlight { last, bytes });
         }
         self.check(Promise::FlowControl, allowed);
     }
@@ -744,6 +826,7 @@ impl Monitor {
         for follower in &mut leadership.followers {
             follower.resends_allowed = follower.resends_allowed.min(1);
         }
+
         let unasked = std::mem::take(&mut leadership.targets_ready) & !leadership.targets_asked;
         if self.state.leads() {
             self.check(Promise::Heartbeat, self.leadership.heartbeats_due == 0);

@@ -207,10 +207,12 @@ impl Monitor {
                 input = Input::Other;
             }
         }
+
         // These inputs do not tell the server the time.
         if !matches!(input, Input::Other | Input::Compact(_)) {
             self.now = self.now.max(now);
         }
+
         let after = State::of(node);
         let before = std::mem::replace(&mut self.state, after);
         let step = Step {
@@ -221,6 +223,7 @@ impl Monitor {
             after,
             quorums_before: self.quorums,
         };
+
         // Followers count no quorums, so skip the work for them. The exception is a leader that has
         // just stepped down, whose last commit is still to be checked.
         let key = |state: &State| (state.term, state.role, state.configuration);

@@ -10,6 +10,7 @@ use super::elections::wakes_by;
 use super::input::{Input, Received, Rpc};
 use super::{Monitor, Promise, Step};
 
+/// What a read still needs before it may be served.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Stage {
     /// The read needs an index from the leader.
@@ -61,6 +62,30 @@ impl Reads {
         }
     }
 
+    /// Records that the leader has answered a forwarded read with `index`.
+    fn confirm_forwarded(&mut self, id: ReadId, index: Index) {
+        let forwarded = self
+            .pending
+            .iter_mut()
+            .find(|read| read.stage == Stage::Forwarded && read.id == id);
+        if let Some(read) = forwarded {
+            read.stage = Stage::Confirmed;
+            read.index = index;
+        }
+    }
+
+    /// Marks the reads that a timer at `now` finds overdue, from the oldest up to the first that
+    /// still has time.
+    fn expire(&mut self, config: &Config, now: Time) {
+        let overdue = self
+            .pending
+            .iter_mut()
+            .take_while(|read| read.deadline(config) <= now);
+        for read in overdue {
+            read.expired = true;
+        }
+    }
+
     fn take(&mut self, follower: Option<ServerId>, id: ReadId) -> Option<Read> {
         let position = self
             .pending
@@ -71,39 +96,21 @@ impl Reads {
 }
 
 impl Monitor {
+    /// Advances the pending reads by the input of `step`, and checks that there are not too many.
     pub(super) fn check_reads(&mut self, step: &Step<'_>) {
-        let pending = &mut self.reads.pending;
         match (step.input, step.reply) {
-            (Input::Read(kind), NodeReply::ReadStarted(id)) => {
-                let leased = kind == ReadKind::Lease && step.before.lease > Some(self.now);
-                let is_new = pending
-                    .iter()
-                    .all(|read| (read.follower, read.id) != (None, *id));
-                self.check(Promise::ReadOutcome, is_new);
-                self.add_read(None, *id, leased);
-            }
+            (Input::Read(kind), NodeReply::ReadStarted(id)) => self.start_read(step, kind, *id),
             (Input::Message(Received { from, rpc, .. }), _) => match rpc {
-                Rpc::ReadIndex(id) if step.after.leads() => self.add_read(Some(from), id, false),
-                Rpc::ReadIndexReply(id, Some(index)) => {
-                    let is_answered =
-                        |read: &&mut Read| read.stage == Stage::Forwarded && read.id == id;
-                    if let Some(read) = pending.iter_mut().find(is_answered) {
-                        read.stage = Stage::Confirmed;
-                        read.index = index;
-                    }
+                Rpc::ReadIndex(id) if step.after.leads() => {
+                    self.add_read(Some(from), id, self.unconfirmed_stage());
                 }
+                Rpc::ReadIndexReply(id, Some(index)) => self.reads.confirm_forwarded(id, index),
                 _ => {}
             },
-            (Input::Timer, _) => {
-                for read in pending
-                    .iter_mut()
-                    .take_while(|read| read.deadline(&self.config) <= self.now)
-                {
-                    read.expired = true;
-                }
-            }
+            (Input::Timer, _) => self.reads.expire(&self.config, self.now),
             _ => {}
         }
+
         if step.after.reads > step.before.reads {
             self.check(
                 Promise::Admission,
@@ -115,15 +122,35 @@ impl Monitor {
         }
     }
 
-    fn add_read(&mut self, follower: Option<ServerId>, id: ReadId, leased: bool) {
-        let stage = if leased {
+    /// Records a read that starts on this server, and checks that its ID is not in use.
+    fn start_read(&mut self, step: &Step<'_>, kind: ReadKind, id: ReadId) {
+        let is_new = self
+            .reads
+            .pending
+            .iter()
+            .all(|read| (read.follower, read.id) != (None, id));
+        self.check(Promise::ReadOutcome, is_new);
+
+        let is_leased = kind == ReadKind::Lease && step.before.lease > Some(self.now);
+        let stage = if is_leased {
             Stage::Confirmed
-        } else if self.state.leads() {
+        } else {
+            self.unconfirmed_stage()
+        };
+        self.add_read(None, id, stage);
+    }
+
+    /// Returns the stage of a read that arrives now, and that no lease covers.
+    fn unconfirmed_stage(&self) -> Stage {
+        if self.state.leads() {
             // Responses to requests that were sent before the read arrived prove nothing.
             Stage::Confirming(self.state.term, self.leadership.last_round())
         } else {
             Stage::Forwarded
-        };
+        }
+    }
+
+    fn add_read(&mut self, follower: Option<ServerId>, id: ReadId, stage: Stage) {
         self.reads.pending.push(Read {
             follower,
             id,
@@ -140,7 +167,8 @@ impl Monitor {
             if let Stage::Confirming(term, round) = self.reads.pending[position].stage
                 && term == step.after.term
             {
-                if !self.has_quorum(step, true, |follower| follower.round > round) {
+                let answered = self.leader_and_followers(|follower| follower.round > round);
+                if !self.has_quorum(step, answered) {
                     // Later reads need at least the same round.
                     return;
                 }
@@ -186,6 +214,7 @@ impl Monitor {
         let reads = &mut self.reads;
         let first = reads.forwarded.as_ref().map_or(id, |ids| *ids.start());
         reads.forwarded = Some(first..=id);
+
         let reused = reads
             .forwarded_earlier
             .as_ref()
@@ -199,6 +228,7 @@ impl Monitor {
         let pending = &mut self.reads.pending;
         // A follower's read needs no outcome here, because the follower times it out itself.
         pending.retain(|read| read.follower.is_none() || (leads && !read.expired));
+
         if let Some(read) = pending.first()
             && read.follower.is_none()
         {

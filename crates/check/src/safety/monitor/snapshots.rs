@@ -31,12 +31,41 @@ impl SnapshotId {
     }
 }
 
+/// What a follower must report about a snapshot after one of its chunks.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct ChunkReceipt {
+    /// Number of contiguous bytes from the start of the snapshot.
+    pub(super) received: u64,
+    /// Whether the follower has everything that the snapshot covers.
+    pub(super) installed: bool,
+}
+
+impl ChunkReceipt {
+    pub(super) fn partial(received: u64) -> ChunkReceipt {
+        ChunkReceipt {
+            received,
+            installed: false,
+        }
+    }
+
+    fn complete(snapshot: SnapshotId) -> ChunkReceipt {
+        ChunkReceipt {
+            received: snapshot.size_bytes,
+            installed: true,
+        }
+    }
+}
+
 /// A change that needs a write of its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Change {
     Taken(Index),
-    /// The bytes of a received snapshot from the first offset up to the second.
-    Chunk(SnapshotId, u64, u64),
+    /// The bytes `start..end` of a received snapshot.
+    Chunk {
+        id: SnapshotId,
+        start: u64,
+        end: u64,
+    },
 }
 
 /// A server's snapshot changes, and the snapshot that it is receiving.
@@ -93,9 +122,8 @@ impl Snapshots {
         self.issued >= self.changes.len()
     }
 
-    /// Adds a chunk to the incoming snapshot. Returns the number of contiguous bytes and whether
-    /// that installs the snapshot, or `None` if the queue of changes is full.
-    fn reassemble(&mut self, chunk: &Chunk, max_buffered: usize) -> Option<(u64, bool)> {
+    /// Adds a chunk to the incoming snapshot. Returns `None` if the queue of changes is full.
+    fn reassemble(&mut self, chunk: &Chunk, max_buffered: usize) -> Option<ChunkReceipt> {
         let id = chunk.snapshot;
         // A chunk of another snapshot discards the partial one.
         if self.incoming.is_none_or(|(other, _)| other != id) {
@@ -126,14 +154,14 @@ impl Snapshots {
                     return None;
                 }
                 let start = std::mem::replace(received, end);
-                self.changes.push_back(Change::Chunk(id, start, end));
+                self.changes.push_back(Change::Chunk { id, start, end });
             }
             if end == id.size_bytes {
                 self.incoming = None;
-                return Some((end, true));
+                return Some(ChunkReceipt::complete(id));
             }
         }
-        Some((*received, false))
+        Some(ChunkReceipt::partial(*received))
     }
 }
 
@@ -166,26 +194,25 @@ impl Transfer {
 
 /// Receiving and storing.
 impl Monitor {
-    /// Checks what a follower has made of a chunk from the current leader. Returns the number of
-    /// bytes that it must acknowledge and whether it has the whole snapshot, or `None` if its disk
-    /// is too busy or the leader has moved on to a newer snapshot.
+    /// Checks what a follower has made of a chunk from the current leader. Returns what it must
+    /// report, or `None` if its disk is too busy or the leader has moved on to a newer snapshot.
     pub(super) fn check_chunk(
         &mut self,
         node: &CoreNode,
         chunk: &Chunk,
         commit: Index,
-    ) -> Option<(u64, bool)> {
+    ) -> Option<ChunkReceipt> {
         let is_outdated = self.snapshots.incoming_term == self.state.term
             && self
                 .snapshots
                 .incoming
                 .is_some_and(|(id, _)| id.last.index > chunk.snapshot.last.index);
-        // The server already has every entry of such a snapshot, so it needs none of the data.
-        let received = if chunk.snapshot.last.index <= commit {
+        let receipt = if chunk.snapshot.last.index <= commit {
+            // The server already has every entry of such a snapshot, so it needs none of the data.
             self.snapshots
                 .incoming
                 .take_if(|(id, _)| id.last.index <= commit);
-            Some((chunk.snapshot.size_bytes, true))
+            Some(ChunkReceipt::complete(chunk.snapshot))
         } else if is_outdated {
             None
         } else {
@@ -193,8 +220,9 @@ impl Monitor {
             let max_buffered = self.config.max_snapshot_parts_in_flight as usize;
             self.snapshots.reassemble(chunk, max_buffered)
         };
+
         self.check(Promise::Chunk, incoming(node) == self.snapshots.incoming);
-        received
+        receipt
     }
 
     /// Checks that `write` stores the oldest change that has no write yet.
@@ -206,11 +234,13 @@ impl Monitor {
                 offset,
                 data,
                 ..
-            } => {
-                let end = offset.saturating_add(data.len() as u64);
-                Change::Chunk(SnapshotId::of(snapshot), *offset, end)
-            }
+            } => Change::Chunk {
+                id: SnapshotId::of(snapshot),
+                start: *offset,
+                end: offset.saturating_add(data.len() as u64),
+            },
         };
+
         let is_next = self.snapshots.changes.get(self.snapshots.issued) == Some(&change);
         self.snapshots.issued += 1;
         self.check(Promise::Chunk, is_next);
@@ -235,6 +265,7 @@ impl Monitor {
         };
         let transfer = &mut follower.transfer;
         let after = node.outgoing_snapshot(from).map(|(_, bytes)| bytes);
+
         // A lower count means that the follower discarded chunks, unless the reply was overtaken.
         let is_current =
             received >= before || transfer.round_after_ack.is_some_and(|first| round > first);
@@ -243,6 +274,7 @@ impl Monitor {
         } else {
             after == Some(before) || (after == Some(received) && round > transfer.advanced_in)
         };
+
         if after == Some(received) {
             transfer.round_after_ack = None;
         }
@@ -268,10 +300,12 @@ impl Monitor {
             Promise::SnapshotDurable,
             !self.snapshots.changes.contains(&taken),
         );
+
         // The window and the slots may have changed since such a chunk was queued.
         if self.snapshots.chunks_were_held || self.leadership.outbox_is_stale {
             return;
         }
+
         let has_slot = self.slots_in_use(node, to) < self.config.max_snapshots_in_flight as usize;
         let Some(follower) = self.leadership.follower(to) else {
             return;
@@ -297,9 +331,9 @@ impl Monitor {
     /// Checks that `follower` waits for a snapshot only while responsive followers hold every slot.
     /// One slot may be reserved for a follower that has waited longer.
     pub(super) fn check_snapshot_wait(&mut self, node: &CoreNode, follower: ServerId) {
-        let mut others = node.followers().filter(|other| other.id != follower);
-        let is_reserved =
-            others.any(|other| other.mode == Mode::Probe && self.is_responsive(other.id));
+        let is_reserved = node.followers().any(|other| {
+            other.id != follower && other.mode == Mode::Probe && self.is_responsive(other.id)
+        });
         let taken = self.slots_in_use(node, follower) + usize::from(is_reserved);
         self.check(
             Promise::SnapshotSlot,
@@ -310,8 +344,9 @@ impl Monitor {
     /// Counts the transfers that have just started or whose follower answers its chunks.
     fn slots_in_use(&self, node: &CoreNode, except: ServerId) -> usize {
         let timeout_us = self.config.election_timeout_max_us;
-        let followers = self.leadership.followers.iter();
-        followers
+        self.leadership
+            .followers
+            .iter()
             .filter(|other| other.id != except && node.outgoing_snapshot(other.id).is_some())
             .map(|other| other.transfer)
             .filter(|transfer| {

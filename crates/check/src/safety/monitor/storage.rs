@@ -64,6 +64,7 @@ impl Storage {
         }
     }
 
+    /// Records that the entries from `first` onwards are new, and need a write.
     pub(super) fn log_changed(&mut self, first: Index) {
         self.unwritten = Some(self.unwritten.map_or(first, |other| other.min(first)));
         // Earlier writes have stored the replaced entries, not the new ones.
@@ -73,6 +74,7 @@ impl Storage {
         }
     }
 
+    /// Records that the node has installed a received snapshot, and whether it kept its log.
     pub(super) fn snapshot_installed(&mut self, node: &CoreNode, kept_log: bool) {
         let base = node.log().base();
         if !kept_log {
@@ -85,8 +87,9 @@ impl Storage {
             }
             return;
         }
-        let next = base.index.next();
+
         // Keeping a stored log that does not reach the snapshot would leave a gap.
+        let next = base.index.next();
         if self.unwritten.is_some_and(|first| first < next) {
             self.install = Some((base, Install::DropLog));
             self.unwritten = Some(next);
@@ -108,6 +111,7 @@ fn snapshot_end(node: &CoreNode) -> Position {
 }
 
 impl Monitor {
+    /// Checks that a server that has just started has the state that is on its `disk`.
     pub(super) fn check_recovery(&mut self, node: &CoreNode, disk: &Disk) {
         let covered = self.storage.snapshot;
         // The stored entries are stale unless they include or directly follow the snapshot's end.
@@ -119,6 +123,7 @@ impl Monitor {
         } else {
             covered
         };
+
         // The commit index is volatile (Figure 2), but whatever was applied must be committed.
         let recovered = self.hard_state() == disk.hard_state()
             && snapshot_end(node) == covered
@@ -138,9 +143,10 @@ impl Monitor {
         self.storage.durable_state == self.hard_state()
     }
 
+    /// Follows the reports of completed writes, and checks compactions.
     pub(super) fn check_storage(&mut self, step: &Step<'_>) {
         match (step.input, step.reply) {
-            (Input::Written(first, last), _) => self.on_written(first, last),
+            (Input::Written { first, last }, _) => self.on_written(first, last),
             (Input::Compact(index), NodeReply::Compacted(snapshot)) => {
                 let compacted = snapshot.last.index == index
                     && index <= step.node.last_applied()
@@ -163,6 +169,7 @@ impl Monitor {
         if config.max_trailing_bytes >= Config::new(config.id).max_trailing_bytes {
             return step.after.base == lowest;
         }
+
         let bytes = size_bytes(step.node.log().range(lowest, covered));
         (lowest..=covered).contains(&step.after.base) && bytes <= config.max_trailing_bytes
     }
@@ -177,6 +184,7 @@ impl Monitor {
         {
             write.reported |= write.id >= first;
         }
+
         // Reports can arrive out of order. A write counts only once all earlier ones do.
         while let Some(write) = storage.pending.front()
             && write.reported
@@ -191,8 +199,10 @@ impl Monitor {
         }
     }
 
+    /// Records an issued write, and checks that it is safe to store after the earlier ones.
     pub(super) fn check_write(&mut self, write: &Write) {
         self.record_write(write);
+
         let storage = &self.storage;
         let covered = write.compact.is_none_or(|to| to <= storage.snapshot.index);
         // Entries must not reach the disk before their term, or before a snapshot that they follow.
@@ -202,6 +212,7 @@ impl Monitor {
                 && storage.snapshot.index >= self.state.base);
         self.check(Promise::Compaction, covered);
         self.check(Promise::Write, ordered);
+
         if let Some(change) = write.snapshot.as_deref() {
             self.check_snapshot_write(change);
             self.check_install(change);
@@ -225,6 +236,7 @@ impl Monitor {
                 Some(snapshot.last.index)
             }
         };
+
         // The write must span everything from the first change to the end of the log.
         if let Some(log) = write.log
             && log.last == self.state.last.index
@@ -232,6 +244,7 @@ impl Monitor {
         {
             storage.unwritten = None;
         }
+
         storage.pending.push_back(IssuedWrite {
             id: write.id,
             at: self.now,
@@ -253,6 +266,7 @@ impl Monitor {
         else {
             return;
         };
+
         let is_final = offset.saturating_add(data.len() as u64) == snapshot.size_bytes;
         let holds = match (*installs, self.storage.install) {
             (None, _) => !is_final,
@@ -286,10 +300,12 @@ impl Monitor {
         if pending > 0 {
             return;
         }
+
         self.check(
             Promise::Durable,
             node.stable_index() == self.state.last.index,
         );
+
         // A snapshot is restored as a whole, so a limit within it holds back everything.
         let limit = self.storage.apply_limit;
         let applied = node.last_applied() >= self.state.commit.min(limit);

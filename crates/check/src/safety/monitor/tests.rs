@@ -23,13 +23,8 @@ struct Tested {
 impl Tested {
     /// Calls `tamper` with the monitor and the node of each server.
     fn tamper(&mut self, tamper: impl Fn(&mut Monitor, &CoreNode)) {
-        for (monitor, host) in self
-            .checks
-            .safety
-            .monitors
-            .iter_mut()
-            .zip(self.world.hosts())
-        {
+        let monitors = &mut self.checks.safety.monitors;
+        for (monitor, host) in monitors.iter_mut().zip(self.world.hosts()) {
             tamper(monitor, host.node().core());
         }
     }
@@ -41,6 +36,7 @@ fn run(text: &str, tamper: impl Fn(&mut Tested)) -> Tested {
     let mut checks = Checks::new(&scenario.cluster);
     let (mut script, world) = Script::start(Arc::clone(&scenario), scenario.seed, &mut checks);
     let mut run = Tested { world, checks };
+
     let end = Some(scenario.until.after_us(1));
     loop {
         tamper(&mut run);
@@ -51,8 +47,10 @@ fn run(text: &str, tamper: impl Fn(&mut Tested)) -> Tested {
 }
 
 fn broken(run: &Tested) -> Vec<Promise> {
-    let monitors = run.checks.safety.monitors.iter();
-    monitors
+    run.checks
+        .safety
+        .monitors
+        .iter()
         .flat_map(|monitor| monitor.broken().to_vec())
         .collect()
 }
@@ -91,12 +89,13 @@ fn disabled_rules_break_promises_without_being_reported() {
         if !broken(&tested).contains(&promise) {
             missed.push((rule, broken(&tested)));
         }
-        let mut details = tested
+
+        let is_reported = tested
             .checks
             .violations()
             .iter()
-            .map(|violation| violation.detail);
-        assert!(!details.any(|detail| matches!(detail, ViolationDetail::PromiseBroken { .. })));
+            .any(|violation| matches!(violation.detail, ViolationDetail::PromiseBroken { .. }));
+        assert!(!is_reported);
     }
     assert_eq!(missed, []);
 }
@@ -162,6 +161,7 @@ fn behavior_that_contradicts_the_records_is_a_breach() {
             monitor.check_read_index(monitor.config.id, ReadId(1), Some(Index(1)));
         }),
     ];
+
     for (promise, tamper) in cases {
         let tested = run(BUSY, |run| run.tamper(|monitor, _| tamper(monitor)));
         assert!(
@@ -217,6 +217,7 @@ fn snapshot_transfer_that_contradicts_the_records_is_a_breach() {
             monitor.config.max_snapshot_bytes = 0;
         }),
     ];
+
     assert_eq!(broken(&run(TRANSFERS, |_| {})), []);
     for (promise, tamper) in cases {
         let tested = run(TRANSFERS, |run| run.tamper(tamper));
@@ -258,6 +259,7 @@ fn repeating_entries_for_a_silent_follower_is_a_breach() {
             round: Round(1),
         })
     };
+
     tested.checks.safety.monitors[0].check_sent(node, &probe);
     assert_eq!(broken(&tested), [Promise::Retransmission]);
 }
@@ -267,6 +269,7 @@ fn lost_heartbeat_is_a_breach() {
     let mut tested = run("servers 3\nuntil 100ms\nat 1ms campaign 1\n", |_| {});
     let mut node = tested.world.hosts()[0].node().core().clone();
     let monitor = &mut tested.checks.safety.monitors[0];
+
     monitor.before_input(&node, &NodeInput::Timer);
     let reply = node.step(Time(200_000), NodeInput::Timer);
     monitor.after_input(&node, Time(200_000), &reply);
@@ -284,6 +287,7 @@ fn overlapping_lease_is_reported_only_if_clocks_are_assumed_accurate() {
             if run.world.now() <= Time(1_200_000) || is_fast {
                 return;
             }
+
             let fault = Action::Fault(Fault::Clock {
                 target: Selector::Followers,
                 fault: ClockFault::Rate(2_500),
@@ -295,6 +299,7 @@ fn overlapping_lease_is_reported_only_if_clocks_are_assumed_accurate() {
             };
             run.world.act(fault, Author::User, observer);
         });
+
         let expected: &[Promise] = if fault_is_known {
             &[]
         } else {

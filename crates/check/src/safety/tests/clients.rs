@@ -132,6 +132,7 @@ fn responses_that_match_the_log_need_no_search() {
     fixture.read(1, None, 0);
     fixture.write(ONE, 1, "1");
     fixture.read(2, Some("1"), 1);
+
     let first = cas(ONE, 2, "1", "2");
     let second = cas(TWO, 3, "1", "3");
     let numbers = [fixture.begin(&first), fixture.begin(&second)];
@@ -145,16 +146,19 @@ fn responses_that_match_the_log_need_no_search() {
     };
     fixture.respond(numbers[1], &mismatch);
     fixture.read(4, Some("2"), 3);
+
     let mode = ReadMode::Stale;
     let number = fixture.begin(&read_request(5, mode));
     // A stale read may return an old value.
     fixture.respond(number, &value_response(None, 0));
+
     assert_eq!(all_violations(&fixture.checker), []);
     assert!(fixture.suspicions().is_empty());
     let verdict = fixture.checker.linearizability(0);
     assert_eq!(verdict.result, LinearizabilityResult::Linearizable);
     assert!(verdict.searched.is_empty(), "the log is the proof");
     assert_eq!(fixture.checker.evaluations(Property::Linearizability), 6);
+
     let history = fixture.checker.history();
     assert_eq!(history.len(), 7);
     let record = history.get_by_sequence(ONE, 2).expect("it is remembered");
@@ -191,6 +195,7 @@ fn i21_acknowledged_command_must_take_effect() {
         fixture.suspicions()[0].analysis.result,
         LinearizabilityResult::Linearizable
     );
+
     fixture.read(1, None, 0);
     // This read exposes the lost write, even though it agrees with the log.
     let detail = ViolationDetail::NotLinearizable {
@@ -210,6 +215,7 @@ fn i21_retry_gets_the_result_of_its_first_entry() {
     let invocation = cas(ONE, 2, "1", "2");
     let number = fixture.begin(&invocation);
     fixture.apply(&invocation);
+
     // The retried request is appended again, but must not swap a second time.
     fixture.apply(&invocation);
     fixture.respond(number, &done(Index(3)));
@@ -220,6 +226,7 @@ fn i21_retry_gets_the_result_of_its_first_entry() {
         record.effect.as_ref().map(|effect| effect.index),
         Some(Index(2))
     );
+
     // A state machine without sessions would report a mismatch.
     let invocation = cas(ONE, 3, "2", "3");
     let number = fixture.begin(&invocation);
@@ -255,6 +262,7 @@ fn i22_writes_take_effect_in_real_time_order() {
     fixture.respond(numbers[0], &done(first));
     fixture.respond(numbers[1], &done(second));
     assert_eq!(all_violations(&fixture.checker), []);
+
     // An impossible history: this write takes effect before another write that completes before it
     // is invoked.
     let early = set(TWO, 2, "3");
@@ -294,6 +302,7 @@ fn i23_read_sees_all_completed_writes() {
         all_violations(&fixture.checker),
         [(Property::Linearizability, detail)]
     );
+
     let [suspicion] = fixture.suspicions() else {
         panic!("one suspicion");
     };
@@ -301,9 +310,11 @@ fn i23_read_sees_all_completed_writes() {
     assert_eq!(analysis.result, LinearizabilityResult::NotLinearizable);
     assert_eq!(analysis.order, [0, 1]);
     assert_eq!((analysis.stuck, analysis.conflict), (Some(2), Some(1)));
+
     let verdict = fixture.checker.linearizability(u64::MAX);
     assert_eq!(verdict.result, LinearizabilityResult::NotLinearizable);
     assert_eq!(verdict.searched[0].1.order, [0, 1]);
+
     // With no search budget, the result is unknown.
     assert_eq!(
         fixture.checker.linearizability(0).result,
@@ -344,11 +355,13 @@ fn i23_log_mismatch_can_still_be_linearizable() {
         LinearizabilityResult::Linearizable
     );
     assert_eq!(suspicion.operation, 2);
+
     // The log order no longer proves anything for this key, so later responses need a search.
     fixture.read(2, Some("1"), 2);
     let verdict = fixture.checker.linearizability(10_000);
     assert_eq!(verdict.result, LinearizabilityResult::Linearizable);
     assert_eq!(verdict.searched.len(), 1);
+
     fixture.write(ONE, 3, "3");
     fixture.read(3, Some("1"), 2);
     assert_eq!(fixture.suspicions().len(), 2);
@@ -371,6 +384,7 @@ fn i23_correct_response_can_expose_an_earlier_violation() {
     fixture.read(1, Some("2"), 1);
     assert_eq!(all_violations(&fixture.checker), [], "it may have happened");
     assert_eq!(fixture.suspicions().len(), 1);
+
     fixture.read(2, Some("1"), 1);
     let detail = ViolationDetail::NotLinearizable {
         client: TWO,

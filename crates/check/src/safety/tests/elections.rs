@@ -9,6 +9,7 @@ fn i1_at_most_one_leader_per_term() {
     win_election(&mut checker, S2, S3, 2);
     checker.on_elected(S1, Term(1));
     assert_eq!(details_of(&checker, Property::ElectionSafety), []);
+
     // The check covers all of history: the first leader may have stepped down long ago.
     checker.on_elected(S3, Term(1));
     let detail = ViolationDetail::TwoLeaders {
@@ -27,6 +28,7 @@ fn i2_one_vote_per_term_across_restarts() {
     // Repeating a vote in response to a retried request is allowed.
     cast_vote(&mut checker, S3, S2, 2);
     assert_eq!(all_violations(&checker), []);
+
     let state = observed_state(&checker, S3, 2, Role::Follower);
     checker.on_restart(S3, state, &configuration(&[1, 2, 3]));
     cast_vote(&mut checker, S3, S1, 2);
@@ -52,6 +54,7 @@ fn i2_self_vote_counts_as_a_vote() {
     };
     checker.on_sent(&message(S1, S2, 1, body));
     assert_eq!(all_violations(&checker), []);
+
     cast_vote(&mut checker, S1, S2, 1);
     let detail = ViolationDetail::TwoVotes {
         voter: S1,
@@ -74,6 +77,7 @@ fn i3_vote_is_persisted_before_it_is_sent() {
     let refused = Body::RequestVoteReply { granted: false };
     checker.on_sent(&message(S2, S3, 1, refused));
     assert_eq!(all_violations(&checker), [], "a refusal promises nothing");
+
     let term = HardState {
         term: Term(1),
         voted_for: None,
@@ -114,6 +118,7 @@ fn i4_vote_requires_an_up_to_date_log() {
     request_and_grant_vote(&mut checker, S1, S3, 3, position(2, 2));
     request_and_grant_vote(&mut checker, S1, S3, 4, position(1, 4));
     assert_eq!(details_of(&checker, Property::UpToDateVote), []);
+
     // A longer log with an older last term is less up to date (§5.4.1).
     request_and_grant_vote(&mut checker, S2, S3, 5, position(7, 1));
     let detail = ViolationDetail::VoteForOutdated {
@@ -144,6 +149,7 @@ fn i5_leader_needs_a_majority_of_delivered_votes() {
     cast_vote(&mut checker, S3, S1, 1);
     checker.on_elected(S1, Term(1));
     assert_eq!(all_violations(&checker), []);
+
     // A duplicate vote counts only once.
     cast_vote(&mut checker, S2, S2, 2);
     cast_vote(&mut checker, S3, S2, 2);
@@ -174,6 +180,7 @@ fn i5_votes_of_another_term_do_not_count() {
     checker.on_hard_state_persisted(S2, vote(1, S1));
     checker.on_sent(&late);
     checker.on_delivered(&late);
+
     checker.on_elected(S1, Term(2));
     let detail = ViolationDetail::LeadsWithoutQuorum {
         leader: S1,
@@ -195,6 +202,7 @@ fn i6_terms_never_decrease_and_are_persisted_before_sending() {
         voted_for: None,
     };
     let reply = |term| message(S1, S2, term, Body::RequestVoteReply { granted: false });
+
     checker.on_hard_state_persisted(S1, term(3));
     checker.on_sent(&reply(3));
     let state = observed_state(&checker, S1, 4, Role::Follower);

@@ -13,6 +13,7 @@ fn i7_a_follower_may_truncate_and_a_leader_may_not() {
     let same = [entry(2, 2), entry(3, 3), entry(4, 3)];
     checker.on_log_changed(S1, Term(3), true, Index(2), &same);
     assert_eq!(all_violations(&checker), []);
+
     checker.on_log_changed(S1, Term(3), true, Index(3), &[entry_with(3, 3, "b")]);
     let detail = ViolationDetail::LeaderRemoved {
         leader: S1,
@@ -31,6 +32,7 @@ fn i8_equal_entries_need_equal_prefixes() {
     checker.on_log_changed(S1, Term(3), false, Index(1), &[entry(1, 1), entry(2, 3)]);
     checker.on_log_changed(S2, Term(2), false, Index(1), &[entry(1, 2), entry(2, 2)]);
     assert_eq!(all_violations(&checker), [], "different terms may differ");
+
     checker.on_log_changed(S3, Term(3), false, Index(1), &[entry(1, 2), entry(2, 3)]);
     let detail = ViolationDetail::LogsDiffer {
         server: S3,
@@ -55,6 +57,7 @@ fn i9_commit_requires_a_quorum_in_the_term_of_the_entry() {
     store(&mut checker, S2, 1, &[entry(1, 1)]);
     observe_commit(&mut checker, S1, 1, 1);
     assert_eq!(all_violations(&checker), []);
+
     store(&mut checker, S1, 1, &[entry(2, 1)]);
     observe_commit(&mut checker, S1, 1, 2);
     let detail = ViolationDetail::CommitUnjustified {
@@ -99,6 +102,7 @@ fn i10_two_quorums_cannot_commit_different_entries() {
     store(&mut checker, S2, 1, &[entry(1, 1)]);
     store(&mut checker, S3, 2, &[entry(1, 2)]);
     assert_eq!(all_violations(&checker), []);
+
     store(&mut checker, S2, 2, &[entry(1, 2)]);
     let detail = ViolationDetail::CommittedTwice {
         index: Index(1),
@@ -119,6 +123,7 @@ fn i11_later_leader_must_have_committed_entries() {
     store(&mut checker, S2, 1, &[entry(1, 1)]);
     win_election(&mut checker, S2, S3, 2);
     assert_eq!(all_violations(&checker), [], "it has the entry");
+
     win_election(&mut checker, S3, S2, 3);
     let detail = ViolationDetail::LeaderLacks {
         leader: S3,
@@ -142,6 +147,7 @@ fn i11_an_entry_of_an_older_term_is_committed_by_a_newer_one() {
     store(&mut checker, S2, 3, &[entry(1, 1)]);
     win_election(&mut checker, S3, S1, 4);
     assert_eq!(all_violations(&checker), []);
+
     // Replicating an entry from the current term commits both.
     store(&mut checker, S1, 5, &[entry(2, 5)]);
     store(&mut checker, S2, 5, &[entry(2, 5)]);
@@ -166,6 +172,7 @@ fn i11_late_commit_is_checked_against_earlier_elections() {
     store(&mut checker, S1, 1, &[entry(1, 1)]);
     win_election(&mut checker, S3, S1, 2);
     assert_eq!(all_violations(&checker), []);
+
     store(&mut checker, S2, 1, &[entry(1, 1)]);
     let detail = ViolationDetail::LeaderLacks {
         leader: S3,
@@ -187,6 +194,7 @@ fn i12_committed_entries_are_not_removed() {
     // Entry 2 is on only one server.
     store(&mut checker, S1, 2, &[entry(2, 2)]);
     assert_eq!(all_violations(&checker), []);
+
     // Entry 1 is committed, whether or not this server knows it.
     checker.on_log_changed(S2, Term(2), false, Index(1), &[entry(1, 2)]);
     let detail = ViolationDetail::CommittedRemoved {
@@ -225,6 +233,7 @@ fn i12_server_keeps_entries_up_to_its_commit_index() {
     observe_commit(&mut checker, S3, 1, 1);
     checker.on_log_changed(S3, Term(2), false, Index(2), &[entry(2, 2)]);
     assert_eq!(details_of(&checker, Property::NoCommittedTruncation), []);
+
     checker.on_log_changed(S3, Term(2), false, Index(1), &[]);
     let detail = ViolationDetail::CommittedRemoved {
         server: S3,

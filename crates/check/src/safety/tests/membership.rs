@@ -56,10 +56,12 @@ fn i18_one_change_at_a_time() {
     let bigger = change(2, 1, &configuration(&[1, 2, 3, 4]));
     propose(&mut checker, S1, 1, &bigger);
     assert_eq!(all_violations(&checker), []);
+
     let mut early = checker.clone();
     let next = change(3, 1, &configuration(&[1, 2, 3]));
     propose(&mut early, S1, 1, &next);
     assert_eq!(violated_rule(&early), Some(ConfigurationRule::OneAtATime));
+
     // A majority of the four new voters commits the change.
     checker.on_log_persisted(S1, Term(1), Index(2), std::slice::from_ref(&bigger));
     for server in [S2, S3] {
@@ -87,6 +89,7 @@ fn i18_leader_must_commit_in_its_own_term_first() {
     let mut early = checker.clone();
     propose(&mut early, S2, 2, &next);
     assert_eq!(violated_rule(&early), Some(ConfigurationRule::OwnTermFirst));
+
     checker.on_log_persisted(S2, Term(2), Index(2), &[entry(2, 2)]);
     store(&mut checker, S3, 2, &[entry(1, 1), entry(2, 2)]);
     propose(&mut checker, S2, 2, &next);
@@ -98,6 +101,7 @@ fn i18_joint_configuration_must_commit_before_leaving() {
     let mut checker = cluster_with_leader();
     let both = change(2, 1, &joint(&[1, 2, 3], &[2, 3, 4]));
     propose(&mut checker, S1, 1, &both);
+
     let after = change(3, 1, &configuration(&[2, 3, 4]));
     let mut early = checker.clone();
     propose(&mut early, S1, 1, &after);
@@ -105,6 +109,7 @@ fn i18_joint_configuration_must_commit_before_leaving() {
         violated_rule(&early),
         Some(ConfigurationRule::JointCommitted)
     );
+
     checker.on_log_persisted(S1, Term(1), Index(2), std::slice::from_ref(&both));
     for server in [S2, S3] {
         store(&mut checker, server, 1, &[entry(1, 1), both.clone()]);
@@ -117,6 +122,7 @@ fn i18_joint_configuration_must_commit_before_leaving() {
         &change(3, 1, &configuration(&[1, 2, 3])),
     );
     assert_eq!(violated_rule(&elsewhere), Some(ConfigurationRule::OneVoter));
+
     propose(&mut checker, S1, 1, &after);
     assert_eq!(all_violations(&checker), []);
 }
@@ -133,16 +139,19 @@ fn i18_server_uses_the_latest_configuration_in_its_log() {
         violated_rule(checker)
     };
     assert_eq!(observe_rule(&mut checker, &three), None);
+
     let entries = [entry(1, 1), change(2, 1, &four)];
     checker.on_log_changed(S3, Term(1), false, Index(1), &entries);
     let mut late = checker.clone();
     let violated = Some(ConfigurationRule::EffectiveOnAppend);
     assert_eq!(observe_rule(&mut late, &three), violated);
     assert_eq!(observe_rule(&mut checker, &four), None);
+
     checker.on_log_changed(S3, Term(2), false, Index(2), &[entry(2, 2)]);
     let mut late = checker.clone();
     assert_eq!(observe_rule(&mut late, &four), violated);
     assert_eq!(observe_rule(&mut checker, &three), None);
+
     // A restart reverts to the log on disk, which is empty.
     let mut late = checker.clone();
     late.on_restart(S3, ObservedState::default(), &four);
@@ -160,8 +169,10 @@ fn i5_both_halves_must_vote() {
         let entries = &entries[first.0 as usize - 1..];
         checker.on_log_changed(server, Term(1), false, first, entries);
     }
+
     elect(&mut checker, S3, S2, 2);
     assert_eq!(details_of(&checker, Property::LeadershipQuorum).len(), 1);
+
     cast_vote(&mut checker, ServerId(4), S3, 3);
     elect(&mut checker, S3, S2, 3);
     assert_eq!(details_of(&checker, Property::LeadershipQuorum).len(), 1);
@@ -177,6 +188,7 @@ fn i9_smaller_configuration_commits_earlier_entries() {
     elect(&mut checker, S1, S2, 1);
     let state = observed_state(&checker, S1, 1, Role::Leader);
     checker.observe(S1, state, &all, std::iter::empty());
+
     for server in [S1, S2, S3] {
         store(&mut checker, server, 1, &[entry(1, 1)]);
     }
@@ -184,6 +196,7 @@ fn i9_smaller_configuration_commits_earlier_entries() {
         store(&mut checker, server, 1, &[entry(2, 1)]);
     }
     assert_eq!(checker.committed.last(), Index(1), "two of four");
+
     propose(
         &mut checker,
         S1,
@@ -208,6 +221,7 @@ fn i19_warns_of_configurations_with_disjoint_quorums() {
     ];
     let mut checker = Checker::new(&four, initial.iter());
     let warnings = |checker: &Checker| details_of(checker, Property::OverlapHazard);
+
     cast_vote(&mut checker, S3, S1, 1);
     elect(&mut checker, S1, S2, 1);
     propose(
@@ -217,6 +231,7 @@ fn i19_warns_of_configurations_with_disjoint_quorums() {
         &change(1, 1, &configuration(&[1, 2, 3, 4, 5])),
     );
     assert_eq!(warnings(&checker), [], "one server more always meets");
+
     cast_vote(&mut checker, ServerId(4), S2, 2);
     elect(&mut checker, S2, S3, 2);
     propose(

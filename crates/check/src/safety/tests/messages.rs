@@ -18,6 +18,7 @@ fn i14_applied_is_at_most_commit_is_at_most_last() {
     observe(&mut checker, S1, at(0, 1));
     observe(&mut checker, S1, at(1, 2));
     assert_eq!(all_violations(&checker), []);
+
     let violations_for = |applied, commit| {
         let mut checker = checker.clone();
         observe(&mut checker, S1, at(applied, commit));
@@ -30,6 +31,7 @@ fn i14_applied_is_at_most_commit_is_at_most_last() {
         last: Index(2),
     };
     assert_eq!(violations_for(1, 3), [order(1, 3)], "beyond the log");
+
     let decreased = |from, to| ViolationDetail::IndexDecreased {
         server: S1,
         from: Index(from),
@@ -45,6 +47,7 @@ fn i14_applied_is_at_most_commit_is_at_most_last() {
         [decreased(1, 0)],
         "lastApplied goes back"
     );
+
     let mut checker = checker_for(1);
     store(&mut checker, S1, 1, &[entry(1, 1), entry(2, 1)]);
     observe(&mut checker, S1, at(2, 1));
@@ -57,6 +60,7 @@ fn i14_entries_are_applied_in_order() {
     checker.on_applied(S1, &entry(1, 1), executed(), 1);
     checker.on_applied(S1, &entry(2, 1), executed(), 2);
     assert_eq!(all_violations(&checker), []);
+
     checker.on_applied(S1, &entry(4, 1), executed(), 4);
     let detail = ViolationDetail::AppliedOutOfOrder {
         server: S1,
@@ -89,6 +93,7 @@ fn i15_acknowledged_entries_are_durable() {
     store(&mut checker, S2, 1, &[entry(1, 1)]);
     send_ack(&mut checker, S2, S1, 1, 1);
     assert_eq!(all_violations(&checker), []);
+
     // The entry is only in memory, so a crash would lose it.
     checker.on_log_changed(S2, Term(1), false, Index(2), &[entry(2, 1)]);
     send_ack(&mut checker, S2, S1, 1, 2);
@@ -116,6 +121,7 @@ fn i15_acknowledged_entries_match_the_leader_log() {
     store(&mut checker, S1, 3, &[entry(2, 3)]);
     send_ack(&mut checker, S3, S1, 3, 1);
     assert_eq!(all_violations(&checker), []);
+
     send_ack(&mut checker, S3, S1, 3, 3);
     assert_eq!(details_of(&checker, Property::AckTruthful).len(), 1);
 }
@@ -132,6 +138,7 @@ fn i15_late_ack_is_checked_against_the_log_of_its_term() {
         ..ObservedState::default()
     };
     checker.on_restart(S1, state, &configuration(&[1, 2, 3]));
+
     store(&mut checker, S3, 2, &[entry(1, 1), entry(2, 2)]);
     send_ack(&mut checker, S3, S1, 2, 2);
     assert_eq!(details_of(&checker, Property::AckTruthful), []);
@@ -159,6 +166,7 @@ fn i16_match_index_requires_an_ack_in_the_same_term() {
     send_ack(&mut checker, S2, S1, 1, 1);
     observe_progress(&mut checker, 2, 1);
     assert_eq!(all_violations(&checker), []);
+
     let violations_for = |next, matched| {
         let mut checker = checker.clone();
         observe_progress(&mut checker, next, matched);
@@ -171,6 +179,7 @@ fn i16_match_index_requires_an_ack_in_the_same_term() {
         acknowledged: Index(1),
     };
     assert_eq!(violations_for(3, 2), [unacked]);
+
     let decreased = ViolationDetail::MatchDecreased {
         leader: S1,
         follower: S2,
@@ -178,6 +187,7 @@ fn i16_match_index_requires_an_ack_in_the_same_term() {
         to: Index(0),
     };
     assert_eq!(violations_for(2, 0), [decreased]);
+
     let range = |next| ViolationDetail::NextOutOfRange {
         leader: S1,
         follower: S2,
@@ -198,6 +208,7 @@ fn i16_acknowledgments_belong_to_their_term() {
     store(&mut checker, S1, 1, &[entry(1, 1)]);
     store(&mut checker, S2, 1, &[entry(1, 1)]);
     send_ack(&mut checker, S2, S1, 1, 1);
+
     win_election(&mut checker, S1, S2, 2);
     let state = observed_state(&checker, S1, 2, Role::Leader);
     let progress = ObservedProgress {
@@ -235,6 +246,7 @@ fn i17_appends_come_from_the_leader_and_from_its_log() {
     checker.on_sent(&append(S1, 1, position(1, 1), vec![entry(2, 1)]));
     checker.on_sent(&append(S1, 1, position(2, 1), vec![]));
     assert_eq!(all_violations(&checker), []);
+
     let violations_for = |message: &Message<Command>| {
         let mut checker = checker.clone();
         checker.on_sent(message);
@@ -245,6 +257,7 @@ fn i17_appends_come_from_the_leader_and_from_its_log() {
         term: Term(1),
         index: Index(index),
     };
+
     let other = vec![entry_with(2, 1, "b")];
     assert_eq!(
         violations_for(&append(S1, 1, position(1, 1), other)),
@@ -263,6 +276,7 @@ fn i17_appends_come_from_the_leader_and_from_its_log() {
         violations_for(&append(S1, 1, position(3, 1), vec![])),
         [not_in_log(3)]
     );
+
     let non_leader = ViolationDetail::AppendFromNonLeader {
         message: "AppendEntries",
         server: S2,

@@ -136,17 +136,22 @@ fn deduplicated() -> ApplySummary {
 }
 
 fn all_violations(checker: &Checker) -> Vec<(Property, ViolationDetail)> {
-    let violations = checker.violations().iter();
-    violations
+    checker
+        .violations()
+        .iter()
         .map(|violation| (violation.property, violation.detail))
         .collect()
 }
 
 /// Returns the violations and warnings of one property.
 fn details_of(checker: &Checker, property: Property) -> Vec<ViolationDetail> {
-    let all = checker.violations().iter().chain(checker.warnings());
-    let all = all.filter(|violation| violation.property == property);
-    all.map(|violation| violation.detail).collect()
+    checker
+        .violations()
+        .iter()
+        .chain(checker.warnings())
+        .filter(|violation| violation.property == property)
+        .map(|violation| violation.detail)
+        .collect()
 }
 
 #[test]
@@ -158,6 +163,7 @@ fn properties_have_unique_numbers_names_and_keys() {
             assert_eq!(Property::from_name(name), Some(property), "{name}");
         }
     }
+
     assert_eq!(Property::from_name("nothing"), None);
     assert_eq!(
         Property::from_name("leader completeness"),
@@ -171,6 +177,7 @@ fn evaluations_are_counted() {
     let mut checker = checker_for(3);
     let never = |property: &Property| checker.evaluations(*property) == 0;
     assert!(PROPERTIES.iter().all(never));
+
     win_election(&mut checker, S1, S2, 1);
     let count = |property: Property| checker.evaluations(property);
     assert_eq!(count(Property::ElectionSafety), 1);
@@ -187,11 +194,12 @@ fn violation_records_its_event_and_is_deduplicated() {
     checker.begin_event(17, Time(5));
     checker.on_elected(S3, Term(1));
     checker.on_elected(S3, Term(1));
-    let mut found = checker.violations().iter();
-    let found = found.rfind(|violation| violation.property == Property::ElectionSafety);
-    let violation = found.expect("two leaders");
+
+    let violation = checker
+        .violations()
+        .iter()
+        .rfind(|violation| violation.property == Property::ElectionSafety)
+        .expect("two leaders");
     assert_eq!((violation.event, violation.time), (17, Time(5)));
-    let all = checker.violations().iter();
-    let same = all.filter(|violation| violation.property == Property::ElectionSafety);
-    assert_eq!(same.count(), 1);
+    assert_eq!(details_of(&checker, Property::ElectionSafety).len(), 1);
 }

@@ -14,6 +14,7 @@ fn leader_of_an_older_term_may_lack_later_commits() {
     let mut checker = checker_for(3);
     store(&mut checker, S1, 3, &[entry(1, 3)]);
     store(&mut checker, S2, 3, &[entry(1, 3)]);
+
     // The votes for term 2 were cast earlier, and the last one arrives only now.
     cast_vote(&mut checker, S3, S3, 2);
     let late = message(S2, S3, 2, Body::RequestVoteReply { granted: true });
@@ -40,6 +41,7 @@ fn candidate_may_lack_entries_its_voter_commits_later() {
     // Server 3 votes for server 1 in term 1, but server 1 never becomes leader.
     cast_vote(&mut checker, S1, S1, 1);
     cast_vote(&mut checker, S3, S1, 1);
+
     // Server 2 wins term 2 and commits an entry, which server 3 learns about. Server 3 voted for
     // server 2 in term 2, but its vote from term 1 is still in the history.
     win_election(&mut checker, S2, S3, 2);
@@ -69,8 +71,11 @@ fn candidate_may_lack_entries_its_voter_commits_later() {
 #[test]
 fn simultaneous_leaders_are_legal_only_in_different_terms() {
     let leaders = |checker: &Checker| {
-        let roles = checker.servers.iter().map(|record| record.observed.role);
-        roles.filter(|&role| role == Role::Leader).count()
+        checker
+            .servers
+            .iter()
+            .filter(|record| record.observed.role == Role::Leader)
+            .count()
     };
     let mut checker = checker_for(3);
     win_election(&mut checker, S1, S3, 1);
@@ -104,6 +109,7 @@ fn commit_index_may_decrease_on_restart() {
     };
     observe(&mut checker, S1, at(1));
     let highest = checker.record(S1).observed.commit;
+
     checker.on_restart(S1, at(0), &configuration(&[1]));
     observe(&mut checker, S1, at(0));
     let now = checker.record(S1).observed.commit;
@@ -121,14 +127,17 @@ fn a_commit_belongs_to_the_term_of_its_entry() {
     assert_eq!(five.voters().len(), 5);
     store(&mut checker, S1, 1, &[entry(1, 1)]);
     store(&mut checker, S2, 1, &[entry(1, 1)]);
+
     // Server 2 has the entry and wins term 2 before the entry is committed.
     cast_vote(&mut checker, ServerId(4), S2, 2);
     win_election(&mut checker, S2, ServerId(5), 2);
+
     // Server 3 receives the entry late, from the leader of term 1.
     store(&mut checker, S3, 1, &[entry(1, 1)]);
     assert_eq!(checker.committed.last(), Index(1));
     assert_eq!(checker.committed.latest_term(), Term(1));
     assert_eq!(all_violations(&checker), []);
+
     // A leader of term 2 that lacked the entry would now be reported.
     let empty = std::sync::Arc::new(crate::safety::hashed_log::HashedLog::default());
     assert_eq!(
@@ -152,12 +161,14 @@ fn a_match_index_is_compared_with_its_own_term_only() {
             voted_for: None,
         },
     );
+
     win_election(&mut checker, S2, S1, 2);
     let body = Body::AppendEntriesAccepted {
         match_index: Index(1),
         round: raftworks_core::Round(1),
     };
     checker.on_sent(&message(S3, S1, 1, body));
+
     let naive = checker.record(S2).memory.len() >= 1;
     assert!(
         !naive,

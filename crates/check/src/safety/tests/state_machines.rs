@@ -18,6 +18,7 @@ fn i13_state_machines_apply_the_same_entries_and_reach_the_same_state() {
     checker.on_restart(S1, ObservedState::default(), &configuration(&[1, 2, 3]));
     checker.on_applied(S1, &entry(1, 1), executed(), 10);
     assert_eq!(all_violations(&checker), []);
+
     let mut other = checker.clone();
     other.on_applied(S3, &entry_with(1, 1, "b"), executed(), 10);
     let detail = ViolationDetail::AppliedDifferently {
@@ -28,6 +29,7 @@ fn i13_state_machines_apply_the_same_entries_and_reach_the_same_state() {
         all_violations(&other),
         [(Property::StateMachineSafety, detail)]
     );
+
     checker.on_applied(S3, &entry(1, 1), executed(), 11);
     let detail = ViolationDetail::StatesDiffer {
         server: S3,
@@ -80,6 +82,7 @@ fn i20_snapshot_matches_the_committed_log() {
         position(2, 1),
         "its log is what it covers"
     );
+
     let taken = |snapshot: &Snapshot, digest| {
         let mut checker = checker.clone();
         checker.on_snapshot_taken(S1, snapshot, digest);
@@ -104,9 +107,11 @@ fn i20_installing_never_lowers_commit_or_applied_index() {
         ..observed_state(&checker, S2, 1, Role::Follower)
     };
     observe(&mut checker, S2, state);
+
     let mut installs = checker.clone();
     installs.on_snapshot_installed(S2, &snapshot(1, 1));
     assert_eq!(fault(&installs), Some(SnapshotFault::LowersIndices));
+
     checker.on_snapshot_restored(S1, &snapshot(1, 1), 10);
     assert_eq!(fault(&checker), Some(SnapshotFault::LowersIndices));
 }
@@ -133,6 +138,7 @@ fn i21_a_command_changes_the_state_once() {
     checker.on_applied(S1, &repeated(2), deduplicated(), 10);
     checker.on_applied(S2, &entry(1, 1), executed(), 10);
     assert_eq!(all_violations(&checker), []);
+
     let detail = |index| ViolationDetail::AppliedTwice {
         client: ClientId(1),
         sequence: 1,
@@ -142,6 +148,7 @@ fn i21_a_command_changes_the_state_once() {
     let mut lost = checker.clone();
     lost.on_applied(S2, &repeated(2), executed(), 11);
     assert_eq!(details_of(&lost, Property::ExactlyOnce), [detail(2)]);
+
     // The first server to apply this entry also fails to deduplicate it.
     checker.on_applied(S1, &repeated(3), executed(), 12);
     assert_eq!(
@@ -171,12 +178,14 @@ fn i21_duplicate_gets_the_original_response() {
         result_hash: 7,
         ..deduplicated()
     };
+
     // Two commands are in flight at once, and the second arrives first.
     let mut checker = checker_for(3);
     checker.on_applied(S1, &command(1, 2, 1), executed(), 1);
     checker.on_applied(S1, &command(2, 1, 1), executed(), 2);
     checker.on_applied(S1, &command(3, 2, 1), deduplicated(), 2);
     assert_eq!(all_violations(&checker), []);
+
     let detail = ViolationDetail::ResponsesDiffer {
         client: ClientId(1),
         sequence: 1,
@@ -187,6 +196,7 @@ fn i21_duplicate_gets_the_original_response() {
         checker.on_applied(S1, &command(4, 1, 1), wrong, 2);
         assert_eq!(all_violations(&checker), [(Property::ExactlyOnce, detail)]);
     }
+
     // This command acknowledges the response to the first one.
     checker.on_applied(S1, &command(4, 3, 2), executed(), 3);
     checker.on_applied(S1, &command(5, 1, 1), expired, 3);
@@ -198,6 +208,7 @@ fn i24_aborted_run_is_a_violation() {
     let mut checker = checker_for(3);
     checker.end_event(None);
     assert_eq!(all_violations(&checker), []);
+
     checker.begin_event(1, Time(7));
     let abort_reason = AbortReason::TimeStalled {
         time: Time(7),
