@@ -26,11 +26,11 @@ impl ShrinkTarget {
             ShrinkTarget::DoesNotRecover,
             ShrinkTarget::UnmetExpectation,
         ];
-        let all = PROPERTIES
+        PROPERTIES
             .map(ShrinkTarget::Violates)
             .into_iter()
-            .chain(others);
-        all.into_iter().find(|target| target.name() == name)
+            .chain(others)
+            .find(|target| target.name() == name)
     }
 
     /// Returns the display name.

@@ -22,9 +22,10 @@ pub(super) fn shows_harm(world: &ScenarioWorld, kind: &FailureKind) -> bool {
 
 /// Returns whether a guarantee is violated for which the library may not be to blame.
 pub(super) fn has_doubtful_harm(world: &ScenarioWorld) -> bool {
-    let violations = world.violations().iter();
-    let mut kinds = violations.map(|violation| FailureKind::Violation(violation.property));
-    kinds
+    world
+        .violations()
+        .iter()
+        .map(|violation| FailureKind::Violation(violation.property))
         .find(FailureKind::is_harm)
         .is_some_and(|kind| !shows_harm(world, &kind))
 }

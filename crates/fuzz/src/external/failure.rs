@@ -108,6 +108,7 @@ impl Failure {
             cause: Some(Cause::of_violation(violation, fault)),
             explanation: explanation.map(str::to_owned),
         };
+
         // All panics violate the same property, but different panics are different bugs.
         if violation.property == Property::RunsOn
             && let Some(panic) = world.node_error()
@@ -160,29 +161,35 @@ impl Failure {
                 signature.push(character);
                 continue;
             }
+
+            // A further digit, or the next number of a list, belongs to the previous `N`.
             let before = signature.trim_end_matches([',', ' ']);
-            match before.strip_suffix('N') {
-                Some(_) => signature.truncate(before.len()),
-                None => signature.push('N'),
+            if before.ends_with('N') {
+                signature.truncate(before.len());
+            } else {
+                signature.push('N');
             }
         }
         signature
     }
 
     fn matches(&self, pattern: &str) -> bool {
-        match Property::from_name(pattern) {
-            Some(property) => self.kind.property() == Some(property),
-            None if pattern.eq_ignore_ascii_case(liveness::NAME) => {
-                self.kind == FailureKind::Liveness
-            }
-            None if pattern.is_empty() => false,
-            None if self.key() == pattern => true,
-            // Only a panic has a text that Raftworks does not word itself.
-            None if matches!(self.kind, FailureKind::Panic(_)) => {
-                self.detail.contains(pattern) || Failure::signature(&self.detail).contains(pattern)
-            }
-            None => false,
+        if let Some(property) = Property::from_name(pattern) {
+            return self.kind.property() == Some(property);
         }
+        if pattern.eq_ignore_ascii_case(liveness::NAME) {
+            return self.kind == FailureKind::Liveness;
+        }
+        if pattern.is_empty() {
+            return false;
+        }
+        if self.key() == pattern {
+            return true;
+        }
+
+        // Only a panic has a text that Raftworks does not word itself.
+        matches!(self.kind, FailureKind::Panic(_))
+            && (self.detail.contains(pattern) || Failure::signature(&self.detail).contains(pattern))
     }
 }
 
@@ -255,6 +262,7 @@ impl Filter {
         let Some(target) = failure.kind.shrink_target() else {
             return Treatment::Report;
         };
+
         let is_in = |patterns: &[String]| patterns.iter().any(|pattern| failure.matches(pattern));
         if is_in(&self.set_aside) {
             return Treatment::SetAside;

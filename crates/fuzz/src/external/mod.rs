@@ -99,6 +99,7 @@ pub(super) fn run_until(
     let mut world = ScenarioWorld::new(Arc::clone(scenario), scenario.seed);
     world.omit_packets();
     let mut monitor = Monitor::new(filter, MAX_EVENTS);
+
     if let Some(capabilities) = world.capabilities()
         && let Some(setting) = capabilities.unsupported_setting(&scenario.cluster)
     {
@@ -110,13 +111,15 @@ pub(super) fn run_until(
         );
         return monitor.finish(world, Vec::new());
     }
-    let mut expectations = ExpectationChecker::new(Arc::clone(scenario));
+
+    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     monitor.observe(&world);
-    expectations.observe(&world);
+    checker.observe(&world);
     while !stop(&world, &monitor.recovery) && monitor.step(&mut world, scenario.until) {
-        expectations.observe(&world);
+        checker.observe(&world);
     }
-    let expectations = expectations.finish(&world);
+
+    let expectations = checker.finish(&world);
     monitor.finish(world, expectations)
 }
 
@@ -183,12 +186,14 @@ impl<'a> Monitor<'a> {
             let kind = FailureKind::Error(error.kind);
             self.report(world, Failure::now(world, kind, error.to_string()));
         }
+
         for (position, violation) in world.violations().iter().enumerate().skip(self.violations) {
             if !world.scenario().expects_violation(violation.property) {
                 self.report(world, Failure::from_violation(world, position));
             }
         }
         self.violations = world.violations().len();
+
         // The liveness check keeps its result, which must be reported only once.
         let was_decided = self.recovery.verdict().is_some();
         self.recovery.observe(world);
@@ -198,20 +203,25 @@ impl<'a> Monitor<'a> {
         {
             self.report(world, Failure::from_liveness(world, liveness));
         }
+
         self.is_over |= world.abort_reason().is_some() || world.events() >= self.max_events;
     }
 
     /// Returns whether the run has continued past a rule, in search of harm or because the user
     /// accepts the design.
     fn has_passed_rule(&self) -> bool {
-        let mut passed = self.broken_rules.iter().chain(&self.ignored);
-        passed.any(|failure| failure.kind.is_broken_rule())
+        self.broken_rules
+            .iter()
+            .chain(&self.ignored)
+            .any(|failure| failure.kind.is_broken_rule())
     }
 
+    /// Records `failure` as the filter directs, and decides whether it ends the run.
     fn report(&mut self, world: &ScenarioWorld, failure: Failure) {
         if self.is_over {
             return;
         }
+
         let kind = &failure.kind;
         let treatment = self.filter.treatment(&failure);
         let is_sought = self.filter.only.is_none() || treatment == Treatment::Report;
@@ -220,7 +230,8 @@ impl<'a> Monitor<'a> {
             && self.has_passed_rule()
             && !evidence::shows_harm(world, kind)
         {
-            // A run that has not failed must not count as fully checked, so it ends at the known failure.
+            // A run that has not failed must not count as fully checked, so it ends at the known
+            // failure.
             self.is_over = self.broken_rules.is_empty();
             return;
         }
@@ -228,6 +239,7 @@ impl<'a> Monitor<'a> {
         if treatment == Treatment::Report && self.filter.passes_rules && kind.is_broken_rule() {
             return keep_first_of_kind(&mut self.broken_rules, failure);
         }
+
         self.is_over = treatment != Treatment::Ignore;
         if treatment == Treatment::Report {
             self.failure = Some(failure);
@@ -241,6 +253,7 @@ impl<'a> Monitor<'a> {
         let hit_event_limit = world.events() >= self.max_events;
         let ended_at_known_failure =
             self.is_over && self.failure.is_none() && !self.ignored.is_empty() && !hit_event_limit;
+
         // A search for one target disregards expectations, and a known failure excuses them.
         let checks_expectations = self.filter.only.is_none() && !ended_at_known_failure;
         let is_unmet =
@@ -252,6 +265,7 @@ impl<'a> Monitor<'a> {
             let detail = format!("line {}: {}: {}", unmet.line, unmet.text, unmet.detail());
             self.failure = Some(Failure::now(&world, FailureKind::Expectation, detail));
         }
+
         let inconclusive = if self.failure.is_some() || ended_at_known_failure {
             None
         } else if hit_event_limit {

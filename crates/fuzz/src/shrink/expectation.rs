@@ -88,13 +88,14 @@ impl UnmetExpectation {
         }
 
         // A scenario cannot end before the deadline of an expectation.
-        let deadlines = scenario
+        let last_deadline = scenario
             .expectations
             .iter()
-            .map(|expectation| expectation.timing.end());
+            .map(|expectation| expectation.timing.end())
+            .max()?;
         Some(FailurePoint {
             event: events.saturating_sub(1),
-            time: deadlines.max()?,
+            time: last_deadline,
             detail: format!("{}: {}", unmet.text, unmet.detail()),
             missed: None,
             forced_unsafely: false,
@@ -118,31 +119,44 @@ fn run(
     });
 
     let (world, results) = if scenario.implementation.is_some() {
-        let outcome =
-            external::run_until(&scenario, filter, |world, _| world.events() >= max_events);
-        let has_other_failure = outcome
-            .failure
-            .is_some_and(|failure| failure.kind != FailureKind::Expectation);
-        if has_other_failure || outcome.ended_at_known_failure {
-            return None;
-        }
-        (outcome.world, outcome.expectations)
+        run_external(&scenario, filter, max_events)?
     } else {
-        let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
-        world.omit_packets();
-        let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
-        checker.observe(&world);
-        while world.events() < max_events && world.next_event_by(scenario.until).is_some() {
-            checker.observe(&world);
-        }
-        let results = checker.finish(&world);
-        (world, results)
+        run_core(&scenario, max_events)
     };
 
     if world.events() >= max_events {
         return None;
     }
     Some((world.events(), results))
+}
+
+fn run_external(
+    scenario: &Arc<Scenario>,
+    filter: &Filter,
+    max_events: u64,
+) -> Option<(ScenarioWorld, Vec<ExpectationResult>)> {
+    let outcome = external::run_until(scenario, filter, |world, _| world.events() >= max_events);
+    let has_other_failure = outcome
+        .failure
+        .is_some_and(|failure| failure.kind != FailureKind::Expectation);
+    if has_other_failure || outcome.ended_at_known_failure {
+        return None;
+    }
+    Some((outcome.world, outcome.expectations))
+}
+
+fn run_core(scenario: &Arc<Scenario>, max_events: u64) -> (ScenarioWorld, Vec<ExpectationResult>) {
+    let mut world = ScenarioWorld::new(Arc::clone(scenario), scenario.seed);
+    world.omit_packets();
+
+    let mut checker = ExpectationChecker::new(Arc::clone(scenario));
+    checker.observe(&world);
+    while world.events() < max_events && world.next_event_by(scenario.until).is_some() {
+        checker.observe(&world);
+    }
+
+    let results = checker.finish(&world);
+    (world, results)
 }
 
 fn passes(scenario: &Scenario, seed: u64, filter: &Filter) -> bool {
@@ -158,23 +172,25 @@ fn actual_state(result: &ExpectationResult) -> Option<&ActualState> {
     }
 }
 
+/// Counts the clients and the steps that make a request.
 fn count_requests(scenario: &Scenario) -> usize {
-    let actions = scenario
+    let requests = scenario
         .steps
         .iter()
-        .filter_map(|step| step.directive.action());
-    let requests = actions.filter(|action| {
-        matches!(
-            action,
-            Action::Write { .. }
-                | Action::WriteOnce { .. }
-                | Action::Read { .. }
-                | Action::ReadOnce { .. }
-                | Action::Submit { .. }
-                | Action::CompareAndSet { .. }
-                | Action::Transfer { .. }
-                | Action::Change { .. }
-        )
-    });
+        .filter(|step| step.directive.action().is_some_and(is_request));
     scenario.cluster.clients.len() + requests.count()
+}
+
+fn is_request(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Write { .. }
+            | Action::WriteOnce { .. }
+            | Action::Read { .. }
+            | Action::ReadOnce { .. }
+            | Action::Submit { .. }
+            | Action::CompareAndSet { .. }
+            | Action::Transfer { .. }
+            | Action::Change { .. }
+    )
 }

@@ -40,36 +40,37 @@ fn is_random(change: &LinkChange) -> bool {
 
 fn has_random_faults(scenario: &Scenario) -> bool {
     let link = scenario.cluster.link;
-    let changes = scenario
-        .steps
-        .iter()
-        .filter_map(|step| match step.directive.action() {
-            Some(Action::SetLink { change, .. }) => Some(change),
-            _ => None,
-        });
-    let mut all = scenario
-        .links
-        .iter()
-        .map(|link| &link.change)
-        .chain(changes);
-    link.loss_ppm > 0 || link.duplicate_ppm > 0 || all.any(is_random)
+    if link.loss_ppm > 0 || link.duplicate_ppm > 0 {
+        return true;
+    }
+
+    let sets_random_link = |step: &ScenarioStep| match step.directive.action() {
+        Some(Action::SetLink { change, .. }) => is_random(change),
+        _ => false,
+    };
+    scenario.links.iter().any(|link| is_random(&link.change))
+        || scenario.steps.iter().any(sets_random_link)
 }
 
 fn remove_random_faults(scenario: &mut Scenario) {
     scenario.cluster.link.loss_ppm = 0;
     scenario.cluster.link.duplicate_ppm = 0;
-    let keep = |change: &mut LinkChange| {
-        let was_random = is_random(change);
-        change.loss_ppm = None;
-        change.duplicate_ppm = None;
-        !was_random || *change != LinkChange::default()
-    };
-    scenario.links.retain_mut(|link| keep(&mut link.change));
+    scenario
+        .links
+        .retain_mut(|link| remove_randomness(&mut link.change));
     scenario.steps.retain_mut(|step| match &mut step.directive {
         Directive::Act(Action::SetLink { change, .. })
-        | Directive::Invite(Action::SetLink { change, .. }) => keep(change),
+        | Directive::Invite(Action::SetLink { change, .. }) => remove_randomness(change),
         _ => true,
     });
+}
+
+/// Removes loss and duplication from `change`. Returns `false` if causing them was all that it did.
+fn remove_randomness(change: &mut LinkChange) -> bool {
+    let was_random = is_random(change);
+    change.loss_ppm = None;
+    change.duplicate_ppm = None;
+    !was_random || *change != LinkChange::default()
 }
 
 /// Returns one step per message that was randomly lost or duplicated, or `None` if there are too
@@ -81,6 +82,7 @@ fn random_faults_as_steps(best: &Scenario, failure: &FailurePoint) -> Option<Vec
         world.step()?;
         let event = world.last_event()?;
         let is_action = matches!(event.kind, EventKind::Acted { .. });
+
         for id in &event.sent {
             let Some(message) = world.in_flight_message(*id) else {
                 continue;
@@ -90,6 +92,7 @@ fn random_faults_as_steps(best: &Scenario, failure: &FailurePoint) -> Option<Vec
                 (_, DeliveryOutcome::Lost) => Action::Drop(*id),
                 _ => continue,
             };
+
             // A step can refer to a message as soon as it is in flight.
             steps.push(ScenarioStep::at(world.now().after_us(1), action));
             if steps.len() > MAX_EXPLICIT_STEPS {

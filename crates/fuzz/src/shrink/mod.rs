@@ -86,6 +86,7 @@ impl Shrinker {
         let mut first = scenario.clone();
         first.seed = seed;
         let mut first = print_and_parse(&first)?;
+
         let unmet = match target {
             ShrinkTarget::UnmetExpectation => Some(UnmetExpectation::isolate(&mut first, &filter)?),
             _ => None,
@@ -231,10 +232,10 @@ impl Search {
             }
             PassResult::Skip => self.cursor += 1,
             PassResult::Candidate(candidate) => {
+                // On success the cursor stays, because it now refers to a different candidate.
                 if !self.try_candidate(&candidate, oracle) {
                     self.cursor += 1;
                 }
-                // On success the cursor stays, because it now refers to a different candidate.
             }
         }
     }
@@ -253,6 +254,7 @@ impl Search {
         let Some(mut candidate) = print_and_parse(candidate) else {
             return false;
         };
+
         let is_external = candidate.implementation.is_some();
         // Give the candidate time to fail later. Its end is moved back to the failure below.
         if is_external {
@@ -264,6 +266,7 @@ impl Search {
         {
             return false;
         }
+
         self.runs += 1;
         let max_events =
             self.failure.event.saturating_mul(EVENT_BUDGET_FACTOR) + EVENT_BUDGET_SLACK;
@@ -275,12 +278,13 @@ impl Search {
         if !failure.has_same_cause(&self.failure) {
             return false;
         }
+
         if is_external {
-            let deadlines = candidate
+            let until = candidate
                 .expectations
                 .iter()
-                .map(|expectation| expectation.timing.end());
-            let until = deadlines.fold(failure.time, Ord::max);
+                .map(|expectation| expectation.timing.end())
+                .fold(failure.time, Ord::max);
             Arc::make_mut(&mut candidate).until = until;
         }
         self.best = candidate;

@@ -4,8 +4,8 @@
 use raftworks_core::ServerId;
 use raftworks_scenario::{Directive, Scenario, ScenarioStep, Schedule};
 use raftworks_sim::{
-    Action, Address, Attack, Fault, MemberChange, MemberSettings, MessageId, Selector, Setting,
-    Topology,
+    Action, Address, Attack, ClusterSettings, Fault, MemberChange, MemberSettings, MessageId,
+    Selector, Setting, Topology,
 };
 
 use super::passes::PassResult;
@@ -18,29 +18,18 @@ const SEEDS_PER_REMOVAL: usize = 4;
 /// Proposes removing each server, starting with the last, which needs no renumbering.
 pub(super) fn remove_server(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     let servers = best.cluster.servers;
-    let server = cursor / SEEDS_PER_REMOVAL;
-    let seed = cursor % SEEDS_PER_REMOVAL;
-    if server as u64 >= servers || servers < 2 {
+    let from_last = (cursor / SEEDS_PER_REMOVAL) as u64;
+    let attempt = (cursor % SEEDS_PER_REMOVAL) as u64;
+    if from_last >= servers || servers < 2 {
         return PassResult::Exhausted;
     }
-    let removed = ServerId(servers - server as u64);
+
+    let removed = ServerId(servers - from_last);
     PassResult::change(best, |scenario| {
-        if seed > 0 {
-            scenario.seed = seed as u64;
+        if attempt > 0 {
+            scenario.seed = attempt;
         }
-        let cluster = &mut scenario.cluster;
-        cluster.servers -= 1;
-        cluster
-            .logs
-            .retain_mut(|log| renumber(&mut log.server, removed));
-        let overrides = &mut cluster.options.overrides;
-        overrides.retain_mut(|(id, _)| renumber(id, removed));
-        for client in &mut cluster.clients {
-            client.colocated_with.take_if(|id| !renumber(id, removed));
-        }
-        if let Some(members) = &mut cluster.members {
-            renumber_members(members, removed);
-        }
+        remove_from_cluster(&mut scenario.cluster, removed);
         scenario
             .server_labels
             .retain_mut(|(id, _)| renumber(id, removed));
@@ -49,8 +38,25 @@ pub(super) fn remove_server(best: &Scenario, _: &FailurePoint, cursor: usize) ->
         });
         scenario
             .steps
-            .retain_mut(|step| self::renumber_step(step, removed));
+            .retain_mut(|step| renumber_step(step, removed));
     })
+}
+
+fn remove_from_cluster(cluster: &mut ClusterSettings, removed: ServerId) {
+    cluster.servers -= 1;
+    cluster
+        .logs
+        .retain_mut(|log| renumber(&mut log.server, removed));
+    cluster
+        .options
+        .overrides
+        .retain_mut(|(id, _)| renumber(id, removed));
+    for client in &mut cluster.clients {
+        client.colocated_with.take_if(|id| !renumber(id, removed));
+    }
+    if let Some(members) = &mut cluster.members {
+        renumber_members(members, removed);
+    }
 }
 
 /// Updates `id` for the removal of server `removed`. Returns `false` if `id` is that server.
@@ -80,36 +86,30 @@ fn renumber_selector(selector: &mut Selector, removed: ServerId) -> bool {
     }
 }
 
+/// Renumbers the servers in `step` and returns whether to keep it.
 fn renumber_step(step: &mut ScenarioStep, removed: ServerId) -> bool {
-    let keeps_trigger = match &mut step.when {
-        Schedule::On(trigger) => trigger
-            .at
-            .as_mut()
-            .is_none_or(|selector| renumber_selector(selector, removed)),
-        Schedule::At(_) | Schedule::Every { .. } | Schedule::Now => true,
-    };
-    keeps_trigger
-        && match &mut step.directive {
-            Directive::Act(action) | Directive::Invite(action) => {
-                self::renumber_action(action, removed)
-            }
-            Directive::Name {
-                target: selector, ..
-            } => renumber_selector(selector, removed),
-            _ => true,
-        }
+    if let Schedule::On(trigger) = &mut step.when
+        && let Some(selector) = &mut trigger.at
+        && !renumber_selector(selector, removed)
+    {
+        return false;
+    }
+
+    match &mut step.directive {
+        Directive::Act(action) | Directive::Invite(action) => renumber_action(action, removed),
+        Directive::Name { target, .. } => renumber_selector(target, removed),
+        _ => true,
+    }
 }
 
 /// Renumbers the servers in `action` and returns whether to keep it.
 fn renumber_action(action: &mut Action, removed: ServerId) -> bool {
-    let selectors = action.selectors_mut();
-    if !selectors
-        .into_iter()
-        .flatten()
-        .all(|selector| renumber_selector(selector, removed))
-    {
-        return false;
+    for selector in action.selectors_mut().into_iter().flatten() {
+        if !renumber_selector(selector, removed) {
+            return false;
+        }
     }
+
     match action {
         Action::Partition(groups, _) => {
             // A partition needs two groups, unless it started as a single isolated group.

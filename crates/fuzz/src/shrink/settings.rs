@@ -11,6 +11,78 @@ use super::target_failure::FailurePoint;
 /// Number of small seeds, starting at 1, to try in place of a larger one.
 const SMALL_SEEDS: usize = 8;
 
+/// A group of settings to reset to its default or, for the `Fixed` ones, to a constant delay.
+#[derive(Clone, Copy)]
+enum Reset {
+    Everything,
+    Options,
+    Members,
+    Loss,
+    Duplication,
+    Link,
+    Latency,
+    FixedLatency,
+    Disk,
+    FixedDisk,
+    ElectionTimeout,
+    Heartbeat,
+}
+
+/// All resets, in the order in which they are tried.
+const RESETS: [Reset; 12] = [
+    Reset::Everything,
+    Reset::Options,
+    Reset::Members,
+    Reset::Loss,
+    Reset::Duplication,
+    Reset::Link,
+    Reset::Latency,
+    Reset::FixedLatency,
+    Reset::Disk,
+    Reset::FixedDisk,
+    Reset::ElectionTimeout,
+    Reset::Heartbeat,
+];
+
+impl Reset {
+    fn apply(self, cluster: &mut ClusterSettings) {
+        let defaults = ClusterSettings::default();
+        match self {
+            Reset::Everything => {
+                *cluster = ClusterSettings {
+                    servers: cluster.servers,
+                    clients: cluster.clients.clone(),
+                    logs: cluster.logs.clone(),
+                    reorder: cluster.reorder,
+                    ..defaults
+                };
+            }
+            Reset::Options => cluster.options = defaults.options,
+            Reset::Members => cluster.members = defaults.members,
+            Reset::Loss => cluster.link.loss_ppm = 0,
+            Reset::Duplication => cluster.link.duplicate_ppm = 0,
+            Reset::Link => cluster.link = defaults.link,
+            Reset::Latency => cluster.link.latency = defaults.link.latency,
+            Reset::FixedLatency => cluster.link.latency = DelayDistribution::exactly(10_000),
+            Reset::Disk => cluster.disk = defaults.disk,
+            Reset::FixedDisk => cluster.disk = DelayDistribution::exactly(1_000),
+            Reset::ElectionTimeout => cluster.election_timeout = defaults.election_timeout,
+            Reset::Heartbeat => cluster.heartbeat_us = defaults.heartbeat_us,
+        }
+    }
+
+    /// Returns whether this reset would replace a fixed delay of `cluster` with the default.
+    fn undoes_fixed_delay(self, cluster: &ClusterSettings) -> bool {
+        let is_fixed = |delay: DelayDistribution| delay.min_us == delay.max_us;
+        match self {
+            Reset::Everything => is_fixed(cluster.link.latency) || is_fixed(cluster.disk),
+            Reset::Link | Reset::Latency => is_fixed(cluster.link.latency),
+            Reset::Disk => is_fixed(cluster.disk),
+            _ => false,
+        }
+    }
+}
+
 /// Proposes removing each workload client.
 pub(super) fn remove_client(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     if cursor >= best.cluster.clients.len() {
@@ -23,49 +95,15 @@ pub(super) fn remove_client(best: &Scenario, _: &FailurePoint, cursor: usize) ->
 
 /// Proposes resetting each setting to its default or to a fixed value.
 pub(super) fn reset_setting(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
-    let defaults = ClusterSettings::default();
-    let resets: [&dyn Fn(&mut ClusterSettings); 12] = [
-        // First try resetting everything at once.
-        &|cluster| {
-            let servers = cluster.servers;
-            let clients = cluster.clients.clone();
-            let logs = cluster.logs.clone();
-            *cluster = ClusterSettings {
-                servers,
-                clients,
-                logs,
-                reorder: cluster.reorder,
-                ..ClusterSettings::default()
-            };
-        },
-        &|cluster| cluster.options = defaults.options.clone(),
-        &|cluster| cluster.members.clone_from(&defaults.members),
-        &|cluster| cluster.link.loss_ppm = 0,
-        &|cluster| cluster.link.duplicate_ppm = 0,
-        &|cluster| cluster.link.clone_from(&defaults.link),
-        &|cluster| cluster.link.latency = defaults.link.latency,
-        &|cluster| cluster.link.latency = DelayDistribution::exactly(10_000),
-        &|cluster| cluster.disk = defaults.disk,
-        &|cluster| cluster.disk = DelayDistribution::exactly(1_000),
-        &|cluster| cluster.election_timeout = defaults.election_timeout,
-        &|cluster| cluster.heartbeat_us = defaults.heartbeat_us,
-    ];
-    if let Some(reset) = resets.get(cursor) {
-        // Fixed delays are simpler than the default ranges. Resetting them would make the search
-        // cycle.
-        let exact = |delay: DelayDistribution| delay.min_us == delay.max_us;
-        let would_regress = match cursor {
-            5 | 6 => exact(best.cluster.link.latency),
-            8 => exact(best.cluster.disk),
-            0 => exact(best.cluster.link.latency) || exact(best.cluster.disk),
-            _ => false,
-        };
-        if would_regress {
-            return PassResult::Skip;
-        }
-        return PassResult::change(best, |scenario| reset(&mut scenario.cluster));
+    let Some(&reset) = RESETS.get(cursor) else {
+        return remove_repeatable_setting(best, cursor - RESETS.len());
+    };
+
+    // Fixed delays are simpler than the default ranges. Resetting them would make the search cycle.
+    if reset.undoes_fixed_delay(&best.cluster) {
+        return PassResult::Skip;
     }
-    remove_repeatable_setting(best, cursor - resets.len())
+    PassResult::change(best, |scenario| reset.apply(&mut scenario.cluster))
 }
 
 /// Proposes removing each initial link override, initial log and non-default option.
@@ -75,12 +113,14 @@ fn remove_repeatable_setting(best: &Scenario, cursor: usize) -> PassResult {
             scenario.links.remove(cursor);
         });
     }
+
     let cursor = cursor - best.links.len();
     if cursor < best.cluster.logs.len() {
         return PassResult::change(best, |scenario| {
             scenario.cluster.logs.remove(cursor);
         });
     }
+
     let cursor = cursor - best.cluster.logs.len();
     let changed = best.cluster.changed_options();
     if cursor >= changed.len() {

@@ -25,24 +25,20 @@ pub(super) fn remove_text(best: &Scenario, failure: &FailurePoint, cursor: usize
                 scenario.expectations.clear();
             }
         }),
-        1 => PassResult::change(best, |scenario| {
-            // Keep a caption that is followed by a `then` step, which would otherwise wait for a
-            // different step.
-            let is_text: Vec<bool> = scenario
-                .steps
-                .iter()
-                .map(|step| is_text_only(&step.directive))
-                .collect();
-            let follows: Vec<bool> = scenario.steps.iter().map(|step| step.then).collect();
-            let mut index = 0;
-            scenario.steps.retain(|_| {
-                let next_follows = follows.get(index + 1).copied().unwrap_or(false);
-                let remove = is_text[index] && !next_follows;
-                index += 1;
-                !remove
-            });
-        }),
+        1 => PassResult::change(best, remove_captions),
         _ => PassResult::Exhausted,
+    }
+}
+
+fn remove_captions(scenario: &mut Scenario) {
+    let mut steps = std::mem::take(&mut scenario.steps).into_iter().peekable();
+    while let Some(step) = steps.next() {
+        // Keep a caption that is followed by a `then` step, which would otherwise wait for a
+        // different step.
+        let is_awaited = steps.peek().is_some_and(|next| next.then);
+        if is_awaited || !is_text_only(&step.directive) {
+            scenario.steps.push(step);
+        }
     }
 }
 
@@ -61,6 +57,7 @@ pub(super) fn remove_kind(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
         |action| matches!(action, Action::Snapshot(_)),
         |action| matches!(action, Action::Crash(_) | Action::Restart(_)),
     ];
+
     match (&best.implementation, KINDS.get(cursor)) {
         (Some(nodes), Some(is_kind)) if nodes.capabilities().stalls => {
             PassResult::change(best, |scenario| {
@@ -102,10 +99,27 @@ pub(super) fn remove_step(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
     remove_range(best, cursor, cursor + 1)
 }
 
+/// The half of a stall that [`narrow_stall`] keeps.
+#[derive(Clone, Copy)]
+enum Half {
+    EarlierPoints,
+    LaterPoints,
+    FirstServers,
+    LastServers,
+}
+
+const HALVES: [Half; 4] = [
+    Half::EarlierPoints,
+    Half::LaterPoints,
+    Half::FirstServers,
+    Half::LastServers,
+];
+
 /// Proposes each half of the scheduling points and of the servers of each stall, until only the
 /// pause that matters is left.
 pub(super) fn narrow_stall(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
-    let position = cursor / 4;
+    let position = cursor / HALVES.len();
+    let half = HALVES[cursor % HALVES.len()];
     let Some(step) = best.steps.get(position) else {
         return PassResult::Exhausted;
     };
@@ -113,15 +127,19 @@ pub(super) fn narrow_stall(best: &Scenario, _: &FailurePoint, cursor: usize) -> 
     else {
         return PassResult::Skip;
     };
+
     let middle = stall.first_point.midpoint(stall.last_point);
     let has_range = stall.duration_us > 0 && stall.first_point < stall.last_point;
-    match (cursor % 4, &mut target) {
-        (0, _) if has_range => stall.last_point = middle,
-        (1, _) if has_range => stall.first_point = middle + 1,
-        (2, Selector::Several(servers)) if servers.len() > 1 => servers.truncate(servers.len() / 2),
-        (3, Selector::Several(servers)) => _ = servers.drain(..servers.len() / 2),
+    match (half, &mut target) {
+        (Half::EarlierPoints, _) if has_range => stall.last_point = middle,
+        (Half::LaterPoints, _) if has_range => stall.first_point = middle + 1,
+        (Half::FirstServers, Selector::Several(servers)) if servers.len() > 1 => {
+            servers.truncate(servers.len() / 2);
+        }
+        (Half::LastServers, Selector::Several(servers)) => _ = servers.drain(..servers.len() / 2),
         _ => return PassResult::Skip,
     }
+
     PassResult::change(best, |scenario| {
         scenario.steps[position].directive =
             Directive::Act(Action::Fault(Fault::Stall(target, stall)));
@@ -134,6 +152,7 @@ pub(super) fn remove_pair(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
     if count > MAX_STEPS_FOR_PAIRS {
         return PassResult::Exhausted;
     }
+
     let mut cursor = cursor;
     for first in 0..count {
         let partners = count - first - 1;

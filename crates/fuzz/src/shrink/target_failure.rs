@@ -110,6 +110,7 @@ impl ShrinkTarget {
         if self == ShrinkTarget::DoesNotRecover {
             return liveness_failure(scenario, scenario.seed);
         }
+
         let mut world = ScenarioWorld::new(Arc::clone(scenario), scenario.seed);
         world.omit_packets();
         loop {
@@ -134,6 +135,7 @@ impl ShrinkTarget {
         if is_liveness && !has_recovery_phase(scenario) {
             return None;
         }
+
         let outcome = external::run_until(scenario, filter, |world, recovery| {
             if is_liveness {
                 !world.has_script() && !recovery.is_pending()
@@ -145,6 +147,7 @@ impl ShrinkTarget {
         if failure.kind.shrink_target() != Some(self) {
             return None;
         }
+
         // An ignored liveness failure may come first, but it is no part of another failure's cause.
         let missed = match &outcome.liveness {
             Some(liveness) if is_liveness => liveness.missed(),
@@ -166,21 +169,25 @@ impl ShrinkTarget {
         let mut world = ScenarioWorld::new(Arc::clone(scenario), scenario.seed);
         world.omit_packets();
         while world.next_event_by(scenario.until).is_some() {}
-        let all = world
+
+        let mut others: Vec<Property> = world
             .violations()
             .iter()
-            .map(|violation| violation.property);
-        let mut others: Vec<Property> =
-            all.filter(|p| self != ShrinkTarget::Violates(*p)).collect();
+            .map(|violation| violation.property)
+            .filter(|&property| self != ShrinkTarget::Violates(property))
+            .collect();
         others.sort_unstable();
         others.dedup();
         others
     }
 
+    /// Returns this failure, if it has occurred in `world`.
     fn detect(self, world: &ScenarioWorld) -> Option<FailurePoint> {
         if let ShrinkTarget::Violates(property) = self {
-            let mut all = world.violations().iter();
-            let violation = all.find(|violation| violation.property == property)?;
+            let violation = world
+                .violations()
+                .iter()
+                .find(|violation| violation.property == property)?;
             return Some(FailurePoint {
                 event: violation.event,
                 time: violation.time,
@@ -191,6 +198,7 @@ impl ShrinkTarget {
                 cause: Some(Cause::of_violation(violation, None)),
             });
         }
+
         let abort_reason = world.abort_reason()?;
         if ShrinkTarget::from_abort_reason(abort_reason) != self {
             return None;
@@ -208,12 +216,18 @@ impl ShrinkTarget {
 }
 
 fn is_forced_unsafely(world: &ScenarioWorld) -> bool {
-    let hosts = world.hosts().iter();
-    let mut lost = hosts.flat_map(|host| host.node().configuration().locked_out());
-    let mut details = world.violations().iter().map(|violation| &violation.detail);
-    lost.any(|id| world.host(id).is_some_and(Host::is_up))
-        || details
-            .any(|detail| matches!(detail, ViolationDetail::LostByForcedReconfiguration { .. }))
+    let has_lost_server_up = world
+        .hosts()
+        .iter()
+        .flat_map(|host| host.node().configuration().locked_out())
+        .any(|id| world.host(id).is_some_and(Host::is_up));
+    let has_lost_entries = world.violations().iter().any(|violation| {
+        matches!(
+            violation.detail,
+            ViolationDetail::LostByForcedReconfiguration { .. }
+        )
+    });
+    has_lost_server_up || has_lost_entries
 }
 
 fn has_recovery_phase(scenario: &Scenario) -> bool {
@@ -232,6 +246,7 @@ fn liveness_failure(scenario: &Arc<Scenario>, seed: u64) -> Option<FailurePoint>
     if !has_recovery_phase(scenario) {
         return None;
     }
+
     let result = swarm::run_scenario(Arc::clone(scenario), seed);
     let verdict = result.liveness.filter(|verdict| !verdict.holds())?;
     Some(FailurePoint {

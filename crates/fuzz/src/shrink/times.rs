@@ -20,20 +20,21 @@ pub(super) fn truncate_at_failure(
     failure: &FailurePoint,
     cursor: usize,
 ) -> PassResult {
-    let end = failure.time;
-    match cursor {
-        0 => PassResult::change(best, |scenario| {
-            let late = |step: &ScenarioStep| matches!(step.when, Schedule::At(time) if time > end);
-            while scenario.steps.last().is_some_and(late) {
-                scenario.steps.pop();
-            }
-            if !failure.is_unmet_expectation() {
-                scenario.expectations.clear();
-            }
-            scenario.until = end;
-        }),
-        _ => PassResult::Exhausted,
+    if cursor > 0 {
+        return PassResult::Exhausted;
     }
+
+    let end = failure.time;
+    let is_late = |step: &ScenarioStep| matches!(step.when, Schedule::At(time) if time > end);
+    PassResult::change(best, |scenario| {
+        while scenario.steps.last().is_some_and(is_late) {
+            scenario.steps.pop();
+        }
+        if !failure.is_unmet_expectation() {
+            scenario.expectations.clear();
+        }
+        scenario.until = end;
+    })
 }
 
 /// Proposes running a step and all later ones earlier, which shortens the recording of an external
@@ -44,6 +45,7 @@ pub(super) fn shorten_gap(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
     if best.implementation.is_none() || index >= best.steps.len() {
         return PassResult::Exhausted;
     }
+
     let time_us = |index: usize| match best.steps[index].when {
         Schedule::At(time) => time.0,
         _ => 0,
@@ -52,6 +54,7 @@ pub(super) fn shorten_gap(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
     if time_us(index) < previous_us + shift_us {
         return PassResult::Skip;
     }
+
     PassResult::change(best, |scenario| {
         for step in &mut scenario.steps[index..] {
             if let Schedule::At(Time(us)) = &mut step.when {
@@ -64,7 +67,12 @@ pub(super) fn shorten_gap(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
 /// Proposes rounding all times at once, then the times of each step separately.
 pub(super) fn round_times(best: &Scenario, _: &FailurePoint, cursor: usize) -> PassResult {
     // Rounding to whole seconds would undo `shorten_gap`, and the search would cycle.
-    let grids_us = &GRIDS_US[usize::from(best.implementation.is_some())..];
+    let grids_us: &[u64] = if best.implementation.is_some() {
+        &GRIDS_US[1..]
+    } else {
+        &GRIDS_US
+    };
+
     if let Some(&grid_us) = grids_us.get(cursor) {
         return PassResult::change(best, |scenario| {
             let mut rounded = false;
@@ -74,6 +82,7 @@ pub(super) fn round_times(best: &Scenario, _: &FailurePoint, cursor: usize) -> P
             extend_if_rounded(scenario, rounded);
         });
     }
+
     let cursor = cursor - grids_us.len();
     let index = cursor / grids_us.len();
     let grid_us = grids_us[cursor % grids_us.len()];
@@ -96,19 +105,19 @@ fn extend_if_rounded(scenario: &mut Scenario, rounded: bool) {
 /// Rounds the step's time and delay to the nearest multiple of `grid_us`, and returns whether
 /// either changed. Exact multiples are unchanged, so times only ever get rounder.
 fn round(step: &mut ScenarioStep, grid_us: u64) -> bool {
-    let nearest = |us: u64| us.saturating_add(grid_us / 2) / grid_us * grid_us;
-    let mut changed = false;
-    let mut round = |us: &mut u64| {
-        if !us.is_multiple_of(grid_us) {
-            *us = nearest(*us);
-            changed = true;
-        }
-    };
+    let mut changed = round_us(&mut step.delay_us, grid_us);
     if let Schedule::At(Time(us)) = &mut step.when {
-        round(us);
+        changed |= round_us(us, grid_us);
     }
-    round(&mut step.delay_us);
     changed
+}
+
+fn round_us(us: &mut u64, grid_us: u64) -> bool {
+    if us.is_multiple_of(grid_us) {
+        return false;
+    }
+    *us = us.saturating_add(grid_us / 2) / grid_us * grid_us;
+    true
 }
 
 /// Proposes sorting the steps by time, if all have fixed times and none uses `then`.

@@ -20,6 +20,7 @@ const SIZES: [u64; 20] = [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 5, 5, 
 /// Number of unacknowledged messages per follower in runs that build up backlogs.
 const BACKLOG_WINDOW: u32 = 1_000;
 
+/// Returns random settings for a cluster within the bounds of `profile`.
 pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSettings {
     let (min_servers, max_servers) = profile.servers;
     let servers = rng.choose(SIZES).clamp(min_servers, max_servers);
@@ -29,6 +30,7 @@ pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSet
         rng.choose([60_000, 150_000, 400_000])
     };
     let max_write_us = rng.choose([0, 500, 2_000, 2_000, 10_000, 10_000, 30_000, 100_000]);
+
     let mut cluster = ClusterSettings {
         servers,
         members: (profile.membership && rng.percent(40)).then(|| membership::initial(rng, servers)),
@@ -46,9 +48,10 @@ pub(super) fn generate(rng: &mut SwarmRng, profile: &SwarmProfile) -> ClusterSet
     if rng.percent(90) {
         set_options(rng, &mut cluster);
     }
+
     let leases = cluster.options.lease_drift_ppm.is_some();
-    let clients = 0..rng.choose([1, 1, 2, 2, 3]);
-    cluster.clients = clients.map(|_| client(rng, leases)).collect();
+    let client_count = rng.choose([1, 1, 2, 2, 3]);
+    cluster.clients = (0..client_count).map(|_| client(rng, leases)).collect();
     if rng.percent(3) {
         favor_backlogs(&mut cluster);
     }
@@ -60,12 +63,14 @@ fn favor_backlogs(cluster: &mut ClusterSettings) {
     cluster.link.latency = DelayDistribution::between(200, 500);
     cluster.disk = DelayDistribution::between(0, 200);
     cluster.options.window = BACKLOG_WINDOW;
+
     // Each lost or reordered message makes the leader resend its window. If that many messages were
     // needed to catch a follower up, the retransmissions would flood the link.
     cluster.options.batch = ClusterSettings::default().options.batch;
     let limits = &mut cluster.options.limits;
     limits.retain(|(limit, _)| *limit != ResourceLimit::MessageBytes);
     cluster.options.poll_delay_us = 0;
+
     if let Some(client) = cluster
         .clients
         .iter_mut()
@@ -76,6 +81,7 @@ fn favor_backlogs(cluster: &mut ClusterSettings) {
     }
 }
 
+/// Returns a delay that is uniform in `min_us..=max_us` or, less often, log-normal.
 pub(super) fn delay(rng: &mut SwarmRng, min_us: u64, max_us: u64) -> DelayDistribution {
     if rng.percent(25) {
         DelayDistribution::log_normal(max_us / 8, max_us / 2)
@@ -99,6 +105,7 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     if rng.percent(40) {
         options.poll_delay_us = rng.choose([1_000, 5_000, 20_000, 60_000]);
     }
+
     for _ in 0..rng.choose([0, 3, 8, 20]) {
         let setting = setting(rng, cluster, cluster.options.lease_drift_ppm.is_some());
         cluster.set(setting);
@@ -106,6 +113,7 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     if rng.percent(20) {
         favor_snapshot_transfers(rng, cluster);
     }
+
     // A full log accepts commands again only after the next automatic snapshot, which API fuzzing
     // can postpone.
     if let Some(every) = cluster.options.snapshot_every
@@ -115,6 +123,7 @@ fn set_options(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
         let entries = every + cluster.options.trailing + rng.between(1, 8);
         cluster.set(Setting::Limit(ResourceLimit::LogEntries, entries));
     }
+
     // Disable campaigning only if the other servers form a majority without this one.
     if cluster.servers >= 3 && cluster.members.is_none() && rng.percent(5) {
         let server = ServerId(rng.between(1, cluster.servers));
@@ -130,6 +139,7 @@ fn favor_snapshot_transfers(rng: &mut SwarmRng, cluster: &mut ClusterSettings) {
     options.trailing = 0;
     options.chunk_bytes = rng.log_uniform(2, 64);
     options.poll_delay_us = rng.choose([0, 5_000, 20_000, 60_000]);
+
     let chunks = rng.choose([1, 2, 4, 16, 128]);
     let slots = rng.choose([1, 1, 2]);
     // One window of such chunks can fill a follower's queue of snapshot writes.
@@ -154,10 +164,12 @@ pub(super) fn temporary_setting(
         let other = rng.percent(50).then_some(drift_ppm.max(600_000));
         return [other, Some(drift_ppm)].map(Setting::Lease);
     }
+
     let server = ServerId(rng.between(1, cluster.servers));
     let config = cluster.server_config(server);
     let command_bytes = rng.log_uniform(4, 64);
     let slack = rng.between(0, 1);
+
     let limit = |resource: ResourceLimit, max| {
         [max, resource.value_in(&config)].map(|max| Setting::Limit(resource, max))
     };
@@ -167,6 +179,7 @@ pub(super) fn temporary_setting(
         Some(_) => limit(ResourceLimit::CommandBytes, command_bytes),
         None => limit(ResourceLimit::SnapshotBytes, snapshot_bytes.max(2) - slack),
     };
+
     rng.choose([
         limit(ResourceLimit::CommandBytes, command_bytes),
         snapshot_limit,
@@ -181,47 +194,41 @@ pub(super) fn temporary_setting(
 pub(super) fn setting(rng: &mut SwarmRng, cluster: &ClusterSettings, leases: bool) -> Setting {
     loop {
         let setting = any_setting(rng, cluster.servers);
-        let is_safe = match setting {
-            // Leases need the same minimum election timeout on all servers.
-            Setting::Override(_, ServerOverride::ElectionTimeout(_)) => !leases,
-            Setting::ElectionTimeout(_) => {
-                let mut overrides = cluster.options.overrides.iter();
-                !overrides.any(|entry| matches!(entry.1, ServerOverride::ElectionTimeout(_)))
-            }
-            // A limit on the log must leave room for the entries between two snapshots.
-            Setting::Snapshots(_) | Setting::Trailing(_) => {
-                cluster.limit_override(ResourceLimit::LogEntries).is_none()
-            }
-            // See `favor_backlogs`.
-            Setting::Batch(_) | Setting::Limit(ResourceLimit::MessageBytes, _) => {
-                cluster.options.window < BACKLOG_WINDOW
-            }
-            _ => true,
-        };
-        if is_safe {
+        if is_safe(setting, cluster, leases) {
             return setting;
         }
     }
 }
 
+fn is_safe(setting: Setting, cluster: &ClusterSettings, leases: bool) -> bool {
+    match setting {
+        // Leases need the same minimum election timeout on all servers.
+        Setting::Override(_, ServerOverride::ElectionTimeout(_)) => !leases,
+        Setting::ElectionTimeout(_) => !cluster
+            .options
+            .overrides
+            .iter()
+            .any(|(_, custom)| matches!(custom, ServerOverride::ElectionTimeout(_))),
+        // A limit on the log must leave room for the entries between two snapshots.
+        Setting::Snapshots(_) | Setting::Trailing(_) => {
+            cluster.limit_override(ResourceLimit::LogEntries).is_none()
+        }
+        // See `favor_backlogs`.
+        Setting::Batch(_) | Setting::Limit(ResourceLimit::MessageBytes, _) => {
+            cluster.options.window < BACKLOG_WINDOW
+        }
+        _ => true,
+    }
+}
+
+/// Returns a random setting, which may be unsafe. Those that are listed twice are twice as likely.
 fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
     let server = ServerId(rng.between(1, servers));
     let on = rng.percent(50);
     let few = rng.log_uniform(1, 8);
     let bytes = rng.log_uniform(8, 400);
     let timeout = DelayDistribution::between(150_000, rng.choose([250_000, 900_000]));
-    let backoff = rng.choose([
-        Backoff::Redraw,
-        Backoff::Exponential,
-        Backoff::CandidateRange {
-            min_us: 80_000,
-            max_us: 200_000,
-        },
-        Backoff::Both {
-            min_us: 40_000,
-            max_us: 120_000,
-        },
-    ]);
+    let backoff = backoff(rng);
     let custom = rng.choose([
         ServerOverride::ElectionTimeout(timeout),
         ServerOverride::Heartbeat(few * 12_000),
@@ -233,6 +240,7 @@ fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
     let chunk_bytes = rng.log_uniform(1, 64);
     let load_us = rng.log_uniform(1_000, 500_000);
     let min_timeout_us = rng.choose([150_000, 150_000, 200_000, 300_000]);
+
     rng.choose([
         Setting::ElectionTimeout(DelayDistribution::between(
             min_timeout_us,
@@ -262,6 +270,21 @@ fn any_setting(rng: &mut SwarmRng, servers: u64) -> Setting {
         Setting::Limit(ResourceLimit::Reads, few),
         Setting::Limit(ResourceLimit::Snapshots, 1),
         Setting::Limit(ResourceLimit::SnapshotParts, few.div_ceil(2)),
+    ])
+}
+
+fn backoff(rng: &mut SwarmRng) -> Backoff {
+    rng.choose([
+        Backoff::Redraw,
+        Backoff::Exponential,
+        Backoff::CandidateRange {
+            min_us: 80_000,
+            max_us: 200_000,
+        },
+        Backoff::Both {
+            min_us: 40_000,
+            max_us: 120_000,
+        },
     ])
 }
 
@@ -296,18 +319,22 @@ pub(super) fn degraded_link(rng: &mut SwarmRng) -> LinkChange {
 }
 
 pub(super) fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
-    let pause_us = rng.choose([10_000, 30_000, 30_000, 100_000, 100_000, 400_000]);
+    let mut pause_us = rng.choose([10_000, 30_000, 30_000, 100_000, 100_000, 400_000]);
+    let is_open_loop = rng.percent(20);
+    let mut timeout_us = rng.choose([40_000, 100_000, 100_000, 300_000, 1_000_000]);
+
     // Throttle open-loop clients. They could otherwise exceed the cluster's capacity and amplify
     // the load with retries, which is an overload and not a bug.
-    let open = rng.percent(20);
-    let (min_pause_us, min_timeout_us) = if open { (100_000, 1_000_000) } else { (0, 0) };
-    let pause_us = pause_us.max(min_pause_us);
-    let timeout_us = rng.choose([40_000, 100_000, 100_000, 300_000, 1_000_000]);
+    if is_open_loop {
+        pause_us = u64::max(pause_us, 100_000);
+        timeout_us = u64::max(timeout_us, 1_000_000);
+    }
+
     let cas_ppm = rng.choose([0, 0, 200_000]);
     ClientSettings {
         think_time: DelayDistribution::between(pause_us / 10, pause_us),
         start_us: 0,
-        timeout_us: timeout_us.max(min_timeout_us),
+        timeout_us,
         colocated_with: None,
         reads_ppm: rng.choose([0, 0, 300_000, 600_000, 1_000_000 - cas_ppm]),
         read_mode: read_mode(rng, leases),
@@ -318,7 +345,7 @@ pub(super) fn client(rng: &mut SwarmRng, leases: bool) -> ClientSettings {
             KeyDistribution::Zipf,
             KeyDistribution::Hot,
         ]),
-        open_loop_limit: open.then_some(8),
+        open_loop_limit: is_open_loop.then_some(8),
         retry: rng.percent(85),
         abandon_ppm: rng.choose([0, 0, 50_000]),
         duplicate_ppm: rng.choose([0, 0, 100_000]),

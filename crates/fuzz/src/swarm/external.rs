@@ -39,10 +39,16 @@ const MAX_EVENTS: u64 = 300_000;
 /// The [scenario](ScenarioWorld::scenario) of the resulting world replays the run.
 pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcome {
     let mut monitor = Monitor::new(filter, MAX_EVENTS);
-    let (mut world, settle_at, mut recovery_rng) = match opening(implementation, seed) {
+    let after_faults = match opening(implementation, seed) {
         Some(scenario) => run_opening(scenario, implementation.capabilities(), &mut monitor),
         None => run_random_faults(implementation, seed, &mut monitor),
     };
+    let AfterFaults {
+        mut world,
+        settle_at,
+        mut recovery_rng,
+    } = after_faults;
+
     if !monitor.is_over() {
         let until = append_recovery(&mut recovery_rng, &mut world, settle_at);
         while monitor.step(&mut world, until) {}
@@ -50,12 +56,18 @@ pub fn generate(implementation: &External, seed: u64, filter: &Filter) -> Outcom
             read_back(&mut world, &mut monitor);
         }
     }
+
     world.adopt_appended_steps(world.now());
     monitor.finish(world, Vec::new())
 }
 
-/// A cluster at the end of its faults, the time of that end, and the generator for its recovery.
-type AfterFaults = (ScenarioWorld, Time, SwarmRng);
+/// A cluster at the end of its faults.
+struct AfterFaults {
+    world: ScenarioWorld,
+    /// The time at which the recovery phase starts.
+    settle_at: Time,
+    recovery_rng: SwarmRng,
+}
 
 fn run_opening(
     mut scenario: Scenario,
@@ -66,6 +78,7 @@ fn run_opening(
         adopt_proportions(&mut scenario.cluster, timeouts);
     }
     capabilities.fit_latencies(&mut scenario.cluster);
+
     let Scenario { seed, until, .. } = scenario;
     let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     world.omit_packets();
@@ -74,7 +87,11 @@ fn run_opening(
     while !monitor.is_over() && world.step_before(Some(until)) {
         monitor.observe(&world);
     }
-    (world, until, SwarmRng::new(seed))
+    AfterFaults {
+        world,
+        settle_at: until,
+        recovery_rng: SwarmRng::new(seed),
+    }
 }
 
 fn run_random_faults(
@@ -94,18 +111,24 @@ fn run_random_faults(
     let leases = scenario.cluster.options.lease_drift_ppm.is_some();
     let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     world.omit_packets();
+
     let mut recovery_rng = rng.split();
     let is_allowed = |kind| is_allowed(kind, capabilities, leases);
     let mut injector = FaultInjector::new(rng, &world, is_allowed);
     if recovery_rng.split().percent(20) {
         injector.focus_on_late_messages(is_allowed);
     }
+
     let settle_at = Time(injector.choose_duration_us().min(MAX_CHAOS_US));
     let settle_at = inject_faults(&mut world, &mut injector, settle_at, |world, _| {
         monitor.observe(world);
         monitor.is_over()
     });
-    (world, settle_at, recovery_rng)
+    AfterFaults {
+        world,
+        settle_at,
+        recovery_rng,
+    }
 }
 
 fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool {
@@ -129,20 +152,16 @@ fn is_allowed(kind: FaultKind, capabilities: Capabilities, leases: bool) -> bool
 /// 150 to 300 ms, and its minimum is a multiple of the heartbeat interval, so that a library that
 /// counts ticks can honor both.
 fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
-    let [min_servers, max_servers] = capabilities.cluster_sizes.unwrap_or([1, u64::MAX]);
-    let servers = rng.choose(SIZES).min(max_servers).max(min_servers);
-    let mut nearest = [servers, servers + 1, servers - 1].into_iter();
-    let servers = nearest
-        .find(|&size| capabilities.supports_size(size))
-        .unwrap_or(servers);
+    let servers = cluster_size(rng, capabilities);
     let max_latency_us = rng.choose([
         1_500, 3_000, 10_000, 10_000, 30_000, 30_000, 60_000, 150_000,
     ]);
     let max_write_us = rng.choose([0, 500, 2_000, 2_000, 10_000, 10_000, 30_000]);
     let options = options(rng, capabilities);
     let leases = options.lease_drift_ppm.is_some();
-    let clients = 0..rng.choose([0, 1, 1, 1, 1, 2, 2, 3]);
+    let client_count = rng.choose([0, 1, 1, 1, 1, 2, 2, 3]);
     let has_spares = capabilities.membership != MembershipModel::Fixed && rng.percent(40);
+
     let mut cluster = ClusterSettings {
         servers,
         members: has_spares.then(|| members(rng, servers, capabilities)),
@@ -156,13 +175,15 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
         },
         reorder: true,
         disk: cluster_settings::delay(rng, 0, max_write_us),
-        clients: clients
+        clients: (0..client_count)
             .map(|_| cluster_settings::client(rng, leases))
             .collect(),
         ..ClusterSettings::default()
     };
+
     if capabilities.ordered_connections {
-        (cluster.link.loss_ppm, cluster.link.duplicate_ppm) = (0, 0);
+        cluster.link.loss_ppm = 0;
+        cluster.link.duplicate_ppm = 0;
     }
     if capabilities.elections_only {
         cluster.clients.clear();
@@ -172,6 +193,16 @@ fn cluster(rng: &mut SwarmRng, capabilities: Capabilities) -> ClusterSettings {
         capabilities.fit_latencies(&mut cluster);
     }
     cluster
+}
+
+/// Picks a cluster size, and moves it to a nearby one that the implementation supports.
+fn cluster_size(rng: &mut SwarmRng, capabilities: Capabilities) -> u64 {
+    let [min_servers, max_servers] = capabilities.cluster_sizes.unwrap_or([1, u64::MAX]);
+    let servers = rng.choose(SIZES).min(max_servers).max(min_servers);
+    [servers, servers + 1, servers - 1]
+        .into_iter()
+        .find(|&size| capabilities.supports_size(size))
+        .unwrap_or(servers)
 }
 
 /// Keeps the shortest election timeout, and gives the other times a library's proportions.
@@ -200,12 +231,14 @@ fn options(rng: &mut SwarmRng, capabilities: Capabilities) -> Options {
 
 /// Returns an initial configuration, which may leave out some servers as spares.
 fn members(rng: &mut SwarmRng, servers: u64, capabilities: Capabilities) -> MemberSettings {
+    // The larger of two draws favors configurations with many voters.
+    let mut voter_count = rng.between(1, servers).max(rng.between(1, servers));
+    if let Some([min_servers, _]) = capabilities.cluster_sizes {
+        voter_count = voter_count.max(min_servers);
+    }
+
     let all: Vec<ServerId> = (1..=servers).map(ServerId).collect();
-    let voters = rng.between(1, servers).max(rng.between(1, servers));
-    let voters = capabilities
-        .cluster_sizes
-        .map_or(voters, |[min, _]| voters.max(min));
-    let (voters, spares) = all.split_at(voters as usize);
+    let (voters, spares) = all.split_at(voter_count as usize);
     MemberSettings {
         voters: voters.to_vec(),
         learners: rng.subset(spares, if capabilities.learners { 30 } else { 0 }),
@@ -223,6 +256,7 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
     let tolerated = voters.len().saturating_sub(1) / 2;
     let mut time = start;
     world.append_step(time, Action::SettleAll);
+
     if tolerated > 0 && rng.percent(60) {
         let take_one = |_| Some(voters.remove(rng.index(voters.len())?));
         let mut lost: Vec<ServerId> = (0..tolerated).filter_map(take_one).collect();
@@ -235,12 +269,14 @@ fn append_recovery(rng: &mut SwarmRng, world: &mut ScenarioWorld, start: Time) -
         time = time.after_us(delay_us);
         world.append_step(time, Action::Crash(target));
     }
+
     let capabilities = world.capabilities();
     if capabilities.is_some_and(|capabilities| capabilities.elections_only) {
         return time;
     }
     world.append_step(time, Action::Abandon(ClientId::USER));
     world.append_step(time, recovery_write("last"));
+
     if rng.percent(15) {
         let read = Action::Read {
             key: RECOVERY_KEY.to_owned(),

@@ -93,97 +93,127 @@ impl Injection {
             repairs: repairs.into(),
         }
     }
+
+    /// Creates an injection that needs no repair.
+    fn once(action: Action) -> Injection {
+        Injection::new(action, [])
+    }
 }
 
 /// Generator for a single fault.
 pub(super) struct FaultGenerator<'a> {
-    pub(super) rng: &'a mut SwarmRng,
-    pub(super) world: &'a ScenarioWorld,
+    rng: &'a mut SwarmRng,
+    world: &'a ScenarioWorld,
     /// The settings from before the first fault.
-    pub(super) original: &'a ClusterSettings,
+    original: &'a ClusterSettings,
     /// The servers that are not permanently lost.
-    pub(super) servers: &'a [ServerId],
-    /// The preferred target on entry, and the chosen one on return.
-    pub(super) focus: Focus,
+    servers: &'a [ServerId],
+    /// The preferred target.
+    focus: Focus,
+    /// The server that [`Self::host`] has picked.
+    chosen: Option<ServerId>,
 }
 
 impl<'a> FaultGenerator<'a> {
-    /// Generates a fault of the given kind, or returns `None` if there is nothing to apply it to.
-    pub(super) fn generate(&mut self, kind: FaultKind) -> Option<Injection> {
-        let once = |action| Injection::new(action, []);
-        match kind {
+    pub(super) fn new(
+        rng: &'a mut SwarmRng,
+        world: &'a ScenarioWorld,
+        original: &'a ClusterSettings,
+        servers: &'a [ServerId],
+        focus: Focus,
+    ) -> FaultGenerator<'a> {
+        FaultGenerator {
+            rng,
+            world,
+            original,
+            servers,
+            focus,
+            chosen: None,
+        }
+    }
+
+    /// Generates a fault of the given kind, and the focus for the faults that follow it. Returns
+    /// `None` if there is nothing to apply it to.
+    pub(super) fn generate(mut self, kind: FaultKind) -> Option<(Injection, Focus)> {
+        let injection = match kind {
             FaultKind::Crash => self.crash(),
-            FaultKind::Pause => {
-                let target = Selector::from(self.host(Host::is_running)?.id());
-                let resume = Action::Resume(target.clone());
-                Some(Injection::new(Action::Pause(target), [resume]))
-            }
-            FaultKind::Slow => {
-                let target = self.group(|host| host.slow_us() == 0)?;
-                let slow = |target, us| Action::Fault(Fault::Slow { target, us });
-                let us = self.rng.between(500, 5_000);
-                Some(Injection::new(slow(target.clone(), us), [slow(target, 0)]))
-            }
-            FaultKind::PauseApply => {
-                let target = self.group(|host| host.is_running() && !host.is_apply_paused())?;
-                let resume = Action::Fault(Fault::ResumeApply(target.clone()));
-                let pause = Action::Fault(Fault::PauseApply(target));
-                Some(Injection::new(pause, [resume]))
-            }
-            FaultKind::Stall => self.stall().map(once),
-            FaultKind::Election => self.election().map(once),
-            FaultKind::Cut | FaultKind::Clog | FaultKind::Flap | FaultKind::Degrade => {
-                self.link_fault(kind)
-            }
+            FaultKind::Pause => self.pause(),
+            FaultKind::Slow => self.slow(),
+            FaultKind::PauseApply => self.pause_apply(),
+            FaultKind::Stall => self.stall().map(Injection::once),
+            FaultKind::Election => self.election().map(Injection::once),
+            FaultKind::Cut => self.cut(),
+            FaultKind::Clog => self.clog(),
             FaultKind::Partition => self.partition(),
-            FaultKind::Shape => {
-                let shape = match self.rng.between(0, 2) {
-                    0 => Topology::Bridge(self.host(|_| true)?.id().into()),
-                    1 => Topology::Ring,
-                    _ => Topology::Chain,
-                };
-                // Two servers have only one link, so every shape leaves them connected.
-                if self.servers.len() <= 2 {
-                    return None;
-                }
-                Some(Injection::new(
-                    Action::Fault(Fault::Shape(shape)),
-                    [Action::Heal],
-                ))
-            }
+            FaultKind::Flap => self.flap(),
+            FaultKind::Shape => self.shape(),
+            FaultKind::Degrade => self.degrade(),
             FaultKind::Hold => self.hold(),
-            FaultKind::Message => self.message_fault().map(once),
+            FaultKind::Message => self.message_fault().map(Injection::once),
             FaultKind::Disk => self.disk_fault(),
             FaultKind::Clock => self.clock_fault(),
-            FaultKind::Transfer => self.transfer().map(once),
-            FaultKind::Snapshot => {
-                let target = self.group(|host| {
-                    let covered = host.node().snapshot().map(|snapshot| snapshot.last.index);
-                    host.is_running() && host.node().last_applied() > covered.unwrap_or_default()
-                })?;
-                Some(once(Action::Snapshot(target)))
-            }
-            FaultKind::Switch if self.rng.percent(30) => {
-                let snapshot = self.host(|_| true)?.node().snapshot();
-                let bytes = snapshot.map_or(0, |snapshot| snapshot.size_bytes);
-                let settings = cluster_settings::temporary_setting(self.rng, self.original, bytes);
-                let [switch, restore] = settings.map(Action::Switch);
-                Some(Injection::new(switch, [restore]))
-            }
-            FaultKind::Switch => {
-                let leases = self.lease_drift_ppm().is_some();
-                let setting = cluster_settings::setting(self.rng, self.world.settings(), leases);
-                Some(once(Action::Switch(setting)))
-            }
-            FaultKind::MembershipChange => self.membership_change().map(once),
+            FaultKind::Transfer => self.transfer().map(Injection::once),
+            FaultKind::Snapshot => self.snapshot().map(Injection::once),
+            FaultKind::Switch => self.switch(),
+            FaultKind::MembershipChange => self.membership_change().map(Injection::once),
             FaultKind::Request => self.request(),
             FaultKind::Probe => self.probe(),
+        }?;
+
+        let next_focus = Focus {
+            server: self.chosen.or(self.focus.server),
+            message: self.focus.message,
+        };
+        Some((injection, next_focus))
+    }
+
+    fn pause(&mut self) -> Option<Injection> {
+        let target = Selector::from(self.host(Host::is_running)?.id());
+        let resume = Action::Resume(target.clone());
+        Some(Injection::new(Action::Pause(target), [resume]))
+    }
+
+    fn slow(&mut self) -> Option<Injection> {
+        let target = self.group(|host| host.slow_us() == 0)?;
+        let slow = |target, us| Action::Fault(Fault::Slow { target, us });
+        let us = self.rng.between(500, 5_000);
+        Some(Injection::new(slow(target.clone(), us), [slow(target, 0)]))
+    }
+
+    fn pause_apply(&mut self) -> Option<Injection> {
+        let target = self.group(|host| host.is_running() && !host.is_apply_paused())?;
+        let resume = Action::Fault(Fault::ResumeApply(target.clone()));
+        let pause = Action::Fault(Fault::PauseApply(target));
+        Some(Injection::new(pause, [resume]))
+    }
+
+    fn snapshot(&mut self) -> Option<Action> {
+        let target = self.group(|host| {
+            let covered = host.node().snapshot().map(|snapshot| snapshot.last.index);
+            host.is_running() && host.node().last_applied() > covered.unwrap_or_default()
+        })?;
+        Some(Action::Snapshot(target))
+    }
+
+    /// Changes a setting. One that may prevent progress is restored later.
+    fn switch(&mut self) -> Option<Injection> {
+        if self.rng.percent(30) {
+            let snapshot = self.host(|_| true)?.node().snapshot();
+            let bytes = snapshot.map_or(0, |snapshot| snapshot.size_bytes);
+            let settings = cluster_settings::temporary_setting(self.rng, self.original, bytes);
+            let [switch, restore] = settings.map(Action::Switch);
+            return Some(Injection::new(switch, [restore]));
         }
+
+        let leases = self.lease_drift_ppm().is_some();
+        let setting = cluster_settings::setting(self.rng, self.world.settings(), leases);
+        Some(Injection::once(Action::Switch(setting)))
     }
 
     /// Pauses threads for anything from one message delay to a whole election.
     fn stall(&mut self) -> Option<Action> {
         let target = self.group(Host::is_running)?;
+
         let parts = self.rng.choose([1, 2, 4]);
         let width = (Stall::LAST_POINT + 1) / parts;
         let first_point = width * self.rng.between(0, parts - 1);
@@ -197,8 +227,8 @@ impl<'a> FaultGenerator<'a> {
 
     /// Returns the drift bound that clocks must respect, even while leases are switched off.
     fn lease_drift_ppm(&self) -> Option<u32> {
-        let settings = [self.original, self.world.settings()].into_iter();
-        settings
+        [self.original, self.world.settings()]
+            .into_iter()
             .filter_map(|cluster| cluster.options.lease_drift_ppm)
             .min()
     }
@@ -221,7 +251,8 @@ impl<'a> FaultGenerator<'a> {
             Some(id) => id,
             None => self.rng.pick(&self.eligible(is_eligible))?,
         };
-        self.focus.server = Some(id);
+
+        self.chosen = Some(id);
         self.world.host(id)
     }
 
@@ -238,11 +269,13 @@ impl<'a> FaultGenerator<'a> {
     /// it gets every input that involves a voter.
     fn accepts(&self, host: &Host, input: NodeInput) -> bool {
         let Some(core) = host.node().as_core() else {
-            return host.node().configuration().is_voter(match input {
+            let server = match input {
                 NodeInput::TransferLeadership(target) => target,
                 _ => host.id(),
-            });
+            };
+            return host.node().configuration().is_voter(server);
         };
+
         let now = host.clock().local_time(self.world.now());
         core.clone().step(now, input) == NodeReply::Accepted
     }
@@ -254,24 +287,11 @@ impl<'a> FaultGenerator<'a> {
             let restart = Action::Restart(select(&writing));
             return Some(Injection::new(Action::Crash(select(&writing)), [restart]));
         }
+
         let target = self.group(Host::is_up)?;
         let restart = Action::Restart(target.clone());
-        let disk = &self.world.host(self.focus.server?)?.disk();
-        let pending = disk.pending().count();
-        // Installing a snapshot takes the most steps, so it has the most ways to be torn.
-        let install = disk.pending().position(|write| write.installed().is_some());
-        // An external node can also have records that it has not begun to sync.
-        let can_tear = pending > 0 || self.world.capabilities().is_some();
-        let surviving = match install {
-            Some(writes) if self.rng.percent(50) => SurvivingWrites {
-                writes: writes as u32,
-                torn: true,
-            },
-            _ => SurvivingWrites {
-                writes: self.rng.between(0, pending.min(8) as u64) as u32,
-                torn: can_tear && self.rng.percent(30),
-            },
-        };
+        let host = self.world.host(self.chosen?)?;
+        let surviving = self.surviving_writes(host);
         let crash = if surviving.writes > 0 || surviving.torn {
             Action::Fault(Fault::Crash { target, surviving })
         } else {
@@ -280,8 +300,30 @@ impl<'a> FaultGenerator<'a> {
         Some(Injection::new(crash, [restart]))
     }
 
+    /// Decides how many of the pending writes of `host` survive its crash, and whether one is torn.
+    fn surviving_writes(&mut self, host: &Host) -> SurvivingWrites {
+        let disk = host.disk();
+        let pending = disk.pending().count();
+        // Installing a snapshot takes the most steps, so it has the most ways to be torn.
+        let install = disk.pending().position(|write| write.installed().is_some());
+        // An external node can also have records that it has not begun to sync.
+        let can_tear = pending > 0 || self.world.capabilities().is_some();
+
+        match install {
+            Some(writes) if self.rng.percent(50) => SurvivingWrites {
+                writes: writes as u32,
+                torn: true,
+            },
+            _ => SurvivingWrites {
+                writes: self.rng.between(0, pending.min(8) as u64) as u32,
+                torn: can_tear && self.rng.percent(30),
+            },
+        }
+    }
+
     fn election(&mut self) -> Option<Action> {
         let host = self.host(|host| host.is_running() && !host.is_leader())?;
+
         // With PreVote, a timeout alone rarely starts a new term.
         let (input, action) = if host.node().as_core().is_some() && self.rng.percent(70) {
             (NodeInput::Campaign, Action::Campaign(host.id().into()))
@@ -304,6 +346,7 @@ impl<'a> FaultGenerator<'a> {
         } else {
             peer.into()
         };
+
         Some(if self.rng.percent(50) {
             (id.into(), peers)
         } else {
@@ -311,39 +354,51 @@ impl<'a> FaultGenerator<'a> {
         })
     }
 
-    fn link_fault(&mut self, kind: FaultKind) -> Option<Injection> {
-        let links = self.links()?;
-        let (from, to) = links.clone();
-        let action = match kind {
-            FaultKind::Cut => Action::Cut {
-                from,
-                to,
-                in_flight: InFlightPolicy::Deliver,
+    fn cut(&mut self) -> Option<Injection> {
+        let (from, to) = self.links()?;
+        let cut = Action::Cut {
+            from: from.clone(),
+            to: to.clone(),
+            in_flight: InFlightPolicy::Deliver,
+        };
+        Some(Injection::new(cut, [Action::Restore { from, to }]))
+    }
+
+    fn clog(&mut self) -> Option<Injection> {
+        let (from, to) = self.links()?;
+        let clog = Action::Fault(Fault::Clog {
+            from: from.clone(),
+            to: to.clone(),
+        });
+        let unclog = Action::Fault(Fault::Unclog { from, to });
+        Some(Injection::new(clog, [unclog]))
+    }
+
+    fn flap(&mut self) -> Option<Injection> {
+        let (from, to) = self.links()?;
+        let flap = Action::Fault(Fault::Flap {
+            from: from.clone(),
+            to: to.clone(),
+            duty_cycle: DutyCycle {
+                period_us: self.rng.log_uniform(20_000, 1_000_000),
+                up_ppm: self.rng.between(1, 9) as u32 * 100_000,
             },
-            FaultKind::Clog => Action::Fault(Fault::Clog { from, to }),
-            FaultKind::Flap => Action::Fault(Fault::Flap {
-                from,
-                to,
-                duty_cycle: DutyCycle {
-                    period_us: self.rng.log_uniform(20_000, 1_000_000),
-                    up_ppm: self.rng.between(1, 9) as u32 * 100_000,
-                },
-            }),
-            _ => {
-                let change = cluster_settings::degraded_link(self.rng);
-                Action::SetLink { from, to, change }
-            }
+        });
+        Some(Injection::new(flap, [Action::Restore { from, to }]))
+    }
+
+    fn degrade(&mut self) -> Option<Injection> {
+        let (from, to) = self.links()?;
+        let change = cluster_settings::degraded_link(self.rng);
+        let repair = Action::SetLink {
+            from: from.clone(),
+            to: to.clone(),
+            change: self.revert(&change),
         };
-        let (from, to) = links;
-        let repair = match &action {
-            Action::Fault(Fault::Clog { .. }) => Action::Fault(Fault::Unclog { from, to }),
-            Action::SetLink { change, .. } => {
-                let change = self.revert(change);
-                Action::SetLink { from, to, change }
-            }
-            _ => Action::Restore { from, to },
-        };
-        Some(Injection::new(action, [repair]))
+        Some(Injection::new(
+            Action::SetLink { from, to, change },
+            [repair],
+        ))
     }
 
     /// Returns the change that resets what `change` sets to the cluster's link settings.
@@ -355,24 +410,45 @@ impl<'a> FaultGenerator<'a> {
             duplicate_ppm: change.duplicate_ppm.and(Some(link.duplicate_ppm)),
             corrupt_ppm: change.corrupt_ppm.and(Some(link.corrupt_ppm)),
             jitter_us: change.jitter_us.and(Some(link.jitter_us)),
-            stragglers: (change.stragglers).and(Some((link.straggler_ppm, link.straggler))),
+            stragglers: change
+                .stragglers
+                .and(Some((link.straggler_ppm, link.straggler))),
             bandwidth: change.bandwidth.and(Some(link.bandwidth)),
             capacity: change.capacity.and(Some(link.capacity)),
         }
     }
 
+    /// Separates one server, sometimes with a few others, from the rest.
     fn partition(&mut self) -> Option<Injection> {
         let id = self.host(|_| true)?.id();
         let mut side = self.eligible(|host| host.id() != id);
+
+        // Reserve one server for the other side, which must not be empty.
         let opposite = self.rng.pick(&side)?;
         let percent = self.rng.choose([0, 40]);
         side.retain(|&other| other != opposite && self.rng.percent(percent));
         side.push(id);
         side.sort_unstable();
+
         let side = side.into_iter().map(Selector::Server).collect();
         let partition =
             Action::Partition(vec![side, vec![Selector::Rest]], InFlightPolicy::Deliver);
         Some(Injection::new(partition, [Action::Heal]))
+    }
+
+    fn shape(&mut self) -> Option<Injection> {
+        let topology = match self.rng.between(0, 2) {
+            0 => Topology::Bridge(self.host(|_| true)?.id().into()),
+            1 => Topology::Ring,
+            _ => Topology::Chain,
+        };
+
+        // Two servers have only one link, so every shape leaves them connected.
+        if self.servers.len() <= 2 {
+            return None;
+        }
+        let shape = Action::Fault(Fault::Shape(topology));
+        Some(Injection::new(shape, [Action::Heal]))
     }
 
     /// Picks a message between servers: the one in focus, or else one of a random kind, so that
@@ -386,9 +462,11 @@ impl<'a> FaultGenerator<'a> {
                 ids.push(message.id);
             }
         }
+
         if let Some(id) = self.focus.message.filter(|id| ids.contains(id)) {
             return Some(id);
         }
+
         let mut kinds = Vec::new();
         for id in &ids {
             if !kinds.contains(&id.kind) {
@@ -433,6 +511,7 @@ impl<'a> FaultGenerator<'a> {
             DiskFault::Failing,
             DiskFault::Corrupt,
         ]);
+
         let disk = |fault| {
             let target = target.clone();
             Action::Fault(Fault::Disk { target, fault })
@@ -452,6 +531,7 @@ impl<'a> FaultGenerator<'a> {
             let target = target.clone();
             Action::Fault(Fault::Clock { target, fault })
         };
+
         if let Some(drift_ppm) = self.lease_drift_ppm() {
             // Solves (1000 + skew) / (1000 - skew) = 1 + drift.
             let skew = drift_ppm / (2_000 + drift_ppm.div_ceil(1_000));
@@ -460,8 +540,9 @@ impl<'a> FaultGenerator<'a> {
             if skew == 0 {
                 return None;
             }
-            return Some(Injection::new(clock(rate), []));
+            return Some(Injection::once(clock(rate)));
         }
+
         let us = self.rng.log_uniform(1_000, 2_000_000);
         let rate = self.rng.log_uniform(200, 4_000) as u32;
         let fault = self.rng.choose([
@@ -484,9 +565,10 @@ impl<'a> FaultGenerator<'a> {
     }
 
     fn transfer(&mut self) -> Option<Action> {
-        let focus = self.focus;
         let (leader, by) = self.leader()?;
-        self.focus = focus;
+        // The leader only performs the transfer, so it does not become the focus.
+        self.chosen = None;
+
         // A transfer that cannot complete leaves the leader in office to deal with the aftermath.
         let unreachable = self.eligible(|host| {
             let link = self.world.link(leader.id(), host.id());
@@ -496,6 +578,7 @@ impl<'a> FaultGenerator<'a> {
             Some(id) if self.rng.percent(70) => id,
             _ => self.host(|host| host.id() != leader.id())?.id(),
         };
+
         if !self.accepts(leader, NodeInput::TransferLeadership(to)) {
             return None;
         }
@@ -504,6 +587,7 @@ impl<'a> FaultGenerator<'a> {
 
     fn membership_change(&mut self) -> Option<Action> {
         let (leader, by) = self.leader()?;
+
         // Send a few requests unchecked, because a refusal must have no effect either.
         let change = if let Some(capabilities) = self.world.capabilities() {
             membership::external_change(self.rng, capabilities, leader, self.servers)
@@ -521,7 +605,7 @@ impl<'a> FaultGenerator<'a> {
         let id = self.host(Host::is_running)?.id();
         let to = Some(id.into());
         let request = match self.rng.between(0, 9) {
-            0 if self.is_user_busy() => return Some(Injection::new(Action::SendAgain { to }, [])),
+            0 if self.is_user_busy() => return Some(Injection::once(Action::SendAgain { to })),
             0..=2 => self.write(id),
             3 => Action::CompareAndSet {
                 key: KEY.to_owned(),
@@ -543,6 +627,7 @@ impl<'a> FaultGenerator<'a> {
                 && host.node().term() < leader.node().term()
                 && host.node().leader().is_some()
         };
+
         let is_new = self.focus.server == Some(leader.id());
         let stale = self.host(is_stale)?.id();
         let request = if is_new {
@@ -576,13 +661,15 @@ impl<'a> FaultGenerator<'a> {
     }
 
     fn is_user_busy(&self) -> bool {
-        let user = self.world.clients().first();
-        user.is_some_and(|user| user.current().is_some())
+        self.world
+            .clients()
+            .first()
+            .is_some_and(|user| user.current().is_some())
     }
 
     /// Sends `request` at once, instead of queuing it behind the user's pending request.
     fn submit(&self, request: Action) -> Injection {
-        let mut injection = Injection::new(request, []);
+        let mut injection = Injection::once(request);
         if self.is_user_busy() {
             injection.actions.insert(0, Action::Abandon(ClientId::USER));
         }

@@ -25,6 +25,9 @@ use super::rng::SwarmRng;
 /// Maximum number of faults in one run, which keeps its scenario within the parser's step limit.
 const MAX_FAULTS: u64 = 400;
 
+/// Maximum number of tries to inject a fault at a tick. Not every kind is possible in every state.
+const ATTEMPTS_PER_TICK: usize = 3;
+
 /// A source of faults for one run.
 ///
 /// Call [`next_action`](Self::next_action) before each event, and [`observe`](Self::observe) after
@@ -47,7 +50,9 @@ pub(super) struct FaultInjector {
     ready: VecDeque<Action>,
     /// The servers that are not permanently lost.
     servers: Vec<ServerId>,
+    /// The subject of the latest fault or repair.
     focus: Focus,
+    /// Number of faults injected so far, which [`MAX_FAULTS`] limits.
     faults: u64,
     /// Whether a reconfiguration was forced on a server that lacked the newest log.
     pub(super) may_lose_entries: bool,
@@ -70,6 +75,19 @@ struct Pace {
     watched_percent: u64,
     /// Probability that a fault without a trigger keeps the focus of the previous fault.
     sticky_percent: u64,
+}
+
+impl Pace {
+    fn choose(rng: &mut SwarmRng) -> Pace {
+        Pace {
+            period_us: rng.choose([15_000, 40_000, 40_000, 100_000, 300_000]),
+            duration_us: rng.choose([20_000, 100_000, 300_000, 300_000, 1_000_000]),
+            max_active: rng.choose([1, 2, 3, 5, 8]),
+            burst_percent: rng.choose([0, 25, 50]),
+            watched_percent: rng.choose([5, 15, 40]),
+            sticky_percent: rng.choose([0, 50, 100]),
+        }
+    }
 }
 
 /// A kind of event that a fault can be aimed at.
@@ -116,23 +134,9 @@ impl FaultInjector {
         world: &ScenarioWorld,
         is_allowed: impl Fn(FaultKind) -> bool,
     ) -> FaultInjector {
-        let mut kinds = Vec::new();
-        let enabled_percent = rng.choose([20, 40, 60]);
-        for (kind, weight) in FAULT_KINDS {
-            if is_allowed(kind) && rng.percent(enabled_percent + 8 * weight - 16) {
-                let count = weight * rng.log_uniform(1, 8);
-                kinds.extend((0..count).map(|_| kind));
-            }
-        }
-        let pace = Pace {
-            period_us: rng.choose([15_000, 40_000, 40_000, 100_000, 300_000]),
-            duration_us: rng.choose([20_000, 100_000, 300_000, 300_000, 1_000_000]),
-            max_active: rng.choose([1, 2, 3, 5, 8]),
-            burst_percent: rng.choose([0, 25, 50]),
-            watched_percent: rng.choose([5, 15, 40]),
-            sticky_percent: rng.choose([0, 50, 100]),
-        };
-        let first = Time(rng.between(1, 2 * pace.period_us));
+        let kinds = choose_kinds(&mut rng, &is_allowed);
+        let pace = Pace::choose(&mut rng);
+        let first_tick = Time(rng.between(1, 2 * pace.period_us));
         let mut injector = FaultInjector {
             probes: is_allowed(FaultKind::Probe) && rng.percent(70),
             held: Vec::new(),
@@ -141,7 +145,7 @@ impl FaultInjector {
             original: world.settings().clone(),
             pace,
             reactions: Vec::new(),
-            agenda: vec![(first, Task::Tick)],
+            agenda: vec![(first_tick, Task::Tick)],
             ready: VecDeque::new(),
             servers: world.resolve(&Selector::All),
             focus: Focus::default(),
@@ -149,6 +153,7 @@ impl FaultInjector {
             may_lose_entries: false,
             second_faults: Vec::new(),
         };
+
         // Drift threatens a lease only if it lasts, so start it right away.
         let leases = world.settings().options.lease_drift_ppm.is_some();
         if leases && is_allowed(FaultKind::Clock) && injector.rng.percent(40) {
@@ -166,6 +171,7 @@ impl FaultInjector {
         }
         let holds = self.kinds.len().max(1);
         self.kinds.extend((0..holds).map(|_| FaultKind::Hold));
+
         let kinds = [FaultKind::Crash, FaultKind::Election, FaultKind::Partition];
         self.second_faults = kinds.into_iter().filter(|&kind| is_allowed(kind)).collect();
     }
@@ -208,19 +214,19 @@ impl FaultInjector {
         if let Some(action) = self.ready.pop_front() {
             return Some((world.now(), action));
         }
+
         let next_event = world.next_time().unwrap_or(until);
         loop {
             let &(planned, _) = self.agenda.last()?;
             if planned > next_event {
                 return None;
             }
-            // Steps precede all other events of their instant.
-            let kind = world.last_event().map(|event| &event.kind);
-            let follows_action = matches!(kind, Some(EventKind::Acted { .. }));
-            let time = planned.max(world.now().after_us((!follows_action).into()));
+
+            let time = planned.max(earliest_step_time(world));
             if time > next_event || time >= until {
                 return None;
             }
+
             let (_, task) = self.agenda.pop()?;
             self.run_task(world, time, task);
             if let Some(action) = self.ready.pop_front() {
@@ -238,12 +244,14 @@ impl FaultInjector {
             server: Some(server),
             message: None,
         };
+
         for (server, note) in &event.notes {
             self.react(world, Trigger::Decision(discriminant(note)), at(*server));
             if self.probes && matches!(note, Note::LeaderElected { .. }) {
                 self.plan(event.time, Task::Inject(FaultKind::Probe, at(*server)));
             }
         }
+
         for &id in &event.sent {
             if let Some((from, to)) = id.servers() {
                 let focus = Focus {
@@ -254,6 +262,7 @@ impl FaultInjector {
                 self.deliver_stale_message(world, id);
             }
         }
+
         for effect in &event.effects {
             let focus = Focus::default();
             self.react(world, Trigger::Effect(discriminant(effect)), focus);
@@ -264,6 +273,7 @@ impl FaultInjector {
                 self.plan(event.time, Task::Inject(FaultKind::Probe, focus));
             }
         }
+
         if let EventKind::Acted { action, .. } = &event.kind {
             self.react(world, Trigger::Action(discriminant(action)), self.focus);
         }
@@ -286,8 +296,8 @@ impl FaultInjector {
         }
     }
 
+    /// Sometimes plans a fault in response to `trigger`.
     fn react(&mut self, world: &ScenarioWorld, trigger: Trigger, focus: Focus) {
-        let now = world.now();
         let known = self
             .reactions
             .iter()
@@ -297,13 +307,17 @@ impl FaultInjector {
         let Some(usual) = reaction.kind else {
             return;
         };
+
         // React in proportion to the time since the last occurrence, so that a frequent trigger
         // causes no more faults than a rare one.
-        let gap_us = now.0 - std::mem::replace(&mut reaction.last_seen, now).0;
+        let now = world.now();
+        let gap_us = now.0 - reaction.last_seen.0;
+        reaction.last_seen = now;
         let interval_us = 8 * self.pace.period_us;
         if self.rng.between(1, interval_us) > gap_us || self.rng.percent(25) {
             return;
         }
+
         let kind = self.usually(usual, 70);
         let delay_us = match kind {
             FaultKind::Hold | FaultKind::Message if focus.message.is_some() => 0,
@@ -322,6 +336,7 @@ impl FaultInjector {
         } else {
             None
         };
+
         self.reactions.push(Reaction {
             trigger,
             kind,
@@ -357,38 +372,44 @@ impl FaultInjector {
 
     fn run_task(&mut self, world: &ScenarioWorld, now: Time, task: Task) {
         match task {
-            Task::Tick => {
-                let gap_us = self.rng.between(1, 2 * self.pace.period_us);
-                self.plan(now.after_us(gap_us), Task::Tick);
-                // Not every kind is possible in every state.
-                for _ in 0..3 {
-                    if let Some(kind) = self.rng.pick(&self.kinds)
-                        && self.ready.is_empty()
-                    {
-                        let sticks = self.rng.percent(self.pace.sticky_percent);
-                        let focus = if sticks { self.focus } else { Focus::default() };
-                        self.inject(world, now, kind, focus);
-                    }
-                }
-            }
+            Task::Tick => self.tick(world, now),
             Task::Inject(kind, focus) => self.inject(world, now, kind, focus),
-            Task::Repair(actions, focus) => {
-                self.focus = focus;
-                self.follow_late_message(world, now, &actions);
-                self.held
-                    .retain(|held| actions != [Action::Release(held.id)]);
-                let needed = actions
-                    .into_iter()
-                    .filter(|action| is_needed(world, action));
-                self.ready.extend(needed);
-                if let Some(kind) = self.rng.pick(&self.kinds)
-                    && self.rng.percent(40)
-                {
-                    self.continue_burst(world, now, kind);
-                }
-            }
+            Task::Repair(actions, focus) => self.repair(world, now, actions, focus),
             Task::Outage => self.outage(now),
             Task::Force => self.force(world),
+        }
+    }
+
+    fn tick(&mut self, world: &ScenarioWorld, now: Time) {
+        let gap_us = self.rng.between(1, 2 * self.pace.period_us);
+        self.plan(now.after_us(gap_us), Task::Tick);
+
+        for _ in 0..ATTEMPTS_PER_TICK {
+            if let Some(kind) = self.rng.pick(&self.kinds)
+                && self.ready.is_empty()
+            {
+                let sticks = self.rng.percent(self.pace.sticky_percent);
+                let focus = if sticks { self.focus } else { Focus::default() };
+                self.inject(world, now, kind, focus);
+            }
+        }
+    }
+
+    fn repair(&mut self, world: &ScenarioWorld, now: Time, actions: Vec<Action>, focus: Focus) {
+        self.focus = focus;
+        self.follow_late_message(world, now, &actions);
+        self.held
+            .retain(|held| actions != [Action::Release(held.id)]);
+
+        let needed = actions
+            .into_iter()
+            .filter(|action| is_needed(world, action));
+        self.ready.extend(needed);
+
+        if let Some(kind) = self.rng.pick(&self.kinds)
+            && self.rng.percent(40)
+        {
+            self.continue_burst(world, now, kind);
         }
     }
 
@@ -396,14 +417,10 @@ impl FaultInjector {
         if self.is_exhausted() {
             return;
         }
-        let mut generator = FaultGenerator {
-            rng: &mut self.rng,
-            world,
-            original: &self.original,
-            servers: &self.servers,
-            focus,
-        };
-        let Some(injection) = generator.generate(kind) else {
+
+        let generator =
+            FaultGenerator::new(&mut self.rng, world, &self.original, &self.servers, focus);
+        let Some((injection, next_focus)) = generator.generate(kind) else {
             return;
         };
         if let Some(capabilities) = world.capabilities()
@@ -414,49 +431,63 @@ impl FaultInjector {
         {
             return;
         }
-        self.focus = generator.focus;
+
+        self.focus = next_focus;
         self.faults += 1;
         self.ready.extend(injection.actions);
         if let [Action::Release(id)] = injection.repairs[..] {
             let epoch = receiver_epoch(world, id);
             self.held.push(HeldMessage { id, epoch });
         }
+
         if !injection.repairs.is_empty() {
-            let typical_us = self.pace.duration_us;
-            let duration_us = match kind {
-                FaultKind::Hold => self.rng.log_uniform(50_000, 3_000_000),
-                FaultKind::Crash if self.rng.percent(40) => self.short_delay_us(world),
-                _ if self.rng.percent(25) => self.rng.log_uniform(2_000, 2_000_000),
-                _ => self.rng.between(typical_us / 4, 2 * typical_us),
-            };
-            if kind != FaultKind::Hold {
-                self.limit_active_faults(now);
-            }
-            let repair = Task::Repair(injection.repairs, self.focus);
-            self.plan(now.after_us(duration_us), repair);
+            self.plan_repair(world, now, kind, injection.repairs);
         }
         if kind != FaultKind::Probe {
             self.continue_burst(world, now, kind);
         }
     }
 
+    /// Decides how long the fault that has just been injected lasts, and plans its `repairs`.
+    fn plan_repair(
+        &mut self,
+        world: &ScenarioWorld,
+        now: Time,
+        kind: FaultKind,
+        repairs: Vec<Action>,
+    ) {
+        let typical_us = self.pace.duration_us;
+        let duration_us = match kind {
+            FaultKind::Hold => self.rng.log_uniform(50_000, 3_000_000),
+            FaultKind::Crash if self.rng.percent(40) => self.short_delay_us(world),
+            _ if self.rng.percent(25) => self.rng.log_uniform(2_000, 2_000_000),
+            _ => self.rng.between(typical_us / 4, 2 * typical_us),
+        };
+
+        if kind != FaultKind::Hold {
+            self.limit_active_faults(now);
+        }
+        self.plan(now.after_us(duration_us), Task::Repair(repairs, self.focus));
+    }
+
     /// Plans a fault for just after the arrival of a held message, if `repairs` let it continue.
     fn follow_late_message(&mut self, world: &ScenarioWorld, now: Time, repairs: &[Action]) {
+        if self.second_faults.is_empty() {
+            return;
+        }
+
         let (id, transit_us) = match repairs {
-            _ if self.second_faults.is_empty() => return,
             [Action::Fault(Fault::Deliver(id))] => (*id, 0),
-            [Action::Release(id)] => match world.in_flight_message(*id) {
-                Some(message) => (
-                    *id,
-                    message
-                        .arrives_at
-                        .0
-                        .saturating_sub(message.held_at.unwrap_or(now).0),
-                ),
-                None => return,
-            },
+            [Action::Release(id)] => {
+                let Some(message) = world.in_flight_message(*id) else {
+                    return;
+                };
+                let held_at = message.held_at.unwrap_or(now);
+                (*id, message.arrives_at.0.saturating_sub(held_at.0))
+            }
             _ => return,
         };
+
         let Some(kind) = self.rng.pick(&self.second_faults) else {
             return;
         };
@@ -487,6 +518,7 @@ impl FaultInjector {
             _ => false,
         };
         let active: Vec<usize> = (0..self.agenda.len()).filter(is_active).collect();
+
         if active.len() >= self.pace.max_active
             && let Some(index) = self.rng.pick(&active)
         {
@@ -508,6 +540,7 @@ impl FaultInjector {
         self.agenda.push((now, Task::Force));
     }
 
+    /// Forces a configuration of some survivors on one of them, and crashes the other servers.
     fn force(&mut self, world: &ScenarioWorld) {
         // The newest log may be lost, or on a survivor that the operator cannot reach.
         let newest = world.resolve(&Selector::Newest);
@@ -522,9 +555,11 @@ impl FaultInjector {
         let Some(survivors) = membership::survivors(&mut self.rng, world, chosen) else {
             return;
         };
+
         self.may_lose_entries = !newest.contains(&chosen);
         let mut lost = std::mem::replace(&mut self.servers, survivors.clone());
         lost.retain(|id| !survivors.contains(id));
+
         let members = MemberSettings {
             voters: survivors,
             ..MemberSettings::default()
@@ -532,12 +567,38 @@ impl FaultInjector {
         let on = chosen.into();
         self.ready.push_back(Action::ForceMembers { members, on });
         self.ready.push_back(Action::Crash(select(&lost)));
+
         // The lost servers must never return.
         for (_, task) in &mut self.agenda {
             if let Task::Repair(actions, _) = task {
                 actions.retain(|action| !matches!(action, Action::Restart(_)));
             }
         }
+    }
+}
+
+/// Enables a random subset of the allowed kinds of fault, and repeats each according to its weight.
+fn choose_kinds(rng: &mut SwarmRng, is_allowed: impl Fn(FaultKind) -> bool) -> Vec<FaultKind> {
+    let base_percent = rng.choose([20, 40, 60]);
+
+    let mut kinds = Vec::new();
+    for (kind, weight) in FAULT_KINDS {
+        // The base probability applies to a weight of 2. Each unit of weight is worth 8 points.
+        let enabled_percent = base_percent + 8 * weight - 8 * 2;
+        if is_allowed(kind) && rng.percent(enabled_percent) {
+            let count = weight * rng.log_uniform(1, 8);
+            kinds.extend((0..count).map(|_| kind));
+        }
+    }
+    kinds
+}
+
+/// Returns the earliest time at which a new step would run after the world's last event.
+fn earliest_step_time(world: &ScenarioWorld) -> Time {
+    // Steps precede all other events of their instant, so only another action can share it.
+    match world.last_event().map(|event| &event.kind) {
+        Some(EventKind::Acted { .. }) => world.now(),
+        _ => world.now().after_us(1),
     }
 }
 
@@ -552,15 +613,15 @@ fn is_needed(world: &ScenarioWorld, repair: &Action) -> bool {
         let servers = world.resolve(&state);
         world.resolve(target).iter().any(|id| servers.contains(id))
     };
+
     match repair {
         Action::Restart(target) => selects(Selector::Down, target),
         Action::Resume(target) => selects(Selector::Paused, target),
-        Action::Fault(Fault::ResumeApply(target)) => {
-            let hosts = world.resolve(target).into_iter();
-            hosts
-                .filter_map(|id| world.host(id))
-                .any(Host::is_apply_paused)
-        }
+        Action::Fault(Fault::ResumeApply(target)) => world
+            .resolve(target)
+            .into_iter()
+            .filter_map(|id| world.host(id))
+            .any(Host::is_apply_paused),
         Action::Release(id) | Action::Fault(Fault::Deliver(id)) => {
             world.in_flight_message(*id).is_some()
         }

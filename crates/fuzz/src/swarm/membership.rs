@@ -16,8 +16,9 @@ const ATTEMPTS: usize = 12;
 /// Returns an initial configuration, which may leave out some servers as spares.
 pub(super) fn initial(rng: &mut SwarmRng, servers: u64) -> MemberSettings {
     let all: Vec<ServerId> = (1..=servers).map(ServerId).collect();
-    let voters = rng.between(1, servers).max(rng.between(1, servers));
-    let (voters, spares) = all.split_at(voters as usize);
+    // The larger of two draws favors configurations with many voters.
+    let voter_count = rng.between(1, servers).max(rng.between(1, servers));
+    let (voters, spares) = all.split_at(voter_count as usize);
     with_roles(rng, voters.to_vec(), spares)
 }
 
@@ -59,8 +60,7 @@ pub(super) fn change(
         let change = candidate(rng, leader.node().configuration(), servers)?;
         let target = change.target().map(|target| world.resolve(target));
         let request = to_core_change(&change, &target.unwrap_or_default()).ok()?;
-        let reply = node.step(now, NodeInput::ChangeMembership(request));
-        match reply {
+        match node.step(now, NodeInput::ChangeMembership(request)) {
             NodeReply::Refused(_) => None,
             _ => Some(change),
         }
@@ -84,6 +84,7 @@ pub(super) fn external_change(
             MemberChange::Remove(Selector::Server(id)) => configuration.contains(id),
             _ => true,
         };
+
         let action = Action::Change {
             change: change.clone(),
             by: None,
@@ -105,16 +106,21 @@ pub(super) fn candidate(
     let id = rng.pick(servers)?;
     // Keep most clusters large enough for their servers to disagree.
     let may_shrink = voters.len() > 2 || !voters.contains(&id) || rng.percent(20);
+
     let change = match rng.between(0, 10) {
         _ if configuration.is_joint() && rng.percent(50) => MemberChange::Leave,
         0..=2 => MemberChange::AddVoter(id.into()),
         3..=4 if may_shrink => MemberChange::AddLearner(id.into()),
         5..=6 if may_shrink => MemberChange::Remove(id.into()),
         7 => MemberChange::Quorums(quorums(rng, voters.len())),
-        8.. => MemberChange::Replace {
-            members: Some(replacement(rng, servers)).filter(|members| members.build().is_ok())?,
-            stay: rng.percent(25),
-        },
+        8.. => {
+            let members = replacement(rng, servers);
+            if members.build().is_err() {
+                return None;
+            }
+            let stay = rng.percent(25);
+            MemberChange::Replace { members, stay }
+        }
         _ => return None,
     };
     Some(change)
@@ -153,10 +159,12 @@ pub(super) fn survivors(
         let term = host.node().log().term_at(commit);
         commit <= chosen.node().commit_index() || chosen.node().log().term_at(commit) == term
     };
+
     let mut survivors = vec![chosen.id()];
     if !can_lead(chosen) || !chosen.node().may_campaign() || !lack_quorum(&survivors) {
         return None;
     }
+
     for host in world.hosts() {
         if host.id() != chosen.id() && can_lead(host) && can_follow(host) && rng.percent(70) {
             survivors.push(host.id());

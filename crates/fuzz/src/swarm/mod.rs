@@ -38,11 +38,12 @@ mod openings;
 mod recovery;
 mod rng;
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use raftworks_check::liveness::{LivenessVerdict, RecoveryMonitor};
 use raftworks_check::{Coverage, Property, SnapshotFault, Violation, ViolationDetail};
-use raftworks_core::{ServerId, Time};
+use raftworks_core::{Index, ServerId, Time};
 use raftworks_scenario::{Scenario, ScenarioWorld};
 use raftworks_sim::{AbortReason, Action, Digest, EventKind, Setting};
 
@@ -53,6 +54,9 @@ use super::{InconclusiveReason, Verdict};
 
 /// Event limit for one run, far above what the busiest run needs.
 const MAX_EVENTS: u64 = 5_000_000;
+
+/// Longest time for which the fault phase continues once the injector is exhausted.
+const WIND_DOWN_US: u64 = 100_000;
 
 /// Bounds on the scenarios that the fuzzer generates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -66,7 +70,8 @@ pub struct SwarmProfile {
 }
 
 impl Default for SwarmProfile {
-    /// Returns a profile with up to ten seconds of faults, one to seven servers, and membership changes.
+    /// Returns a profile with up to ten seconds of faults, one to seven servers, and membership
+    /// changes.
     fn default() -> Self {
         SwarmProfile {
             chaos_us: 10_000_000,
@@ -101,8 +106,7 @@ pub struct SwarmResult {
 }
 
 impl SwarmResult {
-    /// Returns the verdict. A run fails with a violation, an abort or a missed
-    /// recovery.
+    /// Returns the verdict. A run fails with a violation, an abort or a missed recovery.
     pub fn verdict(&self) -> Verdict {
         let has_failed = !self.violations.is_empty()
             || self.abort_reason.is_some()
@@ -149,20 +153,11 @@ pub fn generate(
     target: Option<Property>,
 ) -> (Scenario, SwarmResult) {
     let mut rng = SwarmRng::new(seed);
-    let mut cluster = cluster_settings::generate(&mut rng, profile);
-    for &setting in settings {
-        cluster.set(setting);
-    }
-    let scenario = Scenario {
-        title: format!("Swarm {seed}"),
-        seed,
-        cluster,
-        links: cluster_settings::links(&mut rng),
-        ..Scenario::default()
-    };
+    let scenario = scenario_without_steps(&mut rng, seed, profile, settings);
     let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     world.omit_packets();
     let mut recovery_rng = rng.split();
+
     let is_allowed = |kind| match kind {
         FaultKind::MembershipChange => profile.membership,
         FaultKind::PauseApply | FaultKind::Stall => false,
@@ -173,6 +168,7 @@ pub fn generate(
     if profile.membership {
         injector.plan_loss_of_quorum(settle_at);
     }
+
     let goal = |injector: &FaultInjector| Goal {
         target,
         may_lose_entries: injector.may_lose_entries,
@@ -181,23 +177,46 @@ pub fn generate(
         world.events() >= MAX_EVENTS || goal(injector).has_failed(world)
     };
     let settle_at = inject_faults(&mut world, &mut injector, settle_at, is_over);
+
     for action in injector.settings_to_restore() {
         world.append_step(settle_at, action.clone());
     }
     for (time_us, action) in recovery::steps(&mut recovery_rng, &world, settle_at.0) {
         world.append_step(Time(time_us), action);
     }
+
     let mut scenario = Scenario {
         until: Time(2 * settle_at.0),
         ..world.extended_scenario().clone()
     };
     let result = finish(world, scenario.until, goal(&injector));
+
     // Recovery can outlast the planned end, and the scenario must include a failure during it.
     let is_cut_short = result.liveness.is_none() && !result.recovery_skipped;
     if result.verdict() == Verdict::Failed || is_cut_short {
         scenario.until = scenario.until.max(result.time);
     }
     (scenario, result)
+}
+
+fn scenario_without_steps(
+    rng: &mut SwarmRng,
+    seed: u64,
+    profile: &SwarmProfile,
+    settings: &[Setting],
+) -> Scenario {
+    let mut cluster = cluster_settings::generate(rng, profile);
+    for &setting in settings {
+        cluster.set(setting);
+    }
+
+    Scenario {
+        title: format!("Swarm {seed}"),
+        seed,
+        cluster,
+        links: cluster_settings::links(rng),
+        ..Scenario::default()
+    }
 }
 
 /// Runs `world` up to `until` or until it `is_over`, and adds the injector's actions to its script.
@@ -215,9 +234,10 @@ fn inject_faults(
         if !world.step_before(Some(until)) {
             break;
         }
+
         injector.observe(world);
         if injector.is_exhausted() {
-            until = until.min(world.now().after_us(100_000));
+            until = until.min(world.now().after_us(WIND_DOWN_US));
         }
     }
     until
@@ -233,40 +253,19 @@ struct Goal {
 }
 
 impl Goal {
-    /// Returns the violations of what is promised. After an accepted loss, the servers must still
-    /// agree on all other entries, but clients may miss writes that were acknowledged. A survivor
-    /// that had committed the lost entries may still apply them, take a snapshot of them, or replace
-    /// them with the leader's snapshot.
+    /// Returns the violations of what is promised, which excludes an accepted loss and its effects.
     fn violations(self, world: &ScenarioWorld) -> impl Iterator<Item = &Violation> {
-        let mut lost = None;
-        let violations = world.violations().iter();
-        violations.filter(move |violation| match (&violation.detail, &lost) {
-            (&ViolationDetail::LostByForcedReconfiguration { first, last, .. }, _)
-                if self.may_lose_entries =>
+        let mut lost: Option<RangeInclusive<Index>> = None;
+        world.violations().iter().filter(move |violation| {
+            if self.may_lose_entries
+                && let ViolationDetail::LostByForcedReconfiguration { first, last, .. } =
+                    &violation.detail
             {
-                lost = Some(first..=last);
-                false
+                lost = Some(*first..=*last);
+                return false;
             }
-            (_, None) => true,
-            (
-                ViolationDetail::CommittedRemoved { index, .. }
-                | ViolationDetail::AppliedDifferently { index, .. }
-                // The response to a lost command may arrive after the loss.
-                | ViolationDetail::AcknowledgedButNotApplied { index, .. },
-                Some(lost),
-            ) => !lost.contains(index),
-            (
-                ViolationDetail::SnapshotWrong {
-                    last,
-                    fault: SnapshotFault::LastEntry,
-                    ..
-                },
-                Some(lost),
-            ) => !lost.contains(&last.index),
-            (_, Some(_)) => !matches!(
-                violation.property,
-                Property::Linearizability | Property::RealTimeOrder
-            ),
+            lost.as_ref()
+                .is_none_or(|lost| !is_explained_by_loss(violation, lost))
         })
     }
 
@@ -283,11 +282,33 @@ impl Goal {
     }
 
     fn has_failed(self, world: &ScenarioWorld) -> bool {
-        let mut violations = self.violations(world);
-        violations.any(|violation| {
+        self.violations(world).any(|violation| {
             self.target
                 .is_none_or(|target| violation.property == target)
         })
+    }
+}
+
+/// Returns whether the accepted loss of the entries at `lost` explains `violation`.
+///
+/// The servers must still agree on all other entries, but clients may miss writes that were
+/// acknowledged. A survivor that had committed the lost entries may still apply them, take a
+/// snapshot of them, or replace them with the leader's snapshot.
+fn is_explained_by_loss(violation: &Violation, lost: &RangeInclusive<Index>) -> bool {
+    match &violation.detail {
+        ViolationDetail::CommittedRemoved { index, .. }
+        | ViolationDetail::AppliedDifferently { index, .. }
+        // The response to a lost command may arrive after the loss.
+        | ViolationDetail::AcknowledgedButNotApplied { index, .. } => lost.contains(index),
+        ViolationDetail::SnapshotWrong {
+            last,
+            fault: SnapshotFault::LastEntry,
+            ..
+        } => lost.contains(&last.index),
+        _ => matches!(
+            violation.property,
+            Property::Linearizability | Property::RealTimeOrder
+        ),
     }
 }
 
@@ -346,17 +367,19 @@ fn finish(mut world: ScenarioWorld, until: Time, goal: Goal) -> SwarmResult {
                 ..
             }
         );
-        let late = event.time > until;
+        let is_late = event.time > until;
         if goal.has_failed(&world) {
             break;
         }
+
         recovery.observe(&world);
         // A later step may inject a lasting fault, which restarts the check.
         let is_final = |verdict: &LivenessVerdict| !verdict.holds() || !world.has_scheduled_step();
-        if recovery.verdict().is_some_and(is_final) || (late && !recovery.is_pending()) {
+        if recovery.verdict().is_some_and(is_final) || (is_late && !recovery.is_pending()) {
             break;
         }
     }
+
     SwarmResult {
         seed: world.seed(),
         recovery_skipped,

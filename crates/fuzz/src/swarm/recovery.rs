@@ -17,6 +17,36 @@ use super::rng::SwarmRng;
 /// then.
 const MAX_DELAY_US: u64 = 800_000;
 
+/// The directions of a link to cut, as bits of a mask, from the point of view of one server.
+const OUTGOING: u64 = 0b01;
+const INCOMING: u64 = 0b10;
+const BOTH_DIRECTIONS: u64 = OUTGOING | INCOMING;
+
+/// A kind of recovery phase. The last three heal the whole cluster, and then inject lasting faults.
+#[derive(Clone, Copy)]
+enum Plan {
+    HealQuorum,
+    HealQuorumWithOneSnapshotSlot,
+    HealAll,
+    PartialConnectivity,
+    StuckDisk,
+    LostServer,
+}
+
+/// Plans to sample from. Repeating one makes it more likely.
+const PLANS: [Plan; 10] = [
+    Plan::HealQuorum,
+    Plan::HealQuorum,
+    Plan::HealQuorumWithOneSnapshotSlot,
+    Plan::HealAll,
+    Plan::PartialConnectivity,
+    Plan::PartialConnectivity,
+    Plan::StuckDisk,
+    Plan::LostServer,
+    Plan::LostServer,
+    Plan::LostServer,
+];
+
 /// Generates the recovery phase, which starts at `start_us` and injects its faults within as much
 /// time again. Returns `(time_us, action)` pairs in order.
 pub(super) fn steps(
@@ -28,6 +58,7 @@ pub(super) fn steps(
     // A follower can receive new snapshots faster than it loads them. That is an overload, not a
     // bug.
     let may_starve = options.snapshot_every.is_some() && options.apply_latency.load_us > 0;
+
     let mut steps = Vec::new();
     if may_starve {
         steps.push((start_us, Action::Switch(Setting::Load(0))));
@@ -37,40 +68,54 @@ pub(super) fn steps(
 }
 
 fn heal(rng: &mut SwarmRng, world: &ScenarioWorld, start_us: u64) -> Vec<(u64, Action)> {
+    let voters = world.resolve(&Selector::Voters);
+    let plan = choose_plan(rng, world, voters.len());
     let mut generator = Generator {
         rng,
         servers: world.settings().servers,
-        voters: world.resolve(&Selector::Voters),
+        voters,
     };
-    let mut configurations = world.hosts().iter().map(|host| host.node().configuration());
-    // Healing the whole cluster would bring back the servers that were declared lost.
-    let is_forced = configurations.any(|configuration| configuration.locked_out().next().is_some());
-    let kind = generator.between(0, 9);
-    let (options, faults) = match kind {
+
+    let (options, faults) = match plan {
+        Plan::HealQuorum => return heal_quorum(world, start_us),
         // The servers that stay faulty must not occupy the only slot for snapshot transfers.
-        2 => {
+        Plan::HealQuorumWithOneSnapshotSlot => {
             let one_slot = Action::Switch(Setting::Limit(ResourceLimit::Snapshots, 1));
             return [vec![(start_us, one_slot)], heal_quorum(world, start_us)].concat();
         }
-        _ if kind < 2 || is_forced => return heal_quorum(world, start_us),
-        // A smaller cluster tolerates no fault.
-        _ if kind == 3 || generator.voters.len() < 3 => (Vec::new(), Vec::new()),
-        4..=5 => (
+        Plan::HealAll => (Vec::new(), Vec::new()),
+        Plan::PartialConnectivity => (
             vec![Setting::PreVote(true), Setting::CheckQuorum(true)],
             generator.partial_connectivity(),
         ),
-        6 => (Vec::new(), generator.stuck_disk()),
-        _ => (Vec::new(), generator.lost_server()),
+        Plan::StuckDisk => (Vec::new(), generator.stuck_disk()),
+        Plan::LostServer => (Vec::new(), generator.lost_server()),
     };
+
     let faults_us = start_us + generator.between(0, 2) * MAX_DELAY_US.min(start_us) / 2;
-    let healing = options
+    options
         .into_iter()
         .map(Action::Switch)
-        .chain([Action::SettleAll]);
-    let healing = healing.map(|action| (start_us, action));
-    healing
+        .chain([Action::SettleAll])
+        .map(|action| (start_us, action))
         .chain(faults.into_iter().map(|action| (faults_us, action)))
         .collect()
+}
+
+fn choose_plan(rng: &mut SwarmRng, world: &ScenarioWorld, voters: usize) -> Plan {
+    let is_forced = world
+        .hosts()
+        .iter()
+        .any(|host| host.node().configuration().locked_out().next().is_some());
+
+    match rng.choose(PLANS) {
+        plan @ (Plan::HealQuorum | Plan::HealQuorumWithOneSnapshotSlot) => plan,
+        // Healing the whole cluster would bring back the servers that were declared lost.
+        _ if is_forced => Plan::HealQuorum,
+        // A smaller cluster tolerates no fault.
+        _ if voters < 3 => Plan::HealAll,
+        plan => plan,
+    }
 }
 
 fn heal_quorum(world: &ScenarioWorld, start_us: u64) -> Vec<(u64, Action)> {
@@ -80,11 +125,21 @@ fn heal_quorum(world: &ScenarioWorld, start_us: u64) -> Vec<(u64, Action)> {
     if world.choose_healed_quorum().is_ok() {
         passive.clear();
     }
+
     let enable = |id| Action::Switch(Setting::Override(id, ServerOverride::Campaign(true)));
     let actions = passive.into_iter().map(enable).chain([Action::Settle]);
     actions.map(|action| (start_us, action)).collect()
 }
 
+fn cut(from: Selector, to: Selector) -> Action {
+    Action::Cut {
+        from,
+        to,
+        in_flight: InFlightPolicy::Deliver,
+    }
+}
+
+/// Generator for the lasting faults.
 struct Generator<'a> {
     rng: &'a mut SwarmRng,
     servers: u64,
@@ -98,23 +153,20 @@ impl Generator<'_> {
         for _ in 0..self.between(1, (self.voters.len() as u64 - 1) / 2) {
             let victim = self.target();
             // Use one kind of cut for most links, so that a server often loses a whole direction.
-            let usual = self.between(1, 3);
+            let usual = self.between(OUTGOING, BOTH_DIRECTIONS);
             for peer in (1..=self.servers).map(|id| Selector::Server(ServerId(id))) {
                 let directions = if self.between(0, 1) == 0 {
                     usual
                 } else {
-                    self.between(0, 3)
+                    self.between(0, BOTH_DIRECTIONS)
                 };
-                let links = [(victim.clone(), peer.clone()), (peer, victim.clone())];
-                let cut = links
-                    .into_iter()
-                    .zip([1, 2])
-                    .filter(|(_, bit)| directions & bit != 0);
-                cuts.extend(cut.map(|((from, to), _)| Action::Cut {
-                    from,
-                    to,
-                    in_flight: InFlightPolicy::Deliver,
-                }));
+
+                if directions & OUTGOING != 0 {
+                    cuts.push(cut(victim.clone(), peer.clone()));
+                }
+                if directions & INCOMING != 0 {
+                    cuts.push(cut(peer, victim.clone()));
+                }
             }
         }
         cuts

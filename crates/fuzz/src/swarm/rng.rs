@@ -62,7 +62,9 @@ impl SwarmRng {
 
     /// Returns the elements of `all` that pass a test with a probability of `percent`%.
     pub(super) fn subset<T: Copy>(&mut self, all: &[T], percent: u64) -> Vec<T> {
-        let all = all.iter().copied();
-        all.filter(|_| self.percent(percent)).collect()
+        all.iter()
+            .copied()
+            .filter(|_| self.percent(percent))
+            .collect()
     }
 }

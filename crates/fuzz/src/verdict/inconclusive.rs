@@ -3,7 +3,7 @@
 use std::fmt;
 
 use raftworks_check::liveness::{Excuse, RecoveryMonitor};
-use raftworks_scenario::{Directive, ExpectationResult, ScenarioWorld};
+use raftworks_scenario::{Directive, ExpectationResult, Scenario, ScenarioWorld};
 use raftworks_sim::Action;
 
 use super::Verdict;
@@ -34,32 +34,33 @@ impl InconclusiveReason {
         expectations: &[ExpectationResult],
     ) -> Option<InconclusiveReason> {
         let scenario = world.scenario();
+
         // A scenario that demonstrates a violation promises nothing about what follows it.
-        let mut violations = world.violations().iter();
-        if !violations.any(|violation| scenario.expects_violation(violation.property)) {
+        let has_expected_violation = world
+            .violations()
+            .iter()
+            .any(|violation| scenario.expects_violation(violation.property));
+        if !has_expected_violation {
             if world.abort_reason().is_some() {
                 return Some(InconclusiveReason::Aborted);
             }
-            let settles = scenario.steps.iter().any(|step| {
-                matches!(
-                    step.directive,
-                    Directive::Act(Action::Settle | Action::SettleAll)
-                )
-            });
-            if recovery.is_pending() || (settles && recovery.verdict().is_none()) {
+            if recovery.is_pending() || (settles(scenario) && recovery.verdict().is_none()) {
                 return Some(InconclusiveReason::UncheckedRecovery);
             }
             if recovery.verdict().and_then(|verdict| verdict.excuse) == Some(Excuse::SlowElection) {
                 return Some(InconclusiveReason::SlowElection);
             }
         }
+
         // Expectations state what a run must achieve, and a step may well wait for something that
         // they rule out. Without them, the steps are all there is to test.
         if scenario.expectations.is_empty() && !world.unreached_steps().is_empty() {
             return Some(InconclusiveReason::UnreachedStep);
         }
-        let mut verdicts = expectations.iter().map(Verdict::of_expectation);
-        if verdicts.any(|verdict| verdict == Verdict::Inconclusive) {
+        if expectations
+            .iter()
+            .any(|result| Verdict::of_expectation(result) == Verdict::Inconclusive)
+        {
             return Some(InconclusiveReason::UndecidedExpectation);
         }
         None
@@ -97,4 +98,14 @@ impl fmt::Display for InconclusiveReason {
             InconclusiveReason::UnreachedStep => "a step of the scenario was never reached",
         })
     }
+}
+
+/// Returns whether a step of `scenario` starts a recovery phase.
+fn settles(scenario: &Scenario) -> bool {
+    scenario.steps.iter().any(|step| {
+        matches!(
+            step.directive,
+            Directive::Act(Action::Settle | Action::SettleAll)
+        )
+    })
 }
