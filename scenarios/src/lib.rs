@@ -33,8 +33,8 @@ pub const CRDT: Folder = Folder(tables::CRDT);
 impl Folder {
     /// Returns the text of the file `NAME.raft`.
     pub fn get(self, name: &str) -> Option<&'static str> {
-        let file = self.0.iter().find(|(other, _)| *other == name);
-        file.map(|(_, text)| *text)
+        let (_, text) = self.0.iter().find(|(other, _)| *other == name)?;
+        Some(text)
     }
 
     /// Returns the file names, sorted and without the `.raft` extension.

@@ -5,7 +5,6 @@
 
 use raftworks_sim::notation::SELECTORS;
 
-use super::error::ParseError;
 use super::lexer::{Token, TokenCursor};
 use super::syntax::{completions_after, lines};
 
@@ -25,6 +24,7 @@ pub fn complete(text: &str) -> Completion {
     let in_word = |c: char| c.is_ascii_alphanumeric() || c == '-';
     let before = line.trim_end_matches(in_word);
     let prefix = &line[before.len()..];
+
     let mut words: Vec<String> = Vec::new();
     let mut suggest = |word: &str| {
         let is_match = word.starts_with(prefix) && word != prefix;
@@ -32,34 +32,34 @@ pub fn complete(text: &str) -> Completion {
             words.push(word.to_owned());
         }
     };
+
     let keywords = completions_after(before);
     // A name is valid wherever all selector keywords are.
-    if keywords
-        .iter()
-        .any(|word| word == SELECTORS[SELECTORS.len() - 1].0)
-    {
-        for name in names_in(text) {
+    let last_selector = SELECTORS[SELECTORS.len() - 1].0;
+    if keywords.iter().any(|word| word == last_selector) {
+        for name in lines(text).filter_map(defined_name) {
             suggest(&name);
         }
     }
     for word in &keywords {
         suggest(word);
     }
+
     Completion {
         prefix: prefix.to_owned(),
         words,
     }
 }
 
-/// Returns the names that `text` defines with `as`.
-fn names_in(text: &str) -> Vec<String> {
-    let name = |text: &str| -> Result<Option<String>, ParseError> {
-        let line = TokenCursor::new(1, text)?;
-        let mut after = line.tokens().skip_while(|t| **t != Token::Word("as"));
-        Ok(match after.nth(1) {
-            Some(Token::Word(name)) => Some((*name).to_owned()),
-            _ => None,
-        })
-    };
-    lines(text).filter_map(|text| name(text).ok()?).collect()
+/// Returns the name that the line `text` defines with `as`, if any.
+fn defined_name(text: &str) -> Option<String> {
+    let line = TokenCursor::new(1, text).ok()?;
+    let after_as = line
+        .tokens()
+        .skip_while(|token| **token != Token::Word("as"))
+        .nth(1);
+    match after_as {
+        Some(Token::Word(name)) => Some((*name).to_owned()),
+        _ => None,
+    }
 }

@@ -4,6 +4,12 @@ use std::fmt;
 
 use super::expected_input::Expected;
 
+/// The longest token that an error message quotes in full.
+const MAX_QUOTED_CHARS: usize = 40;
+/// The longest prefix of a word that is compared with the keywords. Computing the edit distance
+/// takes time in proportion to the length, and no keyword is this long.
+const MAX_COMPARED_CHARS: usize = 64;
+
 /// An error in scenario text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ParseError {
@@ -38,16 +44,17 @@ impl ParseError {
 
 impl fmt::Display for ParseError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (line, column, message) = (self.line, self.column, self.message());
+        let (line, column) = (self.line, self.column);
+        let message = self.message();
         write!(f, "line {line}, column {column}: {message}")
     }
 }
 
 impl std::error::Error for ParseError {}
 
-/// Truncates `word` to 40 characters for use in an error message.
+/// Truncates `word` for use in an error message.
 pub(super) fn shorten(word: &str) -> String {
-    let mut short: String = word.chars().take(40).collect();
+    let mut short: String = word.chars().take(MAX_QUOTED_CHARS).collect();
     if short.len() < word.len() {
         short.push('\u{2026}');
     }
@@ -73,13 +80,13 @@ const SYNONYMS: [(&str, &str); 12] = [
 /// Suggests a replacement for `found` from `words`: a synonym, or else the closest word if at most
 /// a third of it differs.
 pub(super) fn nearest(found: &str, words: &[&str]) -> Option<String> {
-    let synonyms = SYNONYMS.iter().filter(|(synonym, _)| *synonym == found);
-    let mut keywords = synonyms.map(|(_, word)| *word);
-    if let Some(word) = keywords.find(|word| words.contains(word)) {
-        return Some(word.to_owned());
+    for (synonym, keyword) in SYNONYMS {
+        if synonym == found && words.contains(&keyword) {
+            return Some(keyword.to_owned());
+        }
     }
-    // The distance takes time in proportion to the length, and no keyword is this long.
-    let prefix: String = found.chars().take(64).collect();
+
+    let prefix: String = found.chars().take(MAX_COMPARED_CHARS).collect();
     // Break ties in favor of the word with the most similar length.
     let rank = |word: &str| {
         (
@@ -87,8 +94,8 @@ pub(super) fn nearest(found: &str, words: &[&str]) -> Option<String> {
             word.len().abs_diff(found.len()),
         )
     };
-    let candidates = words.iter().map(|word| (rank(word), *word));
-    let ((distance, _), word) = candidates.min()?;
-    let close = distance > 0 && distance * 3 <= word.len().max(3);
-    (close && !found.is_empty()).then(|| word.to_owned())
+    let ((distance, _), word) = words.iter().map(|word| (rank(word), *word)).min()?;
+
+    let is_close = distance > 0 && distance * 3 <= word.len().max(3);
+    (is_close && !found.is_empty()).then(|| word.to_owned())
 }

@@ -100,6 +100,7 @@ impl ExpectationChecker {
         if self.undecided == 0 {
             return;
         }
+
         let from = world.now();
         let until = world.next_time();
         let scenario = Arc::clone(&self.scenario);
@@ -115,20 +116,23 @@ impl ExpectationChecker {
 
     /// Returns the result of each expectation, given the final state of the run.
     pub fn finish(self, world: &ScenarioWorld) -> Vec<ExpectationResult> {
-        let expectations = self.scenario.expectations.iter();
-        let all = expectations.zip(self.decisions.into_iter().zip(self.counts));
-        all.map(|(expectation, (decision, count))| {
-            let decided_at = decision.as_ref().map(|decision| decision.at);
-            let decision = decision.unwrap_or_else(|| decide_at_end(expectation, world, count));
-            ExpectationResult {
-                line: expectation.line,
-                text: expectation.to_string(),
-                holds: decision.holds,
-                decided_at,
-                failure: decision.failure,
-            }
-        })
-        .collect()
+        let states = self.decisions.into_iter().zip(self.counts);
+        self.scenario
+            .expectations
+            .iter()
+            .zip(states)
+            .map(|(expectation, (decision, count))| {
+                let decided_at = decision.as_ref().map(|decision| decision.at);
+                let decision = decision.unwrap_or_else(|| decide_at_end(expectation, world, count));
+                ExpectationResult {
+                    line: expectation.line,
+                    text: expectation.to_string(),
+                    holds: decision.holds,
+                    decided_at,
+                    failure: decision.failure,
+                }
+            })
+            .collect()
     }
 }
 
@@ -150,8 +154,10 @@ fn decide(
         }
         Some(Decision { at, holds, failure })
     };
+
     // The cluster stays as it is until the next event, so its state may cover a later time.
     let has_reached = |time: Time| from >= time || until.is_none_or(|until| until > time);
+
     match expectation.timing {
         TimeConstraint::By(deadline) if from > deadline => decided(deadline, false),
         TimeConstraint::By(_) if is_true() => decided(from, true),
@@ -162,6 +168,7 @@ fn decide(
             if from > to {
                 return decided(to, true);
             }
+
             let wanted = matches!(expectation.timing, TimeConstraint::Always { .. });
             if has_reached(start) && is_true() != wanted {
                 return decided(from.max(start), false);
@@ -193,9 +200,12 @@ fn count_in_latest_event(expectation: &Expectation, world: &ScenarioWorld) -> u3
     if !(*from..=*to).contains(&event.time) {
         return 0;
     }
+
     let matches_server = |server: ServerId| {
-        let at = trigger.at.as_ref();
-        at.is_none_or(|selector| world.resolve(selector).contains(&server))
+        trigger
+            .at
+            .as_ref()
+            .is_none_or(|selector| world.resolve(selector).contains(&server))
     };
     trigger_matches(trigger, event, &matches_server).count() as u32
 }
@@ -210,6 +220,7 @@ fn compare_count(condition: &Condition, count: u32) -> Ordering {
     else {
         return Ordering::Equal;
     };
+
     let order = count.cmp(expected_count);
     match (bound, order) {
         (CountBound::AtLeast, Ordering::Greater) | (CountBound::AtMost, Ordering::Less) => {
@@ -227,11 +238,13 @@ fn decide_at_end(expectation: &Expectation, world: &ScenarioWorld, count: u32) -
         holds: failure.is_none(),
         failure,
     };
+
+    // If the run stopped before the deadline, the expectation cannot be confirmed.
     let end = expectation.timing.end();
-    // The run stopped before the deadline, so the expectation cannot be confirmed.
     if world.next_time().is_some_and(|next| next <= end) || world.abort_reason().is_some() {
         return decided(Some(ExpectationFailure::RunTooShort(at)));
     }
+
     let condition = &expectation.condition;
     let holds = match expectation.timing {
         TimeConstraint::By(_) | TimeConstraint::At(_) => false,
@@ -247,14 +260,10 @@ fn decide_at_end(expectation: &Expectation, world: &ScenarioWorld, count: u32) -
 
 /// Captures the part of the cluster state that is relevant to a failed `condition`.
 fn actual_state(condition: &Condition, world: &ScenarioWorld, count: u32) -> ActualState {
-    let states =
-        |state_of: &dyn Fn(&Host) -> ActualServerState| -> Vec<(ServerId, Option<ActualServerState>)> {
-            let hosts = world.hosts().iter();
-            let states = hosts.map(|host| (host.id(), host.is_up().then(|| state_of(host))));
-            states.collect()
-        };
-    let per_server =
-        |state_of: &dyn Fn(&Host) -> ActualServerState| ActualState::Servers(states(state_of));
+    let per_server = |state_of: &dyn Fn(&Host) -> ActualServerState| {
+        ActualState::Servers(server_states(world, state_of))
+    };
+
     match condition {
         Condition::Leader(_) => ActualState::Leader(world.leader()),
         Condition::Committed { .. } => {
@@ -270,29 +279,43 @@ fn actual_state(condition: &Condition, world: &ScenarioWorld, count: u32) -> Act
             ActualState::Servers(vec![(*server, host.map(terms))])
         }
         Condition::Converged => per_server(&|host| {
-            let server = host.node();
-            ActualServerState::Log(server.log().last(), server.last_applied())
+            let node = host.node();
+            ActualServerState::Log(node.log().last(), node.last_applied())
         }),
         Condition::Term(_) => per_server(&|host| ActualServerState::Term(host.node().term())),
         Condition::Voters(_) | Condition::Joint if leader_host(world).is_none() => {
-            ActualState::Leaderless(states(&voters_of))
+            ActualState::Leaderless(server_states(world, &voters_of))
         }
         Condition::Voters(_) | Condition::Joint => per_server(&voters_of),
-        Condition::Response { .. } => {
-            let last = world.clients().first().and_then(Client::last_completed);
-            match last {
-                None => ActualState::Read(None),
-                Some((invocation, ResponseBody::Value { value, .. })) => {
-                    let value = value.as_deref().unwrap_or(NOTHING);
-                    ActualState::Read(Some(format!("{invocation} {value}")))
-                }
-                Some((invocation, _)) => ActualState::Write(invocation.to_string()),
-            }
-        }
+        Condition::Response { .. } => last_response(world),
         Condition::Violated { .. } | Condition::ViolatedAny => {
             ActualState::Violations(first_of_each(world.violations()))
         }
         Condition::EventCount { .. } => ActualState::EventCount(count),
+    }
+}
+
+/// Applies `state_of` to each server that is up.
+fn server_states(
+    world: &ScenarioWorld,
+    state_of: &dyn Fn(&Host) -> ActualServerState,
+) -> Vec<(ServerId, Option<ActualServerState>)> {
+    world
+        .hosts()
+        .iter()
+        .map(|host| (host.id(), host.is_up().then(|| state_of(host))))
+        .collect()
+}
+
+/// Describes the user's last completed request.
+fn last_response(world: &ScenarioWorld) -> ActualState {
+    match world.clients().first().and_then(Client::last_completed) {
+        None => ActualState::Read(None),
+        Some((invocation, ResponseBody::Value { value, .. })) => {
+            let value = value.as_deref().unwrap_or(NOTHING);
+            ActualState::Read(Some(format!("{invocation} {value}")))
+        }
+        Some((invocation, _)) => ActualState::Write(invocation.to_string()),
     }
 }
 

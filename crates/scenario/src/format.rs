@@ -18,11 +18,14 @@ use super::{Scenario, ScenarioStep};
 /// Returns the first parse error if `text` is not a valid scenario.
 pub fn format(text: &str) -> Result<String, ParseError> {
     Scenario::parse(text)?;
+
     let mut out = String::with_capacity(text.len());
     let mut pending_blank_line = false;
     for text in lines(text) {
         let (parsed, line) = parse_line(text)?;
         let mut tokens: Vec<&Token<'_>> = line.tokens().collect();
+
+        // A blank line is written only once another line follows, which drops trailing ones.
         if tokens.is_empty() && line.comment().is_none() {
             pending_blank_line = !out.is_empty();
             continue;
@@ -30,6 +33,7 @@ pub fn format(text: &str) -> Result<String, ParseError> {
         if std::mem::take(&mut pending_blank_line) {
             out.push('\n');
         }
+
         sort_clauses(&mut tokens, &parsed);
         write_tokens(&mut out, &tokens);
         if let Some(comment) = line.comment() {
@@ -46,23 +50,29 @@ pub fn format(text: &str) -> Result<String, ParseError> {
 fn sort_clauses(tokens: &mut [&Token<'_>], parsed: &Scenario) {
     let sets_link =
         |step: &ScenarioStep| matches!(step.directive.action(), Some(Action::SetLink { .. }));
-    let (keys, first) = if !parsed.cluster.clients.is_empty() {
-        (CLIENT_CLAUSES.to_vec(), 1)
+
+    if !parsed.cluster.clients.is_empty() {
+        sort_by_keyword(&mut tokens[1..], &CLIENT_CLAUSES);
     } else if !parsed.links.is_empty() || parsed.steps.iter().any(sets_link) {
         // Skip the selector after the arrow, which may have the same name as a clause keyword.
         let arrow = tokens
             .iter()
-            .position(|t| matches!(t, Token::Symbol("->" | "<->")));
-        let keys = LINK_CLAUSES.map(|(word, _)| word);
-        (keys.to_vec(), arrow.map_or(tokens.len(), |at| at + 2))
-    } else {
+            .position(|token| matches!(token, Token::Symbol("->" | "<->")));
+        if let Some(rest) = arrow.and_then(|arrow| tokens.get_mut(arrow + 2..)) {
+            sort_by_keyword(rest, &LINK_CLAUSES.map(|(word, _)| word));
+        }
+    }
+}
+
+/// Sorts clauses into the order of `keywords`. A clause is a keyword and the tokens up to the next
+/// one. The tokens before the first keyword stay in place.
+fn sort_by_keyword(tokens: &mut [&Token<'_>], keywords: &[&'static str]) {
+    let rank = |token: &Token<'_>| keywords.iter().position(|word| *token == Token::Word(word));
+    let Some(start) = tokens.iter().position(|token| rank(token).is_some()) else {
         return;
     };
-    let rank = |token: &Token<'_>| keys.iter().position(|key| *token == Token::Word(key));
-    let start = tokens.iter().skip(first).position(|t| rank(t).is_some());
-    let Some(tail) = start.and_then(|start| tokens.get_mut(first + start..)) else {
-        return;
-    };
+    let tail = &mut tokens[start..];
+
     let mut clauses: Vec<(usize, Vec<&Token<'_>>)> = Vec::new();
     for token in tail.iter().copied() {
         match (rank(token), clauses.last_mut()) {
@@ -71,6 +81,7 @@ fn sort_clauses(tokens: &mut [&Token<'_>], parsed: &Scenario) {
         }
     }
     clauses.sort_by_key(|(position, _)| *position);
+
     let ordered = clauses.into_iter().flat_map(|(_, clause)| clause);
     for (slot, token) in tail.iter_mut().zip(ordered) {
         *slot = token;
@@ -79,14 +90,9 @@ fn sort_clauses(tokens: &mut [&Token<'_>], parsed: &Scenario) {
 
 /// Writes `tokens` separated by single spaces, with none around `=` or before `:`.
 fn write_tokens(out: &mut String, tokens: &[&Token<'_>]) {
-    let mut space = false;
+    let mut may_add_space = false;
     for token in tokens {
-        let (before, after) = match token {
-            Token::Symbol("=") => (false, false),
-            Token::Symbol(":") => (false, true),
-            _ => (true, true),
-        };
-        if space && before {
+        if may_add_space && !matches!(token, Token::Symbol("=" | ":")) {
             out.push(' ');
         }
         match token {
@@ -94,6 +100,6 @@ fn write_tokens(out: &mut String, tokens: &[&Token<'_>]) {
             Token::Symbol(symbol) => out.push_str(symbol),
             Token::Text(text) => out.push_str(&Quoted(text).to_string()),
         }
-        space = after;
+        may_add_space = !matches!(token, Token::Symbol("="));
     }
 }

@@ -1,4 +1,7 @@
 //! Keyword tables of the scenario language, shared by the parser and the printer.
+//!
+//! The keywords that the simulator prints, such as the verbs of actions, are in
+//! [`raftworks_sim::notation`].
 
 use raftworks_core::Index;
 use raftworks_sim::ReplyKind;
@@ -64,21 +67,47 @@ pub(super) const FAULT_VERBS: [&str; 16] = [
     "stall",
 ];
 
-/// Disk fault keywords, each with the tag that the parser matches on.
-pub(super) const DISK_FAULTS: [(&str, u8); 8] = [
-    ("latency", 0),
-    ("stuck", 1),
-    ("full", 2),
-    ("failing", 3),
-    ("lying", 4),
-    ("corrupt", 5),
-    ("truncate", 6),
-    ("ok", 7),
+/// A [`DiskFault`](raftworks_sim::DiskFault) without its argument.
+#[derive(Clone, Copy)]
+pub(super) enum DiskFaultKind {
+    Latency,
+    Stuck,
+    Full,
+    Failing,
+    Lying,
+    Corrupt,
+    Truncate,
+    Healthy,
+}
+
+/// Keywords that follow the servers of a `disk` action.
+pub(super) const DISK_FAULTS: [(&str, DiskFaultKind); 8] = [
+    ("latency", DiskFaultKind::Latency),
+    ("stuck", DiskFaultKind::Stuck),
+    ("full", DiskFaultKind::Full),
+    ("failing", DiskFaultKind::Failing),
+    ("lying", DiskFaultKind::Lying),
+    ("corrupt", DiskFaultKind::Corrupt),
+    ("truncate", DiskFaultKind::Truncate),
+    ("ok", DiskFaultKind::Healthy),
 ];
 
-/// Clock fault keywords, each with the tag that the parser matches on.
-pub(super) const CLOCK_FAULTS: [(&str, u8); 4] =
-    [("rate", 0), ("ahead", 1), ("back", 2), ("reset", 3)];
+/// A [`ClockFault`](raftworks_sim::ClockFault) without its argument.
+#[derive(Clone, Copy)]
+pub(super) enum ClockFaultKind {
+    Rate,
+    Ahead,
+    Back,
+    Reset,
+}
+
+/// Keywords that follow the servers of a `clock` action.
+pub(super) const CLOCK_FAULTS: [(&str, ClockFaultKind); 4] = [
+    ("rate", ClockFaultKind::Rate),
+    ("ahead", ClockFaultKind::Ahead),
+    ("back", ClockFaultKind::Back),
+    ("reset", ClockFaultKind::Reset),
+];
 
 /// Raft options.
 pub(super) const OPTIONS: [&str; 18] = [
@@ -102,6 +131,23 @@ pub(super) const OPTIONS: [&str; 18] = [
     "protection",
 ];
 
+/// A [`Backoff`](raftworks_core::Backoff) without its range of timeouts.
+#[derive(Clone, Copy)]
+pub(super) enum BackoffKind {
+    Redraw,
+    Exponential,
+    CandidateRange,
+    Both,
+}
+
+/// Values of the `backoff` option.
+pub(super) const BACKOFFS: [(&str, BackoffKind); 4] = [
+    ("redraw", BackoffKind::Redraw),
+    ("exponential", BackoffKind::Exponential),
+    ("candidates", BackoffKind::CandidateRange),
+    ("both", BackoffKind::Both),
+];
+
 /// Settings that can be overridden per server.
 pub(super) const OVERRIDES: [&str; 9] = [
     "election-timeout",
@@ -115,16 +161,29 @@ pub(super) const OVERRIDES: [&str; 9] = [
     "rule",
 ];
 
-/// Link property keywords in canonical order, each with the tag that the parser matches on.
-pub(super) const LINK_CLAUSES: [(&str, u8); 8] = [
-    ("latency", 0),
-    ("loss", 1),
-    ("duplicate", 2),
-    ("corrupt", 3),
-    ("jitter", 4),
-    ("stragglers", 5),
-    ("bandwidth", 6),
-    ("capacity", 7),
+/// A field of a [`LinkChange`](raftworks_sim::LinkChange).
+#[derive(Clone, Copy)]
+pub(super) enum LinkProperty {
+    Latency,
+    Loss,
+    Duplicate,
+    Corrupt,
+    Jitter,
+    Stragglers,
+    Bandwidth,
+    Capacity,
+}
+
+/// Clauses of a `link` line or a `set` action, in canonical order.
+pub(super) const LINK_CLAUSES: [(&str, LinkProperty); 8] = [
+    ("latency", LinkProperty::Latency),
+    ("loss", LinkProperty::Loss),
+    ("duplicate", LinkProperty::Duplicate),
+    ("corrupt", LinkProperty::Corrupt),
+    ("jitter", LinkProperty::Jitter),
+    ("stragglers", LinkProperty::Stragglers),
+    ("bandwidth", LinkProperty::Bandwidth),
+    ("capacity", LinkProperty::Capacity),
 ];
 
 /// Clauses of a `client` line, in canonical order.

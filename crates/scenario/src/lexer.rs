@@ -27,8 +27,10 @@ const SYMBOLS: [&str; 5] = ["<->", "->", "=", "|", ":"];
 /// The tokens of one line, with their columns and the parser's position.
 #[derive(Clone, Debug)]
 pub(super) struct TokenCursor<'a> {
+    /// The line number, starting at 1.
     number: u32,
     tokens: Vec<(u32, Token<'a>)>,
+    /// The index of the next token to consume.
     next: usize,
     /// The column after the last token.
     end: u32,
@@ -40,6 +42,7 @@ pub(super) struct TokenCursor<'a> {
 }
 
 impl<'a> TokenCursor<'a> {
+    /// Splits `text`, which is line `number` of its file, into tokens.
     pub(super) fn new(number: u32, text: &'a str) -> Result<TokenCursor<'a>, ParseError> {
         let mut line = TokenCursor {
             number,
@@ -50,36 +53,31 @@ impl<'a> TokenCursor<'a> {
             comment: None,
             completions: Vec::new(),
         };
+
         let mut rest = text;
         let mut column = 1;
         while let Some(first) = rest.chars().next() {
-            let (token, len) = match first {
-                c if c.is_whitespace() => (None, c.len_utf8()),
-                '#' => {
-                    line.comment = Some(rest);
-                    break;
-                }
-                quote if is_quotation_mark(quote) => {
-                    let (token, len) = line.quoted(rest, column)?;
-                    (Some(token), len)
-                }
-                _ => {
-                    let symbol = SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol));
-                    let word = leading_word(rest);
-                    let token = symbol.map_or(Token::Word(word), |symbol| Token::Symbol(symbol));
-                    (
-                        Some(token),
-                        symbol.map_or(word.len(), |symbol| symbol.len()),
-                    )
-                }
-            };
-            let start = column;
-            column += rest[..len].chars().count() as u32;
-            rest = &rest[len..];
-            if let Some(token) = token {
-                line.tokens.push((start, token));
-                line.end = column;
+            if first == '#' {
+                line.comment = Some(rest);
+                break;
             }
+            if first.is_whitespace() {
+                column += 1;
+                rest = &rest[first.len_utf8()..];
+                continue;
+            }
+
+            let (token, len) = if is_quotation_mark(first) {
+                line.quoted(rest, column)?
+            } else {
+                symbol_or_word(rest)
+            };
+            line.tokens.push((column, token));
+
+            // Columns count characters, not bytes.
+            column += rest[..len].chars().count() as u32;
+            line.end = column;
+            rest = &rest[len..];
         }
         Ok(line)
     }
@@ -91,23 +89,25 @@ impl<'a> TokenCursor<'a> {
     /// ones, so a string that opens with a curly quote ends at any quote. Between straight quotes,
     /// curly quotes are ordinary text.
     fn quoted(&self, rest: &'a str, column: u32) -> Result<(Token<'a>, usize), ParseError> {
-        let error =
-            |characters: usize, found: Option<String>, expected: SyntaxElement| ParseError {
-                line: self.number,
-                column: column + characters as u32,
-                found,
-                expected: expected.into(),
-                suggestion: None,
-            };
-        let mut text: Cow<'a, str> = Cow::Borrowed("");
+        let error = |offset: usize, found: Option<String>, expected: SyntaxElement| ParseError {
+            line: self.number,
+            column: column + offset as u32,
+            found,
+            expected: expected.into(),
+            suggestion: None,
+        };
         let opening = rest.chars().next().unwrap_or('"');
         let ends = |c: char| c == '"' || (opening != '"' && is_quotation_mark(c));
+
+        // The text is borrowed from the line unless it contains an escape.
+        let mut text: Cow<'a, str> = Cow::Borrowed("");
         let mut start = opening.len_utf8();
         let mut characters = rest.char_indices().enumerate().skip(1);
         while let Some((_, (at, c))) = characters.next() {
             if !ends(c) && c != '\\' {
                 continue;
             }
+
             if text.is_empty() {
                 text = Cow::Borrowed(&rest[start..at]);
             } else {
@@ -116,29 +116,20 @@ impl<'a> TokenCursor<'a> {
             if ends(c) {
                 return Ok((Token::Text(text), at + c.len_utf8()));
             }
+
             let Some((offset, (after, escaped))) = characters.next() else {
                 break;
             };
-            let unescaped = match escaped {
-                '"' | '\\' => escaped,
-                'n' => '\n',
-                'r' => '\r',
-                other => {
-                    return Err(error(
-                        offset,
-                        Some(other.to_string()),
-                        SyntaxElement::Escape,
-                    ));
-                }
+            let Some(unescaped) = unescape(escaped) else {
+                let found = Some(escaped.to_string());
+                return Err(error(offset, found, SyntaxElement::Escape));
             };
             text.to_mut().push(unescaped);
             start = after + escaped.len_utf8();
         }
-        Err(error(
-            rest.chars().count(),
-            None,
-            SyntaxElement::ClosingQuote,
-        ))
+
+        let end = rest.chars().count();
+        Err(error(end, None, SyntaxElement::ClosingQuote))
     }
 
     pub(super) fn number(&self) -> u32 {
@@ -260,8 +251,9 @@ impl<'a> TokenCursor<'a> {
         expected: impl Into<Expected>,
         parse: impl FnOnce(&str) -> Option<T>,
     ) -> Result<T, ParseError> {
-        let value = self.peek_word().and_then(parse);
-        let value = value.ok_or_else(|| self.expected(expected))?;
+        let Some(value) = self.peek_word().and_then(parse) else {
+            return Err(self.expected(expected));
+        };
         self.skip();
         Ok(value)
     }
@@ -301,6 +293,7 @@ impl<'a> TokenCursor<'a> {
             self.skip();
             return Ok(value);
         }
+
         let known: Vec<&'static str> = words.iter().map(|&(word, _)| word).collect();
         Err(self.expected_one_of(expected, &known))
     }
@@ -353,6 +346,25 @@ fn is_quotation_mark(c: char) -> bool {
     matches!(c, '"' | '\u{201c}' | '\u{201d}' | '\u{201e}')
 }
 
+/// Returns the character that a backslash followed by `escaped` stands for.
+fn unescape(escaped: char) -> Option<char> {
+    match escaped {
+        '"' | '\\' => Some(escaped),
+        'n' => Some('\n'),
+        'r' => Some('\r'),
+        _ => None,
+    }
+}
+
+/// Lexes the symbol or word at the start of `rest`. Returns the token and its length in bytes.
+fn symbol_or_word(rest: &str) -> (Token<'_>, usize) {
+    if let Some(&symbol) = SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
+        return (Token::Symbol(symbol), symbol.len());
+    }
+    let word = leading_word(rest);
+    (Token::Word(word), word.len())
+}
+
 fn leading_word(rest: &str) -> &str {
     let ends = |&(at, c): &(usize, char)| {
         c.is_whitespace()
@@ -364,6 +376,7 @@ fn leading_word(rest: &str) -> &str {
         .char_indices()
         .find(ends)
         .map_or(rest.len(), |(at, _)| at);
+
     // Always consume at least one character, so that the lexer makes progress.
     let min_len = rest.chars().next().map_or(0, char::len_utf8);
     &rest[..end.max(min_len)]

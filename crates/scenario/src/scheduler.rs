@@ -39,12 +39,12 @@ impl StepScheduler {
             armed: Vec::new(),
             scenario,
         };
-        let steps = scheduler.scenario.steps.iter().enumerate();
-        // A `then` on the first step has no predecessor to wait for.
-        let initial = steps.filter(|(index, step)| *index == 0 || !step.then);
-        let initial: Vec<usize> = initial.map(|(index, _)| index).collect();
-        for index in initial {
-            scheduler.arm(index, Time(0));
+
+        for index in 0..scheduler.scenario.steps.len() {
+            // A `then` on the first step has no predecessor to wait for.
+            if index == 0 || !scheduler.scenario.steps[index].then {
+                scheduler.arm(index, Time(0));
+            }
         }
         scheduler
     }
@@ -82,11 +82,13 @@ impl StepScheduler {
             .rev()
             .map(|&(time, index)| (Some(time.max(now)), index));
         let armed = self.armed.iter().map(|&index| (None, index));
-        let upcoming = due.chain(armed).map(|(at, index)| UpcomingStep {
-            at,
-            step: self.scenario.steps[index].clone(),
-        });
-        upcoming.collect()
+
+        due.chain(armed)
+            .map(|(at, index)| UpcomingStep {
+                at,
+                step: self.scenario.steps[index].clone(),
+            })
+            .collect()
     }
 
     /// Takes the next step's directive if it is due by `now`. Simultaneous steps run in source
@@ -104,6 +106,7 @@ impl StepScheduler {
         let (time, index) = self.due.pop()?;
         let scenario = Arc::clone(&self.scenario);
         let step = &scenario.steps[index];
+
         if let Schedule::Every { every_us, .. } = step.when {
             // Count from the scheduled time rather than from `now`, so that the period is kept.
             let next = time.after_us(every_us);
@@ -111,6 +114,7 @@ impl StepScheduler {
                 self.insert(next, index);
             }
         }
+
         let directive = &step.directive;
         if *directive == Directive::Act(Action::TakeOver) {
             self.cancel_before(index);
@@ -139,6 +143,7 @@ impl StepScheduler {
         self.cancel_before(usize::MAX);
     }
 
+    /// Cancels the pending steps that precede step `index` in the source.
     fn cancel_before(&mut self, index: usize) {
         self.due.retain(|&(_, other)| other >= index);
         self.armed.retain(|&other| other >= index);
@@ -153,12 +158,14 @@ impl StepScheduler {
         ) {
             return None;
         }
+
         match self.take_due(now)? {
             Directive::Name { target, name } => Some((target, name)),
             _ => None,
         }
     }
 
+    /// Schedules step `index`, or lets it wait for its trigger.
     fn arm(&mut self, index: usize, now: Time) {
         let scenario = Arc::clone(&self.scenario);
         let Some(step) = scenario.steps.get(index) else {
@@ -174,6 +181,7 @@ impl StepScheduler {
         }
     }
 
+    /// Schedules step `index` for `time` plus its `after` delay.
     fn set_due(&mut self, index: usize, time: Time) {
         let delay_us = self.scenario.steps[index].delay_us;
         self.insert(time.after_us(delay_us), index);
@@ -192,6 +200,7 @@ impl StepScheduler {
         if self.armed.is_empty() {
             return;
         }
+
         for index in std::mem::take(&mut self.armed) {
             let fires = match &self.scenario.steps[index].when {
                 Schedule::On(trigger) => is_triggered(trigger, world),
@@ -233,21 +242,25 @@ impl TriggerKind {
 /// Yields one item for each match of the trigger in `event`, at servers accepted by
 /// `matches_server`.
 pub(super) fn trigger_matches<'a>(
-    Trigger { kind, client, .. }: &Trigger,
+    trigger: &Trigger,
     event: &'a Event,
     matches_server: impl Fn(ServerId) -> bool + Copy + 'a,
 ) -> impl Iterator<Item = ()> + 'a {
-    let (kind, client) = (*kind, *client);
-    let notes = event.notes.iter();
-    let notes =
-        notes.filter(move |(server, note)| note_matches(kind, note) && matches_server(*server));
-    let effects = event.effects.iter();
-    let effects = effects.filter(move |effect| client.is_none() || effect.client() == client);
-    let effects = effects.filter(move |effect| match match_effect(kind, effect) {
-        Some(EffectLocation::Server(server)) => matches_server(server),
-        Some(EffectLocation::Client) => true,
-        None => false,
-    });
+    let Trigger { kind, client, .. } = *trigger;
+
+    let notes = event
+        .notes
+        .iter()
+        .filter(move |(server, note)| note_matches(kind, note) && matches_server(*server));
+    let effects = event
+        .effects
+        .iter()
+        .filter(move |effect| client.is_none() || effect.client() == client)
+        .filter(move |effect| match match_effect(kind, effect) {
+            Some(EffectLocation::Server(server)) => matches_server(server),
+            Some(EffectLocation::Client) => true,
+            None => false,
+        });
     notes.map(|_| ()).chain(effects.map(|_| ()))
 }
 

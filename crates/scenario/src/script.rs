@@ -71,6 +71,7 @@ impl Script {
         let settings = scenario.cluster.clone();
         let implementation = scenario.implementation.clone();
         let mut world = World::new(settings, &scenario.links, implementation, seed, observer);
+
         let mut script = Script {
             details: scenario.details,
             scheduler: StepScheduler::new(scenario),
@@ -102,8 +103,11 @@ impl Script {
         limit: Option<Time>,
         observer: &mut dyn Observer,
     ) -> bool {
-        let step_at = self.next_step_time(world);
-        let step_at = step_at.filter(|&time| limit.is_none_or(|limit| time < limit));
+        let step_at = self
+            .next_step_time(world)
+            .filter(|&time| limit.is_none_or(|limit| time < limit));
+
+        // The world stops short of the step's time, so a step precedes simultaneous events.
         if !world.step_before(step_at.or(limit), observer) {
             match step_at {
                 Some(time) if world.abort_reason().is_none() => {
@@ -112,6 +116,7 @@ impl Script {
                 _ => return false,
             }
         }
+
         self.observe(world);
         true
     }
@@ -125,11 +130,13 @@ impl Script {
         observer: &mut dyn Observer,
     ) {
         world.wait_until(self.next_time(world).map_or(at, |next| at.min(next)));
+
         if self.fulfills_invitation(world, &action) {
             self.scheduler.take_next(world.now());
         } else if action == Action::TakeOver {
             self.scheduler.cancel_all();
         }
+
         self.perform(world, action, Author::User, observer);
         self.observe(world);
     }
@@ -144,6 +151,7 @@ impl Script {
         if self.next_time(world) != self.next_step_time(world) {
             return None;
         }
+
         let servers = eligible_targets(world, action);
         let is_possible = match action.target() {
             Some(_) => !servers.is_empty(),
@@ -152,6 +160,7 @@ impl Script {
         if !is_possible {
             return None;
         }
+
         Some(Invitation {
             action: action.clone(),
             servers,
@@ -186,6 +195,7 @@ impl Script {
         world.wait_until(time);
         debug_assert_eq!(world.now(), time, "no event comes before the step");
         self.bind_names(world);
+
         match self.scheduler.take_due(time) {
             Some(Directive::Act(action)) => {
                 return self.perform(world, action, Author::Scenario, observer);
@@ -196,35 +206,13 @@ impl Script {
             }
             Some(Directive::Say {
                 text,
-                mut about,
+                about,
                 reveals,
                 outlines,
                 bet,
             }) => {
-                self.details = self.details | reveals;
-                let mut outlines: Vec<_> =
-                    outlines.iter().map(|group| world.resolve(group)).collect();
-
-                // A figure shows a label together with the caption before it, which needs its marks.
-                if about.is_none()
-                    && outlines.is_empty()
-                    && self.is_between_caption_and_invitation(world)
-                    && let Some(previous) = &mut self.caption
-                {
-                    about = previous.about;
-                    outlines = std::mem::take(&mut previous.outlines);
-                }
-
-                let caption = self.show_caption(world, text);
-                caption.about = about;
-                caption.outlines = outlines;
-                caption.bet_choices = bet
-                    .as_ref()
-                    .map_or(Vec::new(), |bet| bet_choices(world, bet));
-                // Playback would wait forever for a bet that offers no choice.
-                if !caption.bet_choices.is_empty() {
-                    caption.bet = bet;
-                }
+                self.details |= reveals;
+                self.say(world, text, about, &outlines, bet);
             }
             Some(Directive::Ask(question)) => {
                 let caption = self.show_caption(world, Arc::clone(&question.text));
@@ -234,7 +222,43 @@ impl Script {
             Some(Directive::Takeaway(text)) => self.show_caption(world, text).is_takeaway = true,
             Some(Directive::Name { .. }) | None => {}
         }
+
         world.narrate(observer);
+    }
+
+    /// Shows the caption of a `say` step.
+    fn say(
+        &mut self,
+        world: &World,
+        text: Arc<str>,
+        mut about: Option<CaptionTopic>,
+        groups: &[Selector],
+        bet: Option<Arc<Bet>>,
+    ) {
+        let mut outlines: Vec<_> = groups.iter().map(|group| world.resolve(group)).collect();
+
+        // In a figure, a caption before an invitation labels the button, and is shown together with
+        // the previous caption. That one must not lose its highlight and its outlines.
+        if about.is_none()
+            && outlines.is_empty()
+            && self.is_between_caption_and_invitation(world)
+            && let Some(previous) = &mut self.caption
+        {
+            about = previous.about;
+            outlines = std::mem::take(&mut previous.outlines);
+        }
+
+        let caption = self.show_caption(world, text);
+        caption.about = about;
+        caption.outlines = outlines;
+
+        if let Some(bet) = bet {
+            caption.bet_choices = bet_choices(world, &bet);
+            // Playback would wait forever for a bet that offers no choice.
+            if !caption.bet_choices.is_empty() {
+                caption.bet = Some(bet);
+            }
+        }
     }
 
     fn is_between_caption_and_invitation(&self, world: &World) -> bool {
@@ -274,6 +298,7 @@ impl Script {
             winners.retain(|id| previous.bet_choices.contains(id));
             decided_bet = Some(bet);
         }
+
         self.caption_count += 1;
         self.caption.insert(Caption {
             text,
@@ -291,6 +316,7 @@ impl Script {
     }
 }
 
+/// Returns whether `action` can stand in for `wanted`, given that they have the same verb.
 fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
     if let Some(target) = wanted.target() {
         let chosen = action.target().map_or_else(
@@ -299,22 +325,25 @@ fn is_equivalent(world: &World, wanted: &Action, action: &Action) -> bool {
         );
         return matches!(chosen[..], [one] if world.resolve(&target).contains(&one));
     }
+
     match (wanted, action) {
         (Action::Switch(wanted), Action::Switch(setting)) => wanted == setting,
         (Action::Change { change: wanted, .. }, Action::Change { change, .. }) => wanted == change,
         _ => {
-            let groups = |action: &Action| {
-                let mut groups = world.resolve_action(action).unwrap_or_default();
-                // The order of a partition's groups is irrelevant.
-                if matches!(action, Action::Partition(..)) {
-                    groups.sort_unstable();
-                }
-                groups
-            };
-            let wanted = groups(wanted);
-            wanted.is_empty() || wanted == groups(action)
+            let wanted = resolved_groups(world, wanted);
+            wanted.is_empty() || wanted == resolved_groups(world, action)
         }
     }
+}
+
+/// Returns the servers that each selector of `action` matches, in an order that can be compared.
+fn resolved_groups(world: &World, action: &Action) -> Vec<Vec<ServerId>> {
+    let mut groups = world.resolve_action(action).unwrap_or_default();
+    // The order of a partition's groups is irrelevant.
+    if matches!(action, Action::Partition(..)) {
+        groups.sort_unstable();
+    }
+    groups
 }
 
 /// Returns the action that the scenario performs if the user does not. If there is a choice of

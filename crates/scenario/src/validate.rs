@@ -58,18 +58,13 @@ pub(super) fn validate(
     references: &[Reference],
     unparsed: &[&str],
 ) -> impl Iterator<Item = ParseError> {
-    let names = references
+    let names: Vec<&str> = references
         .iter()
-        .filter(|m| m.kind == ReferenceKind::NewName);
-    let names: Vec<&str> = names.map(|reference| reference.found.as_str()).collect();
-    let last_timer = |server: Option<ServerId>| {
-        let server = [
-            ReferenceKind::Heartbeat(server),
-            ReferenceKind::ElectionTimeout(server),
-        ];
-        references.iter().rfind(|m| server.contains(&m.kind))
-    };
+        .filter(|reference| reference.kind == ReferenceKind::NewName)
+        .map(|reference| reference.found.as_str())
+        .collect();
     let parsed = |words: &[&str]| !words.iter().any(|word| unparsed.contains(word));
+
     references.iter().filter_map(move |reference| {
         let mismatch = match reference.kind {
             ReferenceKind::Name => check_name(reference, &names),
@@ -77,9 +72,7 @@ pub(super) fn validate(
                 check_server(reference.line, id, scenario)
             }
             ReferenceKind::ServerCount(count) if parsed(&["servers"]) => {
-                let servers = max_servers(scenario);
-                let is_possible = (1..=servers).contains(&u64::from(count));
-                (!is_possible).then(|| ((InputLimit::Servers, servers).into(), None))
+                check_server_count(count, scenario)
             }
             ReferenceKind::Client(id) if parsed(&["client"]) => check_client(id, scenario),
             ReferenceKind::Every(every_us) if parsed(&["servers"]) => {
@@ -87,53 +80,85 @@ pub(super) fn validate(
             }
             ReferenceKind::Deadline(time) if parsed(&["until"]) => check_deadline(time, scenario),
             ReferenceKind::Heartbeat(server) | ReferenceKind::ElectionTimeout(server)
-                if parsed(&["heartbeat", "election-timeout"]) =>
+                if parsed(&["heartbeat", "election-timeout"])
+                    && last_timer(references, server) == Some(reference) =>
             {
-                let is_last = last_timer(server) == Some(reference);
-                let mismatch = || check_timers(reference, server, scenario);
-                is_last.then(mismatch).flatten()
+                check_timers(reference, server, scenario)
             }
             _ => None,
-        };
-        let (expected, nearest) = mismatch?;
+        }?;
+
         Some(ParseError {
             line: reference.line,
             column: reference.column,
             found: Some(shorten(&reference.found)),
-            expected,
-            suggestion: nearest,
+            expected: mismatch.expected,
+            suggestion: mismatch.suggestion,
         })
     })
 }
 
-/// The expected input and a suggested correction, or `None` if the reference is valid.
-type Mismatch = Option<(Expected, Option<String>)>;
+/// The reason why a reference is invalid.
+struct Mismatch {
+    expected: Expected,
+    suggestion: Option<String>,
+}
 
-fn check_name(reference: &Reference, names: &[&str]) -> Mismatch {
+impl Mismatch {
+    fn new(expected: Expected) -> Mismatch {
+        Mismatch {
+            expected,
+            suggestion: None,
+        }
+    }
+
+    fn outside(limit: InputLimit, bound: u64) -> Mismatch {
+        Mismatch::new(Expected::Within(limit, bound))
+    }
+}
+
+fn check_name(reference: &Reference, names: &[&str]) -> Option<Mismatch> {
     if names.contains(&reference.found.as_str()) {
         return None;
     }
+
     let selectors = SELECTORS.iter().map(|&(word, _)| word);
     let known: Vec<&str> = names.iter().copied().chain(selectors).collect();
-    let nearest = nearest(&reference.found, &known);
-    Some((SyntaxElement::NamedServers.into(), nearest))
+    Some(Mismatch {
+        expected: SyntaxElement::NamedServers.into(),
+        suggestion: nearest(&reference.found, &known),
+    })
 }
 
 /// Checks that a server exists. Steps and expectations may also name one that is added later.
-fn check_server(line: u32, id: ServerId, scenario: &Scenario) -> Mismatch {
-    let mut servers = scenario.cluster.servers;
-    let steps = scenario.steps.iter().map(|step| step.line);
-    let expectations = scenario.expectations.iter();
-    let mut lines = steps.chain(expectations.map(|expectation| expectation.line));
-    if id.0 > servers && lines.any(|other| other == line) {
-        servers = max_servers(scenario);
+fn check_server(line: u32, id: ServerId, scenario: &Scenario) -> Option<Mismatch> {
+    if id.0 <= scenario.cluster.servers {
+        return None;
     }
-    (id.0 > servers).then(|| ((InputLimit::Server, servers).into(), None))
+
+    let is_setting = scenario.steps.iter().all(|step| step.line != line)
+        && scenario
+            .expectations
+            .iter()
+            .all(|expectation| expectation.line != line);
+    let servers = if is_setting {
+        scenario.cluster.servers
+    } else {
+        max_servers(scenario)
+    };
+    (id.0 > servers).then(|| Mismatch::outside(InputLimit::Server, servers))
+}
+
+fn check_server_count(count: u32, scenario: &Scenario) -> Option<Mismatch> {
+    let servers = max_servers(scenario);
+    let is_possible = (1..=servers).contains(&u64::from(count));
+    (!is_possible).then(|| Mismatch::outside(InputLimit::Servers, servers))
 }
 
 /// Returns an upper bound on the number of servers, including those that steps add.
 fn max_servers(scenario: &Scenario) -> u64 {
-    let (mut servers, mut repeats) = (scenario.cluster.servers, false);
+    let mut servers = scenario.cluster.servers;
+    let mut repeats = false;
     for step in &scenario.steps {
         // A step that follows a repeating one with `then` repeats too.
         repeats = matches!(step.when, Schedule::Every { .. }) || (repeats && step.then);
@@ -144,7 +169,8 @@ fn max_servers(scenario: &Scenario) -> u64 {
     servers.min(MAX_SERVERS)
 }
 
-fn check_client(id: ClientId, scenario: &Scenario) -> Mismatch {
+/// Checks that a client exists. Steps may also send requests from clients without a `client` line.
+fn check_client(id: ClientId, scenario: &Scenario) -> Option<Mismatch> {
     let senders = scenario
         .steps
         .iter()
@@ -157,11 +183,11 @@ fn check_client(id: ClientId, scenario: &Scenario) -> Mismatch {
             _ => 0,
         });
     let clients = senders.fold(scenario.cluster.clients.len() as u64, u64::max);
-    (u64::from(id.0) > clients).then(|| ((InputLimit::Client, clients).into(), None))
+    (u64::from(id.0) > clients).then(|| Mismatch::outside(InputLimit::Client, clients))
 }
 
 /// Rejects a repeating attack that would send enough messages to exhaust memory.
-fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Mismatch {
+fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Option<Mismatch> {
     let step = scenario.steps.iter().find(|step| step.line == line)?;
     let Some(Action::Attack(attack)) = step.directive.action() else {
         return None;
@@ -172,12 +198,13 @@ fn check_attack_rate(line: u32, every_us: u64, scenario: &Scenario) -> Mismatch 
     else {
         return None;
     };
+
     let servers = max_servers(scenario);
     let matches = |selector| max_matches(selector, scenario, servers);
     let messages = matches(&message.from) * matches(&message.to);
     let min_interval_ms = messages.div_ceil(MAX_MESSAGES_PER_MS);
     (every_us < min_interval_ms * 1_000 && messages > 1)
-        .then(|| ((InputLimit::AttackInterval, min_interval_ms).into(), None))
+        .then(|| Mismatch::outside(InputLimit::AttackInterval, min_interval_ms))
 }
 
 /// Returns an upper bound on the number of servers that `selector` matches, out of `servers`.
@@ -192,38 +219,60 @@ fn max_matches(selector: &Selector, scenario: &Scenario, servers: u64) -> u64 {
             .iter()
             .map(|selector| max_matches(selector, scenario, servers))
             .sum(),
-        Selector::Named(name) => {
-            let bindings = scenario
-                .steps
-                .iter()
-                .filter_map(|step| match &step.directive {
-                    Directive::Name {
-                        target: selector,
-                        name: bound,
-                    } if bound == name => Some(selector),
-                    _ => None,
-                });
-            let sizes = bindings.map(|selector| match selector {
-                Selector::Named(_) | Selector::Several(_) => servers,
-                selector => max_matches(selector, scenario, servers),
-            });
-            sizes.max().unwrap_or(servers)
-        }
+        Selector::Named(name) => max_named(name, scenario, servers),
         _ => servers,
     };
     max.min(servers)
 }
 
-fn check_deadline(time: Time, scenario: &Scenario) -> Mismatch {
+/// Returns an upper bound on the number of servers that any step binds to `name`.
+fn max_named(name: &str, scenario: &Scenario, servers: u64) -> u64 {
+    let targets = scenario
+        .steps
+        .iter()
+        .filter_map(|step| match &step.directive {
+            Directive::Name {
+                target,
+                name: bound,
+            } if bound == name => Some(target),
+            _ => None,
+        });
+
+    targets
+        .map(|target| match target {
+            // These can refer back to `name`, so following them might never end.
+            Selector::Named(_) | Selector::Several(_) => servers,
+            _ => max_matches(target, scenario, servers),
+        })
+        .max()
+        .unwrap_or(servers)
+}
+
+fn check_deadline(time: Time, scenario: &Scenario) -> Option<Mismatch> {
     let until = scenario.until;
-    (time > until).then_some((Expected::NotAfter(until), None))
+    (time > until).then(|| Mismatch::new(Expected::NotAfter(until)))
+}
+
+/// Returns the last heartbeat interval or election timeout that is set for `server`.
+fn last_timer(references: &[Reference], server: Option<ServerId>) -> Option<&Reference> {
+    let timers = [
+        ReferenceKind::Heartbeat(server),
+        ReferenceKind::ElectionTimeout(server),
+    ];
+    references
+        .iter()
+        .rfind(|reference| timers.contains(&reference.kind))
 }
 
 /// Checks that the heartbeat interval is shorter than the minimum election timeout.
 ///
 /// The error is reported on the later of the two lines. A per-server override is checked against
 /// the settings that the server inherits.
-fn check_timers(reference: &Reference, server: Option<ServerId>, scenario: &Scenario) -> Mismatch {
+fn check_timers(
+    reference: &Reference,
+    server: Option<ServerId>,
+    scenario: &Scenario,
+) -> Option<Mismatch> {
     let cluster = &scenario.cluster;
     let is_valid = match server.map(|id| cluster.server_config(id)) {
         Some(config) => config.heartbeat_interval_us < config.election_timeout_min_us,
@@ -232,10 +281,11 @@ fn check_timers(reference: &Reference, server: Option<ServerId>, scenario: &Scen
     if is_valid {
         return None;
     }
+
     let expected = if matches!(reference.kind, ReferenceKind::Heartbeat(_)) {
         SyntaxElement::ShortHeartbeat
     } else {
         SyntaxElement::LongTimeout
     };
-    Some((expected.into(), None))
+    Some(Mismatch::new(expected.into()))
 }

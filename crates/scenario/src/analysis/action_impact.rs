@@ -1,12 +1,12 @@
 //! Measures how much an action, such as crashing a server, disrupts the cluster: how long it had
 //! no working leader, and how long requests waited.
 
-use crate::ScenarioWorld;
 use raftworks_check::History;
 use raftworks_check::downtime::{Downtime, Outage};
 use raftworks_sim::{Event, Time};
 
 use super::replicas::ReplicaComparison;
+use crate::ScenarioWorld;
 
 /// The start of the period that an [`ImpactReport`] covers. The default is the start of the run.
 #[derive(Clone, Copy, Debug, Default)]

@@ -7,9 +7,10 @@
 //!
 //! Nothing here is inferred from an experiment. Where the record ends, so does the answer.
 
-use crate::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange, Run, ScenarioWorld};
 use raftworks_core::{Note, Role, ServerId, TimerReason, VoteRefusal};
 use raftworks_sim::{DeliveryOutcome, EventKind, Host, LossReason, MessageId, MessageKind};
+
+use crate::{EventFlags, EventIndex, EventSummary, EventTag, RoleChange, Run, ScenarioWorld};
 
 /// Maximum number of causes in an answer.
 const MAX_CAUSES: usize = 8;
@@ -60,6 +61,7 @@ pub fn causes(run: &Run, number: u64) -> Vec<Cause> {
         index,
         causes: Vec::new(),
     };
+
     let mut effect = number;
     while search.causes.len() < MAX_CAUSES {
         search.add_reasons(effect);
@@ -69,6 +71,8 @@ pub fn causes(run: &Run, number: u64) -> Vec<Cause> {
         search.add(trigger, effect, CausalLink::Trigger);
         effect = trigger;
     }
+
+    // One round of the loop can add several causes.
     search.causes.truncate(MAX_CAUSES);
     search.causes
 }
@@ -100,8 +104,9 @@ impl<'a> Search<'a> {
     /// Returns the events before `end`, newest first.
     fn before(&self, end: u64) -> impl Iterator<Item = (u64, &'a EventSummary)> + use<'a> {
         let summaries = self.index.summaries();
-        let numbers = (0..end).rev();
-        numbers.filter_map(move |number| Some((number, summaries.get(number as usize)?)))
+        (0..end)
+            .rev()
+            .filter_map(move |number| Some((number, summaries.get(number as usize)?)))
     }
 
     /// Returns the event whose message or disk write `effect` handles.
@@ -126,6 +131,7 @@ impl<'a> Search<'a> {
         let Some(server) = self.server(summary.lane()) else {
             return;
         };
+
         match summary.tag {
             EventTag::Deadline if summary.flags.intersects(EventFlags::ELECTION) => {
                 self.add_timeout_reasons(effect, server);
@@ -151,23 +157,26 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Adds what happened while the election timer ran that expires on `server` in `timeout` (§5.2).
+    /// Adds the reasons why the election timer of `server` expired in event `timeout` (§5.2).
     fn add_timeout_reasons(&mut self, timeout: u64, server: ServerId) {
         // The tag also covers polls and state machines, in whose events no timer expires.
         let kind = self.run.event_at(timeout).map(|event| event.kind);
         if !matches!(kind, Some(EventKind::DeadlinePassed { .. })) {
             return;
         }
+
         let Some(reset) = self.timer_reset(timeout, server) else {
             return;
         };
         self.add(reset, timeout, CausalLink::TimerReset(server));
 
-        let since_reset = self
+        // The search goes backward, so its last match is the earliest.
+        let unanswered = self
             .before(timeout)
-            .take_while(|(number, _)| *number > reset);
-        let unanswered = since_reset.filter(|(_, summary)| is_unanswered(summary, server));
-        if let Some((first, _)) = unanswered.last() {
+            .take_while(|(number, _)| *number > reset)
+            .filter(|(_, summary)| is_unanswered(summary, server))
+            .last();
+        if let Some((first, _)) = unanswered {
             self.add(first, timeout, CausalLink::Unanswered(server));
             self.add_reasons(first);
         }
@@ -180,17 +189,11 @@ impl<'a> Search<'a> {
     /// Returns the last event before `end` that reset the election timer of `server`.
     fn timer_reset(&self, end: u64, server: ServerId) -> Option<u64> {
         let start = self.last_start(end, server);
-        let since_start = self
+        let candidates = self
             .before(end)
-            .take_while(|(number, _)| Some(*number) > start);
-        // An action may affect several servers, and a forced configuration restarts a running one.
-        let candidates = since_start.filter(|(_, summary)| {
-            let is_reset = summary.flags.intersects(EventFlags::TIMER);
-            if summary.flags.intersects(EventFlags::ACTION) {
-                return is_reset || summary.tag == EventTag::Restart;
-            }
-            is_reset && summary.lane() == Some(lane_of(server))
-        });
+            .take_while(|(number, _)| Some(*number) > start)
+            .filter(|(_, summary)| may_reset_timer(summary, server));
+
         for (replays, (number, _)) in candidates.enumerate() {
             if replays == MAX_REPLAYS {
                 return None;
@@ -210,6 +213,7 @@ impl<'a> Search<'a> {
         let Some(world) = cursor.step(self.run) else {
             return false;
         };
+
         if incarnation(world) != before {
             return true;
         }
@@ -234,8 +238,8 @@ impl<'a> Search<'a> {
         start
     }
 
-    /// If a leader's message reset a timer in `reset`, returns the end of that leader's work, unless
-    /// it came after `timeout`.
+    /// If a leader's message reset a timer in `reset`, returns the change with which that leader
+    /// stopped leading, unless it came after `timeout`.
     fn leader_stop(&self, reset: u64, timeout: u64) -> Option<&'a RoleChange> {
         let summary = self.summary(reset)?;
         if summary.message() != Some(MessageKind::AppendEntries) {
@@ -243,6 +247,7 @@ impl<'a> Search<'a> {
         }
         let leader = self.server(summary.sender_lane())?;
         let sent = summary.cause()?;
+
         let mut was_leading = false;
         for change in self.role_changes(leader, timeout) {
             let is_leading = change.role == Some(Role::Leader) && !change.paused;
@@ -269,6 +274,7 @@ impl<'a> Search<'a> {
             } => Some((term, for_candidate)),
             _ => None,
         })?;
+
         let vote = |world: &ScenarioWorld| {
             let node = world.host(voter)?.node();
             Some((node.term(), node.voted_for()?))
@@ -288,7 +294,8 @@ impl<'a> Search<'a> {
 
     /// Returns the event in which `server` went down, if it is still down before event `end`.
     fn crash_before(&self, end: u64, server: ServerId) -> Option<u64> {
-        let (mut crash, mut was_up) = (None, false);
+        let mut crash = None;
+        let mut was_up = false;
         for change in self.role_changes(server, end) {
             let is_up = change.role.is_some();
             if is_up {
@@ -313,10 +320,12 @@ impl<'a> Search<'a> {
             return None;
         };
         let sent = event.cause?;
+
         let is_cut = |world: &ScenarioWorld| world.link(from, to).is_some_and(|link| link.cut);
         if !is_cut(&self.run.world_at(sent)) {
             return self.cut_in_flight(message, sent, loss);
         }
+
         let candidates = self
             .before(sent)
             .filter(|(_, summary)| matches!(summary.tag, EventTag::Cut | EventTag::Acted));
@@ -332,14 +341,15 @@ impl<'a> Search<'a> {
     /// if a flapping link lost it.
     fn cut_in_flight(&self, message: MessageId, sent: u64, loss: u64) -> Option<u64> {
         let is_dropped = |world: &ScenarioWorld| {
-            let mut messages = world.in_flight_messages();
-            messages.any(|other| other.id == message && other.outcome == DeliveryOutcome::Cut)
+            world
+                .in_flight_messages()
+                .any(|other| other.id == message && other.outcome == DeliveryOutcome::Cut)
         };
-        let cuts = self
-            .before(loss)
+
+        self.before(loss)
             .take_while(|(number, _)| *number > sent)
-            .filter(|(_, summary)| summary.tag == EventTag::Cut);
-        cuts.take(MAX_REPLAYS)
+            .filter(|(_, summary)| summary.tag == EventTag::Cut)
+            .take(MAX_REPLAYS)
             .map(|(number, _)| number)
             .find(|&number| self.compare(number, is_dropped) == Some((false, true)))
     }
@@ -358,8 +368,10 @@ impl<'a> Search<'a> {
         server: ServerId,
         end: u64,
     ) -> impl Iterator<Item = &'a RoleChange> + use<'a> {
-        let changes = self.index.role_changes().iter();
-        changes.filter(move |change| change.server == server && change.number < end)
+        self.index
+            .role_changes()
+            .iter()
+            .filter(move |change| change.server == server && change.number < end)
     }
 
     /// Returns the server that owns `lane`, or `None` if it belongs to a client.
@@ -371,6 +383,16 @@ impl<'a> Search<'a> {
 
 fn lane_of(server: ServerId) -> usize {
     server.0 as usize - 1
+}
+
+/// Returns whether the event may have reset the election timer of `server`. Only a replay can tell.
+fn may_reset_timer(summary: &EventSummary, server: ServerId) -> bool {
+    let is_reset = summary.flags.intersects(EventFlags::TIMER);
+    // An action may affect several servers, and a forced configuration restarts a running one.
+    if summary.flags.intersects(EventFlags::ACTION) {
+        return is_reset || summary.tag == EventTag::Restart;
+    }
+    is_reset && summary.lane() == Some(lane_of(server))
 }
 
 fn is_refused_vote(summary: &EventSummary) -> bool {

@@ -21,13 +21,13 @@
 
 use std::collections::BinaryHeap;
 
-use crate::ScenarioWorld;
 use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
 use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::{Contribution, QuorumAnalysis};
 use raftworks_sim::{Action, DiskFault, Fault, Host, MemberChange};
 
 use super::replicas::{first_conflict, known_committed};
+use crate::ScenarioWorld;
 use crate::leadership::{acting_leader, can_follow};
 
 /// The smallest lag that is worth a note. Under load, healthy followers lack a few entries too.
@@ -74,32 +74,43 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
     if world.capabilities().is_some() {
         return None;
     }
+
     if let [action @ Action::ForceMembers { members, .. }] = actions {
         let server = target_of(world, action)?;
-        return check_forced(
-            world,
-            server,
-            &[&members.voters[..], &members.learners].concat(),
-        );
+        let ids = [&members.voters[..], &members.learners].concat();
+        return check_forced(world, server, &ids);
     }
+
     let before = Voters::new(world);
     let mut after = before.clone();
     for action in without_disk_reset(actions) {
         after.subtract(action)?;
     }
+
+    check_quorums(&before, &after).or_else(|| check_lag(actions, &before, &after))
+}
+
+/// Checks whether the cluster, or else its leader, loses a quorum.
+fn check_quorums(before: &Voters<'_>, after: &Voters<'_>) -> Option<HealthNote> {
     for contribution in [Contribution::Store, Contribution::Vote] {
         if before.has_quorum(contribution) && !after.has_quorum(contribution) {
             return Some(HealthNote::LeavesNo(after.quorum_kind(contribution)));
         }
     }
-    if let Some(leader) = acting_leader(world)
-        && before.is_quorum_available(leader)
+
+    let leader = acting_leader(before.world)?;
+    if before.is_quorum_available(leader)
         && !after.is_quorum_available(leader)
         && !after.can_fail_over(leader)
     {
         return Some(HealthNote::LeaderLosesQuorum(leader.id()));
     }
+    None
+}
 
+/// Checks whether `actions` rely on a server that lags behind.
+fn check_lag(actions: &[Action], before: &Voters<'_>, after: &Voters<'_>) -> Option<HealthNote> {
+    let world = before.world;
     let server = match actions {
         [
             action @ (Action::Transfer { .. }
@@ -108,8 +119,9 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
                 ..
             }),
         ] => target_of(world, action)?,
-        _ => slowest_needed_voter(&before, &after)?,
+        _ => slowest_needed_voter(before, after)?,
     };
+
     let entries = entries_behind(world, server);
     if entries < MIN_LAG_ENTRIES {
         return None;
@@ -117,8 +129,8 @@ pub fn health_check(world: &ScenarioWorld, actions: &[Action]) -> Option<HealthN
     Some(HealthNote::Behind { server, entries })
 }
 
-/// Skips the repair with which one fault of a disk is replaced by another. Repairs cannot be
-/// counted, but this one does not last.
+/// Skips a disk repair that only makes way for another fault of the same disk. A repair cannot be
+/// counted, so it would otherwise prevent any note.
 fn without_disk_reset(actions: &[Action]) -> &[Action] {
     match actions {
         [
@@ -154,6 +166,7 @@ fn check_forced(
     if entries > 0 {
         return Some(HealthNote::Behind { server, entries });
     }
+
     let mut others = Voters::new(world);
     others.stopped.extend(members);
     if others.has_quorum(Contribution::Store) {
@@ -182,6 +195,7 @@ fn entries_behind(world: &ScenarioWorld, id: ServerId) -> u64 {
     else {
         return 0;
     };
+
     // An entry of another term at the same index is a different entry (§5.3).
     let matching = match first_conflict(world, reference, host) {
         Some(conflict) => conflict.0.saturating_sub(1),
@@ -200,8 +214,16 @@ struct Voters<'a> {
     change: Option<(ServerId, Configuration)>,
     stopped: Vec<ServerId>,
     full_disks: Vec<ServerId>,
-    /// Directed links, and whether they deliver messages. The last entry for a link counts.
-    links: Vec<(ServerId, ServerId, bool)>,
+    /// The links that the actions cut or restore. The last entry for a link counts.
+    links: Vec<LinkState>,
+}
+
+/// The state of a directed link after an action.
+#[derive(Clone, Copy)]
+struct LinkState {
+    from: ServerId,
+    to: ServerId,
+    delivers: bool,
 }
 
 impl<'a> Voters<'a> {
@@ -212,6 +234,7 @@ impl<'a> Voters<'a> {
                 last_committed = last_committed.max(host.node().configuration_index());
             }
         }
+
         let mut configurations = Vec::new();
         for host in world.hosts() {
             let configuration = host.node().configuration();
@@ -222,6 +245,7 @@ impl<'a> Voters<'a> {
                 configurations.push(configuration.clone());
             }
         }
+
         Voters {
             world,
             configurations,
@@ -252,10 +276,10 @@ impl<'a> Voters<'a> {
                 ..
             }) => self.full_disks.extend(first),
             Action::Cut { .. } | Action::Fault(Fault::Clog { .. }) => {
-                self.set_links(first, groups.get(1)?, false);
+                self.cut_links(first, groups.get(1)?);
             }
             Action::SetLink { change, .. } if change.loss_ppm == Some(MILLION) => {
-                self.set_links(first, groups.get(1)?, false);
+                self.cut_links(first, groups.get(1)?);
             }
             Action::Partition(..) => self.partition(&groups),
             Action::Change { change, .. } => {
@@ -271,10 +295,15 @@ impl<'a> Voters<'a> {
         Some(())
     }
 
-    fn set_links(&mut self, senders: &[ServerId], receivers: &[ServerId], delivers: bool) {
+    fn cut_links(&mut self, senders: &[ServerId], receivers: &[ServerId]) {
         for &from in senders {
-            let links = receivers.iter().map(|&to| (from, to, delivers));
-            self.links.extend(links);
+            for &to in receivers {
+                self.links.push(LinkState {
+                    from,
+                    to,
+                    delivers: false,
+                });
+            }
         }
     }
 
@@ -283,15 +312,16 @@ impl<'a> Voters<'a> {
             let mut others: Vec<ServerId> = self.world.hosts().iter().map(Host::id).collect();
             others.retain(|id| !isolated.contains(id));
             // A quorum needs both directions of a link, so it is enough to subtract one.
-            return self.set_links(isolated, &others, false);
+            return self.cut_links(isolated, &others);
         }
+
         // A server that is listed twice belongs to its first group.
         let group_of = |id: &ServerId| groups.iter().position(|group| group.contains(id));
         let servers = groups.concat();
-        for from in &servers {
-            for to in &servers {
-                self.links
-                    .push((*from, *to, group_of(from) == group_of(to)));
+        for &from in &servers {
+            for &to in &servers {
+                let delivers = group_of(&from) == group_of(&to);
+                self.links.push(LinkState { from, to, delivers });
             }
         }
     }
@@ -304,46 +334,55 @@ impl<'a> Voters<'a> {
         if contribution == Contribution::Store && self.full_disks.contains(&id) {
             return false;
         }
-        let analysis = QuorumAnalysis::new(self.world);
-        analysis.can_contribute(id, id, contribution)
+        QuorumAnalysis::new(self.world).can_contribute(id, id, contribution)
     }
 
     fn delivers(&self, from: ServerId, to: ServerId) -> bool {
         if from == to {
             return true;
         }
-        match self
+        let changed = self
             .links
             .iter()
-            .rfind(|link| (link.0, link.1) == (from, to))
-        {
-            Some(&(_, _, delivers)) => delivers,
+            .rfind(|link| link.from == from && link.to == to);
+        match changed {
+            Some(link) => link.delivers,
             None => QuorumAnalysis::new(self.world).can_reach(from, to),
         }
     }
 
+    fn are_connected(&self, one: ServerId, other: ServerId) -> bool {
+        self.delivers(one, other) && self.delivers(other, one)
+    }
+
     /// Returns whether a voter or leader works, and is connected to a quorum of working voters.
     fn has_quorum(&self, contribution: Contribution) -> bool {
-        let has_quorum_around = |center: &Host, configuration: &Configuration| {
-            // A leader that is being removed still commits entries (dissertation §4.2.2).
-            let may_lead = configuration.is_voter(center.id()) || center.is_leader();
-            if !may_lead || !self.works(center.id(), contribution) {
-                return false;
-            }
-            let counts = |voter| {
-                self.works(voter, contribution)
-                    && self.delivers(center.id(), voter)
-                    && self.delivers(voter, center.id())
-            };
-            match contribution {
-                Contribution::Store => configuration.missing(counts).is_empty(),
-                Contribution::Vote => configuration.is_quorum(counts),
-            }
-        };
         self.configurations.iter().any(|configuration| {
-            let mut hosts = self.world.hosts().iter();
-            hosts.any(|center| has_quorum_around(center, configuration))
+            self.world
+                .hosts()
+                .iter()
+                .any(|center| self.has_quorum_around(center, configuration, contribution))
         })
+    }
+
+    fn has_quorum_around(
+        &self,
+        center: &Host,
+        configuration: &Configuration,
+        contribution: Contribution,
+    ) -> bool {
+        // A leader that is being removed still commits entries (dissertation §4.2.2).
+        let may_lead = configuration.is_voter(center.id()) || center.is_leader();
+        if !may_lead || !self.works(center.id(), contribution) {
+            return false;
+        }
+
+        let counts =
+            |voter| self.works(voter, contribution) && self.are_connected(center.id(), voter);
+        match contribution {
+            Contribution::Store => configuration.missing(counts).is_empty(),
+            Contribution::Vote => configuration.is_quorum(counts),
+        }
     }
 
     fn configuration_of<'b>(&'b self, leader: &'b Host) -> &'b Configuration {
@@ -357,8 +396,7 @@ impl<'a> Voters<'a> {
     fn is_quorum_available(&self, leader: &Host) -> bool {
         let missing = self.configuration_of(leader).missing(|voter| {
             self.works(voter, Contribution::Store)
-                && self.delivers(leader.id(), voter)
-                && self.delivers(voter, leader.id())
+                && self.are_connected(leader.id(), voter)
                 && can_follow(self.world, leader, voter)
         });
         missing.is_empty()
@@ -378,8 +416,14 @@ impl<'a> Voters<'a> {
         if !self.has_quorum(Contribution::Store) {
             return None;
         }
-        let ids = self.world.hosts().iter().map(Host::id);
-        let mut lags: BinaryHeap<_> = ids.map(|id| (entries_behind(self.world, id), id)).collect();
+
+        let mut lags: BinaryHeap<_> = self
+            .world
+            .hosts()
+            .iter()
+            .map(|host| (entries_behind(self.world, host.id()), host.id()))
+            .collect();
+
         // Subtract the servers that are furthest behind, until one is needed.
         let mut remaining = self.clone();
         while let Some((lag, id)) = lags.pop() {
@@ -392,26 +436,27 @@ impl<'a> Voters<'a> {
     }
 
     fn quorum_kind(&self, contribution: Contribution) -> QuorumKind {
-        let mut kind = QuorumKind::Majority;
-        for configuration in &self.configurations {
-            let is_flexible =
-                |members: &Members| members.quorums() != Quorums::majority(members.voters().len());
-            let mut sets = configuration
-                .members()
-                .into_iter()
-                .chain(configuration.outgoing());
-            if sets.any(is_flexible) {
-                return match contribution {
-                    Contribution::Store => QuorumKind::Commit,
-                    Contribution::Vote => QuorumKind::Election,
-                };
-            }
-            if configuration.is_joint() {
-                kind = QuorumKind::JointMajority;
-            }
+        if self.configurations.iter().any(has_flexible_quorums) {
+            return match contribution {
+                Contribution::Store => QuorumKind::Commit,
+                Contribution::Vote => QuorumKind::Election,
+            };
         }
-        kind
+
+        if self.configurations.iter().any(Configuration::is_joint) {
+            QuorumKind::JointMajority
+        } else {
+            QuorumKind::Majority
+        }
     }
+}
+
+/// Returns whether the old or the new voters of `configuration` use quorums other than majorities.
+fn has_flexible_quorums(configuration: &Configuration) -> bool {
+    let is_flexible =
+        |members: &Members| members.quorums() != Quorums::majority(members.voters().len());
+    configuration.members().is_some_and(is_flexible)
+        || configuration.outgoing().is_some_and(is_flexible)
 }
 
 /// Returns the voters and quorum sizes that `change` of server `target` would put into effect.
@@ -425,6 +470,7 @@ fn next_configuration(
     if current.is_joint() && *change != MemberChange::Leave {
         return None;
     }
+
     let mut voters = members.voters().to_vec();
     voters.retain(|id| Some(*id) != target);
     match change {
@@ -447,10 +493,10 @@ fn next_configuration(
 mod tests {
     use std::sync::Arc;
 
-    use crate::{Run, Scenario, parse_action};
     use raftworks_sim::Time;
 
     use super::*;
+    use crate::{Run, Scenario, parse_action};
 
     const NO_MAJORITY: Option<HealthNote> = Some(HealthNote::LeavesNo(QuorumKind::Majority));
 

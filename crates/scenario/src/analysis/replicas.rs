@@ -1,9 +1,10 @@
 //! Compares the logs and state machines of a cluster's members at one moment.
 
-use crate::ScenarioWorld;
 use raftworks_core::{Index, ServerId};
 use raftworks_sim::Host;
 use raftworks_sim::world::availability::QuorumAnalysis;
+
+use crate::ScenarioWorld;
 
 /// The members that differ from a reference server. Each is in at most one list.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,9 +33,10 @@ impl ReplicaComparison {
     /// Compares the members of the reference server's configuration.
     pub fn new(world: &ScenarioWorld) -> ReplicaComparison {
         let reference = QuorumAnalysis::new(world).authority();
-        let members = reference.node().configuration().all();
-        let members = || members.iter().filter_map(|&id| world.host(id));
+        let ids = reference.node().configuration().all();
+        let members = || ids.iter().filter_map(|&id| world.host(id));
         let committed = members().map(known_committed).max().unwrap_or_default();
+
         let mut result = ReplicaComparison {
             reference: reference.id(),
             conflicting: Vec::new(),
@@ -85,11 +87,13 @@ pub(super) fn known_committed(host: &Host) -> Index {
 
 /// Returns the first index at which both logs have an entry, but of different terms.
 pub(super) fn first_conflict(world: &ScenarioWorld, one: &Host, other: &Host) -> Option<Index> {
-    let (one, other) = (one.node().log(), other.node().log());
+    let one = one.node().log();
+    let other = other.node().log();
     let first = one.base().index.max(other.base().index);
     let last = one.last().index.min(other.last().index);
     let mut indexes = (first.0..=last.0).map(Index);
     let differs = |index: &Index| one.term_at(*index) != other.term_at(*index);
+
     // Once a property is violated, logs may differ at one index and agree again at later ones.
     if !world.violations().is_empty() {
         return indexes.find(differs);
@@ -98,6 +102,7 @@ pub(super) fn first_conflict(world: &ScenarioWorld, one: &Host, other: &Host) ->
     indexes.rev().take_while(differs).last()
 }
 
+/// Returns whether two running servers hold different values at the same applied index.
 fn have_diverged(one: &Host, other: &Host) -> bool {
     one.is_running()
         && other.is_running()

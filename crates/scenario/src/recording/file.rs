@@ -139,11 +139,12 @@ impl File {
         world: &ScenarioWorld,
     ) -> File {
         let mut messages = MessageTable::default();
-        let tapes = world
+        let mut tapes: Vec<RecordedTape> = world
             .tapes()
-            .map(|tape| RecordedTape::new(tape, &mut messages));
-        let mut tapes: Vec<RecordedTape> = tapes.collect();
+            .map(|tape| RecordedTape::new(tape, &mut messages))
+            .collect();
         tapes.sort_by_key(|tape| (tape.server, tape.incarnation));
+
         File {
             format: Text::new(&FORMAT),
             version: VERSION,
@@ -193,18 +194,25 @@ impl File {
                 highest = highest.max(applied);
             }
         }
+
         // Check this first, so that the products below cannot overflow.
         if highest > MAX_APPLIED_INDEX {
             return true;
         }
+
         // Each rewind or start may process every entry, and each start may copy every record.
         let starts = self.tapes.len() as u64;
         let reprocessed = (rewinds + starts) * highest + starts * writes / 10;
-        let covered = self.tapes.iter().map(RecordedTape::entries_in_snapshots);
-        reprocessed > MAX_REPROCESSED || covered.sum::<u64>() > MAX_REPROCESSED
+        let covered: u64 = self
+            .tapes
+            .iter()
+            .map(RecordedTape::entries_in_snapshots)
+            .sum();
+        reprocessed > MAX_REPROCESSED || covered > MAX_REPROCESSED
     }
 }
 
+/// The distinct messages of a file that is being written.
 #[derive(Default)]
 struct MessageTable {
     messages: Vec<Message>,
@@ -213,13 +221,17 @@ struct MessageTable {
 }
 
 impl MessageTable {
+    /// Adds a message unless an equal one is present, and returns its position.
     fn insert(&mut self, payload: &Opaque, info: MessageInfo) -> usize {
         let text = MessageText::new(&format_args!("{payload:?}"));
         let positions = self.positions.entry(text.0.clone()).or_default();
-        let mut known = positions.iter().rev().copied();
-        if let Some(position) = known.find(|&position| self.messages[position].info == info) {
+        let known = positions
+            .iter()
+            .rfind(|&&position| self.messages[position].info == info);
+        if let Some(&position) = known {
             return position;
         }
+
         positions.push(self.messages.len());
         self.messages.push(Message { text, info });
         self.messages.len() - 1
@@ -228,15 +240,17 @@ impl MessageTable {
 
 impl RecordedTape {
     fn new(tape: &Tape, messages: &mut MessageTable) -> RecordedTape {
-        let steps = tape.steps();
         let mut status = Status::default();
-        let steps = steps
+        let steps = tape
+            .steps()
             .iter()
-            .map(|step| Step::new(step, &mut status, messages));
+            .map(|step| Step::new(step, &mut status, messages))
+            .collect();
+
         RecordedTape {
             server: tape.setup().id,
             incarnation: tape.setup().incarnation,
-            steps: steps.collect(),
+            steps,
         }
     }
 
@@ -266,6 +280,7 @@ impl Step {
             log: None,
             error: None,
         };
+
         match &step.result {
             Ok(result) => {
                 for output in &result.outputs {

@@ -63,6 +63,7 @@ impl Recording {
             implementation: None,
             ..world.extended_scenario().clone()
         };
+
         let file = File::new(name, world.capabilities()?, &scenario, world);
         Some(Recording::new(file, scenario))
     }
@@ -83,6 +84,7 @@ impl Recording {
             let key = text[..at].trim_end().strip_suffix(':');
             key.is_some_and(|key| key.trim_end().ends_with("\"format\""))
         };
+
         text.starts_with('{') && text.match_indices(&value).any(follows_key)
     }
 
@@ -95,14 +97,18 @@ impl Recording {
         if !Recording::is_recording(text) {
             return Err(RecordingError::NotARecording);
         }
+
+        // Read the version alone first, because the rest of another version may not parse.
         let Header { version } = serde_json::from_str(text)?;
         if version != file::VERSION {
             return Err(RecordingError::UnsupportedVersion(version));
         }
+
         let file: File = serde_json::from_str(text)?;
         if file.events > Recording::MAX_EVENTS || file.is_too_expensive() {
             return Err(RecordingError::TooLong);
         }
+
         let scenario = Scenario::parse(&file.scenario).map_err(RecordingError::Scenario)?;
         let scenario = Scenario {
             seed: file.seed,
@@ -112,8 +118,9 @@ impl Recording {
     }
 
     fn new(file: File, scenario: Scenario) -> Recording {
-        let messages = file.messages.iter();
-        let payloads = messages
+        let payloads = file
+            .messages
+            .iter()
             .map(|message| Opaque::new(message.text.clone()))
             .collect();
         Recording(Arc::new(Contents {
@@ -165,6 +172,7 @@ impl Recording {
         if is_complete && world.digest().to_string() == file.digest.as_str() {
             return Ok(());
         }
+
         let simulator = file.simulator.as_str();
         Err(RecordingError::Diverged {
             event: world.events(),
@@ -180,6 +188,7 @@ impl Recording {
         while world.step().is_some() {
             recovery.observe(&world);
         }
+
         self.verify(&world)?;
         Ok((world, recovery))
     }
@@ -228,9 +237,13 @@ pub enum RecordingError {
 
 impl From<serde_json::Error> for RecordingError {
     fn from(error: serde_json::Error) -> RecordingError {
-        let (line, column, text) = (error.line(), error.column(), error.to_string());
+        let (line, column) = (error.line(), error.column());
+
+        // The position is reported separately, so remove it from the message.
+        let text = error.to_string();
         let position = format!(" at line {line} column {column}");
         let message = text.strip_suffix(&position).unwrap_or(&text);
+
         RecordingError::Syntax {
             line,
             column: column.max(1),

@@ -9,6 +9,10 @@ use super::file::{RecordedInput, RecordedOutput};
 use super::{Contents, Recording};
 use crate::ScenarioWorld;
 
+/// The most followers and members, taken together, that a recorded status may list.
+const MAX_LISTED_SERVERS: usize = 256;
+
+/// An implementation whose nodes return recorded results instead of running any code.
 pub(super) struct Playback(pub(super) Recording);
 
 impl Implementation for Playback {
@@ -21,12 +25,18 @@ impl Implementation for Playback {
     }
 
     fn start(&self, setup: &Setup, _: &[Opaque]) -> Result<(Box<dyn Node>, StepResult), NodeError> {
-        let mut tapes = self.0.0.file.tapes.iter();
-        let tape =
-            tapes.position(|tape| (tape.server, tape.incarnation) == (setup.id, setup.incarnation));
+        let Playback(recording) = self;
+        let tape = recording
+            .0
+            .file
+            .tapes
+            .iter()
+            .position(|tape| tape.server == setup.id && tape.incarnation == setup.incarnation)
+            .ok_or_else(not_recorded)?;
+
         let mut node = RecordedNode {
-            recording: self.0.clone(),
-            tape: tape.ok_or_else(not_recorded)?,
+            recording: recording.clone(),
+            tape,
             position: 0,
             status: Status::default(),
         };
@@ -41,13 +51,17 @@ impl Implementation for Playback {
 
 /// Returns whether `world` has passed a node an input that the recording does not contain.
 pub(super) fn has_diverged(world: &ScenarioWorld) -> bool {
-    let error = world.node_error();
-    error.is_some_and(|error| error.kind == NodeErrorKind::NotRecorded)
+    world
+        .node_error()
+        .is_some_and(|error| error.kind == NodeErrorKind::NotRecorded)
 }
 
+/// One incarnation of a server, which reads its results from its tape.
 struct RecordedNode {
     recording: Recording,
+    /// The index of the tape in the file.
     tape: usize,
+    /// The index of the next step on the tape.
     position: usize,
     status: Status,
 }
@@ -59,6 +73,7 @@ impl Node for RecordedNode {
 }
 
 impl RecordedNode {
+    /// Returns the recorded result for `input`, which is `None` when the node starts.
     fn next_result(
         &mut self,
         now_us: u64,
@@ -67,14 +82,17 @@ impl RecordedNode {
         let contents = &*self.recording.0;
         let steps = &contents.file.tapes[self.tape].steps;
         let step = steps.get(self.position).ok_or_else(not_recorded)?;
+
         // The recorded result is valid only for the same input at the same time.
         if step.at != now_us || step.input != RecordedInput::new(input) {
             return Err(not_recorded());
         }
+
         self.position += 1;
         if let Some(error) = &step.error {
             return Err(NodeError::new(error.kind, error.message.as_str()));
         }
+
         let mut status = None;
         if let Some(change) = &step.status {
             change.apply_to(&mut self.status);
@@ -83,12 +101,15 @@ impl RecordedNode {
         if !is_plausible(&self.status) {
             return Err(not_recorded());
         }
+
         let outputs = step
             .outputs
             .iter()
-            .map(|recorded| output(recorded, contents));
+            .map(|recorded| output(recorded, contents))
+            .collect::<Option<_>>()
+            .ok_or_else(not_recorded)?;
         Ok(StepResult {
-            outputs: outputs.collect::<Option<_>>().ok_or_else(not_recorded)?,
+            outputs,
             status,
             log: step.log.as_deref().cloned(),
         })
@@ -100,7 +121,7 @@ fn is_plausible(status: &Status) -> bool {
     let members = status.membership.as_ref().map_or(0, |members| {
         members.voters.len() + members.outgoing_voters.len() + members.learners.len()
     });
-    status.followers.len() + members <= 256
+    status.followers.len() + members <= MAX_LISTED_SERVERS
 }
 
 /// Returns the output, or `None` if it refers to a message that the file lacks.

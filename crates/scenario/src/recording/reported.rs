@@ -31,6 +31,7 @@ impl ReportedFailure {
     pub fn of(scenario: &Scenario) -> Option<ReportedFailure> {
         let implementation: &dyn Any = scenario.implementation.as_deref()?;
         let Playback(recording) = implementation.downcast_ref::<Playback>()?;
+
         let mut failure = recording.0.file.reported_failure.clone()?;
         failure.events = failure.events.min(recording.events());
         Some(failure)

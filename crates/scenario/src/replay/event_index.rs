@@ -4,8 +4,7 @@
 //! A run builds the index only on request. To get the full event, replay it with
 //! [`Run::event_at`](crate::Run::event_at).
 
-use std::ops::{BitOr, BitOrAssign};
-
+use bitflags::bitflags;
 use raftworks_core::{Body, CommitReason, Index, Note, Role, ServerId, Term, Time};
 use raftworks_sim::chunked_vec::ChunkedVec;
 use raftworks_sim::external::MessageInfo;
@@ -22,6 +21,8 @@ const NONE_32: u32 = u32::MAX;
 /// Number of low bits of `detail` that hold an index. The remaining bits hold a count.
 const INDEX_BITS: u32 = 24;
 const INDEX_MASK: u32 = (1 << INDEX_BITS) - 1;
+/// The highest count that fits above the index.
+const MAX_COUNT: u64 = 255;
 
 /// Coarse classification of an event.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -57,58 +58,39 @@ pub enum EventTag {
     Acted,
 }
 
-/// Bit set describing the effects of an event.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct EventFlags(pub u16);
-
-impl EventFlags {
-    /// An election or a PreVote round started.
-    pub const ELECTION: EventFlags = EventFlags(1);
-    /// A leader was elected.
-    pub const LEADER: EventFlags = EventFlags(1 << 1);
-    /// A leader advanced its commit index.
-    pub const COMMIT: EventFlags = EventFlags(1 << 2);
-    /// A candidate or leader became a follower.
-    pub const STEP_DOWN: EventFlags = EventFlags(1 << 3);
-    /// A server adopted a higher term.
-    pub const TERM: EventFlags = EventFlags(1 << 4);
-    /// A server refused a vote, an `AppendEntries` request or a read.
-    pub const REFUSED: EventFlags = EventFlags(1 << 5);
-    /// Entries were removed from a log.
-    pub const REMOVED: EventFlags = EventFlags(1 << 6);
-    /// A client request completed.
-    pub const REPLY: EventFlags = EventFlags(1 << 7);
-    /// A property was violated.
-    pub const VIOLATION: EventFlags = EventFlags(1 << 8);
-    /// The event is an action.
-    pub const ACTION: EventFlags = EventFlags(1 << 9);
-    /// A server granted its vote.
-    pub const VOTE: EventFlags = EventFlags(1 << 10);
-    /// The message is a negative response.
-    pub const NEGATIVE: EventFlags = EventFlags(1 << 11);
-    /// An election timer was reset.
-    pub const TIMER: EventFlags = EventFlags(1 << 12);
-    /// A server refused a vote or a PreVote. A leader that grants a vote refuses its pending reads,
-    /// so [`EventFlags::REFUSED`] does not tell.
-    pub const VOTE_REFUSED: EventFlags = EventFlags(1 << 13);
-
-    /// Returns whether any of the flags in `any` is set.
-    pub const fn intersects(self, any: EventFlags) -> bool {
-        self.0 & any.0 != 0
-    }
-}
-
-impl BitOr for EventFlags {
-    type Output = EventFlags;
-
-    fn bitor(self, other: EventFlags) -> EventFlags {
-        EventFlags(self.0 | other.0)
-    }
-}
-
-impl BitOrAssign for EventFlags {
-    fn bitor_assign(&mut self, other: EventFlags) {
-        self.0 |= other.0;
+bitflags! {
+    /// The effects of an event.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+    pub struct EventFlags: u16 {
+        /// An election or a PreVote round started.
+        const ELECTION = 1;
+        /// A leader was elected.
+        const LEADER = 1 << 1;
+        /// A leader advanced its commit index.
+        const COMMIT = 1 << 2;
+        /// A candidate or leader became a follower.
+        const STEP_DOWN = 1 << 3;
+        /// A server adopted a higher term.
+        const TERM = 1 << 4;
+        /// A server refused a vote, an `AppendEntries` request or a read.
+        const REFUSED = 1 << 5;
+        /// Entries were removed from a log.
+        const REMOVED = 1 << 6;
+        /// A client request completed.
+        const REPLY = 1 << 7;
+        /// A property was violated.
+        const VIOLATION = 1 << 8;
+        /// The event is an action.
+        const ACTION = 1 << 9;
+        /// A server granted its vote.
+        const VOTE = 1 << 10;
+        /// The message is a negative response.
+        const NEGATIVE = 1 << 11;
+        /// An election timer was reset.
+        const TIMER = 1 << 12;
+        /// A server refused a vote or a PreVote. A leader that grants a vote refuses its pending
+        /// reads, so [`EventFlags::REFUSED`] does not tell.
+        const VOTE_REFUSED = 1 << 13;
     }
 }
 
@@ -118,6 +100,7 @@ pub struct EventSummary {
     /// Time of the event.
     pub time: Time,
     cause: u32,
+    /// The index and the count of a message, or the target mask of an action.
     detail: u32,
     term: u16,
     /// Effects of the event.
@@ -126,6 +109,7 @@ pub struct EventSummary {
     sender_lane: u8,
     /// Kind of event.
     pub tag: EventTag,
+    /// The position of the message's kind in [`MESSAGE_KINDS`].
     message: u8,
 }
 
@@ -278,27 +262,42 @@ impl EventIndex {
             return;
         };
         debug_assert_eq!(event.number, self.summaries.len() as u64, "no gaps");
+
         if let Some(added) = world.hosts().get(self.latest.len()) {
-            self.move_client_lanes(self.latest.len() + 1);
-            let change = role_change_of(added, event.number, event.time);
-            self.latest.push(change);
-            self.role_changes.push(change);
+            self.add_server(role_change_of(added, event.number, event.time));
         }
+
         let mut summary = summarize(event, world);
         if world.violations().len() > violations {
             summary.flags |= EventFlags::VIOLATION;
         }
         self.summaries.push(summary);
-        for (index, host) in world.hosts().iter().enumerate() {
+
+        self.record_role_changes(world, event);
+        self.record_commits(event);
+    }
+
+    /// Gives a new server the lane after those of the other servers.
+    fn add_server(&mut self, initial: RoleChange) {
+        self.move_client_lanes(self.latest.len() + 1);
+        self.latest.push(initial);
+        self.role_changes.push(initial);
+    }
+
+    fn record_role_changes(&mut self, world: &ScenarioWorld, event: &Event) {
+        for (host, latest) in world.hosts().iter().zip(&mut self.latest) {
             let change = role_change_of(host, event.number, event.time);
-            let previous = self.latest[index];
-            let same = (previous.role, previous.paused, previous.term)
-                == (change.role, change.paused, change.term);
-            if !same {
-                self.latest[index] = change;
+            if change.role != latest.role
+                || change.paused != latest.paused
+                || change.term != latest.term
+            {
+                *latest = change;
                 self.role_changes.push(change);
             }
         }
+    }
+
+    fn record_commits(&mut self, event: &Event) {
         for (_, note) in &event.notes {
             if let Note::CommitAdvanced {
                 index,
@@ -331,11 +330,19 @@ impl EventIndex {
             .commits
             .partition_point(|commit| commit.number < moment);
         self.commits.truncate(commits);
+
+        // Servers that were added after `moment` lose their lanes.
         self.move_client_lanes(world.hosts().len());
         self.latest.truncate(world.hosts().len());
+
+        // The initial states have event number 0, but must survive a truncation to moment 0.
         let initial = self.initial_servers;
-        let later = self.role_changes.iter().skip(initial);
-        let kept = later.take_while(|change| change.number < moment).count();
+        let kept = self
+            .role_changes
+            .iter()
+            .skip(initial)
+            .take_while(|change| change.number < moment)
+            .count();
         self.role_changes.truncate(initial + kept);
         for change in self.role_changes.iter() {
             self.latest[change.server.0 as usize - 1] = *change;
@@ -361,12 +368,13 @@ fn summarize(event: &Event, world: &ScenarioWorld) -> EventSummary {
         cause: event.cause.map_or(NONE_32, |cause| cause as u32),
         detail: 0,
         term: 0,
-        flags: EventFlags::default(),
+        flags: EventFlags::empty(),
         lane: NONE_8,
         sender_lane: NONE_8,
         tag: EventTag::Narrated,
         message: NONE_8,
     };
+
     match &event.kind {
         EventKind::Delivered { message, packet } => {
             summary.tag = EventTag::Delivered;
@@ -410,15 +418,12 @@ fn summarize(event: &Event, world: &ScenarioWorld) -> EventSummary {
             if skipped.is_some() {
                 summary.tag = EventTag::Acted;
             } else {
-                summarize_action(
-                    &mut summary,
-                    world,
-                    action,
-                    groups.first().map_or(&[], Vec::as_slice),
-                );
+                let targets = groups.first().map_or(&[][..], Vec::as_slice);
+                summarize_action(&mut summary, world, action, targets);
             }
         }
     }
+
     summary.flags |= flags_of(event);
     if let Some(host) = summary.lane().and_then(|lane| world.hosts().get(lane)) {
         summary.term = host.node().term().0.try_into().unwrap_or(u16::MAX);
@@ -441,70 +446,112 @@ fn summarize_message(
     id: MessageId,
     packet: &Packet,
 ) {
+    summarize_id(summary, world, id);
+
+    let payload = PayloadSummary::of(packet);
+    let index = payload.index.min(INDEX_MASK.into()) as u32;
+    let count = payload.count.min(MAX_COUNT) as u32;
+    summary.detail = index | (count << INDEX_BITS);
+    if payload.is_negative {
+        summary.flags |= EventFlags::NEGATIVE;
+    }
+}
+
+/// Fills in the endpoints and the kind of a message.
+fn summarize_id(summary: &mut EventSummary, world: &ScenarioWorld, id: MessageId) {
     summary.lane = lane_of(world, id.to);
     summary.sender_lane = lane_of(world, id.from);
     summary.message = id.kind as u8;
-    let (index, count, negative) = match packet {
-        Packet::Raft(message) => match &message.body {
-            Body::AppendEntries {
-                previous, entries, ..
-            } => {
-                let count = entries.len() as u64;
-                (previous.index.0 + count, count, false)
+}
+
+/// The part of a message's payload that a summary keeps.
+#[derive(Default)]
+struct PayloadSummary {
+    /// See [`EventSummary::index`].
+    index: u64,
+    /// See [`EventSummary::count`].
+    count: u64,
+    is_negative: bool,
+}
+
+impl PayloadSummary {
+    fn of(packet: &Packet) -> PayloadSummary {
+        let mut payload = PayloadSummary::default();
+        match packet {
+            Packet::Raft(message) => match &message.body {
+                Body::AppendEntries {
+                    previous, entries, ..
+                } => {
+                    payload.count = entries.len() as u64;
+                    payload.index = previous.index.0 + payload.count;
+                }
+                Body::AppendEntriesAccepted { match_index, .. } => payload.index = match_index.0,
+                Body::AppendEntriesRejected { probed, .. } => {
+                    payload.index = probed.0;
+                    payload.is_negative = true;
+                }
+                Body::RequestVoteReply { granted } | Body::RequestPreVoteReply { granted, .. } => {
+                    payload.is_negative = !granted;
+                }
+                Body::InstallSnapshot { snapshot, .. } => payload.index = snapshot.last.index.0,
+                Body::InstallSnapshotReply { last, .. } => payload.index = last.index.0,
+                Body::ReadIndexReply { index, .. } => {
+                    payload.index = index.map_or(0, |index| index.0);
+                    payload.is_negative = index.is_none();
+                }
+                _ => {}
+            },
+            Packet::Request(request) => {
+                let is_read = match &request.invocation {
+                    Invocation::Command(command) => matches!(command.kind(), CommandKind::Get),
+                    Invocation::Read { .. } => true,
+                };
+                payload.index = request.invocation.sequence();
+                payload.count = u64::from(is_read);
             }
-            Body::AppendEntriesAccepted { match_index, .. } => (match_index.0, 0, false),
-            Body::AppendEntriesRejected { probed, .. } => (probed.0, 0, true),
-            Body::RequestVoteReply { granted } | Body::RequestPreVoteReply { granted, .. } => {
-                (0, 0, !granted)
+            Packet::Response(response) => {
+                payload.index = response.sequence;
+                payload.is_negative = !matches!(
+                    response.body,
+                    ResponseBody::Done { .. } | ResponseBody::Value { .. }
+                );
             }
-            Body::InstallSnapshot { snapshot, .. } => (snapshot.last.index.0, 0, false),
-            Body::InstallSnapshotReply { last, .. } => (last.index.0, 0, false),
-            Body::ReadIndexReply { index, .. } => {
-                (index.map_or(0, |index| index.0), 0, index.is_none())
-            }
-            _ => (0, 0, false),
-        },
-        Packet::Request(request) => {
-            let is_read = match &request.invocation {
-                Invocation::Command(command) => matches!(command.kind(), CommandKind::Get),
-                Invocation::Read { .. } => true,
-            };
-            (request.invocation.sequence(), is_read.into(), false)
+            Packet::External(message) => return PayloadSummary::of_external(&message.info),
         }
-        Packet::Response(response) => {
-            let done = matches!(
-                response.body,
-                ResponseBody::Done { .. } | ResponseBody::Value { .. }
-            );
-            (response.sequence, 0, !done)
-        }
-        Packet::External(message) => match message.info {
+        payload
+    }
+
+    fn of_external(info: &MessageInfo) -> PayloadSummary {
+        let mut payload = PayloadSummary::default();
+        match *info {
             MessageInfo::AppendEntries {
                 prev_log_index,
                 entries,
                 ..
-            } => (prev_log_index.saturating_add(entries), entries, false),
+            } => {
+                payload.index = prev_log_index.saturating_add(entries);
+                payload.count = entries;
+            }
             MessageInfo::AppendEntriesReply {
                 success,
                 match_index,
                 ..
-            } => (match_index.unwrap_or(0), 0, !success),
+            } => {
+                payload.index = match_index.unwrap_or(0);
+                payload.is_negative = !success;
+            }
             MessageInfo::RequestVoteReply { granted, .. }
-            | MessageInfo::RequestPreVoteReply { granted } => (0, 0, !granted),
+            | MessageInfo::RequestPreVoteReply { granted } => payload.is_negative = !granted,
             MessageInfo::InstallSnapshot {
                 last_included_index,
                 ..
-            } => (last_included_index, 0, false),
+            } => payload.index = last_included_index,
             MessageInfo::InstallSnapshotReply { match_index, .. } => {
-                (match_index.unwrap_or(0), 0, false)
+                payload.index = match_index.unwrap_or(0);
             }
-            _ => (0, 0, false),
-        },
-    };
-    let index = index.min(INDEX_MASK.into()) as u32;
-    summary.detail = index | (count.min(255) as u32) << INDEX_BITS;
-    if negative {
-        summary.flags |= EventFlags::NEGATIVE;
+            _ => {}
+        }
+        payload
     }
 }
 
@@ -522,28 +569,28 @@ fn summarize_action(
         Action::Resume(_) => EventTag::Resume,
         Action::Cut { .. } | Action::Partition(..) => EventTag::Cut,
         Action::Restore { .. } | Action::Heal => EventTag::Heal,
-        Action::Drop(id) => {
-            summary.lane = lane_of(world, id.to);
-            summary.sender_lane = lane_of(world, id.from);
-            summary.message = id.kind as u8;
-            EventTag::Lost
-        }
+        Action::Drop(_) => EventTag::Lost,
         _ => EventTag::Acted,
     };
-    if summary.tag == EventTag::Lost {
-        return;
+
+    if let Action::Drop(id) = action {
+        return summarize_id(summary, world, *id);
     }
+
     match targets {
         [server] => summary.lane = lane_of(world, Address::Server(*server)),
         several => {
-            let lanes = several.iter().filter(|server| server.0 <= 32);
-            summary.detail = lanes.fold(0, |set, server| set | 1 << (server.0 - 1));
+            // Only the first 32 servers fit into the mask.
+            summary.detail = several
+                .iter()
+                .filter(|server| server.0 <= u64::from(u32::BITS))
+                .fold(0, |mask, server| mask | (1 << (server.0 - 1)));
         }
     }
 }
 
 fn flags_of(event: &Event) -> EventFlags {
-    let mut flags = EventFlags::default();
+    let mut flags = EventFlags::empty();
     for (_, note) in &event.notes {
         flags |= match note {
             Note::ElectionStarted { .. } | Note::PreElectionStarted { .. } => EventFlags::ELECTION,
@@ -564,6 +611,7 @@ fn flags_of(event: &Event) -> EventFlags {
             _ => continue,
         };
     }
+
     let is_completion = |effect: &Effect| matches!(effect, Effect::Completed { .. });
     if event.effects.iter().any(is_completion) {
         flags |= EventFlags::REPLY;

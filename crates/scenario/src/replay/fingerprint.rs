@@ -23,6 +23,7 @@ pub fn engine_digest() -> Digest {
     let scenario = Scenario::parse(FINGERPRINT_SCENARIO).expect("the built-in scenario is valid");
     let until = scenario.until;
     let seed = scenario.seed;
+
     let mut run = Run::new(Arc::new(scenario), seed);
     run.seek_time(until);
     run.world().digest()

@@ -7,7 +7,7 @@ use crate::{GoalCondition, Run, ScenarioWorld};
 
 /// The longest time to wait for a change, in microseconds.
 const MAX_WAIT_US: u64 = 200_000;
-/// The most events to simulate in the preparation of a challenge.
+/// The most events to simulate in one search, or in the preparation of a challenge.
 const MAX_EVENTS: u64 = 50_000;
 /// The most events to simulate in one search, times the number of servers. An event takes longer in a
 /// larger cluster, and the page is blocked meanwhile.
@@ -31,11 +31,12 @@ impl VisibleState {
             let is_watched = host.is_up() && (host.is_leader() || !only_leaders);
             is_watched.then(|| (node.role(), node.log().last(), host.committed()))
         };
-        let clients = world.clients().iter();
         let progress = world.challenge_progress();
         VisibleState {
             servers: world.hosts().iter().map(server).collect(),
-            responses: clients
+            responses: world
+                .clients()
+                .iter()
                 .map(|client| client.completed() + client.abandoned())
                 .sum(),
             goals_met: progress.map_or(0, |progress| progress.goals_met),
@@ -53,11 +54,13 @@ impl Run {
     /// and ignores failed elections.
     pub fn next_change(&self, now: Time) -> Time {
         let period_us = leaderless_period_us(self.world());
-        // A goal is checked at events, and the first one after the period can be a while.
+        // Goals are checked only at events, and the first one after the period may come much later.
         let deadline = now.after_us(period_us.map_or(MAX_WAIT_US, |us| us.saturating_mul(2)));
+        let max_events = MAX_EVENTS.min(MAX_SEARCH_WORK / self.world().hosts().len() as u64);
+
         let state = |run: &Run| VisibleState::of(run.world(), period_us.is_some());
         let before = state(self);
-        let max_events = MAX_EVENTS.min(MAX_SEARCH_WORK / self.world().hosts().len() as u64);
+
         let mut ahead = self.fork();
         while ahead.next_event_by(deadline).is_some() {
             if state(&ahead) != before || ahead.moment() >= self.moment() + max_events {
@@ -84,6 +87,8 @@ impl Run {
     }
 }
 
+/// Returns the length of the period without a leader that the next goal asks for, unless there is a
+/// leader now.
 fn leaderless_period_us(world: &ScenarioWorld) -> Option<u64> {
     let goals = &world.scenario().challenge.goals;
     let goal = goals.get(world.challenge_progress()?.goals_met)?;

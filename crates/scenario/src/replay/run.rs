@@ -27,7 +27,7 @@
 use std::sync::Arc;
 
 use raftworks_check::downtime::Downtime;
-use raftworks_core::{Note, ServerId, Term, Time};
+use raftworks_core::{CommitReason, Note, ServerId, Term, Time};
 use raftworks_sim::chunked_vec::ChunkedVec;
 use raftworks_sim::{Action, Effect, Event, EventKind, Fault};
 
@@ -37,6 +37,9 @@ use crate::{RunAction, Scenario, ScenarioWorld};
 
 /// Number of events between checkpoints of a small cluster. Replaying this many takes a few milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2_000;
+/// The interval between checkpoints grows with the number of links: it is [`CHECKPOINT_EVENTS`] per
+/// this many, and never less.
+const CHECKPOINT_LINKS: u64 = 200;
 
 /// The kind of event that a [`RunMark`] records.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -84,7 +87,7 @@ pub struct RunMark {
     pub term: Term,
 }
 
-/// A deterministic simulation with a playhead that can move forwards and backwards.
+/// A deterministic simulation with a playhead that can move forward and backward.
 #[derive(Clone, Debug)]
 pub struct Run {
     scenario: Arc<Scenario>,
@@ -126,12 +129,15 @@ impl Run {
             next = next.max(action.number.saturating_add(1));
             in_order
         });
+
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         world.record_downtime();
+
         // A checkpoint copies every link, so its size grows with the square of the cluster's.
         let endpoints = scenario.cluster.servers + scenario.cluster.clients.len() as u64;
         Run {
-            checkpoint_events: CHECKPOINT_EVENTS * (endpoints * endpoints / 200).max(1),
+            checkpoint_events: CHECKPOINT_EVENTS
+                * (endpoints * endpoints / CHECKPOINT_LINKS).max(1),
             scenario,
             seed,
             actions,
@@ -234,7 +240,7 @@ impl Run {
         self.marks.iter()
     }
 
-    /// Returns the marks from `index` onwards.
+    /// Returns the marks from `index` onward.
     pub fn marks_from(&self, index: usize) -> impl Iterator<Item = &RunMark> {
         self.marks.iter_from(index)
     }
@@ -259,6 +265,7 @@ impl Run {
     pub fn step_forward(&mut self) -> Option<&Event> {
         let violations = self.world.violations().len();
         let caption = self.world.caption().map(|caption| caption.number);
+
         match self.next_action().cloned() {
             Some(RunAction { time, action, .. }) => {
                 self.world.act(time, action);
@@ -268,27 +275,35 @@ impl Run {
                 self.world.step()?;
             }
         }
+
         // An event that is only being replayed has been recorded before.
         if self.world.events() > self.frontier {
-            debug_assert_eq!(
-                self.world.events(),
-                self.frontier + 1,
-                "no event is skipped"
-            );
-            self.latest = None;
-            self.frontier = self.world.events();
-            self.frontier_time = self.world.now();
-            self.record_marks(violations, caption);
-            self.journal
-                .record(self.world.event(), self.world.significant_events());
-            if let Some(index) = &mut self.event_index {
-                index.observe(&self.world, violations);
-            }
-            if self.frontier.is_multiple_of(self.checkpoint_events) {
-                self.checkpoints.push(Arc::new(self.world.clone()));
-            }
+            self.advance_frontier(violations, caption);
         }
         self.world.last_event()
+    }
+
+    /// Records the latest event, which has just been simulated for the first time.
+    fn advance_frontier(&mut self, violations_before: usize, caption_before: Option<u32>) {
+        debug_assert_eq!(
+            self.world.events(),
+            self.frontier + 1,
+            "no event is skipped"
+        );
+        self.latest = None;
+        self.frontier = self.world.events();
+        self.frontier_time = self.world.now();
+
+        self.record_marks(violations_before, caption_before);
+        self.journal
+            .record(self.world.event(), self.world.significant_events());
+        if let Some(index) = &mut self.event_index {
+            index.observe(&self.world, violations_before);
+        }
+
+        if self.frontier.is_multiple_of(self.checkpoint_events) {
+            self.checkpoints.push(Arc::new(self.world.clone()));
+        }
     }
 
     /// Steps over the next event and returns it, unless it is due after `deadline`.
@@ -316,14 +331,14 @@ impl Run {
     /// Moves the playhead to just after the first `moment` events, simulating them if necessary.
     /// Stops early if the run ends.
     pub fn seek(&mut self, moment: u64) {
-        let index = (moment / self.checkpoint_events) as usize;
-        let index = index.min(self.checkpoints.len() - 1);
+        let index = self.checkpoint_index(moment);
         let base = index as u64 * self.checkpoint_events;
         // Events cannot be undone, so going back needs a checkpoint. Going forward uses one only as
         // a shortcut.
         if moment < self.moment() || base > self.moment() {
             self.restore_checkpoint(index);
         }
+
         while self.moment() < moment && self.step_forward().is_some() {}
     }
 
@@ -339,6 +354,7 @@ impl Run {
                 self.restore_checkpoint(index);
             }
         }
+
         while self.next_event_by(time).is_some() {}
     }
 
@@ -357,12 +373,14 @@ impl Run {
     /// `at` is clamped between the current time and the time of the next event.
     pub fn act(&mut self, at: Time, action: Action) -> Option<&Event> {
         self.truncate_at_playhead();
+
         let mut time = at;
         if let Some(next) = self.world.next_time() {
             time = time.min(next);
         }
-        // Time must never go backwards, so this bound comes last.
+        // Time must never go backward, so this bound comes last.
         time = time.max(self.world.now());
+
         self.actions.push(RunAction {
             number: self.moment(),
             time,
@@ -375,8 +393,12 @@ impl Run {
     /// action and discards all later events.
     pub fn undo_action(&mut self) -> Option<RunAction> {
         let moment = self.moment();
-        let mut before = self.actions.iter().rev();
-        let last = before.find(|action| action.number < moment)?.clone();
+        let last = self
+            .actions
+            .iter()
+            .rfind(|action| action.number < moment)?
+            .clone();
+
         self.seek(last.number);
         self.truncate_at_playhead();
         Some(last)
@@ -388,6 +410,7 @@ impl Run {
         self.actions.retain(|action| action.number < moment);
         self.checkpoints
             .truncate((moment / self.checkpoint_events) as usize + 1);
+
         while self.marks.last().is_some_and(|mark| mark.number >= moment) {
             self.marks.truncate(self.marks.len() - 1);
         }
@@ -395,6 +418,7 @@ impl Run {
         if let Some(index) = &mut self.event_index {
             index.truncate(&self.world);
         }
+
         self.latest = None;
         self.frontier = moment;
         self.frontier_time = self.world.now();
@@ -433,55 +457,64 @@ impl Run {
         let Some(event) = self.world.last_event() else {
             return;
         };
-        let mut kinds: Vec<(MarkKind, Option<ServerId>)> = Vec::new();
-        if let EventKind::Acted {
-            action,
-            groups,
-            skipped: None,
-            ..
-        } = &event.kind
-        {
-            let server = match groups.as_slice() {
-                [group] => group.first().copied(),
-                _ => None,
-            };
-            kinds.push((kind_of(action), server));
-        }
-        for (server, note) in &event.notes {
-            let kind = match note {
-                Note::ElectionStarted { .. } => MarkKind::Election,
-                Note::LeaderElected { .. } => MarkKind::Leader,
-                Note::CommitAdvanced {
-                    reason: raftworks_core::CommitReason::Majority,
-                    ..
-                } => MarkKind::Commit,
-                _ => continue,
-            };
-            kinds.push((kind, Some(*server)));
-        }
-        let is_completion = |effect: &Effect| matches!(effect, Effect::Completed { .. });
-        if event.effects.iter().any(is_completion) {
-            kinds.push((MarkKind::ClientDone, None));
-        }
+
+        let mut kinds = mark_kinds(event);
         if self.world.violations().len() > violations_before {
             kinds.push((MarkKind::Violation, None));
         }
         if self.world.caption().map(|caption| caption.number) > caption_before {
             kinds.push((MarkKind::Caption, None));
         }
-        let (number, time) = (event.number, event.time);
+
         for (kind, server) in kinds {
             let host = server.and_then(|id| self.world.host(id));
             let term = host.map_or(Term(0), |host| host.node().term());
             self.marks.push(RunMark {
-                number,
-                time,
+                number: event.number,
+                time: event.time,
                 kind,
                 server,
                 term,
             });
         }
     }
+}
+
+/// Returns the kind and the server of each mark that follows from `event` alone.
+fn mark_kinds(event: &Event) -> Vec<(MarkKind, Option<ServerId>)> {
+    let mut kinds = Vec::new();
+    if let EventKind::Acted {
+        action,
+        groups,
+        skipped: None,
+        ..
+    } = &event.kind
+    {
+        let server = match groups.as_slice() {
+            [group] => group.first().copied(),
+            _ => None,
+        };
+        kinds.push((kind_of(action), server));
+    }
+
+    for (server, note) in &event.notes {
+        let kind = match note {
+            Note::ElectionStarted { .. } => MarkKind::Election,
+            Note::LeaderElected { .. } => MarkKind::Leader,
+            Note::CommitAdvanced {
+                reason: CommitReason::Majority,
+                ..
+            } => MarkKind::Commit,
+            _ => continue,
+        };
+        kinds.push((kind, Some(*server)));
+    }
+
+    let is_completion = |effect: &Effect| matches!(effect, Effect::Completed { .. });
+    if event.effects.iter().any(is_completion) {
+        kinds.push((MarkKind::ClientDone, None));
+    }
+    kinds
 }
 
 fn kind_of(action: &Action) -> MarkKind {
@@ -516,14 +549,19 @@ impl Run {
         if self.moment() <= moment && self.moment() > cursor.moment() {
             cursor.world = self.world.clone();
         }
+
         while cursor.moment() < moment && cursor.step(self).is_some() {}
         cursor
     }
 
     /// Returns the last checkpoint at or before `moment`.
     pub(super) fn checkpoint(&self, moment: u64) -> &ScenarioWorld {
-        let index = (moment / self.checkpoint_events) as usize;
-        &self.checkpoints[index.min(self.checkpoints.len() - 1)]
+        &self.checkpoints[self.checkpoint_index(moment)]
+    }
+
+    fn checkpoint_index(&self, moment: u64) -> usize {
+        let last = self.checkpoints.len() - 1;
+        last.min((moment / self.checkpoint_events) as usize)
     }
 }
 
@@ -544,6 +582,7 @@ impl RunCursor {
         if moment >= run.frontier {
             return None;
         }
+
         match run.action_at(moment) {
             Some(action) => {
                 self.world.act(action.time, action.action.clone());

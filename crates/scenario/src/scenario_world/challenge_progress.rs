@@ -64,12 +64,15 @@ impl ChallengeProgress {
         if self.is_void || self.goals_met == challenge.goals.len() {
             return;
         }
+
         self.count_move(challenge, world);
         self.record_writes(world);
         self.was_preparing = world.has_script();
         if world.has_script() || world.hosts().iter().any(Host::is_leader) {
             self.undisturbed_since = world.now();
         }
+
+        // One event can meet several goals.
         while !world.has_script()
             && !self.is_void
             && let Some(goal) = challenge.goals.get(self.goals_met)
@@ -78,6 +81,7 @@ impl ChallengeProgress {
             self.goals_met += 1;
             self.miss = None;
         }
+
         if !self.is_void && self.goals_met < challenge.goals.len() {
             self.check_setbacks(challenge, world);
         }
@@ -85,7 +89,8 @@ impl ChallengeProgress {
 
     fn check_setbacks(&mut self, challenge: &Challenge, world: &ScenarioWorld) {
         self.setbacks.resize(challenge.setbacks.len(), false);
-        // Going backwards lets the first line that applies have the last word.
+
+        // Going backward lets the first line that applies have the last word.
         for (position, setback) in challenge.setbacks.iter().enumerate().rev() {
             let holds = self.is_met(&setback.condition, world);
             let has_held = std::mem::replace(&mut self.setbacks[position], holds);
@@ -101,6 +106,7 @@ impl ChallengeProgress {
         }
     }
 
+    /// Counts the latest event if it is a move. One that is not permitted voids the attempt.
     fn count_move(&mut self, challenge: &Challenge, world: &ScenarioWorld) {
         let previous = self.previous_move.take();
         let EventKind::Acted {
@@ -112,6 +118,7 @@ impl ChallengeProgress {
         else {
             return;
         };
+
         if *action == Action::TakeOver && !self.was_preparing {
             self.is_demonstration = true;
             return;
@@ -124,6 +131,7 @@ impl ChallengeProgress {
         self.miss = None;
         self.is_void = is_early || !challenge.permits(action);
         self.undisturbed_since = world.now();
+
         let is_way_back = previous.is_some_and(|previous| is_other_direction(&previous, action));
         if !is_way_back && !matches!(action, Action::Abandon(_) | Action::StopRetrying) {
             self.moves += 1;
@@ -131,6 +139,7 @@ impl ChallengeProgress {
         }
     }
 
+    /// Remembers the commands that leaders have just appended, once the challenge has begun.
     fn record_writes(&mut self, world: &ScenarioWorld) {
         let log_end = |host: &Host| host.node().log().last();
         for (host, before) in world.hosts().iter().zip(&self.log_ends) {
@@ -143,6 +152,7 @@ impl ChallengeProgress {
                 self.writes.push(last);
             }
         }
+
         self.log_ends = world.hosts().iter().map(log_end).collect();
     }
 
@@ -176,18 +186,20 @@ impl ChallengeProgress {
     }
 }
 
-/// Returns whether `second` does to the way back of some links what `first` did to them.
+/// Returns whether `second` repeats `first` on the opposite direction of its links.
 fn is_other_direction(first: &Action, second: &Action) -> bool {
     match (first, second) {
         (Action::Cut { .. }, Action::Cut { .. })
         | (Action::Restore { .. }, Action::Restore { .. }) => {
-            let ([from, to], back) = (first.selectors(), second.selectors());
-            back == [to, from]
+            let [from, to] = first.selectors();
+            second.selectors() == [to, from]
         }
         _ => false,
     }
 }
 
+/// Returns whether there are several candidates, every server that is up has voted in the same
+/// term, and no server has a majority.
 fn has_split_vote(hosts: &[Host]) -> bool {
     let running = || hosts.iter().filter(|host| host.is_up());
     let is_candidate = |host: &&Host| host.node().role() == Role::Candidate;
@@ -195,19 +207,26 @@ fn has_split_vote(hosts: &[Host]) -> bool {
     let [first, _, ..] = candidates[..] else {
         return false;
     };
+
     let vote_of = |host: &Host| {
         let node = host.node();
-        node.voted_for()
-            .filter(|_| node.term() == first.node().term())
+        if node.term() == first.node().term() {
+            node.voted_for()
+        } else {
+            None
+        }
     };
+
     // A crashed server's vote counts, because it may have been sent before the crash.
     let has_quorum = |candidate: &Host| {
         let has_voted = |id| {
-            let mut voters = hosts.iter().filter(|host| host.id() == id);
-            voters.any(|voter| vote_of(voter) == Some(candidate.id()))
+            hosts
+                .iter()
+                .any(|voter| voter.id() == id && vote_of(voter) == Some(candidate.id()))
         };
         let voters = candidate.node().configuration().voters();
         2 * voters.iter().filter(|id| has_voted(**id)).count() > voters.len()
     };
+
     running().all(|host| vote_of(host).is_some()) && !hosts.iter().any(has_quorum)
 }

@@ -24,39 +24,51 @@ pub(crate) fn evaluate(condition: &Condition, world: &ScenarioWorld) -> bool {
             .is_some_and(|host| log_terms(host).eq(terms.iter().copied())),
         Condition::Converged => converged(world),
         Condition::Term(term) => world.hosts().iter().any(|host| host.node().term() >= *term),
-        Condition::Voters(voters) => leader_host(world).is_some_and(|host| {
-            let server = host.node();
-            let configuration = server.configuration();
-            let mut voters = voters.clone();
-            voters.sort_unstable();
-            server.configuration_index() <= server.commit_index()
-                && !configuration.is_joint()
-                && configuration.voters() == voters
-        }),
+        Condition::Voters(voters) => {
+            leader_host(world).is_some_and(|host| has_committed_voters(host, voters))
+        }
         Condition::Joint => {
             leader_host(world).is_some_and(|host| host.node().configuration().is_joint())
         }
-        Condition::Response { key, value } => {
-            let last = world.clients().first().and_then(Client::last_completed);
-            last.is_some_and(|(invocation, response)| match response {
-                ResponseBody::Value {
-                    value: returned, ..
-                } => invocation.key() == key && returned.as_deref() == Some(value),
-                _ => false,
-            })
-        }
-        Condition::Violated { property, .. } => {
-            let mut found = world.violations().iter().chain(world.warnings());
-            found.any(|violation| violation.property == *property)
-        }
+        Condition::Response { key, value } => last_read_returned(world, key, value),
+        Condition::Violated { property, .. } => world
+            .violations()
+            .iter()
+            .chain(world.warnings())
+            .any(|violation| violation.property == *property),
         Condition::ViolatedAny => !world.violations().is_empty(),
         Condition::EventCount { .. } => false,
     }
 }
 
+/// Returns whether the configuration of `host` is committed, not joint, and has exactly `voters`.
+fn has_committed_voters(host: &Host, voters: &[ServerId]) -> bool {
+    let mut voters = voters.to_vec();
+    voters.sort_unstable();
+
+    let node = host.node();
+    let configuration = node.configuration();
+    node.configuration_index() <= node.commit_index()
+        && !configuration.is_joint()
+        && configuration.voters() == voters
+}
+
+/// Returns whether the user's last completed request was a read of `key` that returned `expected`.
+fn last_read_returned(world: &ScenarioWorld, key: &str, expected: &str) -> bool {
+    match world.clients().first().and_then(Client::last_completed) {
+        Some((invocation, ResponseBody::Value { value, .. })) => {
+            invocation.key() == key && value.as_deref() == Some(expected)
+        }
+        _ => false,
+    }
+}
+
+/// Returns whether `predicate` holds on the servers in scope `at`. It never holds on one that is
+/// down.
 fn holds_at(at: &ServerScope, world: &ScenarioWorld, predicate: impl Fn(&Host) -> bool) -> bool {
     let predicate = |host: &Host| host.is_up() && predicate(host);
     let at_server = |id: &ServerId| world.host(*id).is_some_and(&predicate);
+
     match at {
         ServerScope::Any(selector) => world.resolve(selector).iter().any(at_server),
         ServerScope::Every(selector) => {
@@ -64,8 +76,12 @@ fn holds_at(at: &ServerScope, world: &ScenarioWorld, predicate: impl Fn(&Host) -
             !servers.is_empty() && servers.iter().all(at_server)
         }
         ServerScope::Exactly(count, selector) => {
-            let servers = world.resolve(selector).into_iter();
-            servers.filter(at_server).count() == *count as usize
+            let matching = world
+                .resolve(selector)
+                .into_iter()
+                .filter(at_server)
+                .count();
+            matching == *count as usize
         }
         ServerScope::Majority => {
             let count = world.hosts().iter().filter(|host| predicate(host)).count();
@@ -78,6 +94,7 @@ pub(crate) fn leader_host(world: &ScenarioWorld) -> Option<&Host> {
     world.leader().and_then(|id| world.host(id))
 }
 
+/// Returns whether all members that are up have the same last entry, and have applied it.
 fn converged(world: &ScenarioWorld) -> bool {
     // Servers outside the leader's configuration do not receive the log.
     let is_member = |host: &&Host| {
@@ -91,9 +108,9 @@ fn converged(world: &ScenarioWorld) -> bool {
     let Some(first) = up.next() else {
         return false;
     };
+
     let last = first.node().log().last();
-    let mut all = std::iter::once(first).chain(up);
-    all.all(|host| {
+    std::iter::once(first).chain(up).all(|host| {
         let node = host.node();
         node.log().last() == last && node.last_applied() == last.index
     })
@@ -102,6 +119,6 @@ fn converged(world: &ScenarioWorld) -> bool {
 /// Returns the terms of the entries in the log of `host`.
 pub(crate) fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
     let log = host.node().log();
-    let entries = log.range(Index(1), log.last().index);
-    entries.map(|entry| entry.term)
+    log.range(Index(1), log.last().index)
+        .map(|entry| entry.term)
 }

@@ -148,9 +148,12 @@ impl ScenarioWorld {
         if let Some(significant) = &mut self.significant {
             significant.observe(&self.world, self.checks.history());
         }
+
+        // Only the logs and their indexes are ever revealed this way.
         if !self.details().contains(Details::LOGS | Details::INDEXES) {
             self.script.details = reveal::needed_details(self);
         }
+
         if self.progress.is_some() {
             self.check_goals();
         }
@@ -158,6 +161,7 @@ impl ScenarioWorld {
 
     #[cold]
     fn check_goals(&mut self) {
+        // Take the progress out, so that it can borrow the rest of `self` while it changes.
         let mut progress = self.progress.take();
         if let Some(progress) = &mut progress {
             progress.observe(self);
@@ -206,16 +210,21 @@ impl ScenarioWorld {
 
     /// Returns the upcoming steps except those of `every` lines, which always have a next turn.
     pub fn unreached_steps(&self) -> Vec<UpcomingStep> {
-        let repeats = |line: u32| {
-            // A `then` line repeats if the line that starts its chain does.
-            let backwards = self.scenario().steps.iter().rev();
-            let mut chain = backwards.skip_while(|step| step.line != line);
-            let first = chain.find(|step| !step.then);
-            first.is_some_and(|step| matches!(step.when, Schedule::Every { .. }))
-        };
         let mut steps = self.upcoming_steps();
-        steps.retain(|next| next.at.is_none() || !repeats(next.step.line));
+        steps.retain(|next| next.at.is_none() || !self.repeats(next.step.line));
         steps
+    }
+
+    /// Returns whether the step on `line` repeats. A `then` line does if the line that starts its
+    /// chain does.
+    fn repeats(&self, line: u32) -> bool {
+        self.scenario
+            .steps
+            .iter()
+            .rev()
+            .skip_while(|step| step.line != line)
+            .find(|step| !step.then)
+            .is_some_and(|step| matches!(step.when, Schedule::Every { .. }))
     }
 
     /// Returns the current caption, if any.
@@ -350,8 +359,9 @@ impl ScenarioWorld {
     /// Returns the entries that have been overwritten since the last action. Only a run
     /// [with an event index](crate::Run::with_event_index) records them.
     pub fn overwritten_entries(&self) -> &[OverwrittenEntry] {
-        let tracker = self.significant.as_ref();
-        tracker.map_or(&[], |tracker| tracker.overwritten.entries())
+        self.significant
+            .as_ref()
+            .map_or(&[], |tracker| tracker.overwritten.entries())
     }
 
     /// Returns the clients on the two sides of a partition, and their writes. Only a run

@@ -29,55 +29,69 @@ impl ScenarioWorld {
 /// Returns the parts that are drawn already, and those that the latest event depends on.
 pub(super) fn needed_details(world: &ScenarioWorld) -> Details {
     let mut details = world.details();
-    let mut needs_noops = !world.overwritten_entries().is_empty();
-    needs_noops |= world.hosts().iter().any(has_inherited_write);
+    let mut needs_noops =
+        !world.overwritten_entries().is_empty() || world.hosts().iter().any(has_inherited_write);
 
     for &(server, note) in &world.event().notes {
         if world.lacks_hidden_noop(note) {
             continue;
         }
-        if let Some((peer, peer_index, index)) = compared_entries(note) {
-            details = details | Details::LOGS;
-            needs_noops |= is_noop(world, peer, peer_index) || is_noop(world, server, index);
+        if let Some(compared) = compared_entries(note) {
+            details |= Details::LOGS;
+            needs_noops |= is_noop(world, compared.peer, compared.peer_index)
+                || is_noop(world, server, compared.own_index);
         } else if let Note::CommitWithheld { .. } = note {
-            details = details | Details::LOGS;
+            details |= Details::LOGS;
             needs_noops = true;
         }
     }
 
     if needs_noops && details.contains(Details::LOGS) {
-        details = details | Details::INDEXES;
+        details |= Details::INDEXES;
     }
     details
 }
 
-/// If `note` is a refusal that compares two logs, returns the peer, the index in the peer's log and
-/// the index in the server's own.
-fn compared_entries(note: Note) -> Option<(ServerId, Index, Index)> {
+/// The two entries on which a server has based a refusal.
+struct ComparedEntries {
+    /// The candidate or leader that was refused.
+    peer: ServerId,
+    peer_index: Index,
+    own_index: Index,
+}
+
+/// Returns the entries that were compared, if `note` is a refusal that compares two logs.
+fn compared_entries(note: Note) -> Option<ComparedEntries> {
     match note {
         Note::VoteRefused {
             candidate: peer,
-            reason,
+            reason: VoteRefusal::LogBehind { candidate, voter },
             ..
         }
         | Note::PreVoteRefused {
             candidate: peer,
-            reason,
+            reason: VoteRefusal::LogBehind { candidate, voter },
             ..
-        } => match reason {
-            VoteRefusal::LogBehind { candidate, voter } => {
-                Some((peer, candidate.index, voter.index))
-            }
-            _ => None,
-        },
+        } => Some(ComparedEntries {
+            peer,
+            peer_index: candidate.index,
+            own_index: voter.index,
+        }),
         Note::AppendRefused {
             leader: peer,
             reason,
-        } => match reason {
-            AppendRefusal::TooShort { probed, .. } => Some((peer, probed, probed)),
-            AppendRefusal::TermMismatch { leader, .. } => Some((peer, leader.index, leader.index)),
-            AppendRefusal::StaleTerm { .. } => None,
-        },
+        } => {
+            let index = match reason {
+                AppendRefusal::TooShort { probed, .. } => probed,
+                AppendRefusal::TermMismatch { leader, .. } => leader.index,
+                AppendRefusal::StaleTerm { .. } => return None,
+            };
+            Some(ComparedEntries {
+                peer,
+                peer_index: index,
+                own_index: index,
+            })
+        }
         _ => None,
     }
 }

@@ -84,10 +84,12 @@ impl Journal {
                 line.count -= 1;
             }
         }
+
         self.repetitions.truncate(kept);
         self.lines.truncate(self.lines_before(moment));
     }
 
+    /// Returns the index of the recent line that `event` repeats, if any.
     fn line_repeated_by(&self, event: &SignificantEvent) -> Option<usize> {
         for index in (0..self.lines.len()).rev().take(FOLD_WINDOW) {
             let earlier = &self.lines.get(index)?.event;

@@ -142,6 +142,7 @@ impl DataLoss {
         else {
             return None;
         };
+
         let loss = match action {
             Action::Wipe(_) => DataLoss::Wiped,
             Action::Fault(Fault::RollBack(_)) => DataLoss::RolledBack,
@@ -151,6 +152,7 @@ impl DataLoss {
             }) => DataLoss::Truncated,
             _ => return None,
         };
+
         let mut servers = groups.first()?.clone();
         if loss == DataLoss::RolledBack {
             servers.retain(|&id| world.host(id).is_some_and(Host::has_backup));
@@ -217,6 +219,7 @@ impl SignificantEvents {
         let mut tracker = SignificantEvents::default();
         tracker.remember_servers(world);
         tracker.overwritten.remember_tails(world);
+
         let nodes = world.hosts().iter().map(Host::node);
         if let Some(node) = nodes.max_by_key(|node| node.configuration().all().len()) {
             tracker.remember_configuration(node);
@@ -264,8 +267,8 @@ impl SignificantEvents {
         self.latest.push(event);
     }
 
-    /// Compares states, because an action may not affect all its targets, and because a failing disk
-    /// stops a server without any action.
+    /// Records crashes and restarts. It compares states, because an action may not affect all its
+    /// targets, and because a failing disk stops a server without any action.
     fn observe_processes(&mut self, world: &World) {
         let mut crashed = Vec::new();
         let mut restarted = Vec::new();
@@ -367,7 +370,7 @@ impl SignificantEvents {
                 self.push(SignificantEvent::TransferTimedOut { leader, target });
             }
             Note::SteppedDown { was, reason } => match (was, reason) {
-                // A leader that hands over is not deposed. The target's election is the news.
+                // A leader that transfers leadership is not deposed. Only the election is reported.
                 (Role::Leader, StepDownReason::HigherTerm { from, .. })
                     if self.transfer == Some((server, from)) => {}
                 (Role::Leader, _) => {
@@ -395,15 +398,11 @@ impl SignificantEvents {
     }
 
     fn observe_replication(&mut self, world: &World, server: ServerId, note: Note) {
-        let snapshot = |leader, follower, is_installed| SignificantEvent::SnapshotSent {
-            leader,
-            follower,
-            is_installed,
-        };
         let sender = match &world.event().kind {
             EventKind::Delivered { message, .. } => Some(message.from),
             _ => None,
         };
+
         match (note, sender) {
             (Note::EntriesRemoved { first, last }, Some(Address::Server(_)))
                 if appends(world.event(), first) =>
@@ -423,10 +422,18 @@ impl SignificantEvents {
             (Note::SnapshotStarted { follower, .. }, _)
                 if sends_snapshot(world.event(), follower) =>
             {
-                self.push(snapshot(server, follower, false));
+                self.push(SignificantEvent::SnapshotSent {
+                    leader: server,
+                    follower,
+                    is_installed: false,
+                });
             }
             (Note::SnapshotInstalled { .. }, Some(Address::Server(leader))) => {
-                self.push(snapshot(leader, server, true));
+                self.push(SignificantEvent::SnapshotSent {
+                    leader,
+                    follower: server,
+                    is_installed: true,
+                });
             }
             (Note::CaughtUp { follower, .. }, _)
                 if world.joining_servers().any(|id| id == follower)
@@ -446,6 +453,7 @@ impl SignificantEvents {
         let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
             return;
         };
+
         // PreVote has prevented a disruption only if a working leader keeps the server's term.
         let term = leader.node().term();
         let is_in_term = world
@@ -497,8 +505,10 @@ impl SignificantEvents {
 /// Returns the number of logs that contain `entry`, including those of crashed servers.
 pub(crate) fn logs_with(world: &World, entry: Position) -> usize {
     let has_entry = |host: &&Host| {
-        let stored = host.node().log().get(entry.index);
-        stored.is_some_and(|stored| stored.term == entry.term)
+        host.node()
+            .log()
+            .get(entry.index)
+            .is_some_and(|stored| stored.term == entry.term)
     };
     world.hosts().iter().filter(has_entry).count()
 }
@@ -512,8 +522,9 @@ fn has_taken_over(world: &World, successor: ServerId, predecessor: ServerId) -> 
 }
 
 fn is_pre_candidate(world: &World, server: ServerId) -> bool {
-    let host = world.host(server);
-    host.is_some_and(|host| host.node().role() == Role::PreCandidate)
+    world
+        .host(server)
+        .is_some_and(|host| host.node().role() == Role::PreCandidate)
 }
 
 /// Returns whether `event` sent a part of a snapshot to `follower`.

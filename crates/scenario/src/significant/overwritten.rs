@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use raftworks_core::{Entry, Index, Note, ServerId};
+use raftworks_sim::host::host_index;
 use raftworks_sim::{Author, Command, EventKind, Host, World};
 
 /// The number of entries at the end of each log that are remembered if they are overwritten.
@@ -42,18 +43,21 @@ impl OverwrittenEntries {
         {
             self.entries.clear();
         }
+
         for &(server, note) in &event.notes {
             if let Note::EntriesRemoved { first, last } = note {
                 self.record(server, first, last);
             }
         }
+
         self.remember_tails(world);
     }
 
     fn record(&mut self, server: ServerId, first: Index, last: Index) {
         // Only the latest overwrite of each server is kept, which bounds the list.
         self.entries.retain(|earlier| earlier.server != server);
-        let tail = self.tails.get(raftworks_sim::host::host_index(server));
+
+        let tail = self.tails.get(host_index(server));
         for entry in tail.into_iter().flatten() {
             if (first..=last).contains(&entry.index) {
                 let entry = entry.clone();
@@ -76,11 +80,13 @@ fn update_tail(host: &Host, tail: &mut VecDeque<Entry<Command>>) {
     if tail.back().map(Entry::position) == Some(log.last()) {
         return;
     }
+
     while let Some(copy) = tail.back()
         && log.get(copy.index).map(Entry::position) != Some(copy.position())
     {
         tail.pop_back();
     }
+
     let last = log.last().index.0;
     let first = (last + 1).saturating_sub(TAIL_LENGTH);
     let next = tail.back().map_or(0, |copy| copy.index.0 + 1).max(first);

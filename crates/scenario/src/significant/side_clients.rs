@@ -87,6 +87,22 @@ impl WriteFate {
     fn is_final(self) -> bool {
         matches!(self, WriteFate::Committed(_) | WriteFate::Lost(_))
     }
+
+    fn rank(self) -> FateRank {
+        match self {
+            WriteFate::Sent | WriteFate::Refused | WriteFate::Lost(_) => FateRank::NotStored,
+            WriteFate::Uncommitted(_, copies) => FateRank::Stored { copies },
+            WriteFate::Committed(_) => FateRank::Committed,
+        }
+    }
+}
+
+/// Orders fates from worst to best.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum FateRank {
+    NotStored,
+    Stored { copies: usize },
+    Committed,
 }
 
 impl SideClients {
@@ -105,11 +121,13 @@ impl SideClients {
         {
             self.observe_action(world, action);
         }
+
         if let Some(refusal) = refusal_in_last_event(world) {
             self.refusal = Some(refusal);
             // Only a redirect is part of a write's fate, so any other refusal is newer news.
             self.are_latest_news &= refusal.is_redirect;
         }
+
         for write in &mut self.writes {
             let was_final = write.fate.is_final();
             write.observe(world);
@@ -137,19 +155,28 @@ impl SideClients {
                 self.are_latest_news = false;
             }
         }
-        // The user stays with their pending request, and a new leader makes no client change sides.
+
+        self.update_sides(world, self.anchor(world));
+    }
+
+    /// Returns a server on the side to which the user's client belongs.
+    fn anchor(&self, world: &World) -> Option<ServerId> {
+        // A client with a pending request must stay on the side to which that request belongs.
         let pending = world.clients()[0]
             .in_flight()
             .iter()
             .rev()
             .find_map(PendingOperation::home);
+        if pending.is_some() {
+            return pending;
+        }
+
+        // Otherwise, keep the current side, so that a change of leader does not swap the clients.
         let keeps_side = self.partitioned_in.is_some() || !self.writes.is_empty();
-        let current = self
-            .sides
-            .as_ref()
-            .filter(|_| keeps_side)
-            .map(|[first, _]| first[0]);
-        self.update_sides(world, pending.or(current).or(world.leader()));
+        if keeps_side && let Some([first, _]) = &self.sides {
+            return Some(first[0]);
+        }
+        world.leader()
     }
 
     /// Starts following the pending request of `client`, if it is a write.
@@ -157,6 +184,7 @@ impl SideClients {
         let Some(write) = SingleWrite::pending(world, &world.clients()[client.0 as usize]) else {
             return;
         };
+
         self.writes.retain(|write| write.client != client);
         let position = self.writes.partition_point(|write| write.client < client);
         self.writes.insert(position, write);
@@ -168,21 +196,7 @@ impl SideClients {
         let mut sides = world.sides();
         if sides.len() < 2 || !world.settings().clients.is_empty() {
             self.partitioned_in = None;
-            let is_waiting = world
-                .clients()
-                .iter()
-                .filter(|client| !client.is_generated())
-                .filter_map(Client::current)
-                .any(|request| request.is_single_attempt || request.home().is_some());
-            // A request that is submitted after the partition does not prolong it.
-            let is_new_request = matches!(
-                world.event().kind,
-                EventKind::Acted {
-                    action: Action::Submit { .. },
-                    ..
-                }
-            );
-            if is_new_request || (self.writes.is_empty() && !is_waiting) {
+            if !self.outlasts_partition(world) {
                 self.sides = None;
             }
             return;
@@ -193,6 +207,26 @@ impl SideClients {
         sides.sort_by_key(|side| Reverse((has_anchor(side), side.len())));
         sides.truncate(2);
         self.sides = sides.try_into().ok();
+    }
+
+    /// Returns whether the sides of the last partition are still of interest.
+    fn outlasts_partition(&self, world: &World) -> bool {
+        // A request that is submitted after the partition does not prolong it.
+        if let EventKind::Acted {
+            action: Action::Submit { .. },
+            ..
+        } = world.event().kind
+        {
+            return false;
+        }
+
+        let is_waiting = world
+            .clients()
+            .iter()
+            .filter(|client| !client.is_generated())
+            .filter_map(Client::current)
+            .any(|request| request.is_single_attempt || request.home().is_some());
+        is_waiting || !self.writes.is_empty()
     }
 }
 
@@ -205,6 +239,7 @@ impl SingleWrite {
         let CommandKind::Set { value } = command.kind() else {
             return None;
         };
+
         Some(SingleWrite {
             client: client.id(),
             key: request.invocation.key().to_owned(),
@@ -220,21 +255,25 @@ impl SingleWrite {
 
     fn observe(&mut self, world: &World) {
         let client = &world.clients()[self.client.0 as usize];
-        let mut pending = client.in_flight().iter();
-        self.is_pending = pending.any(|operation| operation.invocation.sequence() == self.sequence);
-        let completed = client.last_completed();
-        self.is_acknowledged |= completed.is_some_and(|(done, _)| done.sequence() == self.sequence);
+        self.is_pending = client
+            .in_flight()
+            .iter()
+            .any(|operation| operation.invocation.sequence() == self.sequence);
+        self.is_acknowledged |= client
+            .last_completed()
+            .is_some_and(|(done, _)| done.sequence() == self.sequence);
 
         if self.fate.is_final() {
             return;
         }
         self.record_entries(world);
-        let fates = self.entries.iter().map(|&entry| fate_of(world, entry));
-        let best = fates.max_by_key(|fate| match fate {
-            WriteFate::Committed(_) => (2, 0),
-            WriteFate::Uncommitted(_, copies) => (1, *copies),
-            _ => (0, 0),
-        });
+
+        // A duplicated write has several entries, and shares the fate of the most successful one.
+        let best = self
+            .entries
+            .iter()
+            .map(|&entry| fate_of(world, entry))
+            .max_by_key(|fate| fate.rank());
         if let Some(fate) = best {
             self.fate = fate;
         } else if let Some(refusal) = refusal_in_last_event(world)
@@ -294,6 +333,7 @@ fn refusal_in_last_event(world: &World) -> Option<Refusal> {
         ResponseBody::Busy => false,
         _ => return None,
     };
+
     event.effects.iter().find_map(|effect| match *effect {
         Effect::Abandoned { client, sequence } => Some(Refusal {
             client,
@@ -311,6 +351,7 @@ fn fate_of(world: &World, entry: Position) -> WriteFate {
         (host.committed() >= entry.index).then_some(stored.term)
     };
     let mut committed_terms = world.hosts().iter().filter_map(committed_term);
+
     if committed_terms.clone().any(|term| term == entry.term) {
         return WriteFate::Committed(entry);
     }

@@ -109,9 +109,11 @@ impl UserRequests {
         }
     }
 
+    /// Reports the requests that have just begun to wait at a leader without a quorum.
     fn observe_stalls(&mut self, reporter: &mut Reporter<'_>) {
         let world = reporter.world;
         let known = std::mem::take(&mut self.stalled);
+
         for client in world
             .clients()
             .iter()
@@ -135,6 +137,7 @@ impl UserRequests {
         }
     }
 
+    /// Starts following an abandoned command, which may still be applied.
     fn follow(&mut self, abandoned: &OperationRecord) {
         if matches!(abandoned.invocation, Invocation::Command(_)) {
             self.abandoned.push(abandoned.number);
@@ -169,6 +172,7 @@ impl<'a> Reporter<'a> {
         });
     }
 
+    /// Reports a request that has just been submitted, but could not be sent.
     fn observe_submission(&mut self) {
         if let EventKind::Acted {
             action: Action::Submit { client, .. },
@@ -193,10 +197,8 @@ impl<'a> Reporter<'a> {
             && let Some(record) = self.find(client, response.sequence)
             && record.ended().is_none_or(|end| end.event == event.number)
         {
-            self.report(
-                record,
-                response_stage(self.history, record, server, &response.body),
-            );
+            let stage = response_stage(self.history, record, server, &response.body);
+            self.report(record, stage);
 
             // A retry that a response triggers at once has no `Effect` of its own.
             if record.ended().is_none()
@@ -239,6 +241,7 @@ fn misses_a_write(history: &History, read: &OperationRecord, applied: Index) -> 
     let Invocation::Read { key, .. } = &read.invocation else {
         return false;
     };
+
     history.records().any(|write| {
         let is_missed = write
             .effect

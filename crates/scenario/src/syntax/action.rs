@@ -1,5 +1,8 @@
-//! Parses and prints the actions of the scenario language, such as `crash leader`. This includes
-//! the arguments that select a server (here `leader`) or identify a message.
+//! Parses the actions of the scenario language, such as `crash leader`. This includes the arguments
+//! that select a server (here `leader`) or identify a message.
+//!
+//! The simulator prints actions. Only a [`RunAction`], which adds a position in a run, is printed
+//! here.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -16,21 +19,24 @@ use raftworks_sim::{
 use super::Parsed;
 use super::attack::{attack, is_message_filter};
 use super::fault::{crash, fault};
-use super::option::{members, quorums, runtime_setting};
+use super::option::{members, on_or_off, quorums, runtime_setting};
 use super::value::{
-    delay_distribution, is_name, number, percentage, positive_or_off, time, value_text,
+    delay_distribution, is_name, key_and_value, number, percentage, positive_or_off, time,
+    value_text,
 };
 use crate::expected_input::{Expected, InputLimit, SyntaxElement};
-use crate::keywords::{FAULT_VERBS, LINK_CLAUSES};
+use crate::keywords::{FAULT_VERBS, LINK_CLAUSES, LinkProperty};
 use crate::lexer::{Token, TokenCursor};
 use crate::syntax_tree::RunAction;
 use crate::validate::ReferenceKind;
 
+/// Parses a verb and its arguments. Of a link with `<->`, it returns only the first direction.
 pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let verb = line.peek_word().unwrap_or_default();
     if !VERBS.contains(&verb) {
         return Err(line.expected_one_of(SyntaxElement::Action, &VERBS));
     }
+
     line.skip();
     Ok(match verb {
         "crash" => crash(line)?,
@@ -76,10 +82,7 @@ pub(super) fn action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         "cas" => compare_and_set(line)?,
         "abandon" => Action::Abandon(sender(line)?.unwrap_or(ClientId::USER)),
         "stop-retrying" => Action::StopRetrying,
-        "load" => {
-            let states = [("on", true), ("off", false)];
-            Action::Load(line.require_one_of(SyntaxElement::OnOrOff, &states)?)
-        }
+        "load" => Action::Load(on_or_off(line)?),
         "transfer" => Action::Transfer {
             to: single_selector(line)?,
             by: optional_target(line, "by")?,
@@ -120,6 +123,7 @@ fn in_flight_policy(line: &mut TokenCursor<'_>) -> InFlightPolicy {
     }
 }
 
+/// Parses the two or more groups of a partition, such as `1 2 | 3 4 5`.
 fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
     let mut groups = vec![vec![single_selector(line)?]];
     while !line.is_at_end() && line.peek_word() != Some(DROP_IN_FLIGHT) {
@@ -129,17 +133,18 @@ fn groups(line: &mut TokenCursor<'_>) -> Parsed<Vec<Vec<Selector>>> {
             group.push(single_selector(line)?);
         }
     }
+
     if groups.len() < 2 {
         return Err(line.expected(SyntaxElement::AnotherGroup));
     }
     Ok(groups)
 }
 
+/// Parses the arguments of `write`. With both a server and a sender, it is sent only once.
 fn write(line: &mut TokenCursor<'_>) -> Parsed<Action> {
-    let key = value_text(line, InputLimit::Key)?;
-    line.require_symbol("=")?;
-    let value = value_text(line, InputLimit::Value)?;
+    let (key, value) = key_and_value(line)?;
     let to = optional_target(line, "to")?;
+
     if let Some(to) = to.clone()
         && let Some(client) = sender(line)?
     {
@@ -159,16 +164,19 @@ fn sender(line: &mut TokenCursor<'_>) -> Parsed<Option<ClientId>> {
         return Ok(None);
     }
     line.require_word("client")?;
+
     let expected = (InputLimit::Client, super::MAX_CLIENTS as u64);
     let is_valid = |id: &u32| *id as usize <= super::MAX_CLIENTS;
     let id = line.require(expected, |word| word.parse().ok().filter(is_valid))?;
     Ok(Some(ClientId(id)))
 }
 
+/// Parses the arguments of `read`. With both a server and a sender, it is sent only once.
 fn read(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let key = value_text(line, InputLimit::Key)?;
     let mode = line.take_one_of(&READ_MODES).unwrap_or(ReadMode::Index);
     let to = optional_target(line, "to")?;
+
     if let Some(to) = to.clone()
         && let Some(client) = sender(line)?
     {
@@ -217,6 +225,7 @@ fn compare_and_set(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     };
     let value = value_text(line, InputLimit::Value)?;
     let to = optional_target(line, "to")?;
+
     Ok(Action::CompareAndSet {
         key,
         expected,
@@ -240,6 +249,7 @@ fn optional_target(line: &mut TokenCursor<'_>, word: &'static str) -> Parsed<Opt
     Ok(None)
 }
 
+/// Parses the arguments of the membership change named by `verb`.
 pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<MemberChange> {
     Ok(match verb {
         "add" => {
@@ -262,16 +272,19 @@ pub(super) fn member_change(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Me
     })
 }
 
+/// Parses a message ID, such as `append 3 from 1 to 2 in term 4`.
 pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
     let kind = line.require_one_of(SyntaxElement::MessageKind, &MESSAGE_KEYWORDS)?;
     let is_valid = |n: &u32| *n > 0;
     let number = line.require(SyntaxElement::MessageNumber, |word| {
         word.parse().ok().filter(is_valid)
     })?;
+
     line.require_word("from")?;
     let from = address(line)?;
     line.require_word("to")?;
     let to = address(line)?;
+
     let between_servers = matches!((from, to), (Address::Server(_), Address::Server(_)));
     let term = if between_servers {
         line.require_word("in")?;
@@ -280,6 +293,7 @@ pub(super) fn message(line: &mut TokenCursor<'_>) -> Parsed<MessageId> {
     } else {
         0
     };
+
     Ok(MessageId {
         from,
         to,
@@ -345,22 +359,28 @@ pub(super) fn single_action(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     Ok(action)
 }
 
+/// Parses the rest of the line as one or more link properties, such as `latency 5ms loss 2%`.
 pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {
     let mut change = LinkChange::default();
     loop {
         match line.require_one_of(SyntaxElement::LinkChange, &LINK_CLAUSES)? {
-            0 => change.latency = Some(delay_distribution(line)?),
-            1 => change.loss_ppm = Some(percentage(line)?),
-            2 => change.duplicate_ppm = Some(percentage(line)?),
-            3 => change.corrupt_ppm = Some(percentage(line)?),
-            4 => change.jitter_us = Some(time(line)?.0),
-            5 => change.stragglers = Some((percentage(line)?, delay_distribution(line)?)),
-            6 => change.bandwidth = Some(positive_or_off(line, SyntaxElement::Bandwidth)?),
-            _ => {
+            LinkProperty::Latency => change.latency = Some(delay_distribution(line)?),
+            LinkProperty::Loss => change.loss_ppm = Some(percentage(line)?),
+            LinkProperty::Duplicate => change.duplicate_ppm = Some(percentage(line)?),
+            LinkProperty::Corrupt => change.corrupt_ppm = Some(percentage(line)?),
+            LinkProperty::Jitter => change.jitter_us = Some(time(line)?.0),
+            LinkProperty::Stragglers => {
+                change.stragglers = Some((percentage(line)?, delay_distribution(line)?));
+            }
+            LinkProperty::Bandwidth => {
+                change.bandwidth = Some(positive_or_off(line, SyntaxElement::Bandwidth)?);
+            }
+            LinkProperty::Capacity => {
                 let max = positive_or_off(line, SyntaxElement::Capacity)?;
                 change.capacity = Some(u32::try_from(max).unwrap_or(u32::MAX));
             }
         }
+
         if line.is_at_end() {
             line.suggest(LINK_CLAUSES.map(|(word, _)| word));
             return Ok(change);
@@ -371,58 +391,59 @@ pub(super) fn link_change(line: &mut TokenCursor<'_>) -> Parsed<LinkChange> {
 /// Parses one or more selectors as their union, as in `crash leader 3`. Only the first may be a
 /// name.
 pub(super) fn selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
-    let is_continuation = |word: &str| {
-        let is_selector = SELECTORS.iter().any(|(name, _)| *name == word);
-        is_selector
-            || parse_server_id(word).is_some()
-            || ["server", "with", "without"].contains(&word)
-    };
-    let mut all = vec![single_selector(line)?];
-    while line.peek_word().is_some_and(is_continuation) {
+    let first = single_selector(line)?;
+    if !is_at_further_selector(line) {
+        return Ok(first);
+    }
+
+    let mut all = vec![first];
+    while is_at_further_selector(line) {
         all.push(single_selector(line)?);
     }
-    Ok(match all.pop() {
-        Some(only) if all.is_empty() => only,
-        last => {
-            all.extend(last);
-            Selector::Several(all)
-        }
+    Ok(Selector::Several(all))
+}
+
+/// Returns whether the next word starts a selector other than a name.
+fn is_at_further_selector(line: &TokenCursor<'_>) -> bool {
+    line.peek_word().is_some_and(|word| {
+        SELECTORS.iter().any(|(name, _)| *name == word)
+            || parse_server_id(word).is_some()
+            || matches!(word, "server" | "with" | "without")
     })
 }
 
-/// Parses a single selector.
 fn single_selector(line: &mut TokenCursor<'_>) -> Parsed<Selector> {
     if line.take_word("server") {
         return Ok(Selector::Server(server(line)?));
     }
-    for (word, has) in [("with", true), ("without", false)] {
-        if line.take_word(word) {
-            let index = Index(number(line, SyntaxElement::EntryIndex)?);
-            return Ok(if has {
-                Selector::With(index)
-            } else {
-                Selector::Without(index)
-            });
-        }
+    if line.take_word("with") {
+        let index = Index(number(line, SyntaxElement::EntryIndex)?);
+        return Ok(Selector::With(index));
     }
+    if line.take_word("without") {
+        let index = Index(number(line, SyntaxElement::EntryIndex)?);
+        return Ok(Selector::Without(index));
+    }
+
     line.suggest(SELECTORS.iter().map(|&(word, _)| word));
-    let parse = |word: &str| {
-        let keyword = SELECTORS.iter().find(|(name, _)| *name == word);
-        if let Some((_, selector)) = keyword {
-            return Some(selector.clone());
-        }
-        if let Some(id) = parse_server_id(word) {
-            return Some(Selector::Server(id));
-        }
-        is_name(word).then(|| Selector::Named(word.to_owned()))
-    };
-    let selector = line.require(SyntaxElement::Servers, parse)?;
+    let selector = line.require(SyntaxElement::Servers, parse_selector)?;
     match selector {
         Selector::Server(id) => line.record_reference(ReferenceKind::Server(id)),
         Selector::Named(_) => line.record_reference(ReferenceKind::Name),
         _ => {}
     }
     Ok(selector)
+}
+
+/// Converts a keyword, a server ID or a name to a selector.
+fn parse_selector(word: &str) -> Option<Selector> {
+    if let Some((_, selector)) = SELECTORS.iter().find(|(name, _)| *name == word) {
+        return Some(selector.clone());
+    }
+    if let Some(id) = parse_server_id(word) {
+        return Some(Selector::Server(id));
+    }
+    is_name(word).then(|| Selector::Named(word.to_owned()))
 }
 
 fn parse_server_id(word: &str) -> Option<ServerId> {

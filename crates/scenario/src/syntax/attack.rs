@@ -1,5 +1,5 @@
-//! Parses and prints the actions in a scenario file that simulate a network attacker, such as
-//! `replay` and `forge`.
+//! Parses the actions in a scenario file that simulate a network attacker, such as `replay` and
+//! `forge`.
 
 use raftworks_core::Term;
 use raftworks_sim::action::FORGEABLE_KINDS;
@@ -8,8 +8,8 @@ use raftworks_sim::{Attack, Forgery, MessageFilter, MessageKind};
 
 use super::Parsed;
 use super::action::{endpoints, member_change, selector};
-use super::value::{number, value_text};
-use crate::expected_input::{InputLimit, SyntaxElement};
+use super::value::{key_and_value, number};
+use crate::expected_input::SyntaxElement;
 use crate::lexer::{Token, TokenCursor};
 
 /// Keywords that start a membership change.
@@ -30,34 +30,28 @@ pub(super) fn attack(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Attack> {
             Attack::Redirect { message, to }
         }
         "alter" => {
-            let (message, forged) = forgery(line)?;
-            Attack::Alter {
-                message,
-                forgery: forged,
-            }
+            let (message, forgery) = forged_message(line)?;
+            Attack::Alter { message, forgery }
         }
-        "forge"
-            if line
-                .peek_word()
-                .is_some_and(|word| MEMBER_CHANGE_VERBS.contains(&word)) =>
-        {
-            let verb = line.peek_word().unwrap_or_default();
-            line.skip();
-            Attack::ForgeChange(member_change(verb, line)?)
-        }
-        "forge" => {
-            line.suggest(MEMBER_CHANGE_VERBS);
-            let (message, forged) = forgery(line)?;
-            Attack::Forge {
-                message,
-                forgery: forged,
-            }
-        }
+        "forge" => forge(line)?,
         "hold" => Attack::Hold(message_filter(line)?),
         "release" => Attack::Release(message_filter(line)?),
         "steal-keys" => Attack::StealKeys(selector(line)?),
         _ => Attack::RenewKeys,
     })
+}
+
+/// Parses the argument of `forge`: a membership change or a message.
+fn forge(line: &mut TokenCursor<'_>) -> Parsed<Attack> {
+    line.suggest(MEMBER_CHANGE_VERBS);
+    let verb = line.peek_word().unwrap_or_default();
+    if MEMBER_CHANGE_VERBS.contains(&verb) {
+        line.skip();
+        return Ok(Attack::ForgeChange(member_change(verb, line)?));
+    }
+
+    let (message, forgery) = forged_message(line)?;
+    Ok(Attack::Forge { message, forgery })
 }
 
 /// Returns whether the next tokens are a message filter (`append from …`) rather than a message ID
@@ -86,10 +80,11 @@ fn filter_endpoints(kind: MessageKind, line: &mut TokenCursor<'_>) -> Parsed<Mes
 }
 
 /// Parses a filter for a forgeable kind of message, followed by the forged contents.
-fn forgery(line: &mut TokenCursor<'_>) -> Parsed<(MessageFilter, Forgery)> {
+fn forged_message(line: &mut TokenCursor<'_>) -> Parsed<(MessageFilter, Forgery)> {
     let kinds = FORGEABLE_KINDS.map(|kind| (kind_keyword(kind), kind));
     let kind = line.require_one_of(SyntaxElement::ForgedKind, &kinds)?;
     let message = filter_endpoints(kind, line)?;
+
     let mut forgery = Forgery::default();
     if line.take_word("in") {
         line.require_word("term")?;
@@ -97,9 +92,7 @@ fn forgery(line: &mut TokenCursor<'_>) -> Parsed<(MessageFilter, Forgery)> {
     }
     if kind == MessageKind::AppendEntries {
         if line.take_word("entry") {
-            let key = value_text(line, InputLimit::Key)?;
-            line.require_symbol("=")?;
-            forgery.entry = Some((key, value_text(line, InputLimit::Value)?));
+            forgery.entry = Some(key_and_value(line)?);
         }
         forgery.committed = line.take_word("committed");
     }

@@ -6,13 +6,13 @@ use raftworks_core::{Index, Position, Term};
 use raftworks_sim::notation::{DisplayMicros, Quoted, keyword_for};
 
 use super::action::{action, single_action};
-use super::expect::{condition, property};
+use super::expect::{condition, is_at_key, property};
 use super::step::trigger;
 use super::value::{positive_time_us, quoted_text};
 use super::{Parsed, check_limit};
 use crate::expected_input::{InputLimit, SyntaxElement};
 use crate::keywords::{GOAL_CONDITIONS, MOVES};
-use crate::lexer::{Token, TokenCursor};
+use crate::lexer::TokenCursor;
 use crate::validate::ReferenceKind;
 use crate::{Challenge, Condition, Goal, GoalCondition, Setback, SetbackKind, SolutionStep};
 
@@ -40,14 +40,7 @@ pub(super) fn challenge_line(
         "solution" => {
             let steps = &mut challenge.solution;
             check_limit(InputLimit::Steps, steps.len(), MAX_SOLUTION_STEPS, line)?;
-            steps.push(if line.take_word("run") {
-                SolutionStep::Run
-            } else if matches!(line.peek_word(), Some("cut" | "restore")) {
-                // These moves apply to both directions, whichever arrow they have.
-                SolutionStep::Move(action(line)?)
-            } else {
-                SolutionStep::Move(single_action(line)?)
-            });
+            steps.push(solution_step(line)?);
         }
         "moves" => {
             while challenge.moves.is_empty() || !line.is_at_end() {
@@ -60,6 +53,18 @@ pub(super) fn challenge_line(
         _ => challenge.explanation = quoted_text(line)?,
     }
     Ok(())
+}
+
+fn solution_step(line: &mut TokenCursor<'_>) -> Parsed<SolutionStep> {
+    if line.take_word("run") {
+        return Ok(SolutionStep::Run);
+    }
+
+    // These moves apply to both directions, whichever arrow they have.
+    if matches!(line.peek_word(), Some("cut" | "restore")) {
+        return Ok(SolutionStep::Move(action(line)?));
+    }
+    Ok(SolutionStep::Move(single_action(line)?))
 }
 
 fn setback(kind: SetbackKind, challenge: &mut Challenge, line: &mut TokenCursor<'_>) -> Parsed<()> {
@@ -84,27 +89,25 @@ fn conjunction(line: &mut TokenCursor<'_>) -> Parsed<GoalCondition> {
             goal_condition(line)?
         });
     }
+
     Ok(match all.len() {
         1 => all.remove(0),
         _ => GoalCondition::All(all),
     })
 }
 
-/// A word followed by `=` is a key, even if it is spelled like a keyword.
-fn is_at_key(line: &TokenCursor<'_>) -> bool {
-    matches!(line.peek_second(), Some(Token::Symbol("=")))
-}
-
+/// Parses a condition of an expectation, or one of those that only a goal can have.
 fn goal_condition(line: &mut TokenCursor<'_>) -> Parsed<GoalCondition> {
     line.suggest(GOAL_CONDITIONS);
     let word = line.peek_word().unwrap_or_default();
     if is_at_key(line) || !GOAL_CONDITIONS.contains(&word) {
         return condition(line).map(GoalCondition::Holds);
     }
+
     line.skip();
     Ok(match word {
         "leaders" => GoalCondition::Leaders(server_count(line)?),
-        "when" => GoalCondition::When(trigger(line, false)?),
+        "when" => GoalCondition::When(trigger(line)?),
         "split-vote" => GoalCondition::SplitVote,
         "no-leader" => {
             line.require_word("for")?;
@@ -159,11 +162,13 @@ impl Display for Challenge {
         if let Some(par) = self.par {
             writeln!(f, "par {par}")?;
         }
+
         for (word, text) in [("hint", &self.hint), ("solved", &self.explanation)] {
             if !text.is_empty() {
                 writeln!(f, "{word} {}", Quoted(text))?;
             }
         }
+
         for setback in &self.setbacks {
             let word = match setback.kind {
                 SetbackKind::Lost => "lost",
@@ -172,6 +177,7 @@ impl Display for Challenge {
             };
             writeln!(f, "{word} {} {}", Quoted(&setback.text), setback.condition)?;
         }
+
         self.solution.iter().try_for_each(|step| match step {
             SolutionStep::Move(action) => writeln!(f, "solution {action}"),
             SolutionStep::Run => writeln!(f, "solution run"),

@@ -10,11 +10,11 @@ use raftworks_sim::notation::{DisplayMicros, MaybeQuoted, keyword_for};
 
 use super::action::{selector, server};
 use super::option::servers;
-use super::step::trigger;
-use super::value::{number, time, value_text};
+use super::step::counted_trigger;
+use super::value::{key_and_value, number, time};
 use super::{Parsed, checked, terms};
 use crate::error::{ParseError, nearest};
-use crate::expected_input::{InputLimit, SyntaxElement};
+use crate::expected_input::SyntaxElement;
 use crate::keywords::{CONDITIONS, COUNTS};
 use crate::lexer::{Token, TokenCursor};
 use crate::validate::ReferenceKind;
@@ -24,33 +24,41 @@ use crate::{Condition, Expectation, ServerScope, TimeConstraint};
 pub(super) fn expectation(line: &mut TokenCursor<'_>) -> Parsed<Expectation> {
     line.suggest(["always", "never", "violates"]);
     line.suggest(COUNTS.map(|(word, _)| word));
+
     let (condition, timing) = match line.peek_word() {
-        // A word followed by `=` is a key, even if it is spelled like a keyword.
-        _ if matches!(line.peek_second(), Some(Token::Symbol("="))) => {
-            condition_with_deadline(line)?
-        }
+        _ if is_at_key(line) => condition_with_deadline(line)?,
         Some("violates") => violated(line)?,
         Some("always") => {
             line.skip();
-            let (condition, (from, to)) = (condition(line)?, window(line)?);
+            let condition = condition(line)?;
+            let (from, to) = window(line)?;
             (condition, TimeConstraint::Always { from, to })
         }
         Some("never") => {
             line.skip();
-            let (condition, (from, to)) = (condition(line)?, window(line)?);
+            let condition = condition(line)?;
+            let (from, to) = window(line)?;
             (condition, TimeConstraint::Never { from, to })
         }
         Some(word) if COUNTS.iter().any(|(known, _)| *known == word) => {
-            let (count, (from, to)) = (event_count(line)?, window(line)?);
+            let count = event_count(line)?;
+            let (from, to) = window(line)?;
             (count, TimeConstraint::During { from, to })
         }
         _ => condition_with_deadline(line)?,
     };
+
     Ok(Expectation {
         line: line.number(),
         condition,
         timing,
     })
+}
+
+/// Returns whether the next token is followed by `=`. That makes it a key, even if it is spelled
+/// like a keyword.
+pub(super) fn is_at_key(line: &TokenCursor<'_>) -> bool {
+    matches!(line.peek_second(), Some(Token::Symbol("=")))
 }
 
 fn condition_with_deadline(line: &mut TokenCursor<'_>) -> Parsed<(Condition, TimeConstraint)> {
@@ -72,6 +80,7 @@ fn violated(line: &mut TokenCursor<'_>) -> Parsed<(Condition, TimeConstraint)> {
         line.require_word("by")?;
         return Ok((Condition::ViolatedAny, TimeConstraint::By(deadline(line)?)));
     }
+
     let property = property(line)?;
     let mut also = Vec::new();
     if line.take_word("also") {
@@ -79,6 +88,7 @@ fn violated(line: &mut TokenCursor<'_>) -> Parsed<(Condition, TimeConstraint)> {
             also.push(self::property(line)?);
         }
     }
+
     line.require_word("by")?;
     let by = TimeConstraint::By(deadline(line)?);
     Ok((Condition::Violated { property, also }, by))
@@ -88,6 +98,7 @@ fn violated(line: &mut TokenCursor<'_>) -> Parsed<(Condition, TimeConstraint)> {
 pub(super) fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
     let words = PROPERTIES.map(Property::key);
     line.suggest(words);
+
     let found = match line.peek() {
         Some(Token::Word(name)) => (*name).to_string(),
         Some(Token::Text(name)) => name.to_string(),
@@ -107,11 +118,11 @@ pub(super) fn property(line: &mut TokenCursor<'_>) -> Parsed<Property> {
 fn event_count(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
     let bound = line.require_one_of(SyntaxElement::CountBound, &COUNTS)?;
     let times = line.require(SyntaxElement::OccurrenceCount, |word| word.parse().ok())?;
-    let counted = trigger(line, true)?;
+    let trigger = counted_trigger(line)?;
     Ok(Condition::EventCount {
         bound,
         times,
-        trigger: counted,
+        trigger,
     })
 }
 
@@ -133,18 +144,19 @@ fn window(line: &mut TokenCursor<'_>) -> Parsed<(Time, Time)> {
     Ok((from, to))
 }
 
+/// Parses a condition on the cluster's state, such as `leader 2` or `x=7 on majority`.
 pub(super) fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
-    if matches!(line.peek_second(), Some(Token::Symbol("="))) {
-        let key = value_text(line, InputLimit::Key)?;
-        line.require_symbol("=")?;
-        let value = value_text(line, InputLimit::Value)?;
+    if is_at_key(line) {
+        let (key, value) = key_and_value(line)?;
         let at = server_scope(line)?;
         return Ok(Condition::Value { key, value, at });
     }
+
     let word = line.peek_word().unwrap_or_default();
     if !CONDITIONS.contains(&word) {
         return Err(line.expected_one_of(SyntaxElement::Condition, &CONDITIONS));
     }
+
     line.skip();
     Ok(match word {
         "leader" => Condition::Leader(match line.peek_word() {
@@ -163,9 +175,7 @@ pub(super) fn condition(line: &mut TokenCursor<'_>) -> Parsed<Condition> {
         }
         "voters" => Condition::Voters(servers(line)?),
         "response" => {
-            let key = value_text(line, InputLimit::Key)?;
-            line.require_symbol("=")?;
-            let value = value_text(line, InputLimit::Value)?;
+            let (key, value) = key_and_value(line)?;
             Condition::Response { key, value }
         }
         "joint" => Condition::Joint,
@@ -208,7 +218,9 @@ impl Display for Expectation {
             TimeConstraint::Never { from, to } => ("never ", from, to),
             TimeConstraint::During { from, to } => ("", from, to),
         };
-        let (from, to) = (DisplayMicros(from.0), DisplayMicros(to.0));
+
+        let from = DisplayMicros(from.0);
+        let to = DisplayMicros(to.0);
         write!(f, "expect {word}{condition} from {from} to {to}")
     }
 }
@@ -239,8 +251,8 @@ impl Display for Condition {
             Condition::Violated { property, also } => {
                 write!(f, "violates {}", property.key())?;
                 f.write_str(if also.is_empty() { "" } else { " also" })?;
-                let mut also = also.iter().map(|other| other.key());
-                also.try_for_each(|word| write!(f, " {word}"))
+                also.iter()
+                    .try_for_each(|other| write!(f, " {}", other.key()))
             }
             Condition::ViolatedAny => f.write_str("violates any"),
             Condition::EventCount {

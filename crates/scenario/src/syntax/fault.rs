@@ -1,5 +1,5 @@
-//! Parses and prints the actions in a scenario file that inject a fault into a network link, a
-//! server, a disk or a clock. Examples are `crash` and `delay`.
+//! Parses the actions in a scenario file that inject a fault into a network link, a server, a disk
+//! or a clock. Examples are `crash` and `delay`.
 
 use raftworks_core::Index;
 use raftworks_sim::external::Stall;
@@ -7,14 +7,15 @@ use raftworks_sim::{Action, ClockFault, DiskFault, DutyCycle, Fault, SurvivingWr
 
 use super::Parsed;
 use super::action::{endpoints, message, selector};
-use super::value::{delay_distribution, number, percentage, positive_time_us};
+use super::value::{delay_distribution, is_digits, number, percentage, positive_time_us};
 use crate::expected_input::SyntaxElement;
-use crate::keywords::{CLOCK_FAULTS, DISK_FAULTS};
+use crate::keywords::{CLOCK_FAULTS, ClockFaultKind, DISK_FAULTS, DiskFaultKind};
 use crate::lexer::TokenCursor;
 
 /// Parses the arguments of `crash`.
 pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
     let target = selector(line)?;
+
     let mut surviving = SurvivingWrites {
         writes: 0,
         torn: false,
@@ -26,6 +27,7 @@ pub(super) fn crash(line: &mut TokenCursor<'_>) -> Parsed<Action> {
         })?;
     }
     surviving.torn = line.take_word("torn");
+
     if surviving.writes == 0 && !surviving.torn {
         return Ok(Action::Crash(target));
     }
@@ -37,19 +39,21 @@ fn stall(line: &mut TokenCursor<'_>) -> Parsed<Stall> {
     if line.take_word("off") {
         return Ok(Stall::OFF);
     }
+
     let mut stall = Stall::everywhere(positive_time_us(line)?);
     if line.take_word("points") {
-        let point = |line: &mut TokenCursor<'_>, min| {
-            line.require(SyntaxElement::SchedulingPoint, |word| {
-                let point = word.parse().ok()?;
-                (min..=Stall::LAST_POINT).contains(&point).then_some(point)
-            })
-        };
-        stall.first_point = point(line, 0)?;
+        stall.first_point = scheduling_point(line, 0)?;
         line.require_word("to")?;
-        stall.last_point = point(line, stall.first_point)?;
+        stall.last_point = scheduling_point(line, stall.first_point)?;
     }
     Ok(stall)
+}
+
+fn scheduling_point(line: &mut TokenCursor<'_>, min: u64) -> Parsed<u64> {
+    line.require(SyntaxElement::SchedulingPoint, |word| {
+        let point = word.parse().ok()?;
+        (min..=Stall::LAST_POINT).contains(&point).then_some(point)
+    })
 }
 
 /// Parses the arguments of the fault named by `verb`, other than `crash`.
@@ -98,12 +102,14 @@ pub(super) fn fault(verb: &str, line: &mut TokenCursor<'_>) -> Parsed<Fault> {
     })
 }
 
+/// Parses the arguments of `flap`, such as `1 -> 2 every 100ms up 50%`.
 fn flap(line: &mut TokenCursor<'_>) -> Parsed<Fault> {
     let (from, to) = endpoints(line)?;
     line.require_word("every")?;
     let period_us = positive_time_us(line)?;
     line.require_word("up")?;
     let up_ppm = percentage(line)?;
+
     Ok(Fault::Flap {
         from,
         to,
@@ -112,46 +118,44 @@ fn flap(line: &mut TokenCursor<'_>) -> Parsed<Fault> {
 }
 
 fn disk(line: &mut TokenCursor<'_>) -> Parsed<DiskFault> {
-    Ok(
-        match line.require_one_of(SyntaxElement::DiskFault, &DISK_FAULTS)? {
-            0 => DiskFault::Latency(delay_distribution(line)?),
-            1 => DiskFault::Stuck,
-            2 => DiskFault::Full,
-            3 => DiskFault::Failing,
-            4 => DiskFault::Lying,
-            5 => DiskFault::Corrupt,
-            6 => DiskFault::Truncate(Index(number(line, SyntaxElement::FirstLostEntry)?.max(1))),
-            _ => DiskFault::Healthy,
-        },
-    )
+    let kind = line.require_one_of(SyntaxElement::DiskFault, &DISK_FAULTS)?;
+    Ok(match kind {
+        DiskFaultKind::Latency => DiskFault::Latency(delay_distribution(line)?),
+        DiskFaultKind::Stuck => DiskFault::Stuck,
+        DiskFaultKind::Full => DiskFault::Full,
+        DiskFaultKind::Failing => DiskFault::Failing,
+        DiskFaultKind::Lying => DiskFault::Lying,
+        DiskFaultKind::Corrupt => DiskFault::Corrupt,
+        DiskFaultKind::Truncate => {
+            let first_lost = number(line, SyntaxElement::FirstLostEntry)?;
+            DiskFault::Truncate(Index(first_lost.max(1)))
+        }
+        DiskFaultKind::Healthy => DiskFault::Healthy,
+    })
 }
 
 fn clock(line: &mut TokenCursor<'_>) -> Parsed<ClockFault> {
-    Ok(
-        match line.require_one_of(SyntaxElement::ClockFault, &CLOCK_FAULTS)? {
-            0 => ClockFault::Rate(rate(line)?),
-            1 => ClockFault::Ahead(positive_time_us(line)?),
-            2 => ClockFault::Back(positive_time_us(line)?),
-            _ => ClockFault::Reset,
-        },
-    )
+    let kind = line.require_one_of(SyntaxElement::ClockFault, &CLOCK_FAULTS)?;
+    Ok(match kind {
+        ClockFaultKind::Rate => ClockFault::Rate(line.require(SyntaxElement::Rate, rate_permille)?),
+        ClockFaultKind::Ahead => ClockFault::Ahead(positive_time_us(line)?),
+        ClockFaultKind::Back => ClockFault::Back(positive_time_us(line)?),
+        ClockFaultKind::Reset => ClockFault::Reset,
+    })
 }
 
-/// Parses a clock rate of up to 1000% with at most one decimal place, and returns it in parts per
-/// thousand.
-fn rate(line: &mut TokenCursor<'_>) -> Parsed<u32> {
+/// Converts a clock rate of up to 1000%, with at most one decimal place, to parts per thousand.
+fn rate_permille(word: &str) -> Option<u32> {
     const MAX_PERMILLE: u32 = 10_000;
-    line.require(SyntaxElement::Rate, |word| {
-        let (whole, tenth) = match word.strip_suffix('%')?.split_once('.') {
-            Some((whole, tenth)) if tenth.len() == 1 => (whole, tenth),
-            Some(_) => return None,
-            None => (word.strip_suffix('%')?, "0"),
-        };
-        let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-        if !digits(whole) || !digits(tenth) || whole.len() > 4 {
-            return None;
-        }
-        let rate = whole.parse::<u32>().ok()? * 10 + tenth.parse::<u32>().ok()?;
-        Some(rate).filter(|rate| *rate <= MAX_PERMILLE)
-    })
+    const MAX_WHOLE_DIGITS: usize = 4;
+
+    let percent = word.strip_suffix('%')?;
+    let (whole, tenth) = percent.split_once('.').unwrap_or((percent, "0"));
+    if !is_digits(whole) || !is_digits(tenth) || whole.len() > MAX_WHOLE_DIGITS || tenth.len() != 1
+    {
+        return None;
+    }
+
+    let permille = whole.parse::<u32>().ok()? * 10 + tenth.parse::<u32>().ok()?;
+    (permille <= MAX_PERMILLE).then_some(permille)
 }

@@ -5,8 +5,9 @@
 //! lines are validated afterward. The printer consists of `Display` implementations, whose output
 //! parses back to an equivalent value.
 //!
-//! This file contains the entry points and the cluster settings. Each submodule parses and prints
-//! one construct.
+//! This file contains the entry points and the cluster settings. Each submodule parses one
+//! construct, and prints it if its type belongs to this crate. The simulator's types, such as
+//! actions and options, are printed by [`raftworks_sim::notation`].
 
 mod action;
 mod attack;
@@ -50,11 +51,11 @@ const MAX_STEPS: usize = 2_000;
 const MAX_EXPECTATIONS: usize = 200;
 const MAX_CLIENTS: usize = 32;
 const MAX_LOG_ENTRIES: usize = 1_000;
-
-type Parsed<T> = Result<T, ParseError>;
-
+const MAX_LOG_TERM: u64 = u32::MAX as u64;
 /// Maximum number of errors reported for one input.
 const MAX_ERRORS: usize = 100;
+
+type Parsed<T> = Result<T, ParseError>;
 
 impl Scenario {
     /// Parses a scenario.
@@ -83,23 +84,17 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
     if let Err(error) = check_size(text) {
         return (scenario, vec![error]);
     }
+
     let mut seen: Vec<&str> = Vec::new();
     let mut references = Vec::new();
     let mut errors = Vec::new();
     let mut unparsed = Vec::new();
     for (text, number) in lines(text).zip(1_u32..) {
-        let line = TokenCursor::new(number, text).and_then(|mut line| {
-            if !line.is_at_end() {
-                check_unique(&line, &mut seen)?;
-                statement(&mut scenario, &mut line)?;
-                line.require_end()?;
-            }
-            Ok(line)
-        });
-        match line {
-            Ok(line) => references.extend(line.into_references()),
+        match add_line(&mut scenario, &mut seen, number, text) {
+            Ok(found) => references.extend(found),
             Err(error) => {
                 errors.push(error);
+                // Record what the line meant to define, to avoid follow-up errors.
                 unparsed.extend(text.split_whitespace().next());
                 references.extend(recover_name(number, text));
             }
@@ -108,10 +103,27 @@ fn parse(text: &str, max_errors: usize) -> (Scenario, Vec<ParseError>) {
             return (scenario, errors);
         }
     }
+
     errors.extend(validate(&scenario, &references, &unparsed));
     errors.truncate(max_errors);
     errors.sort_by_key(|error| (error.line, error.column));
     (scenario, errors)
+}
+
+/// Adds the statement on line `number` to `scenario`, and returns the references in it.
+fn add_line(
+    scenario: &mut Scenario,
+    seen: &mut Vec<&'static str>,
+    number: u32,
+    text: &str,
+) -> Parsed<Vec<Reference>> {
+    let mut line = TokenCursor::new(number, text)?;
+    if !line.is_at_end() {
+        check_unique(&line, seen)?;
+        statement(scenario, &mut line)?;
+        line.require_end()?;
+    }
+    Ok(line.into_references())
 }
 
 /// Splits `text` into lines, ignoring a leading byte order mark.
@@ -122,8 +134,11 @@ pub(super) fn lines(text: &str) -> std::str::Lines<'_> {
 /// Recovers the name defined by a line that failed to parse, so that its uses do not cause further
 /// errors.
 fn recover_name(line: u32, text: &str) -> Option<Reference> {
-    let mut words = text.split_whitespace().skip_while(|word| *word != "as");
-    words.nth(1).map(|name| Reference {
+    let name = text
+        .split_whitespace()
+        .skip_while(|word| *word != "as")
+        .nth(1)?;
+    Some(Reference {
         line,
         column: 1,
         found: name.to_owned(),
@@ -150,6 +165,7 @@ pub(super) fn completions_after(text: &str) -> Vec<Cow<'static, str>> {
     if line.comment().is_some() {
         return Vec::new();
     }
+
     // Errors are irrelevant here. Parsing only serves to collect the completions.
     let _ = statement(&mut Scenario::default(), &mut line);
     line.into_completions()
@@ -193,11 +209,13 @@ pub fn parse_actions(text: &str) -> Parsed<Vec<Action>> {
 pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
     check_size(text)?;
     let mut line = TokenCursor::new(1, text)?;
+
     let number = line.require(SyntaxElement::EventNumber, |word| word.parse().ok())?;
     line.require_word("at")?;
     let time = time(&mut line)?;
     let action = single_action(&mut line)?;
     line.require_end()?;
+
     Ok(RunAction {
         number,
         time,
@@ -227,6 +245,7 @@ fn check_unique(line: &TokenCursor<'_>, seen: &mut Vec<&'static str>) -> Parsed<
     else {
         return Ok(());
     };
+
     if seen.contains(&word) {
         return Err(line.expected(Expected::Once(word)));
     }
@@ -239,6 +258,7 @@ fn statement(scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> 
     if !STATEMENTS.contains(&word) {
         return Err(line.expected_one_of(SyntaxElement::Statement, &STATEMENTS));
     }
+
     match word {
         "at" | "when" | "then" => add_steps(&mut scenario.steps, line)?,
         "expect" => {
@@ -283,6 +303,7 @@ fn add_steps(steps: &mut Vec<ScenarioStep>, line: &mut TokenCursor<'_>) -> Parse
     Ok(())
 }
 
+/// Fails unless there is room for one more after `count` items.
 fn check_limit(limit: InputLimit, count: usize, max: usize, line: &TokenCursor<'_>) -> Parsed<()> {
     if count < max {
         return Ok(());
@@ -290,13 +311,14 @@ fn check_limit(limit: InputLimit, count: usize, max: usize, line: &TokenCursor<'
     Err(line.expected((limit, max as u64)))
 }
 
+/// Parses the rest of a line that starts with the setting `word`.
 fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let cluster = &mut scenario.cluster;
     match word {
         "title" => scenario.title = quoted_text(line)?,
         "about" => scenario.description = quoted_text(line)?,
-        "show" => scenario.details = scenario.details | picture::details(line)?,
-        "hide" => scenario.details = scenario.details - picture::details(line)?,
+        "show" => scenario.details |= picture::details(line)?,
+        "hide" => scenario.details -= picture::details(line)?,
         "seed" => scenario.seed = line.require(SyntaxElement::Number, |word| word.parse().ok())?,
         "until" => scenario.until = time(line)?,
         "servers" => {
@@ -322,12 +344,8 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
             cluster.application = Some(line.require_one_of(SyntaxElement::Application, &names)?);
         }
         "client" => {
-            check_limit(
-                InputLimit::Clients,
-                cluster.clients.len(),
-                MAX_CLIENTS,
-                line,
-            )?;
+            let count = cluster.clients.len();
+            check_limit(InputLimit::Clients, count, MAX_CLIENTS, line)?;
             cluster.clients.push(client(line)?);
         }
         "log" => initial_log(cluster, line)?,
@@ -349,6 +367,7 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut TokenCursor<'_>) -> P
             line.require_word("off")?;
             cluster.options.rules.set_enabled(rule, false);
         }
+        // `link` is the only statement left.
         _ => initial_link(&mut scenario.links, line)?,
     }
     Ok(())
@@ -361,10 +380,11 @@ fn checked<'a, T>(
     expected: impl Into<Expected>,
     parse: impl FnOnce(&mut TokenCursor<'a>) -> Parsed<Option<T>>,
 ) -> Parsed<T> {
-    let at = line.clone();
-    parse(line)?.ok_or_else(|| at.expected(expected))
+    let start = line.clone();
+    parse(line)?.ok_or_else(|| start.expected(expected))
 }
 
+/// Parses the log with which a server starts, such as `2: 1 1 3 term 4`.
 fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let seen: Vec<ServerId> = cluster.logs.iter().map(|log| log.server).collect();
     let server = checked(line, SyntaxElement::ServerWithoutLog, |line| {
@@ -377,6 +397,7 @@ fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Par
     } else {
         None
     };
+
     cluster.logs.push(InitialLog {
         server,
         terms,
@@ -385,9 +406,11 @@ fn initial_log(cluster: &mut ClusterSettings, line: &mut TokenCursor<'_>) -> Par
     Ok(())
 }
 
+/// Parses the settings with which a link starts, such as `1 -> 3 loss 5%`.
 fn initial_link(links: &mut Vec<InitialLink>, line: &mut TokenCursor<'_>) -> Parsed<()> {
     let (from, to) = endpoints(line)?;
     let change = link_change(line)?;
+
     if is_two_way(line) {
         links.push(InitialLink {
             from: to.clone(),
@@ -406,11 +429,12 @@ fn terms(line: &mut TokenCursor<'_>) -> Parsed<Vec<Term>> {
         && !matches!(word, "term" | "by" | "at" | "from" | "and")
     {
         check_limit(InputLimit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
+
         let min_term = terms.last().map_or(1, |term| term.0);
         let term = line.require((InputLimit::Term, min_term), |word| {
             word.parse()
                 .ok()
-                .filter(|&n: &u64| (min_term..1 << 32).contains(&n))
+                .filter(|term: &u64| (min_term..=MAX_LOG_TERM).contains(term))
         })?;
         terms.push(Term(term));
     }
@@ -425,10 +449,12 @@ impl Display for Scenario {
         picture::write_picture(f, self)?;
         writeln!(f, "seed {}", self.seed)?;
         writeln!(f, "until {}", DisplayMicros(self.until.0))?;
+
         write_cluster(f, &self.cluster)?;
         for link in &self.links {
             writeln!(f, "link {} -> {} {}", link.from, link.to, link.change)?;
         }
+
         for step in &self.steps {
             writeln!(f, "{step}")?;
         }
@@ -443,6 +469,7 @@ fn write_cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Resul
     writeln!(f, "servers {}", cluster.servers)?;
     writeln!(f, "election-timeout {}", cluster.election_timeout)?;
     writeln!(f, "heartbeat {}", DisplayMicros(cluster.heartbeat_us))?;
+
     writeln!(f, "latency {}", cluster.link.latency)?;
     writeln!(f, "loss {}", Percent(cluster.link.loss_ppm))?;
     writeln!(f, "duplicate {}", Percent(cluster.link.duplicate_ppm))?;
@@ -450,6 +477,7 @@ fn write_cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Resul
         writeln!(f, "reorder on")?;
     }
     writeln!(f, "disk {}", cluster.disk)?;
+
     if let Some(members) = &cluster.members {
         writeln!(f, "members {members}")?;
     }
@@ -459,12 +487,14 @@ fn write_cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Resul
             _ => writeln!(f, "option {setting}")?,
         }
     }
+
     if let Some(name) = cluster.application {
         writeln!(f, "application {name}")?;
     }
     for client in &cluster.clients {
         writeln!(f, "client {client}")?;
     }
+
     for log in &cluster.logs {
         write!(f, "log {}:", log.server)?;
         log.terms.iter().try_for_each(|term| write!(f, " {term}"))?;

@@ -1,4 +1,4 @@
-//! Parses and prints the parts of a scenario file that configure Raft: the cluster's members
+//! Parses the parts of a scenario file that configure Raft: the cluster's members
 //! (`1 2 3 learners 4`), options for all servers, and options for a single server
 //! (`3 campaign off`).
 
@@ -11,13 +11,19 @@ use super::action::server;
 use super::value::{number, percentage, positive_time_us, span, time};
 use super::{Parsed, checked};
 use crate::expected_input::{Expected, InputLimit, SyntaxElement};
-use crate::keywords::{OPTIONS, OVERRIDES};
+use crate::keywords::{BACKOFFS, BackoffKind, OPTIONS, OVERRIDES};
 use crate::lexer::TokenCursor;
 use crate::validate::ReferenceKind;
 
+const MAX_BATCH_ENTRIES: u64 = 10_000;
+const MAX_WINDOW_MESSAGES: u64 = 1_000;
+const MAX_SNAPSHOT_INTERVAL_ENTRIES: u64 = 100_000;
+const MAX_CHUNK_BYTES: u64 = 65_536;
+const MAX_SNAPSHOT_BYTES: u64 = 1 << 40;
+
 /// Parses a configuration, such as `1 2 3 learners 4 quorums 2 2`.
 pub(super) fn members(line: &mut TokenCursor<'_>) -> Parsed<MemberSettings> {
-    let at = line.clone();
+    let start = line.clone();
     let mut members = MemberSettings {
         voters: servers(line)?,
         ..MemberSettings::default()
@@ -28,9 +34,10 @@ pub(super) fn members(line: &mut TokenCursor<'_>) -> Parsed<MemberSettings> {
     if line.take_word("quorums") {
         members.quorums = Some(quorums(line)?);
     }
+
     match members.build() {
         Ok(_) => Ok(members),
-        Err(error) => Err(at.expected(Expected::Members(error))),
+        Err(error) => Err(start.expected(Expected::Members(error))),
     }
 }
 
@@ -66,6 +73,7 @@ pub(super) fn server_override(server: ServerId, line: &mut TokenCursor<'_>) -> P
     if !OVERRIDES.contains(&name) {
         return Err(line.expected_one_of(SyntaxElement::ServerOverride, &OVERRIDES));
     }
+
     line.skip();
     let server_override = match name {
         "election-timeout" => {
@@ -84,8 +92,10 @@ pub(super) fn server_override(server: ServerId, line: &mut TokenCursor<'_>) -> P
         "apply" => ServerOverride::Apply(time(line)?.0),
         "load" => ServerOverride::Load(time(line)?.0),
         "rule" => {
-            let rules: Vec<(&str, CoreRule)> =
-                CoreRule::ALL.iter().map(|&r| (r.name(), r)).collect();
+            let rules: Vec<(&str, CoreRule)> = CoreRule::ALL
+                .iter()
+                .map(|&rule| (rule.name(), rule))
+                .collect();
             let rule = line.require_one_of(SyntaxElement::Rule, &rules)?;
             ServerOverride::Rule(rule, on_or_off(line)?)
         }
@@ -122,7 +132,10 @@ pub(super) fn runtime_setting(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
 
 /// Parses the name of a rule.
 pub(super) fn rule(line: &mut TokenCursor<'_>) -> Parsed<Rule> {
-    let rules: Vec<(&str, Rule)> = Rule::all().iter().map(|&r| (r.name(), r)).collect();
+    let rules: Vec<(&str, Rule)> = Rule::all()
+        .iter()
+        .map(|&rule| (rule.name(), rule))
+        .collect();
     line.require_one_of(SyntaxElement::Rule, &rules)
 }
 
@@ -132,6 +145,7 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     if !OPTIONS.contains(&name) {
         return Err(line.expected_one_of(SyntaxElement::Option, &OPTIONS));
     }
+
     line.skip();
     Ok(match name {
         "pre-vote" => Setting::PreVote(on_or_off(line)?),
@@ -140,35 +154,24 @@ pub(super) fn option(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
         "catch-up" => Setting::CatchUp(on_or_off(line)?),
         "lease" => lease(line)?,
         "backoff" => Setting::Backoff(backoff(line)?),
-        "batch" => Setting::Batch(count(line, InputLimit::Batch, 10_000)?),
+        "batch" => Setting::Batch(count(line, InputLimit::Batch, MAX_BATCH_ENTRIES)?),
         "window" => {
-            let messages = count(line, InputLimit::Window, 1_000)?;
+            let messages = count(line, InputLimit::Window, MAX_WINDOW_MESSAGES)?;
             Setting::Window(messages as u32)
         }
         "snapshots" if line.take_word("off") => Setting::Snapshots(None),
         "snapshots" => {
-            let every = count(line, InputLimit::Snapshots, 100_000)?;
+            let every = count(line, InputLimit::Snapshots, MAX_SNAPSHOT_INTERVAL_ENTRIES)?;
             Setting::Snapshots(Some(every))
         }
         "trailing" => Setting::Trailing(number(line, SyntaxElement::EntryCount)?),
-        "chunk" => Setting::Chunk(count(line, InputLimit::Chunk, 65_536)?),
+        "chunk" => Setting::Chunk(count(line, InputLimit::Chunk, MAX_CHUNK_BYTES)?),
         "read-timeout" => Setting::ReadTimeout(positive_time_us(line)?),
         "apply" => Setting::Apply(time(line)?.0),
         "load" => Setting::Load(time(line)?.0),
         "poll-delay" => Setting::PollDelay(time(line)?.0),
         "api-fuzzing" => Setting::ApiFuzzing(on_or_off(line)?),
-        "limit" => {
-            let limit = line.require_one_of(SyntaxElement::LimitName, &LIMIT_KEYWORDS)?;
-            let largest = match limit {
-                ResourceLimit::SnapshotBytes => 1 << 40,
-                _ => u32::MAX.into(),
-            };
-            let is_valid = |n: &u64| (1..=largest).contains(n);
-            let max = line.require(SyntaxElement::Maximum, |word| {
-                word.parse().ok().filter(is_valid)
-            })?;
-            Setting::Limit(limit, max)
-        }
+        "limit" => resource_limit(line)?,
         _ => {
             let words = PROTECTIONS.map(|protection| (protection.name(), protection));
             Setting::Protection(line.require_one_of(SyntaxElement::Protection, &words)?)
@@ -180,11 +183,28 @@ pub(super) fn on_or_off(line: &mut TokenCursor<'_>) -> Parsed<bool> {
     line.require_one_of(SyntaxElement::OnOrOff, &[("on", true), ("off", false)])
 }
 
+/// Parses a number from 1 to `max`.
 fn count(line: &mut TokenCursor<'_>, limit: InputLimit, max: u64) -> Parsed<u64> {
     let is_valid = |n: &u64| (1..=max).contains(n);
     line.require((limit, max), |word| word.parse().ok().filter(is_valid))
 }
 
+/// Parses the name of a resource limit and its maximum.
+fn resource_limit(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
+    let limit = line.require_one_of(SyntaxElement::LimitName, &LIMIT_KEYWORDS)?;
+    let largest = match limit {
+        ResourceLimit::SnapshotBytes => MAX_SNAPSHOT_BYTES,
+        _ => u32::MAX.into(),
+    };
+
+    let is_valid = |n: &u64| (1..=largest).contains(n);
+    let max = line.require(SyntaxElement::Maximum, |word| {
+        word.parse().ok().filter(is_valid)
+    })?;
+    Ok(Setting::Limit(limit, max))
+}
+
+/// Parses `drift` and a percentage, or `off`.
 fn lease(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
     let words = [("drift", true), ("off", false)];
     if line.require_one_of(SyntaxElement::Lease, &words)? {
@@ -194,23 +214,24 @@ fn lease(line: &mut TokenCursor<'_>) -> Parsed<Setting> {
 }
 
 fn backoff(line: &mut TokenCursor<'_>) -> Parsed<Backoff> {
-    const WORDS: [(&str, u8); 4] = [
-        ("redraw", 0),
-        ("exponential", 1),
-        ("candidates", 2),
-        ("both", 3),
-    ];
-    let kind = line.require_one_of(SyntaxElement::Backoff, &WORDS)?;
-    if kind < 2 {
-        return Ok([Backoff::Redraw, Backoff::Exponential][usize::from(kind)]);
-    }
+    let kind = line.require_one_of(SyntaxElement::Backoff, &BACKOFFS)?;
+    Ok(match kind {
+        BackoffKind::Redraw => Backoff::Redraw,
+        BackoffKind::Exponential => Backoff::Exponential,
+        BackoffKind::CandidateRange => {
+            let (min_us, max_us) = positive_range_us(line)?;
+            Backoff::CandidateRange { min_us, max_us }
+        }
+        BackoffKind::Both => {
+            let (min_us, max_us) = positive_range_us(line)?;
+            Backoff::Both { min_us, max_us }
+        }
+    })
+}
+
+fn positive_range_us(line: &mut TokenCursor<'_>) -> Parsed<(u64, u64)> {
     let range = checked(line, SyntaxElement::PositiveTimeRange, |line| {
         Ok(Some(span(line)?).filter(|range| range.min_us > 0))
     })?;
-    let (min_us, max_us) = (range.min_us, range.max_us);
-    Ok(if kind == 2 {
-        Backoff::CandidateRange { min_us, max_us }
-    } else {
-        Backoff::Both { min_us, max_us }
-    })
+    Ok((range.min_us, range.max_us))
 }

@@ -24,7 +24,7 @@ pub(super) fn label(line: &mut TokenCursor<'_>) -> Parsed<String> {
 pub(super) fn details(line: &mut TokenCursor<'_>) -> Parsed<Details> {
     let mut details = line.require_one_of(SyntaxElement::Detail, &DETAILS)?;
     while let Some(detail) = line.take_one_of(&DETAILS) {
-        details = details | detail;
+        details |= detail;
     }
     Ok(details)
 }
@@ -32,23 +32,30 @@ pub(super) fn details(line: &mut TokenCursor<'_>) -> Parsed<Details> {
 /// Writes `before`, the names of `details` and `after`, unless there are no details.
 pub(super) fn write_details(
     f: &mut Formatter<'_>,
-    (before, after): (&str, &str),
+    before: &str,
     details: Details,
+    after: &str,
 ) -> fmt::Result {
-    if details == Details::NONE {
+    if details.is_empty() {
         return Ok(());
     }
+
     f.write_str(before)?;
-    for (word, _) in DETAILS.iter().filter(|(_, one)| details.contains(*one)) {
+    for (word, _) in DETAILS
+        .iter()
+        .filter(|(_, detail)| details.contains(*detail))
+    {
         write!(f, " {word}")?;
     }
     f.write_str(after)
 }
 
+/// Writes the labels, and the details in which `scenario` differs from the default.
 pub(super) fn write_picture(f: &mut Formatter<'_>, scenario: &Scenario) -> fmt::Result {
     for (server, label) in &scenario.server_labels {
         writeln!(f, "server {server} label {}", Quoted(label))?;
     }
-    write_details(f, ("show", "\n"), scenario.details - Details::default())?;
-    write_details(f, ("hide", "\n"), Details::default() - scenario.details)
+
+    write_details(f, "show", scenario.details - Details::default(), "\n")?;
+    write_details(f, "hide", Details::default() - scenario.details, "\n")
 }

@@ -26,25 +26,13 @@ const MAX_OUTLINES: usize = 2;
 
 pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
     let then = line.take_word("then");
-    let when = if line.take_word("at") {
-        let from = time(line)?;
-        if line.take_word("every") {
-            let every_us = positive_time_us(line)?;
-            line.record_reference(ReferenceKind::Every(every_us));
-            Schedule::Every { from, every_us }
-        } else {
-            Schedule::At(from)
-        }
-    } else if line.take_word("when") {
-        Schedule::On(trigger(line, false)?)
-    } else {
-        Schedule::Now
-    };
+    let when = schedule(line)?;
     let delay_us = if line.take_word("after") {
         time(line)?.0
     } else {
         0
     };
+
     Ok(ScenarioStep {
         line: line.number(),
         then,
@@ -54,21 +42,47 @@ pub(super) fn step(line: &mut TokenCursor<'_>) -> Parsed<ScenarioStep> {
     })
 }
 
-/// Parses a trigger. If `counted` is true, the event name may be plural, as in `2 elections`.
-pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigger> {
+/// Parses an optional `at …`, `at … every …` or `when …` clause.
+fn schedule(line: &mut TokenCursor<'_>) -> Parsed<Schedule> {
+    if line.take_word("at") {
+        let from = time(line)?;
+        if !line.take_word("every") {
+            return Ok(Schedule::At(from));
+        }
+        let every_us = positive_time_us(line)?;
+        line.record_reference(ReferenceKind::Every(every_us));
+        return Ok(Schedule::Every { from, every_us });
+    }
+
+    if line.take_word("when") {
+        return Ok(Schedule::On(trigger(line)?));
+    }
+    Ok(Schedule::Now)
+}
+
+/// Parses a trigger, such as `commit 3 by leader`.
+pub(super) fn trigger(line: &mut TokenCursor<'_>) -> Parsed<Trigger> {
+    let kind = line.require_one_of(SyntaxElement::Trigger, &TRIGGERS)?;
+    trigger_arguments(kind, line)
+}
+
+/// Parses a trigger after a count, where its keyword may be plural, as in `2 elections`.
+pub(super) fn counted_trigger(line: &mut TokenCursor<'_>) -> Parsed<Trigger> {
     let plural = line.peek_word().unwrap_or_default();
     let is_plural_of = |word: &str| match word.strip_suffix('y') {
         Some(stem) => plural.strip_suffix("ies") == Some(stem),
         None => plural.strip_suffix('s') == Some(word),
     };
-    let mut known = TRIGGERS.iter().filter(|_| counted);
-    let mut kind = match known.find(|(word, _)| is_plural_of(word)) {
-        Some((_, kind)) => {
-            line.skip();
-            *kind
-        }
-        None => line.require_one_of(SyntaxElement::Trigger, &TRIGGERS)?,
+    let Some(&(_, kind)) = TRIGGERS.iter().find(|(word, _)| is_plural_of(word)) else {
+        return trigger(line);
     };
+
+    line.skip();
+    trigger_arguments(kind, line)
+}
+
+/// Parses what follows the keyword of a trigger. All of it is optional.
+fn trigger_arguments(mut kind: TriggerKind, line: &mut TokenCursor<'_>) -> Parsed<Trigger> {
     if let TriggerKind::Commit(index) | TriggerKind::Apply(index) = &mut kind
         && line
             .peek_word()
@@ -79,6 +93,7 @@ pub(super) fn trigger(line: &mut TokenCursor<'_>, counted: bool) -> Parsed<Trigg
     if let TriggerKind::Reply(reply) = &mut kind {
         *reply = line.take_one_of(&REPLIES);
     }
+
     let at = if line.take_word("by") {
         Some(selector(line)?)
     } else {
@@ -140,36 +155,49 @@ fn directive(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
 fn caption(line: &mut TokenCursor<'_>) -> Parsed<Directive> {
     let text = Arc::from(quoted_text(line)?);
     let about = about(line)?;
-    let mut reveals = Details::NONE;
-    if line.take_word("show") {
-        reveals = details(line)?;
-    }
+    let reveals = if line.take_word("show") {
+        details(line)?
+    } else {
+        Details::empty()
+    };
+
     let mut outlines = Vec::new();
     while outlines.len() < MAX_OUTLINES && line.take_word("outline") {
         outlines.push(selector(line)?);
     }
-    let bet = line.take_word("bet").then(|| bet(line)).transpose()?;
+
+    let bet = if line.take_word("bet") {
+        Some(Arc::new(bet(line)?))
+    } else {
+        None
+    };
     Ok(Directive::Say {
         text,
         about,
         reveals,
         outlines,
-        bet: bet.map(Arc::new),
+        bet,
     })
 }
 
 /// Parses the clauses that follow `bet`.
 fn bet(line: &mut TokenCursor<'_>) -> Parsed<Bet> {
     let winners = selector(line)?;
-    let among = line
-        .take_word("among")
-        .then(|| selector(line))
-        .transpose()?;
-    let explanation = line.take_word("because").then(|| quoted_text(line));
+    let among = if line.take_word("among") {
+        Some(selector(line)?)
+    } else {
+        None
+    };
+    let explanation = if line.take_word("because") {
+        Some(quoted_text(line)?)
+    } else {
+        None
+    };
+
     Ok(Bet {
         winners,
         among,
-        explanation: explanation.transpose()?,
+        explanation,
     })
 }
 
@@ -185,19 +213,22 @@ fn about(line: &mut TokenCursor<'_>) -> Parsed<Option<CaptionTopic>> {
 fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
     let text = Arc::from(quoted_text(line)?);
     let topic = about(line)?;
+
     let mut choices = Vec::new();
     let mut correct = None;
     while choices.len() < MAX_CHOICES {
-        let enough = choices.len() >= MIN_CHOICES;
-        if enough && line.peek_word() == Some("because") {
+        let has_enough = choices.len() >= MIN_CHOICES;
+        if has_enough && line.peek_word() == Some("because") {
             break;
         }
+
+        // Only one choice may be right.
         let is_correct = match correct {
             None => line.require_one_of(
                 SyntaxElement::RightOrWrong,
                 &[("right", true), ("wrong", false)],
             )?,
-            Some(_) if enough => {
+            Some(_) if has_enough => {
                 line.suggest(["because"]);
                 line.require_one_of(SyntaxElement::Explanation, &[("wrong", false)])?
             }
@@ -208,6 +239,7 @@ fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
         }
         choices.push(quoted_text(line)?);
     }
+
     let correct = correct.ok_or_else(|| line.expected(SyntaxElement::RightChoice))?;
     line.require_word("because")?;
     Ok(QuizQuestion {
@@ -221,6 +253,7 @@ fn question(line: &mut TokenCursor<'_>) -> Parsed<QuizQuestion> {
 
 impl Display for Trigger {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        // The keyword table lists each kind without its argument.
         let (base, index) = match self.kind {
             TriggerKind::Commit(index) => (TriggerKind::Commit(Index(0)), index),
             TriggerKind::Apply(index) => (TriggerKind::Apply(Index(0)), index),
@@ -228,12 +261,14 @@ impl Display for Trigger {
             other => (other, Index(0)),
         };
         f.write_str(keyword_for(&TRIGGERS, &base))?;
+
         if index > Index(0) {
             write!(f, " {index}")?;
         }
         if let TriggerKind::Reply(Some(reply)) = self.kind {
             write!(f, " {}", keyword_for(&REPLIES, &reply))?;
         }
+
         if let Some(at) = &self.at {
             write!(f, " by {at}")?;
         }
@@ -266,6 +301,7 @@ impl Display for ScenarioStep {
         if self.delay_us > 0 {
             write!(f, "after {} ", DisplayMicros(self.delay_us))?;
         }
+
         match &self.directive {
             Directive::Act(action) => action.fmt(f),
             Directive::Invite(action) => write!(f, "invite {action}"),
@@ -278,7 +314,7 @@ impl Display for ScenarioStep {
             } => {
                 write!(f, "say {}", Quoted(text))?;
                 write_topic(f, *about)?;
-                write_details(f, (" show", ""), *reveals)?;
+                write_details(f, " show", *reveals, "")?;
                 for group in outlines {
                     write!(f, " outline {group}")?;
                 }
@@ -292,8 +328,10 @@ impl Display for ScenarioStep {
 }
 
 fn write_topic(f: &mut Formatter<'_>, topic: Option<CaptionTopic>) -> fmt::Result {
-    let word = topic.map(|topic| keyword_for(&TOPICS, &topic));
-    word.iter().try_for_each(|word| write!(f, " about {word}"))
+    match topic {
+        Some(topic) => write!(f, " about {}", keyword_for(&TOPICS, &topic)),
+        None => Ok(()),
+    }
 }
 
 /// Formats the bet as `bet … among … because "…"`.
@@ -315,6 +353,7 @@ impl Display for QuizQuestion {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "ask {}", Quoted(&self.text))?;
         write_topic(f, self.topic)?;
+
         for (index, choice) in self.choices.iter().enumerate() {
             let word = if index == self.correct_index {
                 "right"

@@ -1,5 +1,5 @@
-//! Parses and prints literals: numbers, names, strings, times and percentages. Decimals are
-//! converted exactly, without floating point.
+//! Parses literals: numbers, names, strings, times and percentages. Decimals are converted exactly,
+//! without floating point.
 
 use raftworks_core::Time;
 use raftworks_sim::notation::SELECTORS;
@@ -13,14 +13,17 @@ use crate::lexer::{Token, TokenCursor};
 
 const MAX_TEXT_CHARS: u64 = 500;
 const MAX_NAME_CHARS: usize = 32;
-const MAX_TIME_US: u64 = 3_600_000_000;
+/// Exclusive bound on indexes, terms and counts.
+const NUMBER_LIMIT: u64 = 1 << 40;
+const MAX_DECIMAL_PLACES: usize = 6;
+const MAX_TIME_US: u64 = 3_600 * SECOND_US;
 const SECOND_US: u64 = 1_000_000;
 /// Parts per million in one percent.
 const PERCENT_PPM: u64 = MILLION as u64 / 100;
 
 pub(super) fn number(line: &mut TokenCursor<'_>, expected: SyntaxElement) -> Parsed<u64> {
     line.require(expected, |word| {
-        word.parse().ok().filter(|&n: &u64| n < 1 << 40)
+        word.parse().ok().filter(|&n: &u64| n < NUMBER_LIMIT)
     })
 }
 
@@ -52,6 +55,7 @@ pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: InputLimit) -> Parse
         Some(Token::Text(text)) => Some(text.clone().into_owned()),
         _ => None,
     };
+
     match text.filter(|text| text.len() <= max_bytes) {
         Some(text) => {
             line.skip();
@@ -59,6 +63,14 @@ pub(super) fn value_text(line: &mut TokenCursor<'_>, limit: InputLimit) -> Parse
         }
         None => Err(line.expected((limit, max_bytes as u64))),
     }
+}
+
+/// Parses `key=value`.
+pub(super) fn key_and_value(line: &mut TokenCursor<'_>) -> Parsed<(String, String)> {
+    let key = value_text(line, InputLimit::Key)?;
+    line.require_symbol("=")?;
+    let value = value_text(line, InputLimit::Value)?;
+    Ok((key, value))
 }
 
 pub(super) fn time(line: &mut TokenCursor<'_>) -> Parsed<Time> {
@@ -72,30 +84,34 @@ pub(super) fn positive_time_us(line: &mut TokenCursor<'_>) -> Parsed<u64> {
     })
 }
 
+/// Parses a time (`10ms`) or a uniform range of times (`8ms..12ms`).
 pub(super) fn span(line: &mut TokenCursor<'_>) -> Parsed<DelayDistribution> {
     line.require(SyntaxElement::TimeRange, |word| {
         let Some((low, high)) = word.split_once("..") else {
             return time_us(word).map(DelayDistribution::exactly);
         };
-        let (min_us, max_us) = (time_us(low)?, time_us(high)?);
-        (min_us <= max_us).then_some(DelayDistribution::between(min_us, max_us))
+        let (min_us, max_us) = bounds_us(low, high)?;
+        Some(DelayDistribution::between(min_us, max_us))
     })
 }
 
 /// Parses a delay that is fixed (`10ms`), uniform (`8ms..12ms`) or log-normal (`8ms~12ms`).
 pub(super) fn delay_distribution(line: &mut TokenCursor<'_>) -> Parsed<DelayDistribution> {
-    let log_normal = line.peek_word().and_then(|word| {
-        let (low, high) = word.split_once('~')?;
-        let (min_us, max_us) = (time_us(low)?, time_us(high)?);
-        (min_us <= max_us).then_some(DelayDistribution::log_normal(min_us, max_us))
-    });
-    match log_normal {
-        Some(span) => {
-            line.skip();
-            Ok(span)
-        }
-        None => span(line),
+    if let Some(word) = line.peek_word()
+        && let Some((low, high)) = word.split_once('~')
+        && let Some((min_us, max_us)) = bounds_us(low, high)
+    {
+        line.skip();
+        return Ok(DelayDistribution::log_normal(min_us, max_us));
     }
+    span(line)
+}
+
+/// Converts the ends of a range to microseconds. Returns `None` if they are malformed or reversed.
+fn bounds_us(low: &str, high: &str) -> Option<(u64, u64)> {
+    let min_us = time_us(low)?;
+    let max_us = time_us(high)?;
+    (min_us <= max_us).then_some((min_us, max_us))
 }
 
 /// Parses a positive integer, or `off` as 0.
@@ -122,8 +138,8 @@ pub fn parse_time(text: &str) -> Option<Time> {
 
 /// Converts a decimal number with a unit to microseconds.
 fn time_us(word: &str) -> Option<u64> {
-    let digits = word.find(|c: char| !c.is_ascii_digit() && c != '.')?;
-    let (number, unit) = word.split_at(digits);
+    let unit_start = word.find(|c: char| !c.is_ascii_digit() && c != '.')?;
+    let (number, unit) = word.split_at(unit_start);
     let unit_us: u64 = match unit {
         "us" | "\u{b5}s" => 1,
         "ms" => 1_000,
@@ -142,14 +158,26 @@ fn scaled(number: &str, unit: u64) -> Option<u64> {
         Some((whole, fraction)) => (whole, fraction),
         None => (number, ""),
     };
-    let digits = |text: &str| text.bytes().all(|b| b.is_ascii_digit());
-    if whole.is_empty() || fraction.len() > 6 || !digits(whole) || !digits(fraction) {
+    if whole.is_empty()
+        || fraction.len() > MAX_DECIMAL_PLACES
+        || !is_digits(whole)
+        || !is_digits(fraction)
+    {
         return None;
     }
+
+    // Dividing by the scale last keeps the arithmetic exact.
     let scale = 10_u64.pow(fraction.len() as u32);
     let fraction = fraction.parse().unwrap_or(0);
     let whole: u64 = whole.parse().ok()?;
-    let total = whole.checked_mul(scale)?.checked_add(fraction)?;
-    let total = total.checked_mul(unit)?;
+    let total = whole
+        .checked_mul(scale)?
+        .checked_add(fraction)?
+        .checked_mul(unit)?;
     total.is_multiple_of(scale).then_some(total / scale)
+}
+
+/// Returns whether `text` contains only digits. `str::parse` would also accept a leading `+`.
+pub(super) fn is_digits(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_digit())
 }

@@ -329,8 +329,7 @@ pub enum Condition {
     Converged,
     /// Some server's term is at least this.
     Term(Term),
-    /// The leader's configuration is committed, not joint, and has exactly these
-    /// voters.
+    /// The leader's configuration is committed, not joint, and has exactly these voters.
     Voters(Vec<ServerId>),
     /// The leader's configuration is joint.
     Joint,
@@ -396,49 +395,7 @@ impl Directive {
             _ => None,
         }
     }
-}
 
-impl Scenario {
-    /// Returns whether the scenario asks the user to meet a goal.
-    pub fn is_challenge(&self) -> bool {
-        !self.challenge.goals.is_empty()
-    }
-
-    /// Returns whether an expectation requires or permits a violation of `property`.
-    ///
-    /// Expecting any one violation also permits violations of the supporting invariants, which tend
-    /// to fail before the paper's guarantees do.
-    pub fn expects_violation(&self, property: Property) -> bool {
-        self.expectations.iter().any(|e| match &e.condition {
-            Condition::Violated { property: p, also } => {
-                *p == property || also.contains(&property) || !property.is_theorem()
-            }
-            Condition::ViolatedAny => true,
-            _ => false,
-        })
-    }
-
-    /// Returns the violations that the scenario does not expect. These fail the run.
-    pub fn unexpected_violations<'a>(
-        &self,
-        violations: &'a [Violation],
-    ) -> impl Iterator<Item = &'a Violation> {
-        let expected = |v: &&Violation| self.expects_violation(v.property);
-        violations.iter().filter(move |v| !expected(v))
-    }
-}
-
-impl Scenario {
-    /// Returns all user-facing strings: the title, the description and the text of each step.
-    pub fn texts(&self) -> impl Iterator<Item = &str> {
-        let steps = self.steps.iter().flat_map(|step| step.directive.texts());
-        [self.title.as_str(), self.description.as_str()]
-            .into_iter()
-            .chain(steps)
-    }
-}
-
-impl Directive {
     /// Returns the directive's user-facing strings, in source order.
     pub fn texts(&self) -> Vec<&str> {
         match self {
@@ -456,6 +413,48 @@ impl Directive {
             }
             Directive::Act(_) | Directive::Invite(_) | Directive::Name { .. } => Vec::new(),
         }
+    }
+}
+
+impl Scenario {
+    /// Returns whether the scenario asks the user to meet a goal.
+    pub fn is_challenge(&self) -> bool {
+        !self.challenge.goals.is_empty()
+    }
+
+    /// Returns whether an expectation requires or permits a violation of `property`.
+    ///
+    /// Expecting any one violation also permits violations of the supporting invariants, which tend
+    /// to fail before the paper's guarantees do.
+    pub fn expects_violation(&self, property: Property) -> bool {
+        self.expectations
+            .iter()
+            .any(|expectation| match &expectation.condition {
+                Condition::Violated {
+                    property: expected,
+                    also,
+                } => *expected == property || also.contains(&property) || !property.is_theorem(),
+                Condition::ViolatedAny => true,
+                _ => false,
+            })
+    }
+
+    /// Returns the violations that the scenario does not expect. These fail the run.
+    pub fn unexpected_violations<'a>(
+        &self,
+        violations: &'a [Violation],
+    ) -> impl Iterator<Item = &'a Violation> {
+        violations
+            .iter()
+            .filter(move |violation| !self.expects_violation(violation.property))
+    }
+
+    /// Returns all user-facing strings: the title, the description and the text of each step.
+    pub fn texts(&self) -> impl Iterator<Item = &str> {
+        let steps = self.steps.iter().flat_map(|step| step.directive.texts());
+        [self.title.as_str(), self.description.as_str()]
+            .into_iter()
+            .chain(steps)
     }
 }
 

@@ -20,7 +20,11 @@ pub(super) fn details() -> impl Strategy<Value = Details> {
         Details::HEARTBEATS,
         Details::NETWORK,
     ];
-    let union = |chosen: Vec<Details>| chosen.into_iter().fold(Details::NONE, |all, one| all | one);
+    let union = |chosen: Vec<Details>| {
+        chosen
+            .into_iter()
+            .fold(Details::empty(), |all, one| all | one)
+    };
     prop::sample::subsequence(all, 0..=8).prop_map(union)
 }
 

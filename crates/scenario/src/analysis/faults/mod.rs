@@ -19,12 +19,13 @@
 
 mod undo;
 
-use crate::ScenarioWorld;
 use raftworks_core::ServerId;
 use raftworks_sim::rng::MILLION;
 use raftworks_sim::world::availability::QuorumAnalysis;
 use raftworks_sim::{DiskState, Host, Link, LinkSettings, Rule, ServerOverride};
 pub use undo::undo;
+
+use crate::ScenarioWorld;
 
 /// A fault that is in effect.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,6 +1,5 @@
 //! Finds the actions that undo a fault.
 
-use crate::ScenarioWorld;
 use raftworks_core::ServerId;
 use raftworks_sim::{
     Action, ClockFault, DelayDistribution, DiskFault, Fault, LinkChange, Rule, Selector,
@@ -8,6 +7,7 @@ use raftworks_sim::{
 };
 
 use super::{ActiveFault, LinkFault, ServerFault};
+use crate::ScenarioWorld;
 
 /// Returns the actions that undo `fault`, to be performed together. They remove the fault, and
 /// promise nothing else: bringing back a server that has lost its data can violate safety.
@@ -66,6 +66,7 @@ fn undo_link_fault(
 ) -> Action {
     let from = selector(links.iter().map(|&(from, _)| from));
     let to = selector(links.iter().map(|&(_, to)| to));
+
     let mut change = LinkChange::default();
     match fault {
         LinkFault::Cut | LinkFault::Flapping => return Action::Heal,
@@ -87,6 +88,8 @@ fn undo_link_fault(
     Action::SetLink { from, to, change }
 }
 
+/// Returns the actions that enable `rules` for the cluster, and every rule that is disabled on a
+/// single server.
 fn enable_rules(world: &ScenarioWorld, rules: &[Rule]) -> Vec<Action> {
     let mut changes: Vec<Setting> = rules
         .iter()

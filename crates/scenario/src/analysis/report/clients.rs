@@ -1,11 +1,14 @@
 //! Defines the part of a run's JSON report that lists the clients' operations and says whether they
 //! were linearizable. The field names appear in the JSON output, so they must not change.
 
-use crate::ScenarioWorld;
+use std::sync::Arc;
+
 use raftworks_check::history::{Moment, OperationStatus};
 use raftworks_check::{KeyAnalysis, OperationRecord};
 use raftworks_sim::{CommandKind, CommandResult, Invocation, ReadMode};
 use serde::Serialize;
+
+use crate::ScenarioWorld;
 
 /// Step budget of the linearizability search, per key.
 const MAX_SEARCH_STEPS: u64 = 5_000_000;
@@ -126,65 +129,92 @@ fn mode_name(mode: ReadMode) -> &'static str {
 
 impl From<&OperationRecord> for OperationReport {
     fn from(record: &OperationRecord) -> OperationReport {
-        let text = |text: &std::sync::Arc<str>| text.as_ref().to_owned();
-        let (mut kind, mut mode, mut expected, mut value) = ("read", None, None, None);
-        match &record.invocation {
-            Invocation::Read { mode: of, .. } => mode = Some(mode_name(*of)),
-            Invocation::Command(command) => match command.kind() {
-                CommandKind::Get => mode = Some(mode_name(ReadMode::Log)),
-                CommandKind::Set { value: new } => (kind, value) = ("write", Some(text(new))),
-                CommandKind::CompareAndSet {
-                    expected: old,
-                    value: new,
-                } => {
-                    (kind, value) = ("cas", Some(text(new)));
-                    expected = old.as_ref().map(text);
-                }
-            },
-        }
-        let (end, ended) = match &record.status {
-            OperationStatus::Pending => ("open", None),
-            OperationStatus::Completed { at, .. } => ("answered", Some(*at)),
-            OperationStatus::Abandoned { at } => ("given-up", Some(*at)),
-            OperationStatus::Failed { at, .. } => ("failed", Some(*at)),
-        };
-        let by = match &record.status {
-            OperationStatus::Completed { by, .. } | OperationStatus::Failed { by, .. } => {
-                Some(by.0)
-            }
-            OperationStatus::Pending | OperationStatus::Abandoned { .. } => None,
-        };
-        let response = match &record.status {
-            OperationStatus::Completed { outcome, index, .. } => Some((outcome, index.0)),
-            _ => None,
-        };
-        let outcome = response.map(|(outcome, _)| match outcome {
-            CommandResult::Done => ("done", None),
-            CommandResult::Mismatch { current } => ("unequal", current.as_ref()),
-            CommandResult::Value { value } => ("value", value.as_ref()),
-            CommandResult::Expired => ("forgotten", None),
-        });
-        OperationReport {
+        let mut report = OperationReport {
             number: record.number,
             client: record.client.0,
             sequence: record.invocation.sequence(),
-            kind,
-            mode,
+            kind: "read",
+            mode: None,
             key: record.invocation.key().to_owned(),
-            expected,
-            value,
+            expected: None,
+            value: None,
             invoked: record.invoked.into(),
             asked: record.contacted.servers().map(|id| id.0).collect(),
             attempts: record.contacted.count(),
-            end,
-            ended: ended.map(MomentReport::from),
-            by,
-            outcome: outcome.map(|(name, _)| name),
-            found: outcome.and_then(|(_, found)| found.map(text)),
-            index: response.map(|(.., index)| index),
+            end: "open",
+            ended: None,
+            by: None,
+            outcome: None,
+            found: None,
+            index: None,
             effect: record.effect.as_ref().map(|effect| effect.index.0),
+        };
+
+        report.describe_request(&record.invocation);
+        report.describe_end(&record.status);
+        report
+    }
+}
+
+impl OperationReport {
+    /// Fills in the mode of a read, or else the kind and the arguments of the command.
+    fn describe_request(&mut self, invocation: &Invocation) {
+        match invocation {
+            Invocation::Read { mode, .. } => self.mode = Some(mode_name(*mode)),
+            Invocation::Command(command) => match command.kind() {
+                CommandKind::Get => self.mode = Some(mode_name(ReadMode::Log)),
+                CommandKind::Set { value } => {
+                    self.kind = "write";
+                    self.value = Some(owned(value));
+                }
+                CommandKind::CompareAndSet { expected, value } => {
+                    self.kind = "cas";
+                    self.expected = expected.as_ref().map(owned);
+                    self.value = Some(owned(value));
+                }
+            },
         }
     }
+
+    /// Fills in how the operation has ended, unless it is pending.
+    fn describe_end(&mut self, status: &OperationStatus) {
+        match status {
+            OperationStatus::Pending => {}
+            OperationStatus::Completed {
+                at,
+                by,
+                outcome,
+                index,
+            } => {
+                let (name, found) = match outcome {
+                    CommandResult::Done => ("done", None),
+                    CommandResult::Mismatch { current } => ("unequal", current.as_ref()),
+                    CommandResult::Value { value } => ("value", value.as_ref()),
+                    CommandResult::Expired => ("forgotten", None),
+                };
+
+                self.end = "answered";
+                self.ended = Some(MomentReport::from(*at));
+                self.by = Some(by.0);
+                self.outcome = Some(name);
+                self.found = found.map(owned);
+                self.index = Some(index.0);
+            }
+            OperationStatus::Abandoned { at } => {
+                self.end = "given-up";
+                self.ended = Some(MomentReport::from(*at));
+            }
+            OperationStatus::Failed { at, by, .. } => {
+                self.end = "failed";
+                self.ended = Some(MomentReport::from(*at));
+                self.by = Some(by.0);
+            }
+        }
+    }
+}
+
+fn owned(text: &Arc<str>) -> String {
+    text.as_ref().to_owned()
 }
 
 impl SearchReport {
@@ -204,12 +234,16 @@ impl LinearizabilityReport {
     /// Checks the client history of `world` up to its latest event.
     pub fn new(world: &ScenarioWorld) -> LinearizabilityReport {
         let linearizability = world.linearizability(MAX_SEARCH_STEPS);
-        let searched = linearizability.searched.iter();
-        let suspicions = world.suspicions().iter();
         LinearizabilityReport {
             verdict: linearizability.result.name(),
-            searched: searched.map(|(key, e)| SearchReport::new(key, e)).collect(),
-            suspicions: suspicions
+            searched: linearizability
+                .searched
+                .iter()
+                .map(|(key, analysis)| SearchReport::new(key, analysis))
+                .collect(),
+            suspicions: world
+                .suspicions()
+                .iter()
                 .map(|suspicion| SuspicionReport {
                     event: suspicion.event,
                     time_us: suspicion.time.0,

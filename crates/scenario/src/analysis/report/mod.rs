@@ -12,8 +12,8 @@ pub use clients::{
     LinearizabilityReport, MomentReport, OperationReport, SearchReport, SuspicionReport,
 };
 use raftworks_check::Violation;
-use raftworks_core::{Configuration, Index, Members, Payload, Role, ServerId};
-use raftworks_sim::Host;
+use raftworks_core::{Configuration, Entry, Index, Members, Payload, Role, ServerId};
+use raftworks_sim::{Command, Host};
 use serde::Serialize;
 
 /// State of one server.
@@ -109,22 +109,31 @@ impl ConfigurationReport {
     fn new(configuration: &Configuration, index: Index) -> ConfigurationReport {
         let ids = |list: &[ServerId]| list.iter().map(|id| id.0).collect::<Vec<u64>>();
         let members = configuration.members();
-        let outgoing = configuration.outgoing();
+        let quorums = members.map(Members::quorums);
+
         ConfigurationReport {
             index: index.0,
             voters: ids(configuration.voters()),
             learners: ids(members.map_or(&[], Members::learners)),
-            quorums: members.map_or(
-                QuorumsReport {
-                    elect: 0,
-                    commit: 0,
-                },
-                |members| QuorumsReport {
-                    elect: members.quorums().election,
-                    commit: members.quorums().commit,
-                },
-            ),
-            outgoing: ids(outgoing.map_or(&[], Members::voters)),
+            outgoing: ids(configuration.outgoing().map_or(&[], Members::voters)),
+            quorums: QuorumsReport {
+                elect: quorums.map_or(0, |quorums| quorums.election),
+                commit: quorums.map_or(0, |quorums| quorums.commit),
+            },
+        }
+    }
+}
+
+impl EntryReport {
+    fn new(entry: &Entry<Command>) -> EntryReport {
+        EntryReport {
+            index: entry.index.0,
+            term: entry.term.0,
+            kind: match entry.payload {
+                Payload::Noop => "noop",
+                Payload::Command(_) => "command",
+                Payload::Configuration(_) => "configuration",
+            },
         }
     }
 }
@@ -134,10 +143,12 @@ impl From<&Host> for ServerReport {
         let node = host.node();
         let log = node.log();
         let entries = log.range(Index(1), log.last().index);
+
         let mut state = BTreeMap::new();
         for (key, value) in host.store().values() {
             state.insert(key.to_owned(), value.to_owned());
         }
+
         ServerReport {
             id: host.id().0,
             up: host.is_up(),
@@ -145,22 +156,12 @@ impl From<&Host> for ServerReport {
             role: role_name(node.role()),
             term: node.term().0,
             voted_for: node.voted_for().map(|id| id.0),
-            snapshot_index: node.snapshot().map_or(0, |s| s.last.index.0),
+            snapshot_index: node.snapshot().map_or(0, |snapshot| snapshot.last.index.0),
             configuration: ConfigurationReport::new(
                 node.configuration(),
                 node.configuration_index(),
             ),
-            log: entries
-                .map(|entry| EntryReport {
-                    index: entry.index.0,
-                    term: entry.term.0,
-                    kind: match entry.payload {
-                        Payload::Noop => "noop",
-                        Payload::Command(_) => "command",
-                        Payload::Configuration(_) => "configuration",
-                    },
-                })
-                .collect(),
+            log: entries.map(EntryReport::new).collect(),
             commit_index: node.commit_index().0,
             last_applied: node.last_applied().0,
             state,
