@@ -19,6 +19,9 @@ const UNCHECKED_RPC: &str = "[raftworks:unchecked-rpc]";
 /// The start of the name of a lab's program. A hash of its source follows.
 pub const LAB_NAME_PREFIX: &str = "lab ";
 
+/// The number of hexadecimal digits in that hash.
+const VERSION_DIGITS: usize = 8;
+
 /// The student's settings for a solution. Everything else is detected.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct LabOptions {
@@ -54,7 +57,8 @@ pub fn unreadable_log(error: &str) -> Option<&str> {
     reason.trim_start().lines().next()
 }
 
-/// Some students add parameters for their own logging.
+/// Our replacement for `ClientEnd.Call`. It accepts further arguments, because some students add
+/// parameters for their own logging.
 const CALL: &str = "
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}, _ ...interface{}) bool {
 	return e.RaftworksCall(method, args, reply)
@@ -70,25 +74,47 @@ pub(crate) fn overlay(
     options: &LabOptions,
 ) -> Result<Overlay, String> {
     let sources = go_files(directory)?;
-    let has = |wanted: &str| sources.values().any(|text| text.contains(wanted));
     let dependency = |name| dependencies.iter().find(|folder| folder.ends_with(name));
     let Some((labrpc, make)) = dependency("labrpc").zip(constructor(&sources)) else {
         return Err(format!(
             "{path} is neither a main package nor a Raft lab, which has `func Make` and imports labrpc"
         ));
     };
+
     let mut files = Overlay::from([divert_calls(labrpc)?]);
     if let Some(tester) = dependency("tester1") {
         files.extend(without_annotations(tester)?);
     }
-    let version = &hash(&sources.values().collect::<Vec<_>>())[..8];
-    let (parts, public_api) = (options.parts.unwrap_or(0), options.public_api);
+
+    let main = main_package(path, directory, &sources, make, options);
+    files.insert(directory.join("raftworks_main").join("main.go"), main);
+    Ok(files)
+}
+
+/// Returns the source of the main package, which passes the lab's constructor `make` to our driver.
+fn main_package(
+    path: &str,
+    directory: &Path,
+    sources: &Overlay,
+    make: &str,
+    options: &LabOptions,
+) -> String {
+    let version = &hash(&sources.values().collect::<Vec<_>>())[..VERSION_DIGITS];
+
+    // The driver takes 0 as a request to detect the finished parts.
+    let parts = options.parts.unwrap_or(0);
     let fields = options.fields.join(" ");
+    let public_api = options.public_api;
+
     // The tester was part of the package until 2024, and changed its rules twice.
-    let allows_repeats = has("m.CommandIndex > lastApplied");
-    let tester = sources.get(&directory.join("config.go"));
-    let asks_first = tester.is_some_and(|text| text.contains(".CondInstallSnapshot("));
-    let main = format!(
+    let allows_repeats = sources
+        .values()
+        .any(|text| text.contains("m.CommandIndex > lastApplied"));
+    let calls_cond_install = sources
+        .get(&directory.join("config.go"))
+        .is_some_and(|tester| tester.contains(".CondInstallSnapshot("));
+
+    format!(
         "package main
 
 import (
@@ -100,33 +126,40 @@ import (
 func main() {{
 	lab.Main(lab.Options{{
 		Make: raft.{make}, Package: {path:?}, Version: {version:?},
-		AllowsRepeats: {allows_repeats}, CallsCondInstall: {asks_first},
+		AllowsRepeats: {allows_repeats}, CallsCondInstall: {calls_cond_install},
 		Parts: {parts}, Fields: {fields:?}, PublicAPI: {public_api},
 	}})
 }}
 "
-    );
-    files.insert(directory.join("raftworks_main").join("main.go"), main);
-    Ok(files)
+    )
 }
 
 /// Returns `Make`, or else the name of an exported function that has its parameters.
 fn constructor(sources: &Overlay) -> Option<&str> {
-    let functions = sources.values().flat_map(|text| text.split("\nfunc "));
-    let names = functions.filter_map(|function| {
-        let (name, parameters) = function.split_once(')')?.0.split_once('(')?;
-        let fits = ["ClientEnd", "Persister", "chan"]
-            .iter()
-            .all(|word| parameters.contains(word));
-        (name == "Make" || fits && name.starts_with(char::is_uppercase)).then_some(name)
-    });
-    names.min_by_key(|&name| name != "Make")
+    sources
+        .values()
+        .flat_map(|text| text.split("\nfunc "))
+        .filter_map(constructor_name)
+        .min_by_key(|&name| name != "Make")
+}
+
+/// Returns the name of `function`, the text after a `func`, if it may be the constructor.
+fn constructor_name(function: &str) -> Option<&str> {
+    let (signature, _) = function.split_once(')')?;
+    let (name, parameters) = signature.split_once('(')?;
+
+    let is_exported = name.starts_with(char::is_uppercase);
+    let fits = ["ClientEnd", "Persister", "chan"]
+        .iter()
+        .all(|word| parameters.contains(word));
+    (name == "Make" || (is_exported && fits)).then_some(name)
 }
 
 /// Returns the file of `labrpc` that defines `ClientEnd`, with a `Call` that we control.
 fn divert_calls(labrpc: &Path) -> Result<(PathBuf, String), String> {
     const TYPE: &str = "type ClientEnd struct {";
     let field = format!("{TYPE} RaftworksCall func(string, interface{{}}, interface{{}}) bool;");
+
     let diverted = go_files(labrpc)?.into_iter().find_map(|(path, text)| {
         let text = replace_once(&text, TYPE, &field)?;
         let text = replace_once(&text, "*ClientEnd) Call(", "*ClientEnd) originalCall(")?;
@@ -145,8 +178,9 @@ fn without_annotations(tester: &Path) -> Result<Overlay, String> {
         };
         for line in text.lines().filter(is_annotation) {
             let current = files.get(&path).unwrap_or(&text);
-            let edited = enter(current, line, "if true { return }");
-            files.extend(edited.map(|edited| (path.clone(), edited)));
+            if let Some(edited) = enter(current, line, "if true { return }") {
+                files.insert(path.clone(), edited);
+            }
         }
     }
     Ok(files)
@@ -154,16 +188,20 @@ fn without_annotations(tester: &Path) -> Result<Overlay, String> {
 
 /// Returns the source files in a directory, without the tests.
 fn go_files(directory: &Path) -> Result<Overlay, String> {
-    let entries = fs::read_dir(directory).map_err(|error| io_error("read", directory, &error))?;
-    let paths = entries.flatten().map(|entry| entry.path());
-    let is_source = |path: &PathBuf| {
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        // Go ignores these names, which editors use for locks and backups.
-        let is_ignored = name.starts_with(['.', '_']);
-        path.extension().is_some_and(|extension| extension == "go")
-            && !is_ignored
-            && !name.ends_with("_test.go")
-    };
-    let with_text = |path: PathBuf| read(&path).map(|text| (path, text));
-    paths.filter(is_source).map(with_text).collect()
+    fs::read_dir(directory)
+        .map_err(|error| io_error("read", directory, &error))?
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(|path| is_source(path))
+        .map(|path| read(&path).map(|text| (path, text)))
+        .collect()
+}
+
+fn is_source(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    // Go ignores these names, which editors use for locks and backups.
+    let is_ignored = name.starts_with(['.', '_']);
+    path.extension().is_some_and(|extension| extension == "go")
+        && !is_ignored
+        && !name.ends_with("_test.go")
 }

@@ -3,7 +3,7 @@
 use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::process::{Command, Stdio};
 
 use crate::lab::{self, LabOptions};
 use crate::programs::{Program, TestProgram};
@@ -65,9 +65,11 @@ impl Package {
     /// Returns an error unless the directory has Go files and is part of a module.
     pub fn find(toolchain: Toolchain, directory: &Path) -> Result<Package, String> {
         let format = "{{if not .Standard}}{{.Name}}\t{{.ImportPath}}\t{{.Dir}}{{end}}";
-        let mut list = toolchain.go(directory);
-        list.args(["list", NO_RACE, "-e", "-deps", "-f", format]);
-        let list = standard_output(list.output()).map_err(with_module_advice)?;
+        let mut go = toolchain.go(directory);
+        go.args(["list", NO_RACE, "-e", "-deps", "-f", format]);
+        let list = standard_output(go.output()).map_err(with_module_advice)?;
+
+        // With `-deps`, Go lists a package after all of its dependencies.
         let mut rows = list
             .lines()
             .map(|line| line.split('\t').collect::<Vec<_>>());
@@ -76,6 +78,7 @@ impl Package {
         else {
             return Err(format!("{} has no Go package", directory.display()));
         };
+
         Ok(Package {
             toolchain,
             name: (*name).to_owned(),
@@ -105,13 +108,19 @@ impl Package {
         if !is_lab && *options != LabOptions::default() {
             return Err("--part, --field and --public-api apply only to a lab".to_owned());
         }
+
         let (files, target) = if is_lab {
-            let (path, dependencies) = (&self.import_path, &self.dependencies);
-            let files = lab::overlay(path, &self.directory, dependencies, options)?;
+            let files = lab::overlay(
+                &self.import_path,
+                &self.directory,
+                &self.dependencies,
+                options,
+            )?;
             (files, lab::MAIN_FOLDER)
         } else {
             (Overlay::new(), ".")
         };
+
         let path = self.compile(&["build"], target, &hash(options), files, on_compile)?;
         Ok(Program { path, is_lab })
     }
@@ -122,12 +131,14 @@ impl Package {
     ///
     /// Returns an error if the tests do not compile.
     pub fn build_tests(&self, on_compile: &mut dyn FnMut(&str)) -> Result<TestProgram, String> {
-        let (name, path) = (&self.name, &self.import_path);
+        let name = &self.name;
+        let path = &self.import_path;
         let text = format!(
             "package {name}\n\nimport raftworks_sim \"raftworks/sim\"\n\n\
              func init() {{ raftworks_sim.UseVirtualTime({path:?}) }}\n"
         );
         let files = Overlay::from([(self.directory.join("raftworks_overlay_test.go"), text)]);
+
         Ok(TestProgram {
             path: self.compile(&["test", "-c", "-vet=off"], ".", "tests", files, on_compile)?,
             directory: self.directory.clone(),
@@ -148,6 +159,7 @@ impl Package {
         files.extend(patch::apply(&source)?);
         files.extend(SOURCES.map(|(name, text)| (source.join(name), text.to_owned())));
         let overlay = self.store_overlay(&files)?;
+
         let folder = self.toolchain.cache.join(hash(&(&self.directory, variant)));
         let executable = folder.join(format!("program{}", std::env::consts::EXE_SUFFIX));
 
@@ -155,23 +167,43 @@ impl Package {
         go.args(command).args([NO_RACE, "-overlay"]).arg(overlay);
         go.args(["-v", "-buildvcs=false", "-ldflags=-checklinkname=0", "-o"]);
         go.arg(&executable).arg(target);
-        let child = go.stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
-        let mut child = child.map_err(|error| cannot_run(&error))?;
+        self.run_compiler(&mut go, on_compile)?;
+        Ok(executable)
+    }
+
+    /// Runs `go` to its end, and passes the name of each package that it compiles to `on_compile`.
+    fn run_compiler(
+        &self,
+        go: &mut Command,
+        on_compile: &mut dyn FnMut(&str),
+    ) -> Result<(), String> {
+        let mut child = go
+            .stdout(Stdio::null())
+            .stderr(Stdio::piped())
+            .spawn()
+            .map_err(|error| cannot_run(&error))?;
         let stderr = BufReader::new(child.stderr.take().expect("it is piped"));
+
+        // `-v` prints import paths among the errors. Unlike an error, a path has no spaces.
         let mut errors = Vec::new();
-        for line in stderr.split(b'\n').map_while(Result::ok) {
-            let line = String::from_utf8_lossy(&line).into_owned();
+        for bytes in stderr.split(b'\n').map_while(Result::ok) {
+            let line = String::from_utf8_lossy(&bytes).into_owned();
             if line.contains([' ', '\t']) {
                 errors.push(line);
             } else {
                 on_compile(&line);
             }
         }
-        if !child.wait().map_err(|error| cannot_run(&error))?.success() {
-            let (package, errors) = (&self.import_path, errors.join("\n"));
-            return Err(format!("cannot build {package}:\n{errors}"));
+
+        let status = child.wait().map_err(|error| cannot_run(&error))?;
+        if !status.success() {
+            return Err(format!(
+                "cannot build {}:\n{}",
+                self.import_path,
+                errors.join("\n")
+            ));
         }
-        Ok(executable)
+        Ok(())
     }
 
     /// Writes the files to the cache, and returns the path of the list that `-overlay` takes.

@@ -139,7 +139,11 @@ pub(crate) fn apply(source: &Path) -> Result<BTreeMap<PathBuf, String>, String> 
     let mut files = BTreeMap::new();
     for (name, edit) in EDITS {
         let path = source.join(name);
-        let text = files.remove(&path).map_or_else(|| read(&path), Ok)?;
+        let text = match files.remove(&path) {
+            Some(edited) => edited,
+            None => read(&path)?,
+        };
+
         let (anchor, edited) = match *edit {
             Enter(declaration, statement) => (declaration, enter(&text, declaration, statement)),
             Replace(old, new) => (old, replace_once(&text, old, new)),
@@ -157,6 +161,7 @@ pub(crate) fn apply(source: &Path) -> Result<BTreeMap<PathBuf, String>, String> 
     Ok(files)
 }
 
+/// Replaces `old` with `new`, unless it is missing or ambiguous.
 pub(crate) fn replace_once(text: &str, old: &str, new: &str) -> Option<String> {
     (text.matches(old).count() == 1).then(|| text.replace(old, new))
 }
@@ -165,14 +170,15 @@ pub(crate) fn replace_once(text: &str, old: &str, new: &str) -> Option<String> {
 pub(crate) fn enter(text: &str, declaration: &str, statement: &str) -> Option<String> {
     let mut lines = text.lines().filter(|line| line.starts_with(declaration));
     let line = lines.next().filter(|line| line.ends_with('{'))?;
-    let edited = replace_once(
-        text,
-        &format!("\n{line}"),
-        &format!("\n{line} {statement};"),
-    );
-    edited.filter(|_| lines.next().is_none())
+    if lines.next().is_some() {
+        return None;
+    }
+
+    let edited = format!("\n{line} {statement};");
+    replace_once(text, &format!("\n{line}"), &edited)
 }
 
+/// Imports `package` on the line of the package clause.
 fn import(text: &str, package: &str) -> Option<String> {
     let line = text.lines().find(|line| line.starts_with("package "))?;
     let edited = format!("\n{line}; import \"{package}\"\n");

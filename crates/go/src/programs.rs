@@ -40,6 +40,7 @@ impl Program {
         if !self.is_lab {
             return Ok(LabDescription::default());
         }
+
         let output = run(Command::new(&self.path).arg("describe"))?;
         if !output.status.success() {
             return Err(text(&output).trim().to_owned());
@@ -82,6 +83,7 @@ impl TestProgram {
         if !output.status.success() {
             return Err(format!("cannot list the tests:\n{}", text.trim()));
         }
+
         let is_test = |line: &&str| {
             line.starts_with("Test") && line.chars().all(|c| c.is_alphanumeric() || c == '_')
         };
@@ -103,13 +105,12 @@ impl TestProgram {
                 output.status
             ));
         }
+
         let text = text(&output);
-        let seconds = text.rsplit_once(&format!("--- PASS: {test} ("));
-        let seconds = seconds.and_then(|(_, rest)| rest.split_once("s)")?.0.parse().ok());
         Ok(TestResult {
             has_passed: output.status.success(),
             is_unsupported: output.status.code() == Some(UNSUPPORTED_STATUS),
-            virtual_time: Duration::try_from_secs_f64(seconds.unwrap_or(0.0)).unwrap_or_default(),
+            virtual_time: passing_time(&text, test).unwrap_or_default(),
             output: text,
         })
     }
@@ -129,9 +130,18 @@ pub fn with_advice(error: String) -> String {
     error
 }
 
+/// Reads the duration of `test` from its line in `output`, such as `--- PASS: TestElection (3.50s)`.
+fn passing_time(output: &str, test: &str) -> Option<Duration> {
+    let (_, rest) = output.rsplit_once(&format!("--- PASS: {test} ("))?;
+    let (seconds, _) = rest.split_once("s)")?;
+    Duration::try_from_secs_f64(seconds.parse().ok()?).ok()
+}
+
 fn run(command: &mut Command) -> Result<Output, String> {
-    let output = command.stdin(Stdio::null()).output();
-    output.map_err(|error| io_error("run", Path::new(command.get_program()), &error))
+    command
+        .stdin(Stdio::null())
+        .output()
+        .map_err(|error| io_error("run", Path::new(command.get_program()), &error))
 }
 
 /// Returns what a program has printed. The patch sends all of it to standard error.

@@ -6,7 +6,8 @@ use std::{fs, io};
 
 use crate::io_error;
 
-/// The supported releases, newest first. Each is the one to download if the user has neither.
+/// The supported releases, newest first. The last number of an installed release may differ. If the
+/// user has neither, the first is downloaded.
 pub const RELEASES: [&str; 2] = ["go1.27.3", "go1.26.8"];
 
 /// An installation of Go whose files an overlay can replace.
@@ -33,6 +34,7 @@ impl Toolchain {
         {
             return installed.into_toolchain();
         }
+
         on_notice(&format!(
             "Raftworks does not support {}, so it uses {} through GOTOOLCHAIN.",
             installed.version, RELEASES[0]
@@ -100,12 +102,16 @@ impl Environment {
         if !self.build_cache.is_absolute() {
             return Err("Go's build cache is off; set GOCACHE to an absolute path".to_owned());
         }
+
         let cache = self.build_cache.join("raftworks");
         if !self.root.starts_with(&self.module_cache) {
-            let root = self.root;
-            return Ok(Toolchain { root, cache });
+            return Ok(Toolchain {
+                root: self.root,
+                cache,
+            });
         }
-        // An overlay cannot replace files in the module cache.
+
+        // An overlay cannot replace files in the module cache, so use a copy of this release.
         let root = cache.join(&self.version);
         if !root.exists() {
             let partial = cache.join(format!("partial-{}", std::process::id()));

@@ -32,8 +32,9 @@ impl<N: RaftNode> Adapter<N> {
     pub fn with_start(
         start: impl Fn(&Setup, &[N::Record], &mut Io<N>) -> N + Send + Sync + 'static,
     ) -> Adapter<N> {
-        let start = Arc::new(start);
-        Adapter { start }
+        Adapter {
+            start: Arc::new(start),
+        }
     }
 }
 
@@ -63,6 +64,10 @@ impl<N: RaftNode> Implementation for Adapter<N> {
         setup: &Setup,
         disk: &[Opaque],
     ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
+        if watchdog::is_interrupted() {
+            return Err(hang_error("`start`"));
+        }
+
         let disk: Vec<N::Record> = disk.iter().map(unwrap).collect();
         let mut io = Io::new(setup);
         let start = || {
@@ -75,9 +80,6 @@ impl<N: RaftNode> Implementation for Adapter<N> {
             let result = node.report()?;
             Ok((node as Box<dyn Node>, result))
         };
-        if watchdog::is_interrupted() {
-            return Err(hang_error("`start`"));
-        }
         watchdog::watch("start", || panics::catch(start))?
     }
 }
@@ -97,6 +99,7 @@ impl<N: RaftNode> Node for RunningNode<N> {
             let input = shorten(&format!("{input:?}"));
             return Err(hang_error(&format!("`step` for {input}")));
         }
+
         self.io.now_us = now_us;
         let step = || {
             self.node.step(input.map_message(unwrap), &mut self.io);
@@ -129,36 +132,49 @@ impl<N: RaftNode> RunningNode<N> {
     /// Updates the copy of the log, and returns the part that differs.
     fn log_change(&mut self, status: &Status) -> Result<Option<LogChange>, NodeError> {
         let base = status.snapshot_index;
-        let last = status.last_index;
-        let old = &self.status;
-        let moved = (base, status.snapshot_term) != (old.snapshot_index, old.snapshot_term);
-        if moved {
+        let has_new_snapshot =
+            (base, status.snapshot_term) != (self.status.snapshot_index, self.status.snapshot_term);
+        if has_new_snapshot {
             // A snapshot may or may not keep the entries after it, so report them all again.
             self.entries.clear();
         }
-        let known = base.saturating_add(self.entries.len() as u64);
-        let common = known.min(last).max(base);
-        let recheck_after = old
-            .commit_index
-            .max(common.saturating_sub(RECHECKED_ENTRIES));
-        // Compare backwards, and stop at the first unchanged entry that needs no recheck.
-        let mut kept = common;
-        for index in (base.saturating_add(1)..=common).rev() {
+
+        let last_copied = base.saturating_add(self.entries.len() as u64);
+        let kept = self.last_unchanged_index(status, last_copied)?;
+        if kept == last_copied && kept >= status.last_index && !has_new_snapshot {
+            return Ok(None);
+        }
+
+        let first = kept.saturating_add(1);
+        let entries: Vec<EntryInfo> = (first..=status.last_index)
+            .map(|index| self.entry(index, status))
+            .collect::<Result<_, _>>()?;
+        self.entries.truncate((kept - base) as usize);
+        self.entries.extend_from_slice(&entries);
+        Ok(Some(LogChange { first, entries }))
+    }
+
+    /// Returns the index up to which the node's log agrees with the copy, which ends at
+    /// `last_copied`.
+    ///
+    /// This runs after every step, so it does not read the whole log. It compares backward, and
+    /// stops at the first unchanged entry that needs no [recheck](RECHECKED_ENTRIES).
+    fn last_unchanged_index(&self, status: &Status, last_copied: u64) -> Result<u64, NodeError> {
+        let base = status.snapshot_index;
+        let last_common = last_copied.min(status.last_index).max(base);
+        let recheck_after = last_common
+            .saturating_sub(RECHECKED_ENTRIES)
+            .max(self.status.commit_index);
+
+        let mut kept = last_common;
+        for index in (base.saturating_add(1)..=last_common).rev() {
             if self.entry(index, status)? != self.entries[(index - base - 1) as usize] {
                 kept = index - 1;
             } else if index <= recheck_after {
                 break;
             }
         }
-        if kept == known && kept >= last && !moved {
-            return Ok(None);
-        }
-        let first = kept.saturating_add(1);
-        let entries = (first..=last).map(|index| self.entry(index, status));
-        let entries: Vec<EntryInfo> = entries.collect::<Result<_, _>>()?;
-        self.entries.truncate((kept - base) as usize);
-        self.entries.extend_from_slice(&entries);
-        Ok(Some(LogChange { first, entries }))
+        Ok(kept)
     }
 
     fn entry(&self, index: u64, status: &Status) -> Result<EntryInfo, NodeError> {
@@ -180,6 +196,8 @@ fn hang_error(call: &str) -> NodeError {
 }
 
 fn unwrap<T: Clone + 'static>(value: &Opaque) -> T {
-    let value = value.get::<T>();
-    value.expect("all servers run the same adapter").clone()
+    value
+        .get::<T>()
+        .expect("all servers run the same adapter")
+        .clone()
 }

@@ -48,6 +48,9 @@ impl Implementation for Declared {
         let Some(timeouts) = self.capabilities.timeouts else {
             return self.inner.start(setup, disk);
         };
+
+        // Scale the clock so that the library's shortest election timeout lasts as long as the
+        // scenario's.
         let scale = Scale {
             library: timeouts.election_min_us.max(1).into(),
             simulator: setup.election_timeout_min_us.max(1).into(),
@@ -57,15 +60,15 @@ impl Implementation for Declared {
         setup.election_timeout_min_us = timeouts.election_min_us;
         setup.election_timeout_max_us = timeouts.election_max_us;
         setup.heartbeat_us = timeouts.heartbeat_us;
+
         let (inner, result) = self.inner.start(&setup, disk)?;
         Ok((Box::new(ScaledNode { inner, scale }), scale.convert(result)))
     }
 
     fn isolated(&self) -> Option<External> {
-        let (inner, capabilities) = (self.inner.isolated()?, self.capabilities);
         Some(External::new(Declared {
-            inner,
-            capabilities,
+            inner: self.inner.isolated()?,
+            capabilities: self.capabilities,
         }))
     }
 }
@@ -87,6 +90,7 @@ impl Scale {
         u64::try_from((u128::from(us) * self.simulator).div_ceil(self.library)).unwrap_or(u64::MAX)
     }
 
+    /// Converts the times in `result` to the simulator's clock.
     fn convert(self, mut result: StepResult) -> StepResult {
         for output in &mut result.outputs {
             if let Output::WakeAt(us)
@@ -106,6 +110,7 @@ impl Scale {
     }
 }
 
+/// A node that sees only the library's clock.
 struct ScaledNode {
     inner: Box<dyn Node>,
     scale: Scale,

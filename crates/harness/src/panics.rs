@@ -16,9 +16,12 @@ thread_local! {
 pub(crate) fn catch<T>(function: impl FnOnce() -> T) -> Result<T, NodeError> {
     static HOOK: Once = Once::new();
     HOOK.call_once(install_hook);
+
     let was_catching = CATCHING.replace(true);
     let result = panic::catch_unwind(AssertUnwindSafe(function));
     CATCHING.set(was_catching);
+
+    // The payload has no location, so use the error that the hook has stored.
     result.map_err(|_| {
         let unknown = || NodeError::new(NodeErrorKind::Panic, "unknown panic");
         CAUGHT.take().unwrap_or_else(unknown)
@@ -46,6 +49,7 @@ fn to_error(info: &PanicHookInfo<'_>) -> NodeError {
     } else {
         "unknown panic"
     };
+
     let Some(location) = info.location() else {
         return NodeError::new(NodeErrorKind::Panic, text);
     };
@@ -58,9 +62,13 @@ fn short_path(file: &str) -> String {
     let parts: Vec<_> = Path::new(file).components().collect();
     let src = parts.iter().rposition(|part| part.as_os_str() == "src");
     let start = src.map_or(0, |src| src.saturating_sub(1));
-    let names = parts[start..].iter().filter_map(|part| match part {
-        Component::Normal(name) => name.to_str(),
-        _ => None,
-    });
-    names.collect::<Vec<_>>().join("/")
+
+    parts[start..]
+        .iter()
+        .filter_map(|part| match part {
+            Component::Normal(name) => name.to_str(),
+            _ => None,
+        })
+        .collect::<Vec<_>>()
+        .join("/")
 }

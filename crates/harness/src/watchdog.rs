@@ -21,6 +21,7 @@ thread_local! {
     static ACTIVITY: OnceCell<Arc<Activity>> = const { OnceCell::new() };
     /// The number of calls in the current job.
     static CALLS: Cell<u64> = const { Cell::new(0) };
+    /// The number of the call that hung in an earlier run of the current job.
     static INTERRUPTED_CALL: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
@@ -64,6 +65,7 @@ pub fn watch<T>(function: &str, call: impl FnOnce() -> T) -> T {
         let Some(activity) = activity.get() else {
             return call();
         };
+
         activity.enter(function, number);
         let result = call();
         activity.leave();
@@ -137,6 +139,7 @@ impl Activity {
         if !watchdog.has_expired(timeout) {
             return None;
         }
+
         Some(Hang {
             job: (),
             function: call.function.clone(),

@@ -14,8 +14,6 @@ fn main() {
     harness.fuzz().assert_passed();
 
     println!("\nNow with the bug:\n");
-    println!(
-        "{}",
-        Harness::new::<Textbook<true>>().fail_fast(true).fuzz()
-    );
+    let report = Harness::new::<Textbook<true>>().fail_fast(true).fuzz();
+    println!("{report}");
 }

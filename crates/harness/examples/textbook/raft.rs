@@ -115,6 +115,8 @@ impl Raft {
         for update in updates {
             raft.update(update.clone());
         }
+
+        // These updates are durable already, so they must not be written again.
         raft.ready = Ready {
             resets_timer: true,
             ..Ready::default()
@@ -130,30 +132,14 @@ impl Raft {
         self.log.len() as u64
     }
 
-    /// Handles the expiry of the timer.
+    /// Handles the expiry of the timer: a leader sends heartbeats, and any other server campaigns.
     pub(crate) fn time_out(&mut self) {
         self.ready.resets_timer = true;
         if self.role == Role::Leader {
-            return self.replicate_to_all();
+            self.replicate_to_all();
+        } else {
+            self.start_election();
         }
-        let (term, last_index) = (self.term + 1, self.last_index());
-        let last_term = self.term_at(last_index);
-        self.update(Update::Vote {
-            term,
-            voted_for: Some(self.config.id),
-        });
-        (self.role, self.votes) = (Role::Candidate, BTreeSet::new());
-        for to in self.others() {
-            self.send(
-                to,
-                Message::RequestVote {
-                    term,
-                    last_index,
-                    last_term,
-                },
-            );
-        }
-        self.count_vote(self.config.id);
     }
 
     /// Appends `command`, or returns `false` if this server is not the leader.
@@ -161,15 +147,16 @@ impl Raft {
         if self.role != Role::Leader {
             return false;
         }
-        let (index, entry) = (
-            self.last_index() + 1,
-            Entry {
-                term: self.term,
-                command,
-            },
-        );
+
+        let index = self.last_index() + 1;
+        let entry = Entry {
+            term: self.term,
+            command,
+        };
         self.update(Update::Entry { index, entry });
         self.replicate_to_all();
+
+        // In a cluster of one server, the leader alone is a majority.
         self.advance_commit_index();
         true
     }
@@ -180,14 +167,10 @@ impl Raft {
         | Message::Append { term, .. }
         | Message::Appended { term, .. }) = message;
         if term > self.term {
-            self.update(Update::Vote {
-                term,
-                voted_for: None,
-            });
-            self.ready.resets_timer |= self.role == Role::Leader;
-            self.role = Role::Follower;
-            self.peers.clear();
+            self.become_follower(term);
         }
+
+        // A request from an earlier term is refused, and a reply from one is ignored (§5.1).
         let is_current = term == self.term;
         match message {
             Message::RequestVote {
@@ -196,13 +179,11 @@ impl Raft {
                 ..
             } => {
                 let granted = is_current && self.vote(from, last_index, last_term);
-                self.send(
-                    from,
-                    Message::Vote {
-                        term: self.term,
-                        granted,
-                    },
-                );
+                let reply = Message::Vote {
+                    term: self.term,
+                    granted,
+                };
+                self.send(from, reply);
             }
             Message::Vote { granted: true, .. } if is_current => self.count_vote(from),
             Message::Append {
@@ -217,14 +198,12 @@ impl Raft {
                 } else {
                     (false, self.last_index())
                 };
-                self.send(
-                    from,
-                    Message::Appended {
-                        term: self.term,
-                        success,
-                        index,
-                    },
-                );
+                let reply = Message::Appended {
+                    term: self.term,
+                    success,
+                    index,
+                };
+                self.send(from, reply);
             }
             Message::Appended { success, index, .. } if is_current => {
                 self.track(from, success, index);
@@ -233,12 +212,51 @@ impl Raft {
         }
     }
 
+    /// Adopts a higher `term` (§5.1).
+    fn become_follower(&mut self, term: u64) {
+        self.update(Update::Vote {
+            term,
+            voted_for: None,
+        });
+
+        // A leader's timer is set for a heartbeat. On other servers, the election timer keeps running.
+        self.ready.resets_timer |= self.role == Role::Leader;
+        self.role = Role::Follower;
+        self.peers.clear();
+    }
+
+    /// Votes for this server in a new term, and requests the votes of the others (§5.2).
+    fn start_election(&mut self) {
+        let term = self.term + 1;
+        self.update(Update::Vote {
+            term,
+            voted_for: Some(self.config.id),
+        });
+        self.role = Role::Candidate;
+        self.votes.clear();
+
+        let last_index = self.last_index();
+        let last_term = self.term_at(last_index);
+        let request = Message::RequestVote {
+            term,
+            last_index,
+            last_term,
+        };
+        for to in self.others() {
+            self.send(to, request.clone());
+        }
+        self.count_vote(self.config.id);
+    }
+
+    /// Votes for `candidate` if its log is up to date (§5.4.1) and no other candidate has this term's
+    /// vote. Returns whether the vote was granted.
     fn vote(&mut self, candidate: u64, last_index: u64, last_term: u64) -> bool {
         let is_up_to_date = if self.config.ignores_last_term {
             last_index >= self.last_index()
         } else {
             (last_term, last_index) >= (self.term_at(self.last_index()), self.last_index())
         };
+
         let granted = is_up_to_date && self.voted_for.is_none_or(|voted| voted == candidate);
         if granted {
             self.update(Update::Vote {
@@ -253,16 +271,23 @@ impl Raft {
     fn count_vote(&mut self, voter: u64) {
         self.votes.insert(voter);
         if self.role == Role::Candidate && self.is_majority(self.votes.len()) {
-            let peer = Peer {
-                next_index: self.last_index() + 1,
-                match_index: 0,
-            };
-            self.peers = self.others().into_iter().map(|id| (id, peer)).collect();
-            (self.role, self.ready.resets_timer) = (Role::Leader, true);
-            self.replicate_to_all();
+            self.become_leader();
         }
     }
 
+    fn become_leader(&mut self) {
+        self.role = Role::Leader;
+        self.ready.resets_timer = true;
+
+        let peer = Peer {
+            next_index: self.last_index() + 1,
+            match_index: 0,
+        };
+        self.peers = self.others().into_iter().map(|id| (id, peer)).collect();
+        self.replicate_to_all();
+    }
+
+    /// Appends the current leader's entries (§5.3). Returns `success` and `index` for the reply.
     fn append(
         &mut self,
         prev_index: u64,
@@ -270,15 +295,21 @@ impl Raft {
         entries: &[Entry],
         commit: u64,
     ) -> (bool, u64) {
-        (self.role, self.ready.resets_timer) = (Role::Follower, true);
+        self.role = Role::Follower;
+        self.ready.resets_timer = true;
+
         if prev_index > self.last_index() || self.term_at(prev_index) != prev_term {
             return (false, self.last_index().min(prev_index - 1));
         }
+
+        // Skip the entries that match, or a delayed request would truncate newer ones.
         for (index, &entry) in (prev_index + 1..).zip(entries) {
             if index > self.last_index() || self.term_at(index) != entry.term {
                 self.update(Update::Entry { index, entry });
             }
         }
+
+        // Entries beyond this request may still differ from the leader's.
         let verified = prev_index + entries.len() as u64;
         self.commit_up_to(commit.min(verified));
         (true, verified)
@@ -290,11 +321,14 @@ impl Raft {
         let Some(peer) = self.peers.get_mut(&follower) else {
             return;
         };
+
+        // Replies can arrive out of order, so `match_index` never decreases.
         let before = peer.next_index;
         if success {
             peer.match_index = peer.match_index.max(index);
         }
         peer.next_index = before.min(index + 1).max(peer.match_index + 1);
+
         if peer.next_index != before && peer.next_index <= last_index {
             self.replicate(follower);
         }
@@ -309,19 +343,19 @@ impl Raft {
 
     fn replicate(&mut self, follower: u64) {
         let prev_index = self.peers[&follower].next_index - 1;
-        let entries = self.log[prev_index as usize..].iter().copied();
-        let entries = entries.take(self.config.max_entries_per_message).collect();
-        let (term, prev_term, commit) = (self.term, self.term_at(prev_index), self.commit_index);
-        self.send(
-            follower,
-            Message::Append {
-                term,
-                prev_index,
-                prev_term,
-                entries,
-                commit,
-            },
-        );
+        let entries = self.log[prev_index as usize..]
+            .iter()
+            .copied()
+            .take(self.config.max_entries_per_message)
+            .collect();
+        let request = Message::Append {
+            term: self.term,
+            prev_index,
+            prev_term: self.term_at(prev_index),
+            entries,
+            commit: self.commit_index,
+        };
+        self.send(follower, request);
     }
 
     /// Commits the latest entry of this term that a majority has (§5.4.2).
@@ -343,9 +377,13 @@ impl Raft {
         }
     }
 
+    /// Changes the persistent state in memory, and asks the application to make the change durable.
     fn update(&mut self, update: Update) {
         match update {
-            Update::Vote { term, voted_for } => (self.term, self.voted_for) = (term, voted_for),
+            Update::Vote { term, voted_for } => {
+                self.term = term;
+                self.voted_for = voted_for;
+            }
             Update::Entry { index, entry } => {
                 self.log.truncate(index as usize - 1);
                 self.log.push(entry);
@@ -358,6 +396,7 @@ impl Raft {
         self.ready.messages.push((to, message));
     }
 
+    /// Returns the term of the entry at `index`. Indexes start at 1, and index 0 has term 0.
     fn term_at(&self, index: u64) -> u64 {
         index
             .checked_sub(1)
@@ -365,8 +404,12 @@ impl Raft {
     }
 
     fn others(&self) -> Vec<u64> {
-        let voters = self.config.voters.iter().copied();
-        voters.filter(|&id| id != self.config.id).collect()
+        self.config
+            .voters
+            .iter()
+            .copied()
+            .filter(|&id| id != self.config.id)
+            .collect()
     }
 
     fn is_majority(&self, servers: usize) -> bool {

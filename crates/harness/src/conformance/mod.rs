@@ -23,10 +23,10 @@ use crate::{Harness, Report, ShrinkTarget, Verdict, VerdictCounts};
 /// The seeds with which each scenario runs.
 const SEEDS: std::ops::Range<u64> = 1..5;
 
-const NONDETERMINISM: Mistake = (
-    "the same inputs gave different results",
-    "Failures can be shrunk and reproduced only if the node is deterministic.",
-);
+const NONDETERMINISM: Mistake = Mistake {
+    detail: "the same inputs gave different results",
+    advice: "Failures can be shrunk and reproduced only if the node is deterministic.",
+};
 
 impl Harness {
     /// Runs simple scenarios, one for each declared capability, to find mistakes in the adapter.
@@ -39,19 +39,8 @@ impl Harness {
 /// Runs the checks that apply to the implementation, up to the first that does not pass.
 fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
     let capabilities = harness.implementation.capabilities();
-    if let Some((declared, needed)) = missing_prerequisite(&capabilities) {
-        return Err(format!(
-            "the adapter declares `{declared}`, which requires `{needed}`"
-        ));
-    }
-    if !capabilities.supports_size(3) {
-        return Err("the conformance test needs a cluster of three servers".to_owned());
-    }
-    if capabilities.elections_only {
-        return Err(
-            "the conformance test needs an implementation that replicates commands".to_owned(),
-        );
-    }
+    check_testable(&capabilities)?;
+
     let harness = harness.clone().shrink_runs(0);
     let applies = |check: &&Check| {
         (check.applies)(&capabilities)
@@ -70,6 +59,24 @@ fn run(harness: &Harness, report: &mut Report) -> Result<(), String> {
     Ok(())
 }
 
+/// Checks that the test can run an implementation with these capabilities.
+fn check_testable(capabilities: &Capabilities) -> Result<(), String> {
+    if let Some((declared, needed)) = missing_prerequisite(capabilities) {
+        return Err(format!(
+            "the adapter declares `{declared}`, which requires `{needed}`"
+        ));
+    }
+    if !capabilities.supports_size(3) {
+        return Err("the conformance test needs a cluster of three servers".to_owned());
+    }
+    if capabilities.elections_only {
+        return Err(
+            "the conformance test needs an implementation that replicates commands".to_owned(),
+        );
+    }
+    Ok(())
+}
+
 /// Returns a declared capability and the one that it lacks to have any effect.
 fn missing_prerequisite(declared: &Capabilities) -> Option<(&'static str, &'static str)> {
     let changes_members = declared.membership != MembershipModel::Fixed;
@@ -79,6 +86,7 @@ fn missing_prerequisite(declared: &Capabilities) -> Option<(&'static str, &'stat
     if declared.reports_progress && !declared.reports_log {
         return Some(("reports_progress", "reports_log"));
     }
+
     // The fuzzer needs the status to find the leader that it asks for a transfer or a change.
     if declared.transfers && !declared.reports_status {
         return Some(("transfers", "reports_status"));
@@ -96,7 +104,7 @@ fn missing_prerequisite(declared: &Capabilities) -> Option<(&'static str, &'stat
 fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Verdict, String> {
     let mut trials = run_trials(harness, check)?;
     let mistake = find_mistake(harness, check, &trials);
-    if let Some((kind, (detail, _))) = mistake {
+    if let Some((kind, Mistake { detail, .. })) = mistake {
         // The mistake shows in the runs as a whole, so the first one stands for them.
         let first = &mut trials[0];
         first.result.failure = Some(external::Failure {
@@ -108,22 +116,26 @@ fn run_check(harness: &Harness, check: &Check, report: &mut Report) -> Result<Ve
             explanation: None,
         });
     }
+
     let mut verdicts = VerdictCounts::default();
     for trial in &trials {
         verdicts.add(trial.result.verdict());
         report.add(&trial.result);
     }
+
     if let Some(failed) = trials.iter().find(|trial| trial.result.failure.is_some()) {
         harness.investigate(failed, report);
     }
     if let Some(failure) = &mut report.failure {
         let advice = match mistake {
-            Some((_, (_, advice))) => advice.to_owned(),
+            Some((_, mistake)) => mistake.advice.to_owned(),
             None => diagnose(harness, check, &failure.kind)?,
         };
         let advice = in_own_names(harness, &advice);
         failure.advice = Some(format!("The check \"{}\" failed. {advice}", check.name));
     }
+
+    // Runs that all ended at a known failure have not tested the feature.
     let is_set_aside = |trial: &Trial| trial.result.ended_at_known_failure;
     if report.failure.is_none() && trials.iter().all(is_set_aside) {
         return Ok(Verdict::Inconclusive);
@@ -156,6 +168,7 @@ fn protocol_name(name: &str) -> String {
         (_, Some((_, member))) => member,
         _ => return name.to_owned(),
     };
+
     let mut snake_case = String::new();
     for character in member.chars() {
         if character.is_ascii_uppercase() && !snake_case.is_empty() {
@@ -172,7 +185,7 @@ fn diagnose(harness: &Harness, check: &Check, kind: &FailureKind) -> Result<Stri
     if matches!(kind, FailureKind::Violation(_)) {
         let lenient = harness.clone().only(ShrinkTarget::DoesNotRecover);
         let trials = run_trials(&lenient, check)?;
-        if let Some((_, (detail, advice))) = find_mistake(&lenient, check, &trials) {
+        if let Some((_, Mistake { detail, advice })) = find_mistake(&lenient, check, &trials) {
             return Ok(format!("The check also found that {detail}. {advice}"));
         }
     }
@@ -213,6 +226,7 @@ fn find_mistake(
     if trials.iter().any(has_ended_early) {
         return None;
     }
+
     if let Some(mistake) = (check.inspect)(trials, &harness.implementation.capabilities()) {
         return Some((NodeErrorKind::Adapter, mistake));
     }
@@ -224,11 +238,11 @@ fn find_mistake(
 
 /// Returns the advice for a failure whose cause is unknown.
 fn advice(check: &Check, kind: &FailureKind, capabilities: &Capabilities) -> String {
-    let cause = match kind {
+    let usual_mistake = match kind {
         FailureKind::Violation(property) => violation_advice(*property, capabilities),
         _ => None,
     };
-    let cause = cause.map_or(String::new(), |cause| format!("{cause} "));
+    let cause = usual_mistake.map_or(String::new(), |cause| format!("{cause} "));
     format!(
         "The cause may be in the adapter, so check the following. {cause}{} If the adapter does \
          all this, you may have found a bug in the library.",

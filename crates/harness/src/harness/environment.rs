@@ -5,6 +5,9 @@ use std::path::{Path, PathBuf};
 
 use super::Harness;
 
+/// The largest value of `RAFTWORKS_THREADS`.
+const MAX_THREADS: usize = 1024;
+
 /// Returns `harness` with the settings from the environment.
 pub(super) fn apply(harness: Harness) -> Result<Harness, String> {
     apply_variables(harness, |name| std::env::var(name).ok())
@@ -20,11 +23,17 @@ fn apply_variables(
         harness.seeds = Some(parse_seeds(&text).ok_or_else(error)?);
         harness.time_limit = None;
     }
+
     if let Some(text) = variable("RAFTWORKS_THREADS") {
-        let threads = text.parse().ok().filter(|count| (1..=1024).contains(count));
-        let error = || format!("RAFTWORKS_THREADS is \"{text}\", but must be from 1 to 1024");
+        let threads = text
+            .parse()
+            .ok()
+            .filter(|count| (1..=MAX_THREADS).contains(count));
+        let error =
+            || format!("RAFTWORKS_THREADS is \"{text}\", but must be from 1 to {MAX_THREADS}");
         harness.pool.threads = threads.ok_or_else(error)?;
     }
+
     if let Some(text) = variable("RAFTWORKS_IGNORE") {
         harness.filter.ignored = parse_patterns(&text);
     }
@@ -48,8 +57,8 @@ fn parse_seeds(text: &str) -> Option<Range<u64>> {
 }
 
 fn parse_patterns(text: &str) -> Vec<String> {
-    let patterns = text.split(',').map(str::trim);
-    patterns
+    text.split(',')
+        .map(str::trim)
         .filter(|pattern| !pattern.is_empty())
         .map(str::to_owned)
         .collect()
@@ -62,7 +71,8 @@ pub(super) fn default_output_dir() -> PathBuf {
 }
 
 fn output_dir_of(program: &Path) -> PathBuf {
-    // Cargo writes the tag only into a directory that it has created itself.
+    // Cargo writes `CACHEDIR.TAG` only into a directory that it has created itself, so look for its
+    // other file too.
     let target = [".rustc_info.json", "CACHEDIR.TAG"]
         .into_iter()
         .find_map(|file| {
@@ -96,8 +106,11 @@ mod tests {
     }
 
     fn with(name: &str, value: &str) -> Result<Harness, String> {
-        let harness = Harness::new::<Idle>().seeds(0..5).threads(9).ignore("old");
-        let harness = harness.time_limit(Duration::from_secs(1));
+        let harness = Harness::new::<Idle>()
+            .seeds(0..5)
+            .threads(9)
+            .ignore("old")
+            .time_limit(Duration::from_secs(1));
         apply_variables(harness, |wanted| (wanted == name).then(|| value.to_owned()))
     }
 

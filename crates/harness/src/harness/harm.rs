@@ -26,10 +26,8 @@ impl Harness {
     pub fn announcement(result: &SeedResult) -> Option<String> {
         let rule = shorten(&result.broken_rules.first()?.to_string());
         let seed = result.seed;
-        Some(
-            wrap(&format!("seed {seed} breaks the rule {rule}"))
-                + "searching for a violated guarantee",
-        )
+        let finding = wrap(&format!("seed {seed} breaks the rule {rule}"));
+        Some(finding + "searching for a violated guarantee")
     }
 
     /// Returns a harness that stops at a broken rule, but still says what the rule assumes.

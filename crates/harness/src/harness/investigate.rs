@@ -24,11 +24,13 @@ use crate::{Hang, determinism, watchdog};
 
 /// The number of steps above which a search looks for a failure that shrinks further.
 const SHORT_SCENARIO_STEPS: usize = 10;
-/// The number of seeds in which it looks, and of the failures that it shrinks.
+/// The number of seeds in which a search looks for such a failure.
 const EXTRA_SEEDS: u64 = 2_000;
+/// The number of further failures that it shrinks.
 const EXTRA_FAILURES: usize = 3;
-/// The default time limit of shrinking, and the one that applies while it makes progress.
+/// The default time limit of shrinking.
 const SHRINK_TIME: Duration = Duration::from_secs(30);
+/// The default time limit while shrinking makes progress.
 const EXTENDED_SHRINK_TIME: Duration = Duration::from_secs(120);
 /// The number of runs for which the removal of a step counts as progress.
 const PROGRESS_RUNS: u64 = 100;
@@ -36,6 +38,15 @@ const PROGRESS_RUNS: u64 = 100;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
 /// The number of seeds with which a scenario is tried over ordered connections.
 const ORDERED_SEEDS: u64 = 20;
+/// The maximum length of a file's name, without its number and extension.
+const MAX_STEM_BYTES: usize = 120;
+
+/// The smallest scenario that a shrinker has found so far.
+struct Smallest {
+    scenario: Arc<Scenario>,
+    /// Whether the shrinker has finished.
+    is_minimal: bool,
+}
 
 /// The result of shrinking.
 struct Shrunk {
@@ -59,6 +70,7 @@ impl Harness {
         let scenario = Arc::clone(scenario);
         let harness = self.clone();
         let run = move || Trial::new(&harness.pursue(|filter| external::run(&scenario, filter)));
+
         match self.pool.run_one(run.clone()) {
             Ok(trial) => Ok(trial),
             Err(hang) => self.replay_hang(hang.map_job(|()| seed), run),
@@ -77,10 +89,13 @@ impl Harness {
             let trial = run();
             (trial, watchdog::is_interrupted())
         });
+
         // A nondeterministic library may end before that call, or hang in another one.
         let Ok((mut trial, true)) = replay else {
             return Err(error);
         };
+
+        // The adapter refuses the interrupted call with a process error.
         match &mut trial.result.failure {
             Some(failure) if failure.kind == FailureKind::Error(NodeErrorKind::Process) => {
                 failure.kind = FailureKind::Hang;
@@ -100,6 +115,7 @@ impl Harness {
             Some(failure) => &self.focused_on(&failure.kind),
             None => self,
         };
+
         match harness.trial(&scenario) {
             Ok(second) => determinism::difference(trial, &second),
             Err(error) => Some(format!("A second run with the same seed differs: {error}.")),
@@ -111,7 +127,9 @@ impl Harness {
         let Some(first) = &trial.result.failure else {
             return;
         };
-        let nondeterminism = match first.kind {
+
+        let mut failure = Failure::new(trial, first);
+        failure.nondeterminism = match first.kind {
             // A hang has been repeated already, a broken process would only time out again, and an
             // unsupported scenario has not run.
             FailureKind::Hang
@@ -119,8 +137,7 @@ impl Harness {
             | FailureKind::Unsupported => None,
             _ => self.nondeterminism(trial),
         };
-        let mut failure = Failure::new(trial, first);
-        failure.nondeterminism = nondeterminism;
+
         // Shrinking relies on each candidate failing the same way whenever it runs.
         let can_shrink = failure.nondeterminism.is_none()
             && self.shrink_runs > 0
@@ -128,17 +145,10 @@ impl Harness {
         let mut unshrunk_files = Vec::new();
         let mut shrunk = None;
         if can_shrink {
-            // The test may be killed while it shrinks. An error shows again in the final write.
-            let mut unshrunk = failure.clone();
-            _ = self.save(&mut unshrunk, trial.recording.as_ref(), " unshrunk");
-            unshrunk_files.extend(
-                unshrunk
-                    .scenario_path
-                    .into_iter()
-                    .chain(unshrunk.recording_path),
-            );
+            unshrunk_files = self.save_unshrunk(failure.clone(), trial);
             shrunk = self.focused_on(&first.kind).shortest(trial, first, report);
         }
+
         let shown = shrunk.as_ref().map_or(trial, |shrunk| &shrunk.trial);
         if let Some(shrunk) = &shrunk {
             failure = Failure::new(shown, shown.result.failure.as_ref().unwrap_or(first));
@@ -148,16 +158,30 @@ impl Harness {
                 .focused_on(&first.kind)
                 .needs_disorder(shown, &first.kind);
         }
+
         // The finding matters more than its files, so a failed write is only a note.
         if failure.kind != FailureKind::Unsupported {
             match self.save(&mut failure, shown.recording.as_ref(), "") {
-                Ok(()) => unshrunk_files
-                    .iter()
-                    .for_each(|path| _ = std::fs::remove_file(path)),
+                Ok(()) => {
+                    for path in unshrunk_files {
+                        _ = std::fs::remove_file(path);
+                    }
+                }
                 Err(note) => report.notes.push(note),
             }
         }
         report.failure = Some(failure);
+    }
+
+    /// Saves `failure` in case the test is killed while it shrinks, and returns the files' paths.
+    fn save_unshrunk(&self, mut failure: Failure, trial: &Trial) -> Vec<PathBuf> {
+        // An error shows again in the final write.
+        _ = self.save(&mut failure, trial.recording.as_ref(), " unshrunk");
+        failure
+            .scenario_path
+            .into_iter()
+            .chain(failure.recording_path)
+            .collect()
     }
 
     /// Returns whether a duplicated or reordered message has led to the failure of `trial`, and its
@@ -167,6 +191,7 @@ impl Harness {
         if !trial.follows_disorder || self.implementation.capabilities().stalls {
             return false;
         }
+
         let ordered = External::new(Declared {
             inner: self.implementation.clone(),
             capabilities: Capabilities {
@@ -174,14 +199,14 @@ impl Harness {
                 ..self.implementation.capabilities()
             },
         });
+
         (0..ORDERED_SEEDS).all(|offset| {
             let scenario = Scenario {
                 seed: trial.scenario.seed.wrapping_add(offset),
                 implementation: Some(ordered.clone()),
                 ..Scenario::clone(&trial.scenario)
             };
-            let again = self.trial(&Arc::new(scenario));
-            again.is_ok_and(|again| {
+            self.trial(&Arc::new(scenario)).is_ok_and(|again| {
                 again
                     .result
                     .failure
@@ -201,6 +226,7 @@ impl Harness {
         let start = Instant::now();
         let seed = trial.result.seed;
         let mut best = self.shrunk(trial, failure, start)?;
+
         let mut seeds = seed.saturating_add(1)..seed.saturating_add(EXTRA_SEEDS);
         // A scenario that the user gave must not be replaced by a random one.
         let is_search = report.first_seed.is_some();
@@ -210,6 +236,7 @@ impl Harness {
             if !is_search || !is_stuck {
                 break;
             }
+
             let Some(next) = self.next_failure(seeds.clone(), failure, start) else {
                 break;
             };
@@ -220,6 +247,7 @@ impl Harness {
                 best = shrunk;
             }
         }
+
         if best.original_seed != seed {
             report.notes.push(format!(
                 "The scenario comes from seed {}, which has the same kind of failure as seed {seed} \
@@ -250,11 +278,12 @@ impl Harness {
             }
             Some(Trial::new(&outcome))
         };
+
         let mut found = None;
         // A hang only ends this extra search.
         _ = self.pool.run(seeds, run, |_, trial| {
             found = trial;
-            if found.is_some() || self.must_stop_shrinking(start, false) {
+            if found.is_some() || self.must_stop_shrinking(start, SHRINK_TIME) {
                 return ControlFlow::Break(());
             }
             ControlFlow::Continue(())
@@ -262,81 +291,106 @@ impl Harness {
         found
     }
 
-    fn must_stop_shrinking(&self, start: Instant, has_progress: bool) -> bool {
-        let default = if has_progress {
-            EXTENDED_SHRINK_TIME
-        } else {
-            SHRINK_TIME
-        };
-        self.is_stopped() || start.elapsed() >= self.shrink_time_limit.unwrap_or(default)
+    /// Returns whether shrinking must end. `default_limit` applies unless the user has set a limit.
+    fn must_stop_shrinking(&self, start: Instant, default_limit: Duration) -> bool {
+        self.is_stopped() || start.elapsed() >= self.shrink_time_limit.unwrap_or(default_limit)
     }
 
     /// Shrinks `trial`, if its `failure` can be shrunk. The time limit counts from `start`.
     fn shrunk(&self, trial: &Trial, failure: &external::Failure, start: Instant) -> Option<Shrunk> {
-        let (smallest, is_minimal) =
-            self.minimize(&trial.scenario, failure.kind.shrink_target()?, start)?;
+        let smallest = self.minimize(&trial.scenario, failure.kind.shrink_target()?, start)?;
+
         // The shrinker keeps only the scenario, and a report needs its whole run.
-        let shrunk = self.trial(&smallest).ok()?;
+        let shrunk = self.trial(&smallest.scenario).ok()?;
         if !shrunk.result.failure.as_ref()?.is_like(failure) {
             return None;
         }
+
         Some(Shrunk {
             trial: shrunk,
             original_seed: trial.result.seed,
             original_steps: trial.scenario.steps.len(),
-            is_minimal,
+            is_minimal: smallest.is_minimal,
         })
     }
 
-    /// Returns the smallest scenario found that reproduces `target`, and whether shrinking finished.
+    /// Returns the smallest scenario found that reproduces `target`.
     fn minimize(
         &self,
         scenario: &Arc<Scenario>,
         target: ShrinkTarget,
         start: Instant,
-    ) -> Option<(Arc<Scenario>, bool)> {
+    ) -> Option<Smallest> {
         // The worker publishes its progress, so that a candidate that hangs loses nothing.
-        let progress = Arc::new(Mutex::new(None));
-        let published = Arc::clone(&progress);
+        let smallest = Arc::new(Mutex::new(None));
+        let published = Arc::clone(&smallest);
         let harness = self.clone();
         let scenario = Arc::clone(scenario);
-        _ = self.pool.run_one(move || {
-            let filter = harness.filter.clone();
-            let Some(mut shrinker) =
-                Shrinker::with_filter(&scenario, scenario.seed, target, filter)
-            else {
-                return;
+        _ = self
+            .pool
+            .run_one(move || harness.run_shrinker(&scenario, target, start, &published));
+        lock(&smallest).take()
+    }
+
+    /// Shrinks `scenario` on the current thread, and updates `smallest` after each step.
+    fn run_shrinker(
+        &self,
+        scenario: &Arc<Scenario>,
+        target: ShrinkTarget,
+        start: Instant,
+        smallest: &Mutex<Option<Smallest>>,
+    ) {
+        let publish = |best: &Arc<Scenario>, is_minimal: bool| {
+            *lock(smallest) = Some(Smallest {
+                scenario: Arc::clone(best),
+                is_minimal,
+            });
+        };
+
+        let seed = scenario.seed;
+        let Some(mut shrinker) = Shrinker::with_filter(scenario, seed, target, self.filter.clone())
+        else {
+            return;
+        };
+        publish(shrinker.best(), shrinker.is_done());
+
+        let mut reported_at = start;
+        let mut progress_until = 0;
+        while !shrinker.is_done() && shrinker.runs() < self.shrink_runs {
+            let has_progress = shrinker.runs() < progress_until;
+            let default_limit = if has_progress {
+                EXTENDED_SHRINK_TIME
+            } else {
+                SHRINK_TIME
             };
-            *lock(&published) = Some((Arc::clone(shrinker.best()), shrinker.is_done()));
-            let mut reported_at = start;
-            let mut progress_until = 0;
-            while !shrinker.is_done()
-                && shrinker.runs() < harness.shrink_runs
-                && !harness.must_stop_shrinking(start, shrinker.runs() < progress_until)
-            {
-                let before = shrinker.best().steps.len();
-                let is_done = shrinker.step(1);
-                if shrinker.best().steps.len() < before {
-                    progress_until = shrinker.runs() + PROGRESS_RUNS;
-                }
-                *lock(&published) = Some((Arc::clone(shrinker.best()), is_done));
-                if reported_at.elapsed() >= PROGRESS_INTERVAL {
-                    reported_at = Instant::now();
-                    let (seed, steps, runs) =
-                        (scenario.seed, shrinker.best().steps.len(), shrinker.runs());
-                    // Unlike `eprintln!`, this shows during a test, and survives a closed pipe.
-                    _ = writeln!(
-                        io::stderr(),
-                        "shrinking seed {seed}: {runs} runs so far, steps left: {steps}"
-                    );
-                }
+            if self.must_stop_shrinking(start, default_limit) {
+                break;
             }
-            if !shrinker.is_done() {
-                shrinker.truncate();
-                *lock(&published) = Some((Arc::clone(shrinker.best()), false));
+
+            let steps_before = shrinker.best().steps.len();
+            let is_done = shrinker.step(1);
+            let steps = shrinker.best().steps.len();
+            let runs = shrinker.runs();
+            if steps < steps_before {
+                progress_until = runs + PROGRESS_RUNS;
             }
-        });
-        lock(&progress).take()
+            publish(shrinker.best(), is_done);
+
+            if reported_at.elapsed() >= PROGRESS_INTERVAL {
+                reported_at = Instant::now();
+                // Unlike `eprintln!`, this shows during a test, and survives a closed pipe.
+                _ = writeln!(
+                    io::stderr(),
+                    "shrinking seed {seed}: {runs} runs so far, steps left: {steps}"
+                );
+            }
+        }
+
+        // An unfinished search may leave steps after the failure, which no run reaches.
+        if !shrinker.is_done() {
+            shrinker.truncate();
+            publish(shrinker.best(), false);
+        }
     }
 
     /// Writes the scenario and the recording of `failure`, and stores their paths in it. Their names end
@@ -355,6 +409,7 @@ impl Harness {
         // The scenario's own seed gives a replay the same name.
         let seed = failure.scenario.seed;
         let stem = file_stem(&format!("{name} {} {seed}{suffix}", failure.kind.name()));
+
         let summary = failure.detail.lines().next().unwrap_or_default();
         let comment =
             format!("{name}: {}: {summary}", failure.kind.name()).replace(char::is_control, " ");
@@ -363,6 +418,7 @@ impl Harness {
             .map_err(|error| write_error(&directory.join(format!("{stem}.raft")), &error))?;
         let recording_path = path.with_extension(Recording::EXTENSION);
         failure.scenario_path = Some(path);
+
         let Some(recording) = recording else {
             return Ok(());
         };
@@ -389,13 +445,15 @@ fn playable_json(recording: &Recording) -> Option<String> {
 /// Returns the words of `title` in lowercase, joined by hyphens. A program chooses its own name, so
 /// nothing else may reach the path.
 fn file_stem(title: &str) -> String {
-    let words = title.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
-    let words: Vec<&str> = words
+    let words: Vec<&str> = title
+        .split(|c: char| !c.is_ascii_alphanumeric() && c != '.')
         .map(|word| word.trim_matches('.'))
         .filter(|word| !word.is_empty())
         .collect();
     let stem = words.join("-").to_ascii_lowercase();
-    stem[stem.len().saturating_sub(120)..].to_owned()
+
+    // Keep the end, which has the seed.
+    stem[stem.len().saturating_sub(MAX_STEM_BYTES)..].to_owned()
 }
 
 /// Writes `text` to the first of `stem.raft`, `stem_2.raft` and so on that is new or has the same
@@ -403,6 +461,7 @@ fn file_stem(title: &str) -> String {
 fn write_scenario(directory: &Path, stem: &str, text: &str) -> io::Result<PathBuf> {
     std::fs::create_dir_all(directory)?;
     let is_same = |old: String| old.lines().skip(1).eq(text.lines().skip(1));
+
     let mut path = directory.join(format!("{stem}.raft"));
     let mut number = 1_u64;
     loop {

@@ -31,6 +31,9 @@ const DEFAULT_SHRINK_RUNS: u64 = 20_000;
 
 /// Tests one Raft implementation.
 ///
+/// A test returns a [`Report`] even if it cannot run, for example because of an invalid setting. See
+/// [`Report::error`]. A panic in the implementation is reported as a failure.
+///
 /// These environment variables override the builder methods of the same names, so that one test
 /// serves for quick checks, triage and long campaigns:
 ///
@@ -55,6 +58,15 @@ pub struct Harness {
     on_broken_rule: OnBrokenRule,
     wording: &'static dyn Wording,
     stop: Arc<AtomicBool>,
+}
+
+/// The purpose of a search through seeds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SearchGoal {
+    /// Find one failure, and investigate it.
+    FindFailure,
+    /// Run all seeds, and only count their failures.
+    CountFailures,
 }
 
 /// Settings.
@@ -151,10 +163,12 @@ impl Harness {
     /// implementation that follows the paper. By default, the test continues to search for a violated
     /// guarantee. It fails either way.
     pub fn fail_fast(mut self, fails_fast: bool) -> Harness {
-        self.on_broken_rule = match self.filter.only {
-            _ if fails_fast => OnBrokenRule::Fail,
-            Some(_) => OnBrokenRule::Explain,
-            None => OnBrokenRule::SeekHarm,
+        self.on_broken_rule = if fails_fast {
+            OnBrokenRule::Fail
+        } else if self.filter.only.is_some() {
+            OnBrokenRule::Explain
+        } else {
+            OnBrokenRule::SeekHarm
         };
         self
     }
@@ -217,13 +231,13 @@ impl Harness {
     /// A seed that only breaks a rule does not end the search. It is reported if no seed fails in
     /// another way.
     pub fn fuzz(&self) -> Report {
-        self.test(|harness, report| harness.search(report, true))
+        self.test(|harness, report| harness.search(report, SearchGoal::FindFailure))
     }
 
     /// Runs all seeds, and [counts](Report::failure_counts) their failures by kind without
     /// shrinking any.
     pub fn count_failures(&self) -> Report {
-        self.test(|harness, report| harness.search(report, false))
+        self.test(|harness, report| harness.search(report, SearchGoal::CountFailures))
     }
 
     /// Runs `scenario` with its own seed, and checks its expectations too. A failure is confirmed
@@ -232,7 +246,8 @@ impl Harness {
         self.clone().shrink_runs(0).shrink(scenario)
     }
 
-    /// Like [`run`](Harness::run), for a scenario file.
+    /// Like [`run`](Harness::run), for a scenario file. If the file cannot be read or parsed, the
+    /// report fails with that [error](Report::error).
     pub fn run_file(&self, path: impl AsRef<Path>) -> Report {
         match read_scenario(path.as_ref()) {
             Ok(scenario) => self.run(&scenario),
@@ -258,6 +273,7 @@ impl Harness {
     ) -> Report {
         let start = Instant::now();
         let mut report = self.empty_report();
+
         let result = match self.implementation.capabilities().invalid_number() {
             Some(reason) => Err(reason.to_owned()),
             None => environment::apply(self.clone()).and_then(|harness| {
@@ -265,54 +281,47 @@ impl Harness {
                 test(&harness, &mut report)
             }),
         };
+
         report.error = result.err();
         report.elapsed = start.elapsed();
         report
     }
 
-    fn search(&self, report: &mut Report, stops_at_failure: bool) -> Result<(), String> {
-        let seeds = match (self.seeds.clone(), self.time_limit) {
-            (Some(seeds), _) => seeds,
-            (None, Some(_)) => 0..u64::MAX,
-            (None, None) => Harness::DEFAULT_SEEDS,
-        };
-        if seeds.is_empty() {
-            return Err(format!("the seed range {seeds:?} is empty"));
-        }
-        let harness = self.clone();
+    /// Runs seeds in parallel, and adds them to `report` in order, until the search must end.
+    fn search(&self, report: &mut Report, goal: SearchGoal) -> Result<(), String> {
+        let seeds = self.seed_range()?;
+        let seed_count = seeds.end - seeds.start;
+        report.first_seed = Some(seeds.start);
+        report.quota.minimum = Harness::MIN_DEFAULT_SEEDS.min(seed_count);
+
         let has_failure = Arc::new(AtomicBool::new(false));
-        let is_repeat = Arc::clone(&has_failure);
-        let run = move |seed| {
-            let outcome = harness.generate(seed);
-            // Copying a whole run is expensive, so keep it only if it will be investigated.
-            let trial = match &outcome.failure {
-                Some(failure)
-                    if !harness.stops_at(&failure.kind) && is_repeat.load(Ordering::Relaxed) =>
-                {
-                    None
-                }
-                Some(_) if stops_at_failure => Some(Trial::new(&outcome)),
-                _ => None,
-            };
-            (SeedResult::new(&outcome), trial)
+        let run = {
+            let harness = self.clone();
+            let has_failure = Arc::clone(&has_failure);
+            move |seed| harness.search_seed(seed, goal, &has_failure)
         };
+
         let start = Instant::now();
         let mut failed = None;
-        report.first_seed = Some(seeds.start);
-        let seed_count = seeds.end - seeds.start;
-        report.quota.minimum = Harness::MIN_DEFAULT_SEEDS.min(seed_count);
         let searched = self.pool.run(seeds, run, |_, (result, trial)| {
             report.add(&result);
-            let failure = result.failure.as_ref().filter(|_| stops_at_failure);
-            let is_final = failure.is_some_and(|failure| self.stops_at(&failure.kind));
-            let is_first = failure.is_some() && !has_failure.swap(true, Ordering::Relaxed);
-            if is_first && let Some(announcement) = Harness::announcement(&result) {
-                // Unlike `eprintln!`, this shows during a test.
-                _ = writeln!(io::stderr(), "{announcement}");
+
+            // The first failure may only be a broken rule. It is kept until a worse one replaces it.
+            let mut is_final = false;
+            if goal == SearchGoal::FindFailure
+                && let Some(failure) = &result.failure
+            {
+                is_final = self.stops_at(&failure.kind);
+                let is_first = !has_failure.swap(true, Ordering::Relaxed);
+                if is_first && let Some(announcement) = Harness::announcement(&result) {
+                    // Unlike `eprintln!`, this shows during a test.
+                    _ = writeln!(io::stderr(), "{announcement}");
+                }
+                if is_first || is_final {
+                    failed = trial;
+                }
             }
-            if is_first || is_final {
-                failed = trial;
-            }
+
             let is_late = self.is_out_of_time(report.seeds(), start.elapsed());
             if is_final || is_late || self.is_stopped() {
                 // A time limit is a planned end, but an interruption leaves the range unfinished.
@@ -323,6 +332,7 @@ impl Harness {
             }
             ControlFlow::Continue(())
         });
+
         // The hung thread still holds its run, so the report needs a second one.
         if let Err(hang) = searched {
             let harness = self.clone();
@@ -331,10 +341,41 @@ impl Harness {
             report.add(&trial.result);
             failed = Some(trial);
         }
+
         if let Some(trial) = failed {
             self.investigate(&trial, report);
         }
         Ok(())
+    }
+
+    fn seed_range(&self) -> Result<Range<u64>, String> {
+        let seeds = match (self.seeds.clone(), self.time_limit) {
+            (Some(seeds), _) => seeds,
+            (None, Some(_)) => 0..u64::MAX,
+            (None, None) => Harness::DEFAULT_SEEDS,
+        };
+        if seeds.is_empty() {
+            return Err(format!("the seed range {seeds:?} is empty"));
+        }
+        Ok(seeds)
+    }
+
+    /// Runs one seed of a search. `has_failure` tells whether an earlier seed is known to fail.
+    fn search_seed(
+        &self,
+        seed: u64,
+        goal: SearchGoal,
+        has_failure: &AtomicBool,
+    ) -> (SeedResult, Option<Trial>) {
+        let outcome = self.generate(seed);
+
+        // Copying a whole run is expensive, so keep it only if it may be investigated.
+        let is_needed = goal == SearchGoal::FindFailure
+            && outcome.failure.as_ref().is_some_and(|failure| {
+                self.stops_at(&failure.kind) || !has_failure.load(Ordering::Relaxed)
+            });
+        let trial = is_needed.then(|| Trial::new(&outcome));
+        (SeedResult::new(&outcome), trial)
     }
 
     /// Returns whether a search that has run this many `seeds` in the time `elapsed` must end.
@@ -424,6 +465,7 @@ fn read_scenario(path: &Path) -> Result<Scenario, String> {
         io::read_to_string(&mut file)
     };
     let text = read().map_err(|error| format!("cannot read {name}: {error}"))?;
+
     Scenario::parse(&text).map_err(|error| {
         format!(
             "{name}:{}:{}: {}",

@@ -12,6 +12,11 @@ use super::RaftNode;
 const MAX_OUTPUTS: usize = 100_000;
 
 /// Collects the I/O that a node requests. The simulator performs it in order, after the step.
+///
+/// # Panics
+///
+/// A method that requests I/O panics if the current step has already made 100,000 requests, which
+/// indicates an endless loop. The harness reports this like any other panic of the node.
 #[derive(Debug)]
 pub struct Io<N> {
     pub(crate) outputs: Vec<Output>,
@@ -83,12 +88,12 @@ impl<N: RaftNode> Io<N> {
     }
 
     /// Requests one [`Input::Timer`](crate::Input::Timer) at `time_us` on this server's clock.
-    /// Replaces the previous request.
+    /// The time is in microseconds, like [`now_us`](Io::now_us). Replaces the previous request.
     pub fn wake_at(&mut self, time_us: u64) {
         self.push(Output::WakeAt(time_us));
     }
 
-    /// Like [`wake_at`](Io::wake_at), but relative to the current time.
+    /// Like [`wake_at`](Io::wake_at), but `delay_us` microseconds after the current time.
     pub fn wake_after(&mut self, delay_us: u64) {
         self.wake_at(self.now_us.saturating_add(delay_us));
     }

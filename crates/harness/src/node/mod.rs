@@ -14,6 +14,9 @@ pub use self::io::Io;
 /// one [`Input`] at a time and requests I/O through [`Io`]. It must be deterministic: no system
 /// clock, threads, OS randomness or iteration over a randomly seeded `HashMap`.
 ///
+/// No method returns an error. To report one, panic: the harness catches the panic, and fails the
+/// run with its message and location. All times are in microseconds, on the server's own clock.
+///
 /// Only [`start`](RaftNode::start) and [`step`](RaftNode::step) are required. Each other method
 /// enables more checks, once it is declared in [`CAPABILITIES`](RaftNode::CAPABILITIES).
 pub trait RaftNode: Send + Sized + 'static {

@@ -71,6 +71,11 @@ impl Pool {
     /// Calls `perform` for each job on the worker threads, and passes the results to `on_result` on
     /// the current thread, in the order of `jobs`, until it breaks or a job hangs.
     ///
+    /// # Errors
+    ///
+    /// Returns the first job that hangs: one whose [watched](crate::watch) call exceeds
+    /// [`step_timeout`](Pool::step_timeout). The results of all earlier jobs have been delivered.
+    ///
     /// # Panics
     ///
     /// Panics if `perform` does, or if a thread cannot be started.
@@ -86,6 +91,7 @@ impl Pool {
             move |(_position, job)| perform(job)
         });
         let result = deliver_in_order(&mut workers, jobs.into_iter(), on_result);
+
         // Running jobs may own child processes, which the caller expects to be free afterward.
         workers.cancel_queued();
         while workers.next_result().is_some() {}
@@ -117,6 +123,7 @@ fn deliver_in_order<J: Clone + Send + 'static, R: Send + 'static>(
     let mut finished = BTreeMap::new();
     let mut next_position = 0;
     let mut has_hung = false;
+
     loop {
         while !has_hung
             && workers.pending() < workers.max_threads().saturating_mul(JOBS_PER_THREAD)
@@ -124,6 +131,7 @@ fn deliver_in_order<J: Clone + Send + 'static, R: Send + 'static>(
         {
             workers.submit(job);
         }
+
         match workers.next_result() {
             None => return Ok(()),
             Some(Ok(((position, job), result))) => {
@@ -134,9 +142,12 @@ fn deliver_in_order<J: Clone + Send + 'static, R: Send + 'static>(
                 // cost another thread.
                 has_hung = true;
                 workers.cancel_queued();
-                finished.insert(hang.job.0, Err(hang.map_job(|(_, job)| job)));
+                let (position, _) = hang.job;
+                finished.insert(position, Err(hang.map_job(|(_, job)| job)));
             }
         }
+
+        // A result that is early waits in `finished` until all before it have been delivered.
         while let Some(next) = finished.remove(&next_position) {
             next_position += 1;
             let (job, result) = next?;

@@ -80,6 +80,11 @@ impl<J: Clone + Send + 'static, R: Send + 'static> Workers<J, R> {
 
     /// Waits until a job finishes or hangs. Returns `None` if no job is pending.
     ///
+    /// # Errors
+    ///
+    /// Returns a [`Hang`] for a job whose [watched](crate::watch) call has exceeded the timeout.
+    /// The other jobs continue.
+    ///
     /// # Panics
     ///
     /// Panics if the job did, or if a thread cannot be started.
@@ -87,9 +92,11 @@ impl<J: Clone + Send + 'static, R: Send + 'static> Workers<J, R> {
         if self.pending == 0 {
             return None;
         }
+
         while self.threads.len() < self.pending.min(self.max_threads) {
             self.spawn();
         }
+
         let result = self.wait();
         self.pending -= 1;
         Some(result)
@@ -105,12 +112,13 @@ impl<J: Clone + Send + 'static, R: Send + 'static> Workers<J, R> {
         let activity = Arc::new(Activity::default());
         let reported_activity = Arc::clone(&activity);
         let work = Arc::clone(&self.work);
-        let builder = thread::Builder::new().stack_size(STACK_BYTES);
-        let handle = builder.spawn(move || {
-            reported_activity.attach();
-            work();
-        });
-        let handle = handle.expect("failed to start a thread");
+        let handle = thread::Builder::new()
+            .stack_size(STACK_BYTES)
+            .spawn(move || {
+                reported_activity.attach();
+                work();
+            })
+            .expect("failed to start a thread");
         self.threads.push(WorkerThread { handle, activity });
     }
 
@@ -123,6 +131,7 @@ impl<J: Clone + Send + 'static, R: Send + 'static> Workers<J, R> {
                     return Err(hang);
                 }
             }
+
             match self.results.recv_timeout(POLL_INTERVAL) {
                 Ok((job, Ok(result))) => return Ok((job, result)),
                 Ok((_, Err(payload))) => panic::resume_unwind(payload),
@@ -152,10 +161,12 @@ impl<J, R> Drop for Workers<J, R> {
     fn drop(&mut self) {
         let mut state = lock(&self.queue.state);
         state.is_closed = true;
+        // A running job may be stuck, so its thread is not joined.
         self.threads
             .retain(|thread| !state.is_running(thread.handle.thread().id()));
         drop(state);
         self.queue.changed.notify_all();
+
         // A worker may own a child process, which should get the chance to exit by itself.
         for thread in self.threads.drain(..) {
             _ = thread.handle.join();
@@ -185,6 +196,7 @@ fn work<J: Clone, R, W: FnMut(J) -> R>(
         // The worker is created within a job, so that a panic in `new_worker` is reported too.
         let perform = || worker.get_or_insert_with(&new_worker)(job);
         let result = panic::catch_unwind(AssertUnwindSafe(perform));
+
         // If the job is gone, it has been reported as a hang and this thread has been replaced.
         let Some(job) = lock(&queue.state).take_running(id) else {
             return;
@@ -225,11 +237,14 @@ impl<J: Clone> Queue<J> {
     /// Waits for a job and assigns it to `thread`. Returns `None` once the queue is closed.
     fn start_next(&self, thread: ThreadId) -> Option<J> {
         let is_idle = |state: &mut QueueState<J>| state.queued.is_empty() && !state.is_closed;
-        let state = self.changed.wait_while(lock(&self.state), is_idle);
-        let mut state = state.unwrap_or_else(PoisonError::into_inner);
+        let mut state = self
+            .changed
+            .wait_while(lock(&self.state), is_idle)
+            .unwrap_or_else(PoisonError::into_inner);
         if state.is_closed {
             return None;
         }
+
         let job = state.queued.pop_front()?;
         state.running.push((thread, job.clone()));
         Some(job)

@@ -52,8 +52,10 @@ impl ProgramCommand {
 impl fmt::Display for ProgramCommand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.program.display())?;
-        let mut arguments = self.arguments.iter();
-        arguments.try_for_each(|argument| write!(f, " {}", argument.display()))
+        for argument in &self.arguments {
+            write!(f, " {}", argument.display())?;
+        }
+        Ok(())
     }
 }
 

@@ -63,11 +63,16 @@ impl Connection {
                 command.program.display()
             ))
         })?;
+
         let timeout = command.reply_timeout.saturating_mul(HANDSHAKE_FACTOR);
-        let hello = connection.exchange(&Request::hello(), timeout, wire::hello);
-        let hello = hello.map_err(|error| StartError::Handshake(error.message))?;
+        let hello = connection
+            .exchange(&Request::hello(), timeout, wire::hello)
+            .map_err(|error| StartError::Handshake(error.message))?;
+        if hello.api == api {
+            return Ok((connection, hello));
+        }
+
         let problem = match hello.api {
-            declared if declared == api => return Ok((connection, hello)),
             Api::Node => {
                 "uses the node API, which `raftworks fuzz`, `run` and `shrink` test; the stages need the handler API"
             }
@@ -87,9 +92,11 @@ impl Connection {
         let stdin = tree.child.stdin.take().expect("it is piped");
         let stdout = tree.child.stdout.take().expect("it is piped");
         let stderr = tree.child.stderr.take().expect("it is piped");
+
         let (inputs, to_write) = mpsc::channel();
         let (read, replies) = mpsc::channel();
         thread::Builder::new().spawn(move || relay(stdin, stdout, &to_write, &read))?;
+
         Ok(Connection {
             command: command.clone(),
             tree,
@@ -150,6 +157,7 @@ impl Connection {
         if let Some(error) = &self.error {
             return Err(error.clone());
         }
+
         self.seq += 1;
         let input: Arc<str> = wire::to_line(self.seq, request).into();
         self.stderr.reset_count();
@@ -157,6 +165,7 @@ impl Connection {
             // If the thread has ended, `receive` finds out why.
             let _ = inputs.send(Arc::clone(&input));
         }
+
         let line = self
             .receive(timeout)
             .map_err(|problem| self.fail(&problem, &input, b""))?;
@@ -177,6 +186,7 @@ impl Connection {
                 Err(RecvTimeoutError::Disconnected) => return Ok(Vec::new()),
                 Err(RecvTimeoutError::Timeout) => watchdog.tick(),
             }
+
             if self.stderr.recent_bytes() > MAX_STDERR_BYTES {
                 let limit = MAX_STDERR_BYTES / MIB;
                 return Err(format!(
@@ -188,15 +198,19 @@ impl Connection {
                 self.tree.kill();
             }
         }
+
         Err(format!(
             "did not reply within {timeout:?}; it is stuck, or did not end its line and flush it"
         ))
     }
 
+    /// Explains why `line` has no line break, and remembers a crash for
+    /// [`take_crash`](Self::take_crash).
     fn explain_unfinished(&mut self, line: &[u8]) -> String {
         if line.len() >= MAX_REPLY_BYTES {
             return format!("wrote a line of more than {} MiB", MAX_REPLY_BYTES / MIB);
         }
+
         let status = self.tree.wait(EXIT_TIMEOUT);
         self.crash = status.and_then(crash_signal);
         match status {
@@ -208,6 +222,7 @@ impl Connection {
     /// Ends the process and returns the error. `problem` continues "the program".
     fn fail(&mut self, problem: &str, input: &str, output: &[u8]) -> NodeError {
         self.tree.kill();
+
         let mut message = format!("the program {}", quote(problem));
         let _ = write!(message, "\n  command: {}", quote(&self.command.to_string()));
         let _ = write!(message, "\n  last input: {}", quote(input));
@@ -215,6 +230,7 @@ impl Connection {
             let output = quote(&String::from_utf8_lossy(output));
             let _ = write!(message, "\n  output: {output}");
         }
+
         let lines = self.stderr.finish();
         message.push_str("\n  standard error:");
         if lines.is_empty() {
@@ -223,6 +239,7 @@ impl Connection {
         for line in lines {
             let _ = write!(message, "\n    {}", quote(&line));
         }
+
         let error = NodeError::new(NodeErrorKind::Process, message);
         self.error.insert(error).clone()
     }
@@ -230,9 +247,11 @@ impl Connection {
 
 impl Drop for Connection {
     fn drop(&mut self) {
+        // Close the child's standard input, and give it time to exit by itself.
         self.inputs = None;
         self.tree.wait(EXIT_TIMEOUT);
         self.tree.kill();
+
         // Let the last lines reach `on_stderr`.
         self.stderr.finish();
     }
@@ -267,6 +286,7 @@ fn relay(
     for input in inputs {
         // After an error, the output still shows best what has happened to the process.
         let _ = stdin.write_all(input.as_bytes());
+
         let mut line = Vec::new();
         let mut limited = (&mut stdout).take(MAX_REPLY_BYTES as u64);
         if limited.read_until(b'\n', &mut line).is_err() || replies.send(line).is_err() {
@@ -286,6 +306,9 @@ fn quote(text: &str) -> String {
             quoted.push(c);
         }
     }
-    quoted.extend(chars.next().map(|_| '…'));
+
+    if chars.next().is_some() {
+        quoted.push('…');
+    }
     quoted
 }

@@ -19,6 +19,11 @@ pub struct HandlerProcess {
 
 impl HandlerProcess {
     /// Starts the program and performs the handshake.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`StartError::Command`] if the program cannot be started or declares the node API,
+    /// and [`StartError::Handshake`] if its first reply is missing, late or invalid.
     pub fn start(command: &ProgramCommand) -> Result<HandlerProcess, StartError> {
         let (connection, hello) = Connection::open(command, Api::Handlers)?;
         Ok(HandlerProcess { connection, hello })
@@ -43,7 +48,12 @@ impl HandlerProcess {
     ///
     /// # Errors
     ///
-    /// Fails if the program breaks the protocol, which also ends the process.
+    /// Fails if the program exits, does not reply in time or breaks the protocol. That ends the
+    /// process, and every later call returns the same error.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `fields` cannot be serialized as the fields of a JSON object.
     pub fn call(&mut self, fields: &impl Serialize) -> Result<String, NodeError> {
         self.connection
             .call(&Call { fields }, |reply| Ok(reply.to_json()))

@@ -61,6 +61,8 @@ impl Program {
         if let Some(connection) = reuse(&mut lock(pool)) {
             return Ok(connection);
         }
+
+        // The pool is not locked during the handshake, which can take long.
         let connection = self.open()?;
         lock(pool).push((thread::current().id(), Arc::clone(&connection)));
         Ok(connection)
@@ -83,12 +85,15 @@ impl Program {
 /// Returns the current thread's process, or else takes over one that has no nodes.
 fn reuse(pool: &mut Vec<(ThreadId, SharedConnection)>) -> Option<SharedConnection> {
     let thread = thread::current().id();
+    // Each node holds a reference to its process, in addition to that of the pool.
     let is_idle = |connection: &SharedConnection| Arc::strong_count(connection) == 1;
+
     // Do not lock a process that another thread is using, because it may be hanging.
     pool.retain(|(user, connection)| {
         let is_used_elsewhere = *user != thread && !is_idle(connection);
         is_used_elsewhere || !lock(connection).has_failed()
     });
+
     let index = match pool.iter().position(|(user, _)| *user == thread) {
         Some(own) => own,
         None => pool
@@ -131,7 +136,8 @@ impl Implementation for Program {
         Ok((node, result))
     }
 
-    /// A fresh process for the whole run would miss variables that the servers share.
+    /// Gives each node a process of its own. One fresh process for the whole run would miss
+    /// variables that the servers share.
     fn isolated(&self) -> Option<External> {
         Some(External::new(Program {
             command: ProgramCommand {
@@ -156,8 +162,10 @@ impl RemoteNode {
     fn call(&mut self, request: &Request<'_>) -> Result<StepResult, NodeError> {
         let decode = |reply: wire::Object<'_>| wire::step_result(reply, self.capabilities);
         let mut connection = lock(&self.connection);
-        let reply = connection.call(request, decode);
-        let mut result = reply.map_err(|error| connection.take_crash().unwrap_or(error))??;
+        let mut result = connection
+            .call(request, decode)
+            .map_err(|error| connection.take_crash().unwrap_or(error))??;
+
         // Programs may repeat their status in every reply, which would only fill the tapes.
         result.status.take_if(|status| *status == self.status);
         if let Some(status) = &result.status {
@@ -174,8 +182,9 @@ impl Node for RemoteNode {
 
     fn stacks(&mut self) -> Vec<String> {
         let request = Request::stacks(self.number);
-        let stacks = lock(&self.connection).call(&request, wire::stack);
-        stacks.unwrap_or_default()
+        lock(&self.connection)
+            .call(&request, wire::stack)
+            .unwrap_or_default()
     }
 }
 

@@ -30,7 +30,9 @@ pub(super) struct StderrTail {
 #[derive(Default)]
 struct Shared {
     lines: Mutex<VecDeque<String>>,
+    /// The number of bytes since the last reset, which precedes each input.
     recent_bytes: AtomicUsize,
+    /// The number of lines in the same period.
     recent_lines: AtomicUsize,
 }
 
@@ -75,18 +77,27 @@ impl Shared {
             self.recent_bytes.fetch_add(bytes.len(), Ordering::Relaxed);
             let line = String::from_utf8_lossy(bytes.trim_ascii_end()).into_owned();
             bytes.clear();
+
             if let Some(print) = print {
                 print(&line);
             }
-            let mut lines = lock(&self.lines);
-            let are_all_recent = self.recent_lines.fetch_add(1, Ordering::Relaxed) >= KEPT_LINES;
-            if lines.len() == KEPT_LINES && are_all_recent {
+            self.keep(line);
+        }
+    }
+
+    /// Adds `line` to the tail, in place of another line if the tail is full.
+    fn keep(&self, line: String) {
+        let mut lines = lock(&self.lines);
+        let are_all_recent = self.recent_lines.fetch_add(1, Ordering::Relaxed) >= KEPT_LINES;
+        if lines.len() == KEPT_LINES {
+            if are_all_recent {
+                // The output since the last input does not fit. Keep its start, and mark the gap.
                 lines.remove(FIRST_LINES);
                 "…".clone_into(&mut lines[FIRST_LINES]);
-            } else if lines.len() == KEPT_LINES {
+            } else {
                 lines.pop_front();
             }
-            lines.push_back(line);
         }
+        lines.push_back(line);
     }
 }

@@ -51,15 +51,21 @@ impl ProcessTree {
         use std::os::unix::process::CommandExt as _;
 
         const GUARD: &str = r#"read group || exit; read end; kill -s KILL -- "-$group""#;
-        let mut guard = Command::new("/bin/sh");
-        guard.args(["-c", GUARD]).process_group(0);
-        guard.stdin(Stdio::piped());
-        let mut guard = silence(&mut guard).spawn().ok();
+        let mut shell = Command::new("/bin/sh");
+        shell
+            .args(["-c", GUARD])
+            .process_group(0)
+            .stdin(Stdio::piped());
+        let mut guard = silence(&mut shell).spawn().ok();
+
+        // Without a guard, the child stays in our group, where Ctrl-C still reaches it.
         if guard.is_some() {
             command.process_group(0);
         }
         let child = command.spawn().inspect_err(|_| release(guard.take()))?;
         let tree = ProcessTree { child, guard };
+
+        // The child leads its group, so its id is also the group's.
         if let Some(mut pipe) = tree.guard.as_ref().and_then(|guard| guard.stdin.as_ref()) {
             pipe.write_all(format!("{}\n", tree.child.id()).as_bytes())?;
         }

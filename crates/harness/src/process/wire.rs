@@ -23,32 +23,39 @@ const MAX_ERROR_CHARS: usize = 1_000;
 /// The number of lines of an exception's stack that are kept.
 const MAX_STACK_LINES: usize = 40;
 
-/// A message or record, exactly as the program wrote it, and its name in reports.
-struct Json(Box<RawValue>, Option<String>);
+/// A message or record, exactly as the program wrote it.
+struct Json {
+    value: Box<RawValue>,
+    /// The program's name for a message, which reports use.
+    name: Option<String>,
+}
 
 impl Json {
     fn wrap(value: &RawValue, name: Option<String>) -> Opaque {
-        Opaque::new(Json(value.to_owned(), name))
+        Opaque::new(Json {
+            value: value.to_owned(),
+            name,
+        })
     }
 
-    fn unwrap(value: &Opaque) -> &RawValue {
-        let json = value.get::<Json>();
-        &json.expect("all servers run the same program").0
+    fn unwrap(opaque: &Opaque) -> &RawValue {
+        &opaque
+            .get::<Json>()
+            .expect("all servers run the same program")
+            .value
     }
 }
 
 impl fmt::Debug for Json {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.0.get())
+        f.write_str(self.value.get())
     }
 }
 
 /// Returns the name that a program has given to `message`, if any.
 pub(crate) fn message_name(message: &Opaque) -> Option<String> {
-    Some(printable(
-        message.get::<Json>()?.1.as_ref()?,
-        MAX_NAME_CHARS,
-    ))
+    let name = message.get::<Json>()?.name.as_ref()?;
+    Some(printable(name, MAX_NAME_CHARS))
 }
 
 /// An input, without its sequence number.
@@ -116,6 +123,7 @@ impl<'a> Request<'a> {
         setup.seed >>= 32;
         setup.cluster_seed >>= 32;
         setup.max_entries_per_message = setup.max_entries_per_message.min(MAX_SAFE_INTEGER);
+
         let disk = disk.iter().map(Json::unwrap).collect();
         Request::untimed(Some(node), Body::Start { setup, disk })
     }
@@ -155,8 +163,11 @@ impl<'a> Request<'a> {
     }
 
     fn untimed(node: Option<u64>, body: Body<'a>) -> Request<'a> {
-        let now_us = None;
-        Request { body, node, now_us }
+        Request {
+            body,
+            node,
+            now_us: None,
+        }
     }
 }
 
@@ -176,8 +187,8 @@ pub(super) fn to_line(seq: u64, input: &impl Serialize) -> String {
         #[serde(flatten)]
         input: T,
     }
-    let line = serde_json::to_string(&Line { seq, input });
-    line.expect("an input is plain data") + "\n"
+
+    serde_json::to_string(&Line { seq, input }).expect("an input is plain data") + "\n"
 }
 
 /// The fields of a JSON object that have not been decoded yet.
@@ -223,14 +234,17 @@ impl<'a> Object<'a> {
 
     /// Removes a field that may be absent or `null`.
     fn optional<T: Deserialize<'a>>(&mut self, name: &str) -> Result<Option<T>, String> {
-        let value = self.fields.remove(name);
-        value.map_or(Ok(None), |value| self.decode(name, value))
+        match self.fields.remove(name) {
+            Some(value) => self.decode(name, value),
+            None => Ok(None),
+        }
     }
 
     fn required<T: Deserialize<'a>>(&mut self, name: &str) -> Result<T, String> {
-        let value = self.fields.remove(name);
-        let value = value.ok_or_else(|| format!("replied without `{}{name}`", self.path))?;
-        self.decode(name, value)
+        match self.fields.remove(name) {
+            Some(value) => self.decode(name, value),
+            None => Err(format!("replied without `{}{name}`", self.path)),
+        }
     }
 
     /// Removes an optional field that only a program with `capability` may send.
@@ -255,18 +269,23 @@ impl<'a> Object<'a> {
             if error.path().iter().next().is_some() {
                 field = format!("{field}.{}", error.path());
             }
-            let reason = without_position(error.inner());
-            let reason = reason.replace("expected u64", "expected a non-negative integer");
+
+            // The program's author need not know Rust's names for types.
+            let reason = without_position(error.inner())
+                .replace("expected u64", "expected a non-negative integer");
             invalid(&field, &reason)
         })
     }
 
     /// Rejects the fields that are left.
     fn finish(self) -> Result<(), String> {
-        self.fields.keys().next().map_or(Ok(()), |name| {
-            let path = self.path;
-            Err(format!("replied with the unknown field `{path}{name}`"))
-        })
+        if let Some(name) = self.fields.keys().next() {
+            return Err(format!(
+                "replied with the unknown field `{}{name}`",
+                self.path
+            ));
+        }
+        Ok(())
     }
 }
 
@@ -288,8 +307,11 @@ pub(super) fn reply(line: &[u8], seq: u64) -> Result<Object<'_>, String> {
         let column = error.column().max(1);
         format!("wrote a line that is not a JSON object ({reason} at column {column}); {HINT}")
     })?;
-    let path = Path::Reply;
-    let mut reply = Object { fields, path };
+
+    let mut reply = Object {
+        fields,
+        path: Path::Reply,
+    };
     match reply.required::<u64>("seq")? {
         number if number == seq => Ok(reply),
         number => Err(format!(
@@ -332,36 +354,47 @@ pub(super) fn hello(mut reply: Object<'_>) -> Result<Hello, String> {
              {VERSION}"
         ));
     }
+
     let name: String = reply.required("name")?;
     let version: String = reply.optional("version")?.unwrap_or_default();
-    let api: Api = reply.optional("api")?.unwrap_or_default();
-    let (capabilities, language, source): (Option<Capabilities>, _, _) = match api {
-        Api::Node => (reply.optional("capabilities")?, None, None),
-        Api::Handlers => (None, reply.optional("language")?, reply.optional("source")?),
+    let mut hello = Hello {
+        name: format!("{name} {version}").trim().to_owned(),
+        api: reply.optional("api")?.unwrap_or_default(),
+        capabilities: Capabilities::default(),
+        language: None,
+        source: None,
     };
-    let capabilities = capabilities.unwrap_or_default();
+
+    // The fields of the other API are left in the reply, and so rejected as unknown.
+    match hello.api {
+        Api::Node => hello.capabilities = reply.optional("capabilities")?.unwrap_or_default(),
+        Api::Handlers => {
+            hello.language = reply.optional("language")?;
+            hello.source = reply.optional("source")?;
+        }
+    }
     reply.finish()?;
+
+    check_name(&name, &version)?;
+    if hello.capabilities.reports_log && !hello.capabilities.reports_status {
+        let reason = "`reports_log` requires `reports_status`";
+        return Err(invalid("capabilities", reason));
+    }
+    Ok(hello)
+}
+
+/// Checks that a program's name and version are fit to print in reports.
+fn check_name(name: &str, version: &str) -> Result<(), String> {
     if name.trim().is_empty() {
         return Err(invalid("name", "it is empty"));
     }
-    for (field, text) in [("name", &name), ("version", &version)] {
+    for (field, text) in [("name", name), ("version", version)] {
         if text.chars().count() > MAX_NAME_CHARS || text.contains(char::is_control) {
             let reason = format!("expected at most {MAX_NAME_CHARS} printable characters");
             return Err(invalid(field, &reason));
         }
     }
-    if capabilities.reports_log && !capabilities.reports_status {
-        let reason = "`reports_log` requires `reports_status`";
-        return Err(invalid("capabilities", reason));
-    }
-    let name = format!("{name} {version}").trim().to_owned();
-    Ok(Hello {
-        name,
-        api,
-        capabilities,
-        language,
-        source,
-    })
+    Ok(())
 }
 
 /// Decodes the reply to a start or a step. The inner error is an exception in the implementation.
@@ -377,13 +410,15 @@ pub(super) fn step_result(
         }
         return Ok(Err(error));
     }
+
     let outputs: Vec<&RawValue> = reply.optional("outputs")?.unwrap_or_default();
-    let outputs = outputs.into_iter().enumerate();
-    let outputs = outputs
-        .map(|(index, value)| output(Object::nested(value, Path::Output(index))?, capabilities));
     let log = reply.declared("log", ("reports_log", capabilities.reports_log))?;
     let result = StepResult {
-        outputs: outputs.collect::<Result<_, _>>()?,
+        outputs: outputs
+            .into_iter()
+            .enumerate()
+            .map(|(index, value)| output(Object::nested(value, Path::Output(index))?, capabilities))
+            .collect::<Result<_, _>>()?,
         status: reply.declared("status", ("reports_status", capabilities.reports_status))?,
         log: log.map(log_change).transpose()?,
     };
@@ -394,14 +429,19 @@ pub(super) fn step_result(
 /// Decodes the `stack` field of a reply.
 pub(super) fn stack(mut reply: Object<'_>) -> Result<Vec<String>, String> {
     let lines: Vec<String> = reply.optional("stack")?.unwrap_or_default();
-    let kept = lines.iter().take(MAX_STACK_LINES);
-    Ok(kept.map(|line| printable(line, MAX_ERROR_CHARS)).collect())
+    Ok(lines
+        .iter()
+        .take(MAX_STACK_LINES)
+        .map(|line| printable(line, MAX_ERROR_CHARS))
+        .collect())
 }
 
 /// Returns the start of `text`, without control characters.
 fn printable(text: &str, max_chars: usize) -> String {
-    let kept = text.chars().take(max_chars);
-    kept.map(|c| if c.is_control() { ' ' } else { c }).collect()
+    text.chars()
+        .take(max_chars)
+        .map(|c| if c.is_control() { ' ' } else { c })
+        .collect()
 }
 
 /// Decodes the `error` field of a reply: a text, optionally followed by ` (file:line)`.
@@ -442,8 +482,9 @@ fn output(mut object: Object<'_>, capabilities: Capabilities) -> Result<Output, 
             info: if capabilities.reports_messages {
                 object.required("info")?
             } else {
-                let info = object.declared("info", ("reports_messages", false))?;
-                info.unwrap_or_default()
+                object
+                    .declared("info", ("reports_messages", false))?
+                    .unwrap_or_default()
             },
         },
         OutputType::WakeAt => Output::WakeAt(object.required("time_us")?),
@@ -475,9 +516,12 @@ fn log_change(value: &RawValue) -> Result<LogChange, String> {
     let first = object.required("first")?;
     let entries: Vec<&RawValue> = object.required("entries")?;
     object.finish()?;
-    let entries = entries.into_iter().enumerate();
-    let entries = entries.map(|(index, value)| entry(Object::nested(value, Path::Entry(index))?));
-    let entries = entries.collect::<Result<_, _>>()?;
+
+    let entries = entries
+        .into_iter()
+        .enumerate()
+        .map(|(index, value)| entry(Object::nested(value, Path::Entry(index))?))
+        .collect::<Result<_, _>>()?;
     Ok(LogChange { first, entries })
 }
 
@@ -487,6 +531,7 @@ fn entry(mut object: Object<'_>) -> Result<EntryInfo, String> {
     let kind = match (object.optional("command")?, members) {
         (None, None) => EntryKind::Noop,
         (Some(command), None) => EntryKind::Command(command),
+        // A program that changes its members on apply may send just `"membership":{}`.
         (None, members) => {
             EntryKind::Membership(members.filter(|members| !members.voters.is_empty()))
         }

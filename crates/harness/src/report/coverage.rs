@@ -16,6 +16,8 @@ use crate::trial::needs_state_machines;
 /// A safety property, or `None` for liveness.
 type Check = Option<Property>;
 
+const LIVENESS: Check = None;
+
 /// The guarantees that a search must check if the implementation replicates commands.
 const REPLICATION_GUARANTEES: [Check; 2] = [
     Some(Property::StateMachineSafety),
@@ -62,9 +64,13 @@ impl Report {
     }
 
     fn unchecked_among(&self, checks: impl Iterator<Item = Check>) -> Vec<(&'static str, String)> {
-        let features = self
-            .unused_features()
-            .filter(|_| self.seeds() >= FEATURE_SEEDS);
+        // A short search may miss a feature by chance.
+        let features = if self.seeds() >= FEATURE_SEEDS {
+            self.unused_features()
+        } else {
+            Vec::new()
+        };
+
         checks
             .filter(|&check| !self.is_checked(check))
             .map(|check| (name(check), self.reason_not_checked(check)))
@@ -89,20 +95,25 @@ impl Report {
     /// Returns those guarantees for a part of a search, each with the number of seeds from which it
     /// counts. A shorter search may miss it by chance.
     pub(super) fn guarantee_gaps(&self) -> Vec<Gap> {
-        let mut guarantees = vec![None];
+        let mut guarantees = vec![LIVENESS];
         if !self.capabilities.elections_only {
             guarantees.extend(REPLICATION_GUARANTEES);
         }
         guarantees.retain(|&check| !self.is_checked(check) && !self.is_turned_off(check));
+
         let features = self
             .unused_features()
+            .into_iter()
             .map(|(name, _)| (name, FEATURE_SEEDS));
-        let gaps = guarantees.into_iter().map(|check| (name(check), 0));
-        gaps.chain(features).collect()
+        guarantees
+            .into_iter()
+            .map(|check| (name(check), 0))
+            .chain(features)
+            .collect()
     }
 
     /// Returns the unchecked guarantee and the reason for each declared feature that no run used.
-    fn unused_features(&self) -> impl Iterator<Item = (&'static str, Unchecked)> {
+    fn unused_features(&self) -> Vec<(&'static str, Unchecked)> {
         let declared = &self.capabilities;
         let shows_changes =
             declared.membership != MembershipModel::Fixed && declared.reports_status;
@@ -125,30 +136,35 @@ impl Report {
                 Unchecked::UnusedMembership,
             ));
         }
-        unused.into_iter()
+        unused
     }
 
     /// Like [`guarantee_gaps`](Report::guarantee_gaps), for the checks that are off because they
     /// need a fuller description of the servers.
     pub(super) fn description_gaps(&self) -> Vec<Gap> {
-        let min_seeds = |check: Check| match self.missing_requirement(check) {
-            // The last line says this once, and does not count the checks.
-            _ if self.reason_not_checked(check) == Unchecked::ElectionsOnly => None,
+        self.available_checks()
+            .filter_map(|check| self.description_gap(check))
+            .collect()
+    }
+
+    fn description_gap(&self, check: Check) -> Option<Gap> {
+        // The last line mentions an election-only test once, and does not count its checks.
+        if self.reason_not_checked(check) == Unchecked::ElectionsOnly {
+            return None;
+        }
+
+        let min_seeds = match self.missing_requirement(check) {
             Some(
                 Requirement::Status
                 | Requirement::Log
                 | Requirement::Messages
                 | Requirement::Progress,
-            ) => Some(0),
+            ) => 0,
             // A field that is not described turns a check off too.
-            None if MESSAGE_RULES.contains(&check?) && !self.is_checked(check) => {
-                Some(ENOUGH_SEEDS)
-            }
-            _ => None,
+            None if MESSAGE_RULES.contains(&check?) && !self.is_checked(check) => ENOUGH_SEEDS,
+            _ => return None,
         };
-        self.available_checks()
-            .filter_map(|check| Some((name(check), min_seeds(check)?)))
-            .collect()
+        Some((name(check), min_seeds))
     }
 
     pub(super) fn write_properties(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -158,6 +174,7 @@ impl Report {
         for (name, reason) in self.unchecked_among(self.available_checks()) {
             by_reason.entry(reason).or_default().push(name);
         }
+
         if !by_reason.is_empty() {
             writeln!(f, "Not checked:")?;
         }
@@ -165,12 +182,26 @@ impl Report {
             write_wrapped(f, "  ", &names.join("; "))?;
             write_wrapped(f, "    ", &reason)?;
         }
+
         self.write_waivers(f)
     }
 
     /// Lists the failures that the user has excluded, and the checks that some runs did not have to
     /// pass.
     fn write_waivers(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let waivers = self.waivers();
+        if !waivers.is_empty() {
+            writeln!(f, "Waived:")?;
+        }
+        for (subject, reason) in waivers {
+            write_wrapped(f, "  ", &subject)?;
+            write_wrapped(f, "    ", reason)?;
+        }
+        Ok(())
+    }
+
+    /// Returns the subject of each waiver, and the reason for it.
+    fn waivers(&self) -> Vec<(String, &'static str)> {
         let mut waivers = Vec::new();
         if let Some(only) = self.filter.only {
             let reason = "You selected one property. Select none to test them all.";
@@ -180,13 +211,13 @@ impl Report {
             let reason = "You excluded these failures. Remove the pattern to make them count.";
             waivers.push((format!("\"{pattern}\""), reason));
         }
+
+        let runs = counted(self.seeds(), "run");
         for (&excuse, count) in &self.excused {
-            let runs = counted(self.seeds(), "run");
             waivers.push((format!("Recovery in {count} of {runs}"), explain(excuse)));
         }
         if self.runs_with_data_loss > 0 {
             let count = self.runs_with_data_loss;
-            let runs = counted(self.seeds(), "run");
             let reason = "The scenario wiped or rolled back a disk. Even a correct Raft can then \
                           lose an acknowledged command. Remove that step to check for such a loss.";
             waivers.push((
@@ -194,14 +225,7 @@ impl Report {
                 reason,
             ));
         }
-
-        if !waivers.is_empty() {
-            writeln!(f, "Waived:")?;
-        }
-        waivers.iter().try_for_each(|(subject, reason)| {
-            write_wrapped(f, "  ", subject)?;
-            write_wrapped(f, "    ", reason)
-        })
+        waivers
     }
 
     fn excluded_patterns(&self) -> impl Iterator<Item = &String> {
@@ -224,8 +248,11 @@ impl Report {
     }
 
     fn is_violated(&self, check: Check) -> bool {
-        let counts = self.counts.iter().chain(&self.ignored);
-        let mut kinds = counts.map(|count| &count.kind);
+        let mut kinds = self
+            .counts
+            .iter()
+            .chain(&self.ignored)
+            .map(|count| &count.kind);
         let Some(property) = check else {
             return kinds.any(|kind| *kind == FailureKind::Liveness);
         };
@@ -257,11 +284,12 @@ impl Report {
     }
 
     fn reason_not_exercised(&self, check: Check) -> Unchecked {
+        if self.runs_misled > 0 && check.is_none_or(needs_state_machines) {
+            return Unchecked::Misled;
+        }
+
         let lacks_votes = self.evaluations(Property::OneVotePerTerm) == 0;
         match check {
-            _ if self.runs_misled > 0 && check.is_none_or(needs_state_machines) => {
-                Unchecked::Misled
-            }
             None if !self.excused.is_empty() => Unchecked::RecoveryWaived,
             Some(
                 Property::OneVotePerTerm
@@ -278,7 +306,7 @@ impl Report {
 }
 
 fn all_checks() -> impl Iterator<Item = Check> {
-    PROPERTIES.map(Some).into_iter().chain([None])
+    PROPERTIES.map(Some).into_iter().chain([LIVENESS])
 }
 
 fn name(check: Check) -> &'static str {

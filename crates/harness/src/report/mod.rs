@@ -22,7 +22,7 @@ use raftworks_sim::external::{Capabilities, Implementation};
 pub(crate) use self::wording::AdapterWording;
 pub use self::wording::{Unchecked, Wording};
 use crate::tally::{FailingRuns, Gaps, SeedQuota, Tally};
-use crate::trial::ServerSummary;
+use crate::trial::{ExpectationCounts, ServerSummary};
 use crate::{SeedResult, Trial};
 
 /// What a test does when a run breaks a rule.
@@ -65,7 +65,8 @@ pub struct Report {
     /// The failures that the user has excluded.
     pub(crate) filter: Filter,
     wording: &'static dyn Wording,
-    expectations: (usize, usize),
+    /// The expectations of the latest run.
+    expectations: ExpectationCounts,
     counts: Vec<FailureCount>,
     ignored: Vec<FailureCount>,
     /// The warnings, by the key of their cause.
@@ -188,11 +189,12 @@ impl Failure {
             .ignored
             .iter()
             .filter(|known| known.event <= found.event);
-        let broken_rules = trial
-            .result
-            .broken_rules
-            .iter()
-            .filter(|_| found.kind.is_harm());
+        let broken_rules = if found.kind.is_harm() {
+            trial.result.broken_rules.clone()
+        } else {
+            Vec::new()
+        };
+
         Failure {
             seed: trial.result.seed,
             kind: found.kind.clone(),
@@ -212,7 +214,7 @@ impl Failure {
             advice: None,
             needs_disorder: false,
             circumstances: trial.circumstances.clone(),
-            broken_rules: broken_rules.cloned().collect(),
+            broken_rules,
             earlier: ignored.map(|known| known.kind.name()).collect(),
             servers: trial.servers.clone(),
         }
@@ -235,10 +237,12 @@ impl Report {
         if self.error.is_some() {
             return Verdict::Failed;
         }
+
         // Each check tests another feature, so the others cannot make up for it.
         if self.inconclusive_check.is_some() {
             return Verdict::Inconclusive;
         }
+
         // A single scenario need not cover what a search must.
         if self.first_seed.is_none() {
             return self.tally.counts().verdict();
@@ -253,8 +257,9 @@ impl Report {
 
     /// Returns whether the test failed, and all of its failures are broken rules.
     pub fn broke_only_rules(&self) -> bool {
-        let mut kinds = self.counts.iter().map(|count| &count.kind);
-        self.error.is_none() && !self.counts.is_empty() && kinds.all(FailureKind::is_broken_rule)
+        self.error.is_none()
+            && !self.counts.is_empty()
+            && self.counts.iter().all(|count| count.kind.is_broken_rule())
     }
 
     /// Returns the number of runs with each verdict, not counting shrinking.
@@ -354,7 +359,7 @@ impl Report {
             excused: BTreeMap::new(),
             filter: Filter::default(),
             wording,
-            expectations: (0, 0),
+            expectations: ExpectationCounts::default(),
             counts: Vec::new(),
             ignored: Vec::new(),
             warnings: BTreeMap::new(),
@@ -422,16 +427,7 @@ impl Report {
         for (total, count) in self.evaluations.iter_mut().zip(result.evaluations) {
             *total += count;
         }
-        // A run with a faulty adapter says nothing about the library.
-        let kind = result.failure.as_ref().map(|failure| &failure.kind);
-        if !matches!(kind, Some(FailureKind::Error(_))) {
-            self.violated.extend(&result.violated);
-            let failures = result.broken_rules.iter().chain(&result.failure);
-            let rules = failures.filter(|failure| failure.kind.is_broken_rule());
-            self.broken_rules
-                .extend(rules.filter_map(|rule| rule.kind.property()));
-            self.violated.extend(&self.broken_rules);
-        }
+
         self.checked_liveness |= result.checked_liveness;
         self.coverage.merge(&result.coverage);
         self.changed_voters |= result.changed_voters;
@@ -439,10 +435,36 @@ impl Report {
             *self.excused.entry(excuse).or_default() += 1;
         }
         self.expectations = result.expectations;
+
+        self.add_violations(result);
+        self.add_warnings(result);
         count(&mut self.counts, result.seed, result.failure.as_slice());
         count(&mut self.ignored, result.seed, &result.ignored);
-        self.tally.merge(&self.tally_of(result));
 
+        // This comes last, because the tally's gaps follow from the totals above.
+        self.tally.merge(&self.tally_of(result));
+    }
+
+    fn add_violations(&mut self, result: &SeedResult) {
+        // A run with a faulty adapter says nothing about the library.
+        let kind = result.failure.as_ref().map(|failure| &failure.kind);
+        if matches!(kind, Some(FailureKind::Error(_))) {
+            return;
+        }
+
+        let rules = result
+            .broken_rules
+            .iter()
+            .chain(&result.failure)
+            .filter(|failure| failure.kind.is_broken_rule())
+            .filter_map(|rule| rule.kind.property());
+        self.broken_rules.extend(rules);
+        self.violated.extend(&result.violated);
+        self.violated.extend(&self.broken_rules);
+    }
+
+    /// Counts the run once for each kind of warning that it has.
+    fn add_warnings(&mut self, result: &SeedResult) {
         let mut seen = BTreeSet::new();
         for warning in &result.warnings {
             let key = Cause::of_violation(warning, None).to_string();
@@ -477,6 +499,7 @@ impl fmt::Debug for Report {
     }
 }
 
+/// Adds the `failures` of the run with `seed` to `counts`, by kind and cause.
 fn count(counts: &mut Vec<FailureCount>, seed: u64, failures: &[external::Failure]) {
     for failure in failures {
         let is_same =

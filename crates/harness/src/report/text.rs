@@ -12,6 +12,7 @@ use super::{Failure, FailureCount, OnBrokenRule, Report, Unchecked};
 use crate::layout::{shorten, wrap, write_wrapped};
 use crate::shell::shell_quote;
 use crate::tally::{InconclusiveRun, counted};
+use crate::trial::ExpectationCounts;
 
 const NEEDS_DISORDER: &str = "This failure appears to need a duplicated or reordered message: one led to \
     the failing step, and the scenario did not fail in this way over ordered connections. Another \
@@ -27,7 +28,9 @@ impl fmt::Display for Report {
         if self.failure.is_some() {
             f.write_str(&self.tally.failures_text())?;
         }
+
         self.write_body(f)?;
+
         let note = self.tally.replies_note(self.verdict());
         write!(f, "\n{note}{}: {}", self.verdict(), self.summary())
     }
@@ -117,15 +120,16 @@ impl Report {
         let runs = counted(self.seeds(), "run");
         let events = counted(self.events, "event");
         writeln!(f, ": {runs}, {events}, {:.1} s", self.elapsed.as_secs_f64())?;
+
         if !self.checks.is_empty() {
             return write_wrapped(f, "", &format!("Passed checks: {}", self.checks.join(", ")));
         }
-        match self.expectations {
-            (met, total) if self.seeds() == 1 && total > 0 => {
-                writeln!(f, "Expectations met: {met} of {total}")
-            }
-            _ => Ok(()),
+
+        let ExpectationCounts { met, total } = self.expectations;
+        if self.seeds() == 1 && total > 0 {
+            writeln!(f, "Expectations met: {met} of {total}")?;
         }
+        Ok(())
     }
 
     fn write_warnings(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -134,17 +138,10 @@ impl Report {
             writeln!(f, "\nWarnings, which do not fail the test:")?;
         }
         for warning in warnings {
-            writeln!(
-                f,
-                "  {} in {}",
-                warning.property.name(),
-                counted(warning.runs, "run")
-            )?;
-            write_wrapped(
-                f,
-                "    ",
-                &format!("seed {}: {}", warning.first_seed, warning.first_detail),
-            )?;
+            let runs = counted(warning.runs, "run");
+            writeln!(f, "  {} in {runs}", warning.property.name())?;
+            let first = format!("seed {}: {}", warning.first_seed, warning.first_detail);
+            write_wrapped(f, "    ", &first)?;
         }
         Ok(())
     }
@@ -154,33 +151,37 @@ impl Report {
         if self.on_broken_rule == OnBrokenRule::Fail || !self.broke_only_rules() {
             return Ok(());
         }
+
         writeln!(
             f,
             "\nA broken rule is a bug, unless the design does without its assumption:"
         )?;
-        let mut line = String::new();
         for &rule in &self.broken_rules {
             if let Some(assumption) = assumption(rule) {
-                write_wrapped(
-                    f,
-                    "  ",
-                    &format!("{} assumes that {assumption}.", rule.name()),
-                )?;
+                let sentence = format!("{} assumes that {assumption}.", rule.name());
+                write_wrapped(f, "  ", &sentence)?;
             }
             if let Some(advice) = declaration(rule) {
                 write_wrapped(f, "    ", advice)?;
             }
-            let option = match self.run_command {
-                Some(_) => format!(" --ignore {}", rule.key()),
-                None => format!(".ignore({:?})", rule.key()),
-            };
-            line += &option;
         }
+
         // Ignoring the rules would leave no run to check the guarantees.
         if self.runs_misled == self.seeds() {
             return f.write_str(&wrap(&self.wording.unchecked(Unchecked::Misled)));
         }
-        writeln!(f, "To accept the design, add `{}`", line.trim_start())
+        writeln!(f, "To accept the design, add `{}`", self.ignore_options())
+    }
+
+    /// Returns the command-line options, or else the builder calls, that ignore the broken rules.
+    fn ignore_options(&self) -> String {
+        let keys = self.broken_rules.iter().map(|rule| rule.key());
+        if self.run_command.is_some() {
+            let options: Vec<String> = keys.map(|key| format!("--ignore {key}")).collect();
+            return options.join(" ");
+        }
+        let calls: Vec<String> = keys.map(|key| format!(".ignore({key:?})")).collect();
+        calls.concat()
     }
 
     fn assumed_timeouts(&self, failure: &Failure) -> String {
@@ -270,6 +271,7 @@ impl Report {
         if failure.nondeterminism.is_some() || failure.advice.is_some() {
             return Ok(());
         }
+
         if let Some(command) = &self.run_command {
             let command = command.replacen("{file}", &shell_quote(path.display().to_string()), 1);
             write!(f, "Reproduce: {command}")?;
@@ -282,7 +284,11 @@ impl Report {
         }
         writeln!(f)?;
 
-        let pattern = &failure.key;
+        self.write_set_aside_hint(f, failure)
+    }
+
+    /// Says how to search past `failure`, if its key names a cause or the origin of a panic.
+    fn write_set_aside_hint(&self, f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         let is_precise = failure.cause.is_some()
             || matches!(
                 failure.kind,
@@ -291,6 +297,8 @@ impl Report {
         if !is_precise || self.first_seed.is_none() {
             return Ok(());
         }
+
+        let pattern = &failure.key;
         let option = match self.run_command {
             Some(_) => format!("--set-aside '{}'", pattern.replace('\'', r"'\''")),
             None => format!(".set_aside({pattern:?})"),
@@ -354,15 +362,16 @@ fn write_servers(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
         write!(f, ", and messages of the last second since any restart")?;
     }
     writeln!(f, ":")?;
-    failure
-        .servers
-        .iter()
-        .try_for_each(|server| match &server.sent {
+
+    for server in &failure.servers {
+        match &server.sent {
             Some(sent) if shows_messages => {
-                write_indented(f, &format!("{}; sent {sent}", server.state))
+                write_indented(f, &format!("{}; sent {sent}", server.state))?;
             }
-            _ => write_indented(f, &server.state),
-        })
+            _ => write_indented(f, &server.state)?,
+        }
+    }
+    Ok(())
 }
 
 fn write_files(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
@@ -389,38 +398,40 @@ fn is_saved(failure: &Failure) -> bool {
 fn write_scenario(f: &mut Formatter<'_>, failure: &Failure) -> fmt::Result {
     /// The number of steps above which only the file has the scenario.
     const MAX_STEPS: usize = 40;
+
     let steps = counted(failure.steps() as u64, "step");
+    if failure.steps() > MAX_STEPS && is_saved(failure) {
+        return writeln!(f, "\nThe scenario has {steps}.");
+    }
     match failure.original_steps {
-        _ if failure.steps() > MAX_STEPS && is_saved(failure) => {
-            return writeln!(f, "\nThe scenario has {steps}.");
-        }
         Some(original) if original > failure.steps() => {
             writeln!(f, "\nScenario, shrunk from {original} to {steps}:")?;
         }
         _ => writeln!(f, "\nScenario:")?,
     }
-    let text = failure.scenario.to_string();
+
     let defaults = Scenario::default().to_string();
     let is_default = |line: &str| {
         !line.starts_with("servers") && defaults.lines().any(|default| default == line)
     };
-    let mut lines = text
-        .lines()
-        .filter(|line| !line.is_empty() && !is_default(line));
-    lines.try_for_each(|line| writeln!(f, "  {line}"))
+    for line in failure.scenario.to_string().lines() {
+        if !line.is_empty() && !is_default(line) {
+            writeln!(f, "  {line}")?;
+        }
+    }
+    Ok(())
 }
 
 fn write_counts(f: &mut Formatter<'_>, heading: &str, counts: &[FailureCount]) -> fmt::Result {
-    if !counts.is_empty() {
-        writeln!(f, "\n{heading}:")?;
+    if counts.is_empty() {
+        return Ok(());
     }
-    counts.iter().try_for_each(|count| {
-        writeln!(
-            f,
-            "  {} in {}",
-            count.kind.name(),
-            counted(count.runs, "run")
-        )?;
+
+    writeln!(f, "\n{heading}:")?;
+    for count in counts {
+        let runs = counted(count.runs, "run");
+        writeln!(f, "  {} in {runs}", count.kind.name())?;
+
         let detail = shorten(&count.first_detail);
         write_wrapped(f, "    ", &format!("seed {}: {detail}", count.first_seed))?;
         if let Some(explanation) = &count.first_explanation {
@@ -429,8 +440,8 @@ fn write_counts(f: &mut Formatter<'_>, heading: &str, counts: &[FailureCount]) -
         if let Some(cause) = count.cause {
             writeln!(f, "    key: {cause}")?;
         }
-        Ok(())
-    })
+    }
+    Ok(())
 }
 
 fn write_indented(f: &mut Formatter<'_>, text: &str) -> fmt::Result {

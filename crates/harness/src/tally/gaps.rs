@@ -22,7 +22,10 @@ impl Gaps {
 
     /// Returns the names that count in a search of this many `seeds`.
     pub fn names(&self, seeds: u64) -> Vec<&str> {
-        let gaps = self.0.iter().filter(|(_, min_seeds)| seeds >= *min_seeds);
-        gaps.map(|(name, _)| name.as_str()).collect()
+        self.0
+            .iter()
+            .filter(|(_, min_seeds)| seeds >= *min_seeds)
+            .map(|(name, _)| name.as_str())
+            .collect()
     }
 }

@@ -175,6 +175,7 @@ impl Tally {
                 None => self.failing_by_key.push(other.clone()),
             }
         }
+
         self.failing_by_key
             .sort_by_key(|runs| (runs.harmless, runs.seed));
     }
@@ -220,20 +221,7 @@ impl Tally {
             return reason;
         }
 
-        let seeds = counted(self.seeds, "seed");
-        let mut parts = vec![match self.failing_by_key.first() {
-            None => format!("{seeds}, {}", self.no_failures_text()),
-            Some(first) => format!("{} in {} of {seeds}", first.name, first.runs),
-        }];
-        let other_runs: u64 = self
-            .failing_by_key
-            .iter()
-            .skip(1)
-            .map(|other| other.runs)
-            .sum();
-        if other_runs > 0 {
-            parts.push(format!("other failures in {other_runs}"));
-        }
+        let mut parts = self.failure_parts();
         if self.inconclusive > 0 {
             parts.push(format!("{} inconclusive", self.inconclusive));
         }
@@ -254,6 +242,21 @@ impl Tally {
         parts.join("; ") + self.no_harm_suffix()
     }
 
+    /// Returns the start of the summary: the first kind of failure, and how many runs had another.
+    fn failure_parts(&self) -> Vec<String> {
+        let seeds = counted(self.seeds, "seed");
+        let Some((first, others)) = self.failing_by_key.split_first() else {
+            return vec![format!("{seeds}, {}", self.no_failures_text())];
+        };
+
+        let mut parts = vec![format!("{} in {} of {seeds}", first.name, first.runs)];
+        let other_runs: u64 = others.iter().map(|other| other.runs).sum();
+        if other_runs > 0 {
+            parts.push(format!("other failures in {other_runs}"));
+        }
+        parts
+    }
+
     /// Lists the failures by key, unless the last line already says everything.
     pub fn failures_text(&self) -> String {
         if self.failing_by_key.len() < 2 {
@@ -261,15 +264,11 @@ impl Tally {
         }
 
         let mut text = "Failures:\n".to_owned();
-        for FailingRuns {
-            key, runs, seed, ..
-        } in &self.failing_by_key
-        {
-            let runs = counted(*runs, "run");
-            text += &wrap(&format!(
-                "  {} in {runs}, first with seed {seed}",
-                shorten(key)
-            ));
+        for failing in &self.failing_by_key {
+            let key = shorten(&failing.key);
+            let runs = counted(failing.runs, "run");
+            let seed = failing.seed;
+            text += &wrap(&format!("  {key} in {runs}, first with seed {seed}"));
         }
         text
     }
@@ -287,7 +286,7 @@ impl Tally {
         "The library's own replies were not seen. If it answers clients, call `acknowledge`.\n"
     }
 
-    /// Returns why the runs say nothing about what the search was meant to check, if they do not.
+    /// Returns the reason, if the runs say nothing about what the search was meant to check.
     pub fn nothing_checked(&self) -> Option<String> {
         if self.seeds == 0 {
             return Some("no seed finished".to_owned());
@@ -342,6 +341,7 @@ impl Tally {
     }
 }
 
+/// Formats `count` with `noun`, in the plural if necessary.
 pub(crate) fn counted(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

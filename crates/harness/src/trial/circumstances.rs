@@ -13,8 +13,9 @@ use crate::process::message_name;
 /// The number of inputs or outputs of one event that are listed.
 const MAX_LISTED: usize = 3;
 
-/// The number of pauses of threads that are listed, and of those that are kept for other servers.
+/// The number of pauses of threads that are listed.
 const MAX_STALLS: usize = 5;
+/// The number of those that are reserved for servers that are not suspects.
 const OTHER_STALLS: usize = 1;
 
 /// Returns sentences about `failure`, which has ended the run of `world`.
@@ -35,25 +36,30 @@ pub(super) fn describe(world: &ScenarioWorld, lives: &[Life], failure: &Failure)
         }
     }
 
-    let violation = world.violations().iter().find(|violation| {
-        violation.event == failure.event
-            && Some(Cause::of_violation(violation, None)) == failure.cause
-    });
-    sentences.extend(match violation.map(|violation| &violation.detail) {
-        Some(ViolationDetail::AppliedDifferently { server, index }) => {
-            applied_commands(world, server.0, index.0)
-        }
-        Some(ViolationDetail::TwoVotes {
-            voter, term, first, ..
-        }) => restart_after_vote(lives, voter.0, term.0, first.0),
-        _ => None,
-    });
+    sentences.extend(violation_details(world, lives, failure));
 
     // Without a stuck server, nothing links a pause to the missing recovery.
     if failure.kind != FailureKind::Liveness || !suspects.is_empty() {
         sentences.extend(pauses(world, &suspects));
     }
     sentences
+}
+
+/// Returns a sentence with the facts about a violation that only the recorded steps show.
+fn violation_details(world: &ScenarioWorld, lives: &[Life], failure: &Failure) -> Option<String> {
+    let violation = world.violations().iter().find(|violation| {
+        violation.event == failure.event
+            && Some(Cause::of_violation(violation, None)) == failure.cause
+    })?;
+    match &violation.detail {
+        ViolationDetail::AppliedDifferently { server, index } => {
+            applied_commands(world, server.0, index.0)
+        }
+        ViolationDetail::TwoVotes {
+            voter, term, first, ..
+        } => restart_after_vote(lives, voter.0, term.0, first.0),
+        _ => None,
+    }
 }
 
 /// Lists the pauses near the failure, those of `suspects` first. A race on one server may first show
@@ -76,6 +82,7 @@ fn pauses(world: &ScenarioWorld, suspects: &[ServerId]) -> Vec<String> {
     } else if count > 0 {
         sentences.push("Paused threads:".to_owned());
     }
+
     for stall in own.into_iter().chain(others) {
         let StalledThread { server, place, .. } = stall;
         let seconds = stall.time.0 as f64 / 1e6;
@@ -98,13 +105,14 @@ fn last_step(
     let life = lives.iter().rfind(|life| life.setup.id == id.0)?;
     let inputs = host.node().external()?.inputs_in(event);
     let steps = &life.steps[life.steps.len().saturating_sub(inputs.len())..];
-    let inputs = inputs
+
+    let input_texts = inputs
         .iter()
         .zip(steps)
         .map(|(input, step)| input_text(input, step));
-    let mut sentences = vec![format!("Input of S{id}: {}", sequence(inputs)?)];
+    let mut sentences = vec![format!("Input of S{id}: {}", sequence(input_texts)?)];
 
-    // The checker knows only the paper's names for these.
+    // The checker knows only the paper's names, so list the messages that the program has named.
     let sent = steps
         .iter()
         .flat_map(outputs)
@@ -115,6 +123,7 @@ fn last_step(
             _ => None,
         });
     sentences.extend(sequence(sent).map(|sent| format!("Output of S{id}: {sent}")));
+
     if world.capabilities()?.stalls {
         sentences.extend(overlapping_writes(life));
     }
@@ -124,10 +133,15 @@ fn last_step(
 /// Joins the first few of `texts`, if there are any.
 fn sequence(mut texts: impl Iterator<Item = String>) -> Option<String> {
     let mut listed: Vec<String> = texts.by_ref().take(MAX_LISTED).collect();
-    if let more @ 1.. = texts.count() {
+    if listed.is_empty() {
+        return None;
+    }
+
+    let more = texts.count();
+    if more > 0 {
         listed.push(format!("{more} more"));
     }
-    (!listed.is_empty()).then(|| listed.join(", then "))
+    Some(listed.join(", then "))
 }
 
 /// Shows where the threads of `host` are waiting, if it is running but silent.
@@ -139,6 +153,7 @@ fn stuck_threads(world: &ScenarioWorld, lives: &[Life], host: &Host) -> Option<V
     {
         return None;
     }
+
     let tape = world
         .tapes()
         .filter(|tape| tape.setup().id == id.0)
@@ -150,43 +165,38 @@ fn stuck_threads(world: &ScenarioWorld, lives: &[Life], host: &Host) -> Option<V
 
 /// Mentions a restart of `voter` since its vote for `candidate` in `term`.
 fn restart_after_vote(lives: &[Life], voter: u64, term: u64, candidate: u64) -> Option<String> {
+    let granted_vote = MessageInfo::RequestVoteReply {
+        term,
+        granted: true,
+    };
     let is_vote = |output: &Output| match *output {
-        Output::Send { to, info, .. } => match info {
-            MessageInfo::RequestVote { term: own, .. } => own == term && candidate == voter,
-            _ => {
-                to == candidate
-                    && info
-                        == MessageInfo::RequestVoteReply {
-                            term,
-                            granted: true,
-                        }
-            }
-        },
+        // A candidate's vote for itself shows only in its requests.
+        Output::Send {
+            info: MessageInfo::RequestVote { term: own, .. },
+            ..
+        } => own == term && candidate == voter,
+        Output::Send { to, info, .. } => to == candidate && info == granted_vote,
         _ => false,
     };
-    let mut earlier = lives
+
+    let voted_in_earlier_life = lives
         .iter()
         .rev()
         .filter(|life| life.setup.id == voter)
-        .skip(1);
-    let has_restarted = earlier.any(|life| life.steps.iter().flat_map(outputs).any(is_vote));
-    has_restarted.then(|| format!("S{voter} restarted between the two votes."))
+        .skip(1)
+        .any(|life| life.steps.iter().flat_map(outputs).any(is_vote));
+    voted_in_earlier_life.then(|| format!("S{voter} restarted between the two votes."))
 }
 
 /// Reports a disk write in the last step of `life` that began before the previous one had finished.
 /// A thread that waits for the disk can lose a race without any pause.
 fn overlapping_writes(life: &Life) -> Option<String> {
-    let flush_token = |step| {
-        outputs(step).iter().rev().find_map(|output| match output {
-            Output::Flush(token) => Some(*token),
-            _ => None,
-        })
-    };
     let (last, earlier) = life.steps.split_last()?;
     flush_token(last)?;
     let previous = earlier
         .iter()
         .rposition(|step| flush_token(step).is_some())?;
+
     let finished = flush_token(&earlier[previous]).map(Input::Flushed);
     if life.steps[previous + 1..]
         .iter()
@@ -194,6 +204,7 @@ fn overlapping_writes(life: &Life) -> Option<String> {
     {
         return None;
     }
+
     let cause = earlier[previous]
         .input
         .as_ref()?
@@ -205,6 +216,14 @@ fn overlapping_writes(life: &Life) -> Option<String> {
     ))
 }
 
+/// Returns the token of the last flush that `step` requested, if any.
+fn flush_token(step: &TapeStep) -> Option<u64> {
+    outputs(step).iter().rev().find_map(|output| match output {
+        Output::Flush(token) => Some(*token),
+        _ => None,
+    })
+}
+
 /// Formats the fields of `info` under the program's own name for the message. It omits those that
 /// the program may lack: the Go lab's driver computes `match_index`, and gives 0 for an unread field.
 fn named(name: String, info: &MessageInfo) -> String {
@@ -214,10 +233,12 @@ fn named(name: String, info: &MessageInfo) -> String {
         None | Some(("match_index", _)) => false,
         Some((key, value)) => value != "0" || key == "entries" || key.starts_with("prev_log"),
     };
-    match fields.filter(is_known).collect::<Vec<_>>().join(", ") {
-        known if known.is_empty() => name,
-        known => format!("{name} {{ {known} }}"),
+
+    let known = fields.filter(is_known).collect::<Vec<_>>().join(", ");
+    if known.is_empty() {
+        return name;
     }
+    format!("{name} {{ {known} }}")
 }
 
 fn input_text(input: &Input<MessageInfo>, step: &TapeStep) -> String {
@@ -227,6 +248,7 @@ fn input_text(input: &Input<MessageInfo>, step: &TapeStep) -> String {
     {
         return format!("{} from S{from}", named(name, info));
     }
+
     match input {
         Input::Message {
             from,
@@ -262,7 +284,8 @@ fn applied_commands(world: &ScenarioWorld, server: u64, index: u64) -> Option<St
     // A node need not pass on an entry without a command.
     let expected = match applied.iter().find(|(_, command)| *command != actual) {
         Some(&(other, command)) => format!("{}, as on S{other}", name(command)),
-        None => actual.map(|_| name(None))?,
+        None if actual.is_some() => name(None),
+        None => return None,
     };
     Some(format!("Expected {expected}, but got {}.", name(actual)))
 }

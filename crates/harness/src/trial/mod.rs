@@ -43,13 +43,20 @@ pub struct SeedResult {
     pub(crate) warnings: Vec<Violation>,
     pub(crate) evaluations: [u64; PROPERTIES.len()],
     pub(crate) checked_liveness: bool,
+    /// Whether guarantees seem violated, but a broken rule may have misled the simulator.
     pub(crate) is_misled: bool,
     pub(crate) changed_voters: bool,
     pub(crate) acknowledged_command: bool,
     pub(crate) waived_acknowledged_commands: bool,
     pub(crate) ended_at_known_failure: bool,
-    /// The number of expectations that were met, and of all expectations.
-    pub(crate) expectations: (usize, usize),
+    pub(crate) expectations: ExpectationCounts,
+}
+
+/// The number of a scenario's expectations, and of those that a run has met.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct ExpectationCounts {
+    pub(crate) met: usize,
+    pub(crate) total: usize,
 }
 
 /// A run with everything that a report needs to know about it. See
@@ -82,10 +89,27 @@ impl SeedResult {
 
     pub(crate) fn new(outcome: &Outcome) -> SeedResult {
         let world = &outcome.world;
-        let expectations = &outcome.expectations;
-        let met = expectations.iter().filter(|result| result.holds).count();
+        let liveness = outcome.liveness.as_ref();
+        let expectations = ExpectationCounts {
+            met: outcome
+                .expectations
+                .iter()
+                .filter(|result| result.holds)
+                .count(),
+            total: outcome.expectations.len(),
+        };
+
+        // In a misled run, the checks that rely on the state machines count as not made.
         let is_misled = outcome.is_misled;
         let is_reliable = |property: &Property| !is_misled || !needs_state_machines(*property);
+        let evaluations = PROPERTIES.map(|property| {
+            if is_reliable(&property) {
+                outcome.evaluations[property as usize]
+            } else {
+                0
+            }
+        });
+
         SeedResult {
             is_misled,
             seed: world.seed(),
@@ -102,23 +126,15 @@ impl SeedResult {
                 .filter(is_reliable)
                 .collect(),
             warnings: world.warnings().to_vec(),
-            evaluations: PROPERTIES.map(|property| {
-                u64::from(is_reliable(&property)) * outcome.evaluations[property as usize]
-            }),
-            checked_liveness: outcome
-                .liveness
-                .as_ref()
-                .is_some_and(|liveness| liveness.guaranteed),
+            evaluations,
+            checked_liveness: liveness.is_some_and(|liveness| liveness.guaranteed),
             changed_voters: has_changed_voters(world),
             acknowledged_command: world.has_acknowledged_command(),
             waived_acknowledged_commands: world.waives_acknowledged_commands(),
-            excuse: outcome
-                .liveness
-                .as_ref()
-                .and_then(|liveness| liveness.excuse),
+            excuse: liveness.and_then(|liveness| liveness.excuse),
             inconclusive: outcome.inconclusive,
             ended_at_known_failure: outcome.ended_at_known_failure,
-            expectations: (met, expectations.len()),
+            expectations,
         }
     }
 }
@@ -130,29 +146,30 @@ impl Trial {
     }
 
     /// Copies the relevant parts of a run that has ended.
+    ///
+    /// # Panics
+    ///
+    /// Panics if a server that is up runs the built-in core instead of an implementation under test.
     pub fn new(outcome: &Outcome) -> Trial {
         let world = &outcome.world;
         let lives = Life::all(world);
+        let failure = outcome.failure.as_ref();
+
         // A recording is expensive, and only a failure needs one.
-        let recording = match outcome.failure {
+        let recording = match failure {
             Some(_) => Recording::from_world(world),
             None => None,
         };
+
         Trial {
             result: SeedResult::new(outcome),
             scenario: Arc::clone(world.scenario()),
             recording,
             servers: servers::describe(world, &lives),
-            circumstances: (outcome.failure.iter())
-                .flat_map(|failure| circumstances::describe(world, &lives, failure))
-                .collect(),
-            follows_disorder: outcome.failure.as_ref().is_some_and(|failure| {
-                let mut nodes = world
-                    .hosts()
-                    .iter()
-                    .filter_map(|host| host.node().external());
-                nodes.any(|node| node.follows_disorder_in(failure.event))
-            }),
+            circumstances: failure
+                .map(|failure| circumstances::describe(world, &lives, failure))
+                .unwrap_or_default(),
+            follows_disorder: failure.is_some_and(|failure| follows_disorder(world, failure.event)),
             lives,
         }
     }
@@ -160,11 +177,13 @@ impl Trial {
 
 impl Life {
     pub(crate) fn all(world: &ScenarioWorld) -> Vec<Life> {
-        let lives = world.tapes().map(|tape| Life {
-            setup: tape.setup().clone(),
-            steps: tape.steps(),
-        });
-        lives.collect()
+        world
+            .tapes()
+            .map(|tape| Life {
+                setup: tape.setup().clone(),
+                steps: tape.steps(),
+            })
+            .collect()
     }
 }
 
@@ -173,12 +192,26 @@ pub(crate) fn needs_state_machines(property: Property) -> bool {
     property.class() == PropertyClass::Guarantee && property != Property::RunsOn
 }
 
+/// Returns whether a duplicated or reordered message has led to a step in `event`.
+fn follows_disorder(world: &ScenarioWorld, event: u64) -> bool {
+    world
+        .hosts()
+        .iter()
+        .filter_map(|host| host.node().external())
+        .any(|node| node.follows_disorder_in(event))
+}
+
 /// Returns whether a server uses other voters than the initial ones.
 fn has_changed_voters(world: &ScenarioWorld) -> bool {
     let initial = world.tapes().next().map(|tape| &tape.setup().voters);
     world.hosts().iter().any(|host| {
-        let voters = host.node().configuration().voters();
-        let voters: Vec<u64> = voters.iter().map(|id| id.0).collect();
+        let voters: Vec<u64> = host
+            .node()
+            .configuration()
+            .voters()
+            .iter()
+            .map(|id| id.0)
+            .collect();
         !voters.is_empty() && Some(&voters) != initial
     })
 }

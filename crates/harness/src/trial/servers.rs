@@ -21,37 +21,47 @@ pub(crate) struct ServerSummary {
 }
 
 pub(super) fn describe(world: &ScenarioWorld, lives: &[Life]) -> Vec<ServerSummary> {
-    let describe = |host: &Host| {
-        let id = host.id();
-        if !host.is_up() {
-            return ServerSummary {
-                state: format!("{id}: down"),
-                sent: None,
-            };
-        }
-        let sent = recent_messages(world, lives, host);
-        ServerSummary {
-            state: format!("{id}: {}", state(world, host)),
-            sent: Some(sent.unwrap_or_else(|| "nothing".to_owned())),
-        }
-    };
-    world.hosts().iter().map(describe).collect()
+    world
+        .hosts()
+        .iter()
+        .map(|host| summarize(world, lives, host))
+        .collect()
 }
 
+fn summarize(world: &ScenarioWorld, lives: &[Life], host: &Host) -> ServerSummary {
+    let id = host.id();
+    if !host.is_up() {
+        return ServerSummary {
+            state: format!("{id}: down"),
+            sent: None,
+        };
+    }
+
+    let sent = recent_messages(world, lives, host);
+    ServerSummary {
+        state: format!("{id}: {}", state(world, host)),
+        sent: Some(sent.unwrap_or_else(|| "nothing".to_owned())),
+    }
+}
+
+/// Describes a server that is up, as far as it reports its state.
 fn state(world: &ScenarioWorld, host: &Host) -> String {
     let node = host.node();
     let reported = node.external().expect("the nodes are external");
     let capabilities = world.capabilities().unwrap_or_default();
+
     let mut parts = Vec::new();
     if host.is_paused() {
         parts.push("paused".to_owned());
     }
+
     if capabilities.reports_status {
         parts.push(format!("{} in term {}", node.role(), node.term()));
         if capabilities.reports_log {
             let last = node.log().last();
             parts.push(format!("last entry {} (term {})", last.index, last.term));
         }
+
         // The Go lab's driver reports the snapshot's index if the commit index is lower.
         let commit = reported.status.commit_index;
         let is_implied =
@@ -60,6 +70,8 @@ fn state(world: &ScenarioWorld, host: &Host) -> String {
         parts.push(format!("{label} {commit}"));
     }
     parts.push(format!("applied {}", reported.reported_applied()));
+
+    // Listing the voters adds nothing if every server is one.
     let configuration = node.configuration();
     if configuration.voters().len() != world.hosts().len() || configuration.is_joint() {
         let mut voters = format!("voters {}", list(configuration.voters()));
@@ -68,6 +80,7 @@ fn state(world: &ScenarioWorld, host: &Host) -> String {
         }
         parts.push(voters);
     }
+
     parts.join(", ")
 }
 
@@ -87,22 +100,28 @@ pub(super) fn recent_messages(
 ) -> Option<String> {
     let now_us = host.clock().local_time(world.now()).0;
     let life = lives.iter().rfind(|life| life.setup.id == host.id().0)?;
-    let steps = life.steps.iter();
-    let recent = steps.filter(|step| step.now_us.saturating_add(RECENT_US) >= now_us);
+    let recent = life
+        .steps
+        .iter()
+        .filter(|step| step.now_us.saturating_add(RECENT_US) >= now_us);
+
     let mut counts = BTreeMap::new();
     for output in recent.flat_map(outputs) {
         if let Output::Send { info, message, .. } = output {
-            *counts
-                .entry((info.kind(), message_name(message)))
-                .or_insert(0_u64) += 1;
+            let key = (info.kind(), message_name(message));
+            *counts.entry(key).or_insert(0_u64) += 1;
         }
     }
-    let counts: Vec<String> = counts
+    if counts.is_empty() {
+        return None;
+    }
+
+    let parts: Vec<String> = counts
         .iter()
-        .map(|(key, count)| match key {
-            (_, Some(name)) => format!("{count} {name}"),
-            (kind, None) => format!("{count} {kind:?}"),
+        .map(|((kind, name), count)| match name {
+            Some(name) => format!("{count} {name}"),
+            None => format!("{count} {kind:?}"),
         })
         .collect();
-    (!counts.is_empty()).then(|| counts.join(", "))
+    Some(parts.join(", "))
 }
