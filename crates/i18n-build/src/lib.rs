@@ -19,7 +19,7 @@ mod template;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
-use std::{env, fs};
+use std::{env, fs, io};
 
 use fluent_syntax::ast::{Entry, Message};
 use fluent_syntax::parser;
@@ -35,6 +35,7 @@ pub fn compile() -> Result<(), String> {
     println!("cargo::rerun-if-changed=locales");
     let out_dir = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
     let catalogs = read_catalogs(Path::new("locales/en"))?;
+
     for (file, messages) in catalogs.iter().enumerate() {
         write(&out_dir.join(format!("{file}.txt")), &messages.templates())?;
     }
@@ -55,12 +56,17 @@ fn read_catalogs(folder: &Path) -> Result<Vec<Messages>, String> {
     let mut catalogs = Vec::new();
     for path in sorted_entries(folder)? {
         if path.extension().is_some_and(|extension| extension == "ftl") {
-            let source = fs::read_to_string(&path).map_err(|error| error.to_string());
-            let messages = source.and_then(|source| Messages::new(parse(&source)?));
-            catalogs.push(messages.map_err(|error| format!("{}: {error}", path.display()))?);
+            let messages =
+                read_catalog(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+            catalogs.push(messages);
         }
     }
     Ok(catalogs)
+}
+
+fn read_catalog(path: &Path) -> Result<Messages, String> {
+    let source = fs::read_to_string(path).map_err(|error| error.to_string())?;
+    Messages::new(parse(&source)?)
 }
 
 /// The messages of one file, by key (`message` or `message.attribute`).
@@ -73,9 +79,11 @@ impl Messages {
             let optional = optional_variables(&message);
             let id = message.id.name;
             let value = message.value.map(|value| (id.clone(), value));
-            let attributes = message.attributes.into_iter();
-            let attributes = attributes
+            let attributes = message
+                .attributes
+                .into_iter()
                 .map(|attribute| (format!("{id}.{}", attribute.id.name), attribute.value));
+
             for (key, pattern) in value.into_iter().chain(attributes) {
                 let mut template =
                     Template::new(&pattern).map_err(|error| format!("{key}: {error}"))?;
@@ -104,25 +112,38 @@ impl Messages {
 fn parse(source: &str) -> Result<Vec<Message<String>>, String> {
     // Git may check out CRLF line endings.
     let source = source.replace("\r\n", "\n");
-    let resource = parser::parse(source.clone()).map_err(|(_, errors)| {
-        let errors = errors.iter().map(|error| {
+    let resource =
+        parser::parse(source.clone()).map_err(|(_, errors)| describe_errors(&source, &errors))?;
+
+    let mut messages = Vec::new();
+    for entry in resource.body {
+        match entry {
+            Entry::Message(message) => messages.push(message),
+            Entry::Term(term) => return Err(format!("-{}: terms are not supported", term.id.name)),
+            _ => {}
+        }
+    }
+    Ok(messages)
+}
+
+/// Lists the syntax errors in `source`, each with its line number.
+fn describe_errors(source: &str, errors: &[parser::ParserError]) -> String {
+    errors
+        .iter()
+        .map(|error| {
             let before = source.get(..error.pos.start).unwrap_or_default();
             format!("line {}: {error}", before.split('\n').count())
-        });
-        errors.collect::<Vec<_>>().join("; ")
-    })?;
-    let messages = resource.body.into_iter().filter_map(|entry| match entry {
-        Entry::Message(message) => Some(Ok(message)),
-        Entry::Term(term) => Some(Err(format!("-{}: terms are not supported", term.id.name))),
-        _ => None,
-    });
-    messages.collect()
+        })
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 /// Returns the variables that the comment of `message` declares optional.
 fn optional_variables(message: &Message<String>) -> BTreeSet<String> {
-    let lines = message.comment.iter().flat_map(|comment| &comment.content);
-    lines
+    message
+        .comment
+        .iter()
+        .flat_map(|comment| &comment.content)
         .filter_map(|line| line.strip_prefix("Optional:"))
         .flat_map(str::split_whitespace)
         .filter_map(|word| word.strip_prefix('$').map(str::to_owned))
@@ -131,29 +152,19 @@ fn optional_variables(message: &Message<String>) -> BTreeSet<String> {
 
 /// Returns the source of `messages.rs`.
 fn generate(catalogs: &[Messages]) -> Result<String, String> {
-    let mut signatures = BTreeMap::new();
+    let signatures = generate_signatures(catalogs)?;
+
     let mut statics = String::new();
     let mut arms = String::new();
-    for (file, messages) in catalogs.iter().enumerate() {
+    for file in 0..catalogs.len() {
         let source = format!("include_str!(\"{file}.txt\")");
         let _ = writeln!(
             statics,
             "static FILE_{file}: Catalog = Catalog::new({source});"
         );
         let _ = writeln!(arms, "        {file} => &FILE_{file},");
-        for (index, (key, template)) in messages.0.iter().enumerate() {
-            let names: Vec<&String> = template.variables.iter().collect();
-            let fields =
-                format!("key: {key:?}, variables: &{names:?}, file: {file}, index: {index}");
-            if signatures
-                .insert(key, format!("    Signature {{ {fields} }},\n"))
-                .is_some()
-            {
-                return Err(format!("{key} is defined in two files"));
-            }
-        }
     }
-    let signatures: String = signatures.into_values().collect();
+
     Ok(format!(
         r#"{statics}
 /// Returns the messages of one file. It is a constant, so that a caller refers to no other file.
@@ -171,11 +182,32 @@ pub const SIGNATURES: &[Signature] = &[
     ))
 }
 
+/// Returns the elements of `SIGNATURES`, one per line.
+fn generate_signatures(catalogs: &[Messages]) -> Result<String, String> {
+    // `Signature::resolve` does a binary search, so the keys of all files are sorted together.
+    let mut lines = BTreeMap::new();
+    for (file, messages) in catalogs.iter().enumerate() {
+        for (index, (key, template)) in messages.0.iter().enumerate() {
+            let names: Vec<&String> = template.variables.iter().collect();
+            let fields =
+                format!("key: {key:?}, variables: &{names:?}, file: {file}, index: {index}");
+            let line = format!("    Signature {{ {fields} }},\n");
+            if lines.insert(key, line).is_some() {
+                return Err(format!("{key} is defined in two files"));
+            }
+        }
+    }
+    Ok(lines.into_values().collect())
+}
+
 fn sorted_entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
-    let paths =
-        fs::read_dir(folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
-    let mut paths: Vec<PathBuf> =
-        paths.map_err(|error| format!("{}: {error}", folder.display()))?;
+    let mut paths = fs::read_dir(folder)
+        .and_then(|entries| {
+            entries
+                .map(|entry| Ok(entry?.path()))
+                .collect::<io::Result<Vec<PathBuf>>>()
+        })
+        .map_err(|error| format!("{}: {error}", folder.display()))?;
     paths.sort();
     Ok(paths)
 }

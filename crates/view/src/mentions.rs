@@ -23,38 +23,19 @@ impl Mentions {
     /// Returns what the scenario's caption names. Without one, returns the indexes of the entries in
     /// a challenge's goals, and of the writes whose fate is being reported.
     pub(crate) fn of(world: &ScenarioWorld) -> Mentions {
-        if let Some(caption) = world.caption().filter(|caption| !caption.is_takeaway) {
-            let mentions = Mentions::in_text(world, &emphasis::plain(&caption.text));
-            // Highlighting the servers in a question could give the answer away.
-            let asks = caption.bet.is_some() || caption.question.is_some();
-            let servers = if asks { Vec::new() } else { mentions.servers };
+        let Some(caption) = world.caption().filter(|caption| !caption.is_takeaway) else {
             return Mentions {
-                servers,
-                ..mentions
+                indexes: goal_and_write_indexes(world),
+                servers: Vec::new(),
             };
+        };
+
+        let mut mentions = Mentions::in_text(world, &emphasis::plain(&caption.text));
+        // Highlighting the servers in a question could give the answer away.
+        if caption.bet.is_some() || caption.question.is_some() {
+            mentions.servers.clear();
         }
-        let mut indexes = Vec::new();
-        for goal in &world.scenario().challenge.goals {
-            if let GoalCondition::Stored(entry, _) | GoalCondition::Replaced(entry) = goal.condition
-            {
-                indexes.push(entry.index.0);
-            }
-        }
-        let clients = world
-            .side_clients()
-            .filter(|clients| clients.are_latest_news);
-        for write in clients.into_iter().flat_map(|clients| &clients.writes) {
-            if let WriteFate::Uncommitted(entry, _)
-            | WriteFate::Committed(entry)
-            | WriteFate::Lost(entry) = write.fate
-            {
-                indexes.push(entry.index.0);
-            }
-        }
-        Mentions {
-            indexes,
-            servers: Vec::new(),
-        }
+        mentions
     }
 
     /// Returns the servers in the first sentence of `text`, and the indexes in the first sentence
@@ -63,17 +44,46 @@ impl Mentions {
         let sentences = || text.split(['.', '?', '!']).map(words);
         let server = |word: &&str| Some(ServerId(word.strip_prefix('S')?.parse().ok()?));
         let headline = sentences().next().unwrap_or_default();
-        let mut indexes = sentences().map(|words| indexes_in(world, &words));
         Mentions {
-            indexes: indexes.find(|found| !found.is_empty()).unwrap_or_default(),
+            indexes: sentences()
+                .map(|words| indexes_in(world, &words))
+                .find(|indexes| !indexes.is_empty())
+                .unwrap_or_default(),
             servers: headline.iter().filter_map(server).collect(),
         }
     }
 }
 
+/// Returns the indexes in a challenge's goals, then those of the writes whose fate is reported.
+fn goal_and_write_indexes(world: &ScenarioWorld) -> Vec<u64> {
+    let mut indexes = Vec::new();
+    for goal in &world.scenario().challenge.goals {
+        if let GoalCondition::Stored(entry, _) | GoalCondition::Replaced(entry) = goal.condition {
+            indexes.push(entry.index.0);
+        }
+    }
+
+    if let Some(clients) = world.side_clients()
+        && clients.are_latest_news
+    {
+        for write in &clients.writes {
+            if let WriteFate::Uncommitted(entry, _)
+            | WriteFate::Committed(entry)
+            | WriteFate::Lost(entry) = write.fate
+            {
+                indexes.push(entry.index.0);
+            }
+        }
+    }
+    indexes
+}
+
+/// Splits a sentence into words. A hyphen does not end a word, so that "term-2" stays whole.
 fn words(sentence: &str) -> Vec<&str> {
-    let words = sentence.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
-    words.filter(|word| !word.is_empty()).collect()
+    sentence
+        .split(|letter: char| !letter.is_alphanumeric() && letter != '-')
+        .filter(|word| !word.is_empty())
+        .collect()
 }
 
 /// Returns the indexes in phrases such as "entry 3", "index 2", "entries 3 to 5" and "term-2 entry".
@@ -87,8 +97,11 @@ fn indexes_in(world: &ScenarioWorld, words: &[&str]) -> Vec<u64> {
         {
             indexes.extend(only_index_with_term(world, term));
         }
-        let is_noun = ["entry", "entries", "index"].contains(&&*word.to_ascii_lowercase());
-        let Some(first) = number(position + 1).filter(|_| is_noun) else {
+
+        if !["entry", "entries", "index"].contains(&&*word.to_ascii_lowercase()) {
+            continue;
+        }
+        let Some(first) = number(position + 1) else {
             continue;
         };
         match (words.get(position + 2), number(position + 3)) {
@@ -107,9 +120,13 @@ fn only_index_with_term(world: &ScenarioWorld, term: u64) -> Option<u64> {
         let last = log.last().index.0;
         (last.saturating_sub(MAX_ENTRIES)..=last).filter_map(move |index| log.get(Index(index)))
     });
-    let overwritten = world.overwritten_entries().iter();
-    let entries = stored.chain(overwritten.map(|overwritten| &overwritten.entry));
-    let mut indexes = entries
+    let overwritten = world
+        .overwritten_entries()
+        .iter()
+        .map(|overwritten| &overwritten.entry);
+
+    let mut indexes = stored
+        .chain(overwritten)
         .filter(|entry| entry.term.0 == term)
         .map(|entry| entry.index.0);
     let first = indexes.next()?;

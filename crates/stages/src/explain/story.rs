@@ -7,6 +7,7 @@ use std::fmt::Display;
 
 use raftworks_check::Property;
 use raftworks_sim::{ServerId, Time};
+use raftworks_view::cluster::CauseArrow;
 use raftworks_view::describe::{capitalize, servers};
 use raftworks_view::i18n::Catalog;
 
@@ -399,7 +400,12 @@ fn highlights(call: &Record, label: &str, is_old: bool) -> Highlights {
         } else {
             name.label.to_owned()
         };
-        (from, call.server, label, true)
+        CauseArrow {
+            from,
+            to: call.server,
+            label,
+            is_faulty: true,
+        }
     };
     Highlights {
         servers: vec![(call.server, label.to_owned())],

@@ -12,6 +12,7 @@ use crate::markup::emphasis;
 
 /// Maximum number of events that [`seek_caption`] simulates.
 const MAX_SEARCHED_EVENTS: u32 = 200_000;
+/// Number of events that [`seek_caption_with_pauses`] simulates between two pauses.
 const EVENTS_PER_PAUSE: u32 = 64;
 
 /// A view shown next to the caption.
@@ -82,8 +83,10 @@ impl Default for Embedding {
 
 /// Looks up a name in [`VIEWS`] or [`CONTROLS`].
 pub fn find<T: Copy>(table: &[(&str, T)], name: &str) -> Option<T> {
-    let found = table.iter().find(|(key, _)| *key == name);
-    found.map(|(_, value)| *value)
+    table
+        .iter()
+        .find(|(key, _)| *key == name)
+        .map(|(_, value)| *value)
 }
 
 /// Advances the run to the first caption that starts with `prefix` and returns its time. The
@@ -103,12 +106,12 @@ pub(crate) async fn seek_caption_with_pauses(
     let prefix = emphasis::plain(prefix);
     for searched in 1..=MAX_SEARCHED_EVENTS {
         let world = run.world();
-        if world
-            .caption()
-            .is_some_and(|caption| emphasis::plain(&caption.text).starts_with(&prefix))
+        if let Some(caption) = world.caption()
+            && emphasis::plain(&caption.text).starts_with(&prefix)
         {
             return Some(world.now());
         }
+
         run.next_event_by(run.scenario().until)?;
         if searched % EVENTS_PER_PAUSE == 0 {
             pause().await;

@@ -18,8 +18,9 @@ use crate::timeline::steps::{Hold, Steps};
 
 /// Maximum number of captions, as the message `figure-invalid` states.
 const MAX_CAPTIONS: usize = 30;
-/// Maximum number of heartbeat intervals, and of events, after which a detour repeats.
+/// Maximum number of heartbeat intervals in a detour.
 const MAX_IDLE_INTERVALS: u64 = 20;
+/// Maximum number of events in a detour.
 const MAX_IDLE_EVENTS: u64 = 1_000;
 
 /// The script of a figure.
@@ -90,11 +91,16 @@ impl Figure {
         let performed = actions.partition_point(|action| action.number < run.moment());
         let moment = match &actions[..performed] {
             [] => run.moment(),
+            // During a detour, the figure still waits at the step where the detour began.
             [detour] if detour.action == Action::TakeOver => detour.number,
             _ => return Phase::Unscripted,
         };
-        let mut steps = self.steps.iter();
-        match steps.position(|step| step.hold.moment >= moment) {
+
+        match self
+            .steps
+            .iter()
+            .position(|step| step.hold.moment >= moment)
+        {
             Some(index) if self.steps[index].hold.moment == moment => Phase::At(index),
             Some(index) => Phase::Before(index),
             None => Phase::At(self.steps.len() - 1),
@@ -112,6 +118,7 @@ impl FigureStep {
             invited: None,
             idle: idle_range(run.world()),
         };
+
         if let Some(invitation) = run.world().invitation() {
             step.label = emphasis::plain(text);
             step.caption.clear();
@@ -148,6 +155,7 @@ fn idle_range(start: &ScenarioWorld) -> Option<Range<Time>> {
     if has_marks || start.leader().is_none() || !start.details().contains(Details::HEARTBEATS) {
         return None;
     }
+
     let mut world = start.clone();
     if world.has_script() {
         world.act(start.now(), Action::TakeOver);
@@ -192,11 +200,14 @@ fn looks_alike(start: &ScenarioWorld, now: &ScenarioWorld) -> bool {
 
 /// Returns whether every drawn timer has been reset, and every message in flight has a successor.
 fn has_come_round(start: &ScenarioWorld, now: &ScenarioWorld) -> bool {
-    let mut hosts = start.hosts().iter().zip(now.hosts());
-    let is_timing_out = hosts.any(|(before, after)| {
-        let deadline = after.node().deadline();
-        after.is_up() && deadline.is_some() && deadline == before.node().deadline()
-    });
+    let is_timing_out = start
+        .hosts()
+        .iter()
+        .zip(now.hosts())
+        .any(|(before, after)| {
+            let deadline = after.node().deadline();
+            after.is_up() && deadline.is_some() && deadline == before.node().deadline()
+        });
     let would_jump = is_timing_out && start.details().contains(Details::TIMERS);
     !would_jump && start.in_flight_messages().count() <= now.in_flight_messages().count()
 }

@@ -35,8 +35,36 @@ impl HistoryStep {
 }
 
 /// Returns the label of the command that performs `actions`, such as "Isolate: S2".
-pub fn actions_label(mut actions: &[Action]) -> String {
-    // These only prepare the action that the user asked for.
+pub fn actions_label(actions: &[Action]) -> String {
+    let requested = requested_actions(actions);
+    let Some(action) = requested.first() else {
+        return String::new();
+    };
+    let is_two_way = requested.len() == 2;
+    let Some(command) = command_label(action, is_two_way) else {
+        return action_label(action);
+    };
+
+    // This selector names a side of a partition, not the recipient.
+    if let Action::Submit {
+        to: Recipient::LeaderNear(_),
+        ..
+    } = action
+    {
+        return command;
+    }
+
+    match action.selectors() {
+        [Some(Selector::Server(from)), Some(Selector::Server(to))] => {
+            t!("history-on-link", command, from, to)
+        }
+        [Some(Selector::Server(server)), _] => t!("command-to-server", command, server),
+        _ => command,
+    }
+}
+
+/// Strips the actions that only prepare or follow up on what the user asked for.
+fn requested_actions(mut actions: &[Action]) -> &[Action] {
     while let [
         Action::TakeOver
         | Action::Abandon(_)
@@ -50,34 +78,11 @@ pub fn actions_label(mut actions: &[Action]) -> String {
     {
         actions = &actions[1..];
     }
+
     if let [_, .., Action::StopRetrying] = actions {
         actions = &actions[..actions.len() - 1];
     }
-    let Some(action) = actions.first() else {
-        return String::new();
-    };
-    let is_two_way = actions.len() == 2;
-    let Some(command) = command_label(action, is_two_way) else {
-        return action_label(action);
-    };
-    match action.selectors() {
-        // This selector names a side of a partition, not the recipient.
-        _ if matches!(
-            action,
-            Action::Submit {
-                to: Recipient::LeaderNear(_),
-                ..
-            }
-        ) =>
-        {
-            command
-        }
-        [Some(Selector::Server(from)), Some(Selector::Server(to))] => {
-            t!("history-on-link", command, from, to)
-        }
-        [Some(Selector::Server(server)), _] => t!("command-to-server", command, server),
-        _ => command,
-    }
+    actions
 }
 
 /// Returns the label of the command that performs `action`, or `None` if only the search does.

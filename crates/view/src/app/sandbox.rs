@@ -65,6 +65,7 @@ pub fn without_script(run: &Run) -> SavedRun {
     };
     let source = ScenarioSource::Text(scenario.to_string());
     let mut copy = Run::new(Arc::new(scenario), run.seed()).with_event_index();
+
     let mut cursor = run.cursor_at(0);
     while cursor.moment() < run.moment()
         && let Some(world) = cursor.step(run)
@@ -75,35 +76,40 @@ pub fn without_script(run: &Run) -> SavedRun {
             | EventKind::Acted {
                 action: Action::TakeOver,
                 ..
-            } => None,
-            // The copy has an operator of its own, which repeats these requests.
+            } => {}
+            // The copy has an operator of its own, which repeats the operator's requests.
             EventKind::Acted { action, author, .. } if *author != Author::Operator => {
-                copy.act(event.time, without_names(action, world))
+                copy.act(event.time, without_names(action, world));
             }
-            _ => copy.step_forward(),
-        };
+            _ => {
+                copy.step_forward();
+            }
+        }
     }
     SavedRun::new(copy, source)
 }
 
 /// Replaces the names that the script has bound with the servers that they stand for.
 fn without_names(action: &Action, world: &ScenarioWorld) -> Action {
-    let is_name = |word: &str| {
-        let mut directives = world.scenario().steps.iter().map(|step| &step.directive);
-        directives
-            .any(|directive| matches!(directive, Directive::Name { name, .. } if name == word))
-    };
     let resolve = |word: &str| {
-        if !is_name(word) {
+        if !is_bound_name(world.scenario(), word) {
             return word.to_owned();
         }
         let servers = world.resolve(&Selector::Named(word.to_owned()));
         Selector::Several(servers.into_iter().map(Selector::Server).collect()).to_string()
     };
+
     // Selectors can be nested in faults and attacks. The text form reaches all of them.
     let text = action.to_string();
     let words: Vec<String> = text.split(' ').map(resolve).collect();
     parse_action(&words.join(" ")).unwrap_or_else(|_| action.clone())
+}
+
+fn is_bound_name(scenario: &Scenario, word: &str) -> bool {
+    scenario
+        .steps
+        .iter()
+        .any(|step| matches!(&step.directive, Directive::Name { name, .. } if name == word))
 }
 
 #[cfg(test)]
@@ -127,6 +133,7 @@ mod tests {
                 assert_eq!(host.committed(), Index(4), "{servers}");
                 assert_eq!(host.store().get("x"), Some("3"), "{servers}");
             }
+
             let marks = run.marks().count();
             run.seek_time(Time(60_000_000));
             assert_eq!(run.marks().count(), marks, "{servers}");
@@ -155,6 +162,7 @@ mod tests {
                 assert_eq!(state(&copy.run), state(&run), "{text}");
                 assert!(!copy.run.world().has_script());
                 assert!(copy.run.marks().all(|mark| mark.kind != MarkKind::Caption));
+
                 let link = encode(&ShareLink::from_run(&copy.run, copy.source, time_us));
                 let shared = decode(&link).unwrap().run().unwrap();
                 assert_eq!(shared.world().digest(), copy.run.world().digest(), "{text}");

@@ -55,8 +55,11 @@ impl Tab {
 
     /// Returns the tab, or the one of `labs`, that has this name in URLs.
     pub fn from_key(key: &str, labs: &[Tab]) -> Option<Tab> {
-        let mut all = HEADER_TABS.iter().chain(labs).copied();
-        all.find(|tab| tab.key() == key)
+        HEADER_TABS
+            .iter()
+            .chain(labs)
+            .copied()
+            .find(|tab| tab.key() == key)
     }
 
     /// Returns whether the header highlights `tab` while `self` is active.
@@ -262,8 +265,9 @@ impl AppState {
 
     /// Returns whether the player is a [figure](crate::app::figure).
     pub fn is_figure(&self) -> bool {
-        let embedding = self.embedding.as_ref();
-        embedding.is_some_and(|embedding| embedding.controls == EmbedControls::Button)
+        self.embedding
+            .as_ref()
+            .is_some_and(|embedding| embedding.controls == EmbedControls::Button)
     }
 
     /// Returns whether the user moves through the captions with Back and Next. In presentation mode
@@ -281,8 +285,9 @@ impl AppState {
 
     /// Returns whether the user may act on the cluster. An embed's author can forbid that.
     pub fn allows_actions(&self) -> bool {
-        let embedding = self.embedding.as_ref();
-        embedding.is_none_or(|embedding| embedding.controls == EmbedControls::Full)
+        self.embedding
+            .as_ref()
+            .is_none_or(|embedding| embedding.controls == EmbedControls::Full)
     }
 
     /// Returns the state of a lab, or `None` if it has its default parameters.
@@ -307,31 +312,15 @@ impl AppState {
     #[must_use]
     pub fn with_change(&self, change: &UiChange) -> AppState {
         let mut next = self.clone();
+
         // A link to Build may hold code, which must outlast any key press during the download.
         let replaces_link = matches!(change, UiChange::SwitchTab(_) | UiChange::SetLabState(_));
         if self.tab != Tab::Build || replaces_link {
             next.pending_lab_query = None;
         }
+
         match *change {
-            UiChange::SwitchTab(tab) => {
-                // A lab keeps its inputs, so that the user can return to it from Explore.
-                next.lab_states.retain(|state| state.tab.is_lab());
-                if tab != self.tab {
-                    next.previous_tab = self.tab;
-                }
-                next.tab = tab;
-                next.is_recording &= tab == Tab::Explore;
-                next.dialog = None;
-                next.explained_event = None;
-                if tab != self.tab {
-                    next.main_view = MainView::Cluster;
-                    next.partition_side = None;
-                }
-                if tab != Tab::Explore || self.tab != Tab::Explore {
-                    next.selection = Selection::Nothing;
-                    next.panel = None;
-                }
-            }
+            UiChange::SwitchTab(tab) => next.switch_tab(tab),
             UiChange::ShowPanel(panel) => {
                 next.panel = Some(panel);
                 next.dialog = None;
@@ -375,15 +364,40 @@ impl AppState {
         next
     }
 
+    fn switch_tab(&mut self, tab: Tab) {
+        let stays_in_explore = self.tab == Tab::Explore && tab == Tab::Explore;
+        if !stays_in_explore {
+            self.selection = Selection::Nothing;
+            self.panel = None;
+        }
+
+        if tab != self.tab {
+            self.previous_tab = self.tab;
+            self.main_view = MainView::Cluster;
+            self.partition_side = None;
+        }
+
+        self.tab = tab;
+        self.is_recording &= tab == Tab::Explore;
+        self.dialog = None;
+        self.explained_event = None;
+
+        // A lab keeps its inputs, so that the user can return to it from Explore.
+        self.lab_states.retain(|state| state.tab.is_lab());
+    }
+
     /// Resets everything that refers to the previous run.
     fn show_recording(&mut self, is_shown: bool) {
         self.is_recording = is_shown;
         self.panel = None;
         self.main_view = MainView::Cluster;
         self.selection = Selection::Nothing;
-        (self.partition_side, self.explained_event) = (None, None);
+        self.partition_side = None;
+        self.explained_event = None;
+
         if is_shown {
-            (self.panel, self.dialog) = (Some(Panel::Properties), None);
+            self.panel = Some(Panel::Properties);
+            self.dialog = None;
             self.is_presenting = false;
         }
     }
@@ -391,8 +405,10 @@ impl AppState {
     fn select(&mut self, selection: Selection) {
         if let (Some(partition_side), Selection::Server(id)) = (&mut self.partition_side, selection)
         {
-            return toggle_server(partition_side, id);
+            toggle_server(partition_side, id);
+            return;
         }
+
         self.selection = selection;
         self.is_menu_dismissed = false;
         self.explained_event = None;
@@ -401,10 +417,12 @@ impl AppState {
         }
     }
 
+    /// Dismisses only the topmost layer of the user interface.
     fn go_back(&mut self) {
         if self.dialog.take().is_some() || self.partition_side.take().is_some() {
             return;
         }
+
         if self.is_presenting {
             self.is_presenting = false;
         } else if self.explained_event.is_some() {
@@ -446,6 +464,7 @@ mod tests {
         let state = after([UiChange::StartPartition, server(3), server(1), server(3)]);
         assert_eq!(state.partition_side, Some(vec![ServerId(1)]));
         assert_eq!(state.selection, Selection::Nothing);
+
         let state = state
             .with_change(&UiChange::EndPartition)
             .with_change(&server(3));
@@ -486,6 +505,7 @@ mod tests {
             UiChange::AskWhy(Some(7)),
             UiChange::OpenDialog(Dialog::Help),
         ]);
+
         let plain = after([UiChange::SwitchTab(Tab::Explore)]);
         for _ in 0..3 {
             assert_ne!(state, plain);

@@ -14,12 +14,26 @@ use crate::{i18n, t};
 /// Distance between two corners of a wall, and of each corner from its middle.
 const TOOTH_LENGTH: f64 = 8.0;
 const TOOTH_HEIGHT: f64 = 3.0;
-/// Key, CSS class and margin of a caption's two outlines. The margins differ, so that both are
-/// visible around a shared server.
-const OUTLINES: [(&str, &str, f64); 2] = [
-    ("outline-1", "group-outline", 0.0),
-    ("outline-2", "group-outline is-dashed", 3.0),
+/// A caption's two outlines. The margins differ, so that both are visible around a shared server.
+const OUTLINES: [OutlineStyle; 2] = [
+    OutlineStyle {
+        key: "outline-1",
+        class: "group-outline",
+        margin: 0.0,
+    },
+    OutlineStyle {
+        key: "outline-2",
+        class: "group-outline is-dashed",
+        margin: 3.0,
+    },
 ];
+
+/// The look of the outline around a group of servers.
+struct OutlineStyle {
+    key: &'static str,
+    class: &'static str,
+    margin: f64,
+}
 
 /// Draws one wall for each boundary between two sides, through the network and the logs.
 pub(super) fn walls(layout: &Layout) -> SvgPart {
@@ -40,14 +54,12 @@ pub(super) fn walls(layout: &Layout) -> SvgPart {
     SvgPart::decorative("partition", "partition", drawing)
 }
 
+/// Returns a zigzag through `corners`, whose teeth are `swing` pixels high.
 pub(super) fn wall_path(corners: &[Point], swing: f64) -> String {
-    let sections = corners
+    let teeth = corners
         .windows(2)
-        .map(|ends| Route::straight(ends[0], ends[1]));
-    polyline(
-        sections.flat_map(|section| section.zigzag(TOOTH_LENGTH, swing)),
-        false,
-    )
+        .flat_map(|ends| Route::straight(ends[0], ends[1]).zigzag(TOOTH_LENGTH, swing));
+    polyline(teeth, false)
 }
 
 /// Outlines the rows of the caption's groups of servers: the first solid, and the second dashed.
@@ -57,29 +69,33 @@ pub(super) fn caption_outlines(cx: &Context<'_>) -> Vec<SvgPart> {
         .caption()
         .into_iter()
         .flat_map(|caption| &caption.outlines);
+
     let mut parts = Vec::new();
-    for (group, (key, class, margin)) in groups.zip(OUTLINES).filter(|(group, _)| !group.is_empty())
-    {
+    for (group, style) in groups.zip(OUTLINES) {
+        if group.is_empty() {
+            continue;
+        }
+
+        // Servers in adjacent rows share one box.
         let mut drawing = Drawing::default();
         let runs = cx.layout.seating.order.split(|id| !group.contains(id));
         for run in runs.filter(|run| !run.is_empty()) {
             let first = cx.layout.seating.row(run[0]);
             rows_box(cx.layout, first, first + run.len() - 1)
-                .grown(margin)
+                .grown(style.margin)
                 .draw(&mut drawing, "edge");
         }
-        parts.push(SvgPart::decorative(key, class, drawing));
+        parts.push(SvgPart::decorative(style.key, style.class, drawing));
     }
     parts
 }
 
 /// Returns the box around the names and the logs in the rows from `first` to `last`.
 fn rows_box(layout: &Layout, first: usize, last: usize) -> RoundedBox {
-    let (left, right) = (
-        layout.status_left - 0.5 * layout.font,
-        layout.width - layout.margin - 1.0,
-    );
-    let (top, bottom) = (layout.row_y(first), layout.row_y(last));
+    let left = layout.status_left - 0.5 * layout.font;
+    let right = layout.width - layout.margin - 1.0;
+    let top = layout.row_y(first);
+    let bottom = layout.row_y(last);
     RoundedBox::new(
         point(left.midpoint(right), top.midpoint(bottom)),
         right - left,
@@ -88,48 +104,30 @@ fn rows_box(layout: &Layout, first: usize, last: usize) -> RoundedBox {
     )
 }
 
-/// Draws an arrow for each message that led to a violation. One that a rule forbids is red.
+/// Draws an arrow for each message that led to a violation. A faulty one is red.
 pub(super) fn violation_arrows(cx: &Context<'_>) -> Vec<SvgPart> {
     let layout = cx.layout;
     let mut taken: Vec<RoundedBox> = layout.obstacles().collect();
     let mut parts = Vec::new();
-    for (index, (from, to, label, breaks_rule)) in cx.options.arrows.iter().enumerate() {
-        let route = layout
-            .link(*from, *to)
-            .between([*from, *to].map(|id| layout.server(id).grown(4.0)));
-        let mut drawing = Drawing::default();
-        drawing.path(
-            "vote",
-            &(route.path() + &route.arrowhead(0.7 * layout.font)),
-            None,
-        );
+    for (index, arrow) in cx.options.arrows.iter().enumerate() {
+        let ends = [arrow.from, arrow.to].map(|id| layout.server(id).grown(4.0));
+        let route = layout.link(arrow.from, arrow.to).between(ends);
+        let path = route.path() + &route.arrowhead(0.7 * layout.font);
 
-        let plate = RoundedBox::new(
-            ORIGIN,
-            text::width(label, layout.font) + layout.font,
-            layout.label_height(),
-            3.0,
-        );
-        if !label.is_empty()
-            && let Some(plate) = free_place(plate, route, &taken, layout.status_left)
-        {
-            plate.draw(&mut drawing, "plate");
-            TextBox::centered(plate.center, layout.font, plate.width - 6.0).draw(
-                &mut drawing,
-                "words",
-                label,
-            );
-            taken.push(plate);
+        let mut drawing = Drawing::default();
+        drawing.path("vote", &path, None);
+        if !arrow.label.is_empty() {
+            draw_arrow_label(&mut drawing, layout, route, &arrow.label, &mut taken);
         }
 
         let term = cx
             .world
-            .host(*from)
+            .host(arrow.from)
             .map(|host| host.node().term())
             .unwrap_or_default();
         let class = classes(
             &["cause-arrow agreement", &term_class(term)],
-            &[(*breaks_rule, "decisive")],
+            &[(arrow.is_faulty, "decisive")],
         );
         parts.push(SvgPart::decorative(
             format!("arrow-{index}"),
@@ -138,6 +136,25 @@ pub(super) fn violation_arrows(cx: &Context<'_>) -> Vec<SvgPart> {
         ));
     }
     parts
+}
+
+/// Draws `label` on a free part of `route`, if there is one, and adds its plate to `taken`.
+fn draw_arrow_label(
+    drawing: &mut Drawing,
+    layout: &Layout,
+    route: Route,
+    label: &str,
+    taken: &mut Vec<RoundedBox>,
+) {
+    let width = text::width(label, layout.font) + layout.font;
+    let plate = RoundedBox::new(ORIGIN, width, layout.label_height(), 3.0);
+    let Some(plate) = free_place(plate, route, taken, layout.status_left) else {
+        return;
+    };
+
+    plate.draw(drawing, "plate");
+    TextBox::centered(plate.center, layout.font, plate.width - 6.0).draw(drawing, "words", label);
+    taken.push(plate);
 }
 
 /// Returns the line of the clock: at the bottom, or beside the indexes if height is short.
@@ -153,12 +170,12 @@ fn clock_line(layout: &Layout) -> TextBox {
 
 /// Draws the virtual time.
 pub(super) fn clock(layout: &Layout, time_us: u64) -> SvgPart {
-    let mut drawing = Drawing::default();
-    TextBox {
+    let line = TextBox {
         max_width: f64::MAX,
         ..clock_line(layout)
-    }
-    .draw(&mut drawing, "value", &i18n::time(time_us));
+    };
+    let mut drawing = Drawing::default();
+    line.draw(&mut drawing, "value", &i18n::time(time_us));
     SvgPart::decorative("clock", "virtual-time", drawing)
 }
 
@@ -183,15 +200,11 @@ pub(super) fn omissions(cx: &Context<'_>) -> SvgPart {
     let mut drawing = Drawing::default();
     if let Some(words) = choices.iter().find(|words| line.fits(words)) {
         let width = text::width(words, line.size).min(line.max_width);
-        TextBox::new(
-            Anchor::End,
-            line.at.offset(line.max_width, 0.0),
-            line.size,
-            width,
-        )
-        .draw(&mut drawing, "value", words);
+        let end = line.at.offset(line.max_width, 0.0);
+        TextBox::new(Anchor::End, end, line.size, width).draw(&mut drawing, "value", words);
         line.max_width -= width + line.size;
     }
+
     if cx.pacer.is_skipping() && cx.viewport.is_playing {
         line.draw_first(&mut drawing, "note", &[t!("drawing-skipping"), "▸▸"]);
     }

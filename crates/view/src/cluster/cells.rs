@@ -19,6 +19,8 @@ pub(super) const NEXT_MARK: &str = "M-5-3H5L0 6z";
 
 /// Width below which a truncated command would say nothing.
 const MIN_TRUNCATED_WIDTH: f64 = 32.0;
+/// Height below which a cell has no text.
+const MIN_TEXT_HEIGHT: f64 = MIN_FONT - 1.0;
 /// Height by which an overwritten entry overlaps the cell that replaced it.
 const MIN_OVERLAP: f64 = 2.0;
 /// Blank space above the letters of a lane's label.
@@ -79,6 +81,7 @@ impl CellStyle {
         area
     }
 
+    /// Draws `cell` with as many of its details as fit.
     pub(super) fn draw(self, drawing: &mut Drawing, at: Point, cell: &Cell) {
         let color = term_class(cell.term);
         let states = [
@@ -87,7 +90,7 @@ impl CellStyle {
         ];
         let class = |name| classes(&[name, &color], &states);
         self.outline(at, cell).draw(drawing, &class("cell"));
-        if self.height < MIN_FONT - 1.0 {
+        if self.height < MIN_TEXT_HEIGHT {
             return;
         }
 
@@ -137,6 +140,7 @@ impl CellStyle {
         } else {
             &cell.text
         };
+
         let width = (text::width(words, size) + size)
             .max(2.0 * size)
             .min(self.width);
@@ -144,6 +148,7 @@ impl CellStyle {
         if has_text {
             TextBox::centered(at, size, width - 3.0).draw(drawing, &class("cell-n"), words);
         }
+
         let reach = width / 2.0 + 2.0;
         drawing.line(
             &class("strike"),
@@ -163,7 +168,8 @@ impl CellStyle {
         let mut area = self.area(first.lerp(last, 0.5));
         area.width += last.x - first.x;
         area.draw(drawing, "cell snapshot");
-        if self.height >= MIN_FONT - 1.0 {
+
+        if self.height >= MIN_TEXT_HEIGHT {
             let choices: [&str; 3] = [
                 &t!("drawing-snapshot-to", index),
                 t!("drawing-snapshot"),

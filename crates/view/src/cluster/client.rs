@@ -1,10 +1,12 @@
 //! Draws each client as a card with its latest request and the result, and the attacker's card.
 
+use std::ops::Range;
+
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
 use raftworks_scenario::{Details, Directive, ScenarioWorld};
 use raftworks_sim::{
     Action, Address, Client, ClientId, CommandKind, CommandResult, Invocation, PendingOperation,
-    ResponseBody, ServerId,
+    ResponseBody, ServerId, Term,
 };
 
 use super::context::Context;
@@ -25,36 +27,35 @@ pub(super) fn add_cards(layout: &mut Layout, world: &ScenarioWorld, has_user: bo
     if !world.details().contains(Details::NETWORK) {
         return;
     }
-    let all_rows = 0..world.hosts().len();
-    let rows_of = |layout: &Layout, id| {
-        home_server(world, id).map_or(all_rows.clone(), |home| layout.seating.side_of(home))
-    };
 
     // The client of the second side is drawn before its first request creates it.
     for id in 0..world.clients().len().max(2) as u32 {
         if has_own_card(world, id, has_user) {
-            layout.add_card(vec![id], rows_of(layout, id));
+            let rows = allowed_rows(layout, world, id);
+            layout.add_card(vec![id], rows);
         }
     }
     if world.is_attacked() {
-        layout.add_card(Vec::new(), all_rows.clone());
+        layout.add_card(Vec::new(), 0..world.hosts().len());
     }
+    add_shared_cards(layout, world);
+}
 
+/// Puts each active generated client on the card of its side.
+fn add_shared_cards(layout: &mut Layout, world: &ScenarioWorld) {
     let first_shared = layout.cards.len();
-    for client in world
-        .clients()
-        .iter()
-        .filter(|client| client.is_generated())
-    {
-        if !client.is_generating() && client.current().is_none() {
+    for client in world.clients() {
+        let is_active = client.is_generating() || client.current().is_some();
+        if !client.is_generated() || !is_active {
             continue;
         }
+
         let id = client.id().0;
-        let rows = rows_of(layout, id);
-        if !layout.cards[first_shared..]
+        let rows = allowed_rows(layout, world, id);
+        let side_has_card = layout.cards[first_shared..]
             .iter()
-            .any(|card| rows.contains(&card.row))
-        {
+            .any(|card| rows.contains(&card.row));
+        if !side_has_card {
             layout.add_card(vec![id], rows.clone());
         }
 
@@ -63,9 +64,19 @@ pub(super) fn add_cards(layout: &mut Layout, world: &ScenarioWorld, has_user: bo
             .cards
             .iter_mut()
             .rfind(|card| rows.contains(&card.row) && !card.clients.is_empty());
-        if let Some(card) = shared.filter(|card| !card.clients.contains(&id)) {
+        if let Some(card) = shared
+            && !card.clients.contains(&id)
+        {
             card.clients.push(id);
         }
+    }
+}
+
+/// Returns the rows in which a client's card may be: those of its side, if it has one.
+fn allowed_rows(layout: &Layout, world: &ScenarioWorld, id: u32) -> Range<usize> {
+    match home_server(world, id) {
+        Some(home) => layout.seating.side_of(home),
+        None => 0..world.hosts().len(),
     }
 }
 
@@ -74,10 +85,11 @@ fn has_own_card(world: &ScenarioWorld, id: u32, has_user: bool) -> bool {
     if client.is_some_and(Client::is_generated) {
         return false;
     }
+
     let has_sent = client.is_some_and(|client| client.sequence > 0);
     if id == ClientId::USER.0 {
-        let mut steps = world.scenario().steps.iter();
-        return has_user || has_sent || steps.any(|step| is_request(&step.directive));
+        let steps = &world.scenario().steps;
+        return has_user || has_sent || steps.iter().any(|step| is_request(&step.directive));
     }
 
     // In the sandbox, another client stays only while it has a side or a request of interest.
@@ -106,39 +118,42 @@ fn is_request(directive: &Directive) -> bool {
 
 /// Returns a server whose side of a partition the client is on, if it is tied to one.
 fn home_server(world: &ScenarioWorld, id: u32) -> Option<ServerId> {
-    let client = world.clients().get(id as usize);
-    if let Some(server) = client.and_then(|client| client.settings().colocated_with) {
+    if let Some(client) = world.clients().get(id as usize)
+        && let Some(server) = attached_server(world, client)
+    {
         return Some(server);
     }
-    if let Some(client) = client {
-        // After healing, a card stays in place although its request moves on to another leader.
-        let has_healed = world
-            .side_clients()
-            .is_some_and(|clients| clients.sides.is_some() && clients.partitioned_in.is_none());
-        if !has_healed
-            && let Some(home) = client.in_flight().last().and_then(PendingOperation::home)
-        {
-            return Some(home);
-        }
-        if client.stays_on_side() {
-            return Some(client.leader_hint());
-        }
-    }
-    if let Some(request) = client
-        .and_then(Client::current)
-        .filter(|request| request.is_single_attempt)
-    {
-        return Some(request.target);
-    }
+
     let clients = world.side_clients()?;
-    match clients
+    let side = clients
         .sides
         .as_ref()
-        .and_then(|sides| sides.get(id as usize))
-    {
+        .and_then(|sides| sides.get(id as usize));
+    match side {
         Some(side) => side.first().copied(),
         None => Some(clients.write_of(ClientId(id))?.server),
     }
+}
+
+/// Returns the server that the settings or the pending requests of `client` tie it to.
+fn attached_server(world: &ScenarioWorld, client: &Client) -> Option<ServerId> {
+    if let Some(server) = client.settings().colocated_with {
+        return Some(server);
+    }
+
+    // After healing, a card stays in place although its request moves on to another leader.
+    let has_healed = world
+        .side_clients()
+        .is_some_and(|clients| clients.sides.is_some() && clients.partitioned_in.is_none());
+    if !has_healed && let Some(home) = client.in_flight().last().and_then(PendingOperation::home) {
+        return Some(home);
+    }
+
+    if client.stays_on_side() {
+        return Some(client.leader_hint());
+    }
+    let request = client.current()?;
+    request.is_single_attempt.then_some(request.target)
 }
 
 /// The appearance of a card.
@@ -156,13 +171,7 @@ pub(super) struct CardView {
 impl CardView {
     pub(super) fn new(cx: &Context<'_>, card: &Card) -> CardView {
         let Some(&id) = card.clients.first() else {
-            let lines = [t!("drawing-attacker").to_owned(), String::new()];
-            return CardView {
-                client: None,
-                name: lines[0].clone(),
-                class: "attacker refusal".to_owned(),
-                lines,
-            };
+            return CardView::attacker();
         };
 
         let client = cx.world.clients().get(id as usize);
@@ -173,18 +182,10 @@ impl CardView {
         let is_retrying = label.is_some_and(|label| label.kind == LabelKind::ClientRetry);
 
         // The card lights up for a result, unless the next request has taken its place.
-        let tone = label
-            .filter(|_| is_waiting == is_retrying)
-            .map(|label| label.tone);
-        let color = tone
-            .and_then(|_| cx.world.host(client?.leader_hint()))
-            .map(|host| host.node().term())
-            .unwrap_or_default();
-        let states = [
-            (tone == Some(Tone::Refusal), "refusal"),
-            (tone.is_some_and(|tone| tone != Tone::Refusal), "request"),
-            (cx.options.selection == Selection::Client(id), "chosen"),
-        ];
+        let tone = match label {
+            Some(label) if is_waiting == is_retrying => Some(label.tone),
+            _ => None,
+        };
 
         // A generated request is of interest only if something has gone wrong.
         let is_load = client.is_some_and(Client::is_generated)
@@ -200,17 +201,29 @@ impl CardView {
         if is_retrying && client.is_some_and(|client| client.in_flight().len() == 1) {
             t!("drawing-retries").clone_into(&mut lines[1]);
         }
+
         let name = client_name(id);
         if lines[0].is_empty() {
             lines[0].clone_from(&name);
         } else if !is_load {
             lines[0] = t!("drawing-request", client = name, request = lines[0]);
         }
+
         CardView {
             client: Some(id),
             name,
-            class: classes(&["client", &term_class(color)], &states),
+            class: card_class(cx, id, tone),
             lines,
+        }
+    }
+
+    fn attacker() -> CardView {
+        let name = t!("drawing-attacker");
+        CardView {
+            client: None,
+            name: name.to_owned(),
+            class: "attacker refusal".to_owned(),
+            lines: [name.to_owned(), String::new()],
         }
     }
 
@@ -218,32 +231,14 @@ impl CardView {
         let mut drawing = Drawing::default();
         area.grown(3.0).draw(&mut drawing, "mark");
         area.draw(&mut drawing, "plate");
-
-        let line = |dy: f64| {
-            TextBox::centered(
-                area.center.offset(0.0, dy * area.height),
-                0.32 * area.height,
-                area.width - 8.0,
-            )
-        };
-        let [request, result] = &self.lines;
-        if result.is_empty() {
-            line(0.0).draw(&mut drawing, "words", request);
-        } else {
-            // A long request needs the room of its owner's name.
-            let request = match request.split_once(": ") {
-                Some((_, bare)) if !line(0.0).fits(request) => bare,
-                _ => request,
-            };
-            line(-0.2).draw(&mut drawing, "words asks", &fit_key(line(0.0), request));
-            line(0.2).draw(&mut drawing, "words", &fit_key(line(0.0), result));
-        }
+        self.draw_lines(&mut drawing, area);
 
         let class = self.class.clone();
         let Some(id) = self.client else {
             return SvgPart::decorative("attacker", class, drawing);
         };
-        let name = if request.starts_with(&self.name) {
+
+        let name = if self.lines[0].starts_with(&self.name) {
             self.lines.join(" ")
         } else {
             self.name.clone()
@@ -256,6 +251,46 @@ impl CardView {
             name.trim_end(),
         )
     }
+
+    fn draw_lines(&self, drawing: &mut Drawing, area: RoundedBox) {
+        let line = |dy: f64| {
+            let at = area.center.offset(0.0, dy * area.height);
+            TextBox::centered(at, 0.32 * area.height, area.width - 8.0)
+        };
+        let [request, result] = &self.lines;
+        if result.is_empty() {
+            line(0.0).draw(drawing, "words", request);
+            return;
+        }
+
+        // A long request needs the room of its owner's name.
+        let request = match request.split_once(": ") {
+            Some((_, bare)) if !line(0.0).fits(request) => bare,
+            _ => request,
+        };
+        line(-0.2).draw(drawing, "words asks", &fit_key(line(0.0), request));
+        line(0.2).draw(drawing, "words", &fit_key(line(0.0), result));
+    }
+}
+
+/// Returns the CSS classes of a client's card. With a `tone`, the card gets the term color of the
+/// server that the client takes for the leader.
+fn card_class(cx: &Context<'_>, id: u32, tone: Option<Tone>) -> String {
+    let color = if tone.is_some()
+        && let Some(client) = cx.world.clients().get(id as usize)
+        && let Some(leader) = cx.world.host(client.leader_hint())
+    {
+        leader.node().term()
+    } else {
+        Term::default()
+    };
+
+    let states = [
+        (tone == Some(Tone::Refusal), "refusal"),
+        (tone.is_some_and(|tone| tone != Tone::Refusal), "request"),
+        (cx.options.selection == Selection::Client(id), "chosen"),
+    ];
+    classes(&["client", &term_class(color)], &states)
 }
 
 /// Shortens the key of a text such as "got balance=10" as a cell does, if `line` would cut the value.
@@ -318,6 +353,7 @@ fn request_and_result(world: &ScenarioWorld, client: &Client) -> Option<[String;
             fate_text(write).to_owned(),
         ]);
     }
+
     if let Some((invocation, response)) = client.last_completed()
         && invocation.sequence() == client.last_ended
     {

@@ -27,6 +27,7 @@ impl Context<'_> {
         self.world.details().contains(detail)
     }
 
+    /// Returns whether the scenario shows logs, and any server reports one.
     pub(super) fn shows_logs(&self) -> bool {
         self.shows(Details::LOGS)
             && self
@@ -75,6 +76,7 @@ impl Context<'_> {
         }
     }
 
+    /// Returns the label that the pacer shows at a server or client.
     pub(super) fn label(&self, at: Address) -> Option<ShownLabel<'_>> {
         self.pacer.labels().find(|shown| shown.label.at == at)
     }
@@ -91,20 +93,19 @@ impl Context<'_> {
     /// Returns the index at which the last event has revealed that the logs disagree, if any.
     pub(super) fn disputed_index(&self) -> Option<u64> {
         let event = self.world.event().number;
-        let mut latest = self
-            .world
+        self.world
             .violations()
             .iter()
-            .filter(|violation| violation.event == event);
-        latest.find_map(|violation| match violation.detail {
-            ViolationDetail::LeaderRemoved { index, .. }
-            | ViolationDetail::LogsDiffer { index, .. }
-            | ViolationDetail::LeaderLacks { index, .. }
-            | ViolationDetail::CommittedTwice { index, .. }
-            | ViolationDetail::AppliedDifferently { index, .. }
-            | ViolationDetail::CommittedRemoved { index, .. } => Some(index.0),
-            _ => None,
-        })
+            .filter(|violation| violation.event == event)
+            .find_map(|violation| match violation.detail {
+                ViolationDetail::LeaderRemoved { index, .. }
+                | ViolationDetail::LogsDiffer { index, .. }
+                | ViolationDetail::LeaderLacks { index, .. }
+                | ViolationDetail::CommittedTwice { index, .. }
+                | ViolationDetail::AppliedDifferently { index, .. }
+                | ViolationDetail::CommittedRemoved { index, .. } => Some(index.0),
+                _ => None,
+            })
     }
 }
 

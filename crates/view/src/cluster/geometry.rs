@@ -69,6 +69,26 @@ impl RoundedBox {
     }
 }
 
+/// The part of a [`Route`] between two positions.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Span {
+    pub(super) start: f64,
+    pub(super) end: f64,
+}
+
+impl Span {
+    pub(super) const WHOLE: Span = Span::new(0.0, 1.0);
+
+    pub(super) const fn new(start: f64, end: f64) -> Span {
+        Span { start, end }
+    }
+
+    /// Returns the position that is `fraction` of the way from the start to the end.
+    pub(super) fn at(self, fraction: f64) -> f64 {
+        self.start + (self.end - self.start) * fraction
+    }
+}
+
 /// A straight or bent line: a quadratic Bézier curve. Positions on it are fractions from 0 to 1.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Route {
@@ -123,6 +143,7 @@ impl Route {
             .offset(dx * ahead - dy * right, dy * ahead + dx * right)
     }
 
+    /// Returns two points on the tangent at a position, as in de Casteljau's algorithm.
     fn tangent(self, position: f64) -> (Point, Point) {
         (
             self.from.lerp(self.control, position),
@@ -139,15 +160,17 @@ impl Route {
         if self == Route::straight(self.from, self.to) {
             return target.distance_to_segment(self.from, self.to);
         }
+
         let corner = |step| self.at(f64::from(step) / f64::from(SEGMENTS));
         (0..SEGMENTS)
             .map(|step| target.distance_to_segment(corner(step), corner(step + 1)))
             .fold(f64::MAX, f64::min)
     }
 
-    /// Returns the position from which on `is_reached` holds.
+    /// Finds the first position at which `is_reached` holds, by bisection.
     pub(super) fn search(self, is_reached: &dyn Fn(Point) -> bool) -> f64 {
-        let (mut before, mut after) = (0.0, 1.0);
+        let mut before = 0.0;
+        let mut after = 1.0;
         for _ in 0..BISECTIONS {
             let middle = f64::midpoint(before, after);
             if is_reached(self.at(middle)) {
@@ -161,15 +184,15 @@ impl Route {
 
     /// Returns the first and the last position at which `body` is clear of the boxes at the ends.
     /// They are in the wrong order if it does not fit between them.
-    pub(super) fn free_span(self, body: RoundedBox, [from, to]: [RoundedBox; 2]) -> (f64, f64) {
+    pub(super) fn free_span(self, body: RoundedBox, [from, to]: [RoundedBox; 2]) -> Span {
         let start = self.search(&|at| body.at(at).gap(from) >= 0.0);
         let rest = self.reversed().search(&|at| body.at(at).gap(to) >= 0.0);
-        (start, 1.0 - rest)
+        Span::new(start, 1.0 - rest)
     }
 
     /// Returns the part of the route that lies between the boxes at its ends.
     pub(super) fn between(self, ends: [RoundedBox; 2]) -> Route {
-        let (start, end) = self.free_span(RoundedBox::default(), ends);
+        let Span { start, end } = self.free_span(RoundedBox::default(), ends);
         self.section(start, end)
     }
 

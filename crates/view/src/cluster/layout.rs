@@ -19,9 +19,12 @@ use crate::markup::svg::Point;
 
 /// The radius of a server's timer ring, relative to that of the server.
 pub(super) const TIMER_RADIUS: f64 = 1.17;
+/// The radius that other elements keep clear of, likewise. It includes the timer ring.
+const OUTER_RADIUS: f64 = 1.22;
 
 /// The smallest width and height that are laid out. A smaller viewport crops the picture.
-const MIN_SIZE: (f64, f64) = (240.0, 120.0);
+const MIN_WIDTH: f64 = 240.0;
+const MIN_HEIGHT: f64 = 120.0;
 /// Width below which the wording is shortened.
 const NARROW_WIDTH: f64 = 600.0;
 /// Height below which the clock moves to the top, and a ring has no room for clients.
@@ -29,8 +32,37 @@ const SHORT_HEIGHT: f64 = 330.0;
 /// The most servers that have lanes, and the least distance between two lanes.
 const MAX_LANES: usize = 9;
 const MIN_LANE_PITCH: f64 = 35.0;
-/// Width of the longest label, in multiples of the font size.
+
+/// The least and the greatest share of the width that the network takes.
+const MIN_NETWORK_SHARE: f64 = 0.46;
+const MAX_NETWORK_SHARE: f64 = 0.54;
+/// The factor by which presentation mode enlarges the font, if there is room.
+const PRESENTATION_ZOOM: f64 = 1.35;
+
+/// Width of the longest label, in ems (multiples of the font size).
 const LABEL_EMS: f64 = 13.6;
+/// Height of the header and of the footer, in ems, unless the picture is short.
+const HEADER_EMS: f64 = 1.9;
+/// The distance between two rows that the font size aims to leave, and the greatest one, in ems.
+const ROOMY_PITCH_EMS: f64 = 5.1;
+const MAX_PITCH_EMS: f64 = 11.0;
+/// The greatest height of a lane, and of a cell with padding around it, in ems.
+const MAX_LANE_EMS: f64 = 6.6;
+const MAX_CELL_EMS: f64 = 3.0;
+/// The size of a client's card, in ems.
+const CARD_WIDTH_EMS: f64 = 6.4;
+const CARD_HEIGHT_EMS: f64 = 2.9;
+const CARD_CORNER_EMS: f64 = 0.7;
+
+/// The greatest ratio between the two axes of a ring.
+const MAX_RING_ASPECT: f64 = 1.5;
+/// The greatest font size, cell height and server radius in a ring, in pixels.
+const MAX_RING_FONT: f64 = 15.0;
+const MAX_RING_CELL_HEIGHT: f64 = 22.0;
+const MAX_RING_SERVER_RADIUS: f64 = 26.0;
+
+/// The bends that a route tries in turn to get around a server, in multiples of a server's radius.
+const BENDS: [f64; 10] = [0.5, -0.5, 1.0, -1.0, 1.6, -1.6, 2.4, -2.4, 3.4, -3.4];
 /// Height of a cell with two lines of the smallest text.
 pub(super) const TWO_LINE_HEIGHT: f64 = 26.0;
 
@@ -54,6 +86,24 @@ pub(super) struct Card {
     pub(super) clients: Vec<u32>,
     pub(super) row: usize,
     pub(super) area: RoundedBox,
+}
+
+/// The left or the right half of the network.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Half {
+    Left,
+    Right,
+}
+
+impl Half {
+    /// Returns the half in which the server of `row` sits. Rows alternate, starting on the right.
+    fn of(row: usize) -> Half {
+        if row.is_multiple_of(2) {
+            Half::Right
+        } else {
+            Half::Left
+        }
+    }
 }
 
 /// Positions and sizes of the elements of the cluster view, in CSS pixels.
@@ -85,29 +135,24 @@ pub(super) struct Layout {
 
 impl Layout {
     pub(super) fn new(viewport: Viewport, is_presentation: bool, seating: Seating) -> Layout {
-        let width = viewport.width.max(MIN_SIZE.0);
-        let height = viewport.height.max(MIN_SIZE.1);
+        let width = viewport.width.max(MIN_WIDTH);
+        let height = viewport.height.max(MIN_HEIGHT);
         let count = seating.order.len().max(1);
-
-        // The font is 12 px on a phone and 16 px on a laptop, unless the rows are too thin for it.
-        let zoom = if is_presentation { 1.35 } else { 1.0 };
-        let font = (zoom * (9.0 + width / 125.0)).min(width / 30.0);
-        let font = font
-            .min(height / (5.1 * count as f64 + 3.8))
-            .round()
-            .max(MIN_FONT);
+        let font = font_size(width, height, count, is_presentation);
 
         let (header, footer) = if height < SHORT_HEIGHT {
             (1.8 * font, 3.0)
         } else {
-            (1.9 * font, 1.9 * font)
+            (HEADER_EMS * font, HEADER_EMS * font)
         };
         let rows_height = height - header - footer;
-        let pitch = (rows_height / count as f64).min(11.0 * font);
+        let pitch = (rows_height / count as f64).min(MAX_PITCH_EMS * font);
+
         let margin = (width / 60.0 - 3.0).clamp(3.0, 12.0);
-        let status_left = (0.54 * width)
-            .min(width - 2.0 * margin - LABEL_EMS * font)
-            .max(0.46 * width)
+        let beside_longest_label = width - 2.0 * margin - LABEL_EMS * font;
+        let status_left = (MAX_NETWORK_SHARE * width)
+            .min(beside_longest_label)
+            .max(MIN_NETWORK_SHARE * width)
             .round();
 
         let mut layout = Layout {
@@ -130,17 +175,18 @@ impl Layout {
         layout
     }
 
+    /// Sizes the rows and the servers, and seats each server in its own row.
     fn seat_in_lanes(&mut self, count: usize) {
-        self.lane_height =
-            (self.pitch - (0.1 * self.pitch - 2.6).clamp(1.5, 5.0)).min(6.6 * self.font);
+        let lane_gap = (0.1 * self.pitch - 2.6).clamp(1.5, 5.0);
+        self.lane_height = (self.pitch - lane_gap).min(MAX_LANE_EMS * self.font);
 
         // A second line in the cells is worth more than padding around them.
         let padded = (self.lane_height - 2.7 * self.font).min(self.logs_width() / 5.2);
         let tight = (self.lane_height - self.label_height() - 3.0).min(TWO_LINE_HEIGHT);
-        self.cell_height = padded.min(3.0 * self.font).max(tight);
+        self.cell_height = padded.min(MAX_CELL_EMS * self.font).max(tight);
 
-        let share = if count <= 3 { 0.12 } else { 0.1 };
-        self.radius = (0.36 * self.lane_height).min(share * self.status_left);
+        let network_share = if count <= 3 { 0.12 } else { 0.1 };
+        self.radius = (0.36 * self.lane_height).min(network_share * self.status_left);
 
         // The first and the last server leave their corners to the clients.
         let left = 2.0 * self.margin + 1.3 * self.radius;
@@ -155,38 +201,41 @@ impl Layout {
         }
     }
 
+    /// Sizes the rows and the servers, and seats the servers on an ellipse beside the rows.
     fn seat_in_ring(&mut self, count: usize) {
         self.font = (0.6 * self.pitch)
             .min(self.width / 66.0)
-            .clamp(MIN_FONT, 15.0)
+            .clamp(MIN_FONT, MAX_RING_FONT)
             .round();
         self.lane_height = 0.94 * self.pitch;
-        self.cell_height = (0.78 * self.pitch).min(22.0);
+        self.cell_height = (0.78 * self.pitch).min(MAX_RING_CELL_HEIGHT);
 
         // The labels get a column of their own if that leaves enough for the logs.
         let has_column = self.logs_width() >= 2.0 * LABEL_EMS * self.font;
         self.logs_left += self.font * if has_column { LABEL_EMS + 2.0 } else { 2.8 };
 
         let rows_height = self.pitch * count as f64;
-        let cards = if self.is_short() {
+        let cards_height = if self.is_short() {
             0.0
         } else {
             2.0 * self.card_box().height + 8.0
         };
-        let width = self.status_left - 2.0 * self.margin - self.font;
-        let height = (rows_height - cards).min(1.5 * width);
-        let width = width.min(1.5 * height);
+
+        let max_width = self.status_left - 2.0 * self.margin - self.font;
+        let height = (rows_height - cards_height).min(MAX_RING_ASPECT * max_width);
+        let width = max_width.min(MAX_RING_ASPECT * height);
 
         // Each server takes an equal share of the perimeter, with room for its timer.
         let perimeter = PI * width.midpoint(height);
         self.radius = (perimeter / (2.7 * count as f64 + 8.0))
             .min(0.085 * width)
-            .min(26.0);
+            .min(MAX_RING_SERVER_RADIUS);
+
         let center = point(self.status_left / 2.0, self.top + rows_height / 2.0);
         let ring = RoundedBox::new(center, width, height, width).grown(-1.2 * self.radius);
         self.ring = Some(ring);
         self.seats = (0..count)
-            .map(|row| on_ring(ring, row, count, row % 2 == 0))
+            .map(|row| on_ring(ring, row, count, Half::of(row)))
             .collect();
     }
 
@@ -199,32 +248,36 @@ impl Layout {
 
         // Prefer the corners, and then the left edge. Elsewhere a card is in the way of messages.
         for x in [left, right] {
-            for row in [0, last]
-                .into_iter()
-                .chain(1..last)
-                .filter(|row| rows.contains(row))
-            {
-                let slack = (self.lane_height - card.height) / 2.0;
-                let y = match row {
-                    _ if last == 0 => self.row_y(row),
-                    0 => self.row_y(row) - slack,
-                    _ if row == last => self.row_y(row) + slack,
-                    _ => self.seats[row].y,
-                };
-                let area = card.at(point(x, y));
+            let preferred_rows = [0, last].into_iter().chain(1..last);
+            for row in preferred_rows.filter(|row| rows.contains(row)) {
+                let area = card.at(point(x, self.card_y(row, card.height)));
                 if self.obstacles().all(|other| area.gap(other) >= 1.0) {
-                    return self.cards.push(Card { clients, row, area });
+                    self.cards.push(Card { clients, row, area });
+                    return;
                 }
             }
+        }
+    }
+
+    /// Returns the y coordinate of the center of a card in `row`. In the first and the last row, a
+    /// card is flush with the outer edge of the lane.
+    fn card_y(&self, row: usize, card_height: f64) -> f64 {
+        let last = self.seats.len() - 1;
+        let slack = (self.lane_height - card_height) / 2.0;
+        match row {
+            _ if last == 0 => self.row_y(row),
+            0 => self.row_y(row) - slack,
+            _ if row == last => self.row_y(row) + slack,
+            _ => self.seats[row].y,
         }
     }
 
     fn card_box(&self) -> RoundedBox {
         RoundedBox::new(
             Point::default(),
-            6.4 * self.font,
-            2.9 * self.font,
-            0.7 * self.font,
+            CARD_WIDTH_EMS * self.font,
+            CARD_HEIGHT_EMS * self.font,
+            CARD_CORNER_EMS * self.font,
         )
     }
 
@@ -281,6 +334,7 @@ impl Layout {
         if self.ring.is_some() {
             return (0.0, 0.0);
         }
+
         let spare = self.lane_height - self.label_height() - self.cell_height;
         let gap = (spare / 3.0).min(0.32 * self.font);
         (
@@ -317,7 +371,7 @@ impl Layout {
     }
 
     fn disc(&self, seat: Point) -> RoundedBox {
-        RoundedBox::disc(seat, 1.22 * self.radius)
+        RoundedBox::disc(seat, OUTER_RADIUS * self.radius)
     }
 
     /// Returns the band that joins a server to its log.
@@ -373,32 +427,35 @@ impl Layout {
             1.3 * self.font
         };
         let wanted = TIMER_RADIUS * self.radius + half_message;
+
         let straight = Route::straight(from, to);
-        let mut best = (self.clearance(straight), straight);
-        for bend in [0.5, -0.5, 1.0, -1.0, 1.6, -1.6, 2.4, -2.4, 3.4, -3.4] {
-            if best.0 >= wanted {
+        let mut best = straight;
+        let mut best_clearance = self.clearance(straight);
+        for bend in BENDS {
+            if best_clearance >= wanted {
                 break;
             }
+
             let route = straight.bent(bend * self.radius);
             let clearance = self.clearance(route);
-            if clearance > best.0 + 1.0 {
-                best = (clearance, route);
+            if clearance > best_clearance + 1.0 {
+                best = route;
+                best_clearance = clearance;
             }
         }
-        best.1
+        best
     }
 
     /// Returns the distance from `route` to the center of the nearest server that is not at its
     /// ends. The edges of the network count like the edge of a server.
     fn clearance(&self, route: Route) -> f64 {
-        let ends = [route.at(0.0), route.at(1.0)];
         let middle = route.at(0.5).x;
         let to_edge = middle.min(self.status_left - middle) + self.radius;
-        let others = self
-            .seats
+
+        let ends = [route.at(0.0), route.at(1.0)];
+        self.seats
             .iter()
-            .filter(|seat| ends.iter().all(|end| end.distance(**seat) > 0.1));
-        others
+            .filter(|seat| ends.iter().all(|end| end.distance(**seat) > 0.1))
             .map(|&seat| route.distance_to(seat))
             .fold(to_edge, f64::min)
     }
@@ -416,27 +473,41 @@ impl Layout {
         };
 
         // Opposite each server there is a gap in the ring. The wall passes through two of them.
-        let [left, right] = [false, true].map(|is_right| {
-            let opposite = row - usize::from(row.is_multiple_of(2) == is_right);
-            [1.3, -1.5].map(|by| {
-                on_ring(
-                    ring.grown(by * self.radius),
-                    opposite,
-                    self.seats.len(),
-                    is_right,
-                )
-            })
-        });
-        let end = point(right[0].x.max(self.status_left - self.font), right[0].y);
-        vec![
-            point(0.0, left[0].y),
-            left[0],
-            left[1],
-            right[1],
-            right[0],
-            end,
-        ]
+        let [left_outer, left_inner] = self.gap_in_ring(ring, row, Half::Left);
+        let [right_outer, right_inner] = self.gap_in_ring(ring, row, Half::Right);
+        let start = point(0.0, left_outer.y);
+        let end = point(
+            right_outer.x.max(self.status_left - self.font),
+            right_outer.y,
+        );
+        vec![start, left_outer, left_inner, right_inner, right_outer, end]
     }
+
+    /// Returns the points outside and inside `ring` between which the wall above `row` crosses `half`.
+    fn gap_in_ring(&self, ring: RoundedBox, row: usize, half: Half) -> [Point; 2] {
+        // Of the two rows beside the wall, take the one whose server sits on the other half.
+        let opposite = row - usize::from(Half::of(row) == half);
+        [1.3, -1.5].map(|radii| {
+            on_ring(
+                ring.grown(radii * self.radius),
+                opposite,
+                self.seats.len(),
+                half,
+            )
+        })
+    }
+}
+
+/// Returns the font size: 12 px on a phone and 16 px on a laptop, unless the rows are too thin for it.
+fn font_size(width: f64, height: f64, rows: usize, is_presentation: bool) -> f64 {
+    let zoom = if is_presentation {
+        PRESENTATION_ZOOM
+    } else {
+        1.0
+    };
+    let for_width = (zoom * (9.0 + width / 125.0)).min(width / 30.0);
+    let for_height = height / (ROOMY_PITCH_EMS * rows as f64 + 2.0 * HEADER_EMS);
+    for_width.min(for_height).round().max(MIN_FONT)
 }
 
 /// Returns the horizontal position of a row's server, from 0 on the left to 1 beside the logs.
@@ -444,23 +515,31 @@ fn across(row: usize, count: usize) -> f64 {
     /// The position of the first and the last server in a larger cluster.
     const ENDS: f64 = 0.64;
 
-    let side = if row.is_multiple_of(2) { 1.0 } else { 0.0 };
+    let side = match Half::of(row) {
+        Half::Left => 0.0,
+        Half::Right => 1.0,
+    };
     if count <= 3 {
         return 0.92 * side;
     }
+
+    // Pull the top and bottom rows toward `ENDS`, so that the two columns close into a ring.
     let from_middle = (2.0 * row as f64 / (count - 1) as f64 - 1.0).abs();
     side + (ENDS - side) * from_middle.powi(if count <= 5 { 8 } else { 4 })
 }
 
 /// Returns the point on one half of an ellipse at the height of `row`. Taking the halves in turn
 /// spaces the rows evenly around it.
-fn on_ring(ring: RoundedBox, row: usize, count: usize, is_right: bool) -> Point {
+fn on_ring(ring: RoundedBox, row: usize, count: usize, half: Half) -> Point {
     // Equal angles would crowd the pointed ends of the ellipse.
     let angle = PI * (row as f64 + 0.5) / count as f64;
     let stretch = (ring.height - ring.width) / (ring.height + ring.width);
     let (sin, cos) = (angle + stretch / 2.0 * (2.0 * angle).sin()).sin_cos();
 
-    let side = if is_right { 0.5 } else { -0.5 };
+    let side = match half {
+        Half::Left => -0.5,
+        Half::Right => 0.5,
+    };
     ring.center
         .offset(side * ring.width * sin, -0.5 * ring.height * cos)
 }

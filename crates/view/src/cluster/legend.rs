@@ -55,48 +55,46 @@ fn sample(class: &str, draw: &dyn Fn(&mut Drawing)) -> SvgPart {
     SvgPart::decorative("", class, drawing)
 }
 
+/// Returns a server without badges or a tag.
+fn server(class: &str, role: Option<Role>) -> ServerView {
+    ServerView {
+        id: ServerId(1),
+        class: ["server t2 ", class].concat(),
+        term: None,
+        role,
+        badges: Vec::new(),
+        tag: String::new(),
+        tag_room: ENDS[0].x..ENDS[1].x,
+        accessible_name: String::new(),
+    }
+}
+
 fn servers() -> Vec<LegendEntry> {
-    let id = ServerId(1);
-    let server = |class: &str, role, badges: &[Badge], tag: Option<&str>| {
-        let class = ["server t2 ", class].concat();
-        ServerView {
-            id,
-            class,
-            term: None,
-            role,
-            badges: badges.to_vec(),
-            tag: tag.unwrap_or_default().to_owned(),
-            tag_room: ENDS[0].x..ENDS[1].x,
-            accessible_name: String::new(),
-        }
-        .draw(RADIUS)
+    let leader = server("leader", Some(Role::Leader));
+    let candidate = server("candidate", Some(Role::Candidate));
+    let down = server("down", None);
+    let learner = server("learner", Some(Role::Follower));
+
+    let follower = || server("follower", Some(Role::Follower));
+    let joint = ServerView {
+        tag: t!("drawing-tag-old").to_owned(),
+        ..follower()
     };
-    let follower = Some(Role::Follower);
-    let mut timed = server("follower", follower, &[], None);
-    timed.markup += &timer(id, ORIGIN, RADIUS, "").markup;
+    let faulty = ServerView {
+        badges: vec![Badge::Disk, Badge::Clock],
+        ..follower()
+    };
+    let mut timed = follower().draw(RADIUS);
+    timed.markup += &timer(ServerId(1), ORIGIN, RADIUS, "").markup;
+
     vec![
-        entry(
-            &server("leader", Some(Role::Leader), &[], None),
-            t!("legend-leader"),
-        ),
+        entry(&leader.draw(RADIUS), t!("legend-leader")),
         entry(&timed, t!("legend-follower")),
-        entry(
-            &server("candidate", Some(Role::Candidate), &[], None),
-            t!("legend-candidate"),
-        ),
-        entry(&server("down", None, &[], None), t!("legend-down")),
-        entry(
-            &server("learner", follower, &[], None),
-            t!("legend-learner"),
-        ),
-        entry(
-            &server("follower", follower, &[], Some(t!("drawing-tag-old"))),
-            t!("legend-joint"),
-        ),
-        entry(
-            &server("follower", follower, &[Badge::Disk, Badge::Clock], None),
-            t!("legend-faults"),
-        ),
+        entry(&candidate.draw(RADIUS), t!("legend-candidate")),
+        entry(&down.draw(RADIUS), t!("legend-down")),
+        entry(&learner.draw(RADIUS), t!("legend-learner")),
+        entry(&joint.draw(RADIUS), t!("legend-joint")),
+        entry(&faulty.draw(RADIUS), t!("legend-faults")),
     ]
 }
 
@@ -120,14 +118,17 @@ fn cell(state: CellState) -> Cell {
 fn logs() -> Vec<LegendEntry> {
     let style = cell_style();
     let plain = |state| sample("log", &|drawing| style.draw(drawing, ORIGIN, &cell(state)));
+
     let compared = sample("log", &|drawing| {
         style.draw(drawing, ORIGIN, &cell(CellState::Open));
         style.area(ORIGIN).grown(3.0).draw(drawing, "compared");
     });
+
     let overwritten = sample("log", &|drawing| {
         style.area(ORIGIN).draw(drawing, "cell gap");
         style.draw_overwritten(drawing, ORIGIN, FONT, &cell(CellState::Open));
     });
+
     let snapshot = sample("log", &|drawing| {
         style.draw_snapshot(drawing, point(-22.0, 0.0), point(22.0, 0.0), 6);
     });
@@ -137,6 +138,7 @@ fn logs() -> Vec<LegendEntry> {
             style.draw_mark(drawing, ORIGIN, mark);
         })
     };
+
     vec![
         entry(&plain(CellState::Committed), t!("legend-committed")),
         entry(&plain(CellState::Open), t!("legend-uncommitted")),
@@ -160,6 +162,9 @@ fn messages() -> Vec<LegendEntry> {
     let draw = |shape: &MessageShape| sample(&shape.class(), &|drawing| shape.draw(drawing));
 
     let request = words(Tone::Request, t!("legend-sample-request"));
+    let agreement = words(Tone::Agreement, t!("legend-sample-agreement"));
+    let refusal = words(Tone::Refusal, t!("legend-sample-refusal"));
+    let dot = shape(Tone::Request, Contents::Dot);
     let cells = Contents::Cells {
         cells: vec![cell(CellState::Open)],
         style: cell_style(),
@@ -169,76 +174,58 @@ fn messages() -> Vec<LegendEntry> {
         request.draw(drawing);
         request.draw_cross(drawing);
     });
+
     vec![
         entry(&draw(&request), t!("legend-request")),
-        entry(
-            &draw(&words(Tone::Agreement, t!("legend-sample-agreement"))),
-            t!("legend-agreement"),
-        ),
-        entry(
-            &draw(&words(Tone::Refusal, t!("legend-sample-refusal"))),
-            t!("legend-refusal"),
-        ),
+        entry(&draw(&agreement), t!("legend-agreement")),
+        entry(&draw(&refusal), t!("legend-refusal")),
         entry(&draw(&shape(Tone::Request, cells)), t!("legend-entries")),
-        entry(
-            &draw(&shape(Tone::Request, Contents::Dot)),
-            t!("legend-dot"),
-        ),
+        entry(&draw(&dot), t!("legend-dot")),
         entry(&lost, t!("legend-lost")),
     ]
 }
 
-fn network() -> Vec<LegendEntry> {
-    let link = |faults| {
-        let view = LinkView {
-            ends: (ServerId(1), ServerId(2)),
-            faults,
-            emphasis: Emphasis::Idle,
-        };
-        view.draw(
-            Route::straight(ENDS[0], ENDS[1]),
-            ENDS.map(|end| RoundedBox::disc(end, 1.0)),
-            FONT,
-        )
+/// Draws a link with these faults in its two directions.
+fn link(faults: [Faults; 2]) -> SvgPart {
+    let view = LinkView {
+        ends: (ServerId(1), ServerId(2)),
+        faults,
+        emphasis: Emphasis::Idle,
     };
+    let route = Route::straight(ENDS[0], ENDS[1]);
+    view.draw(route, ENDS.map(|end| RoundedBox::disc(end, 1.0)), FONT)
+}
+
+fn network() -> Vec<LegendEntry> {
+    let wall = sample("partition", &|drawing| {
+        drawing.path("wall", &wall_path(&ENDS, 3.0), None);
+    });
+
+    // A link looks the same for any amount of delay or loss.
     let healthy = Faults::default();
     let cut = Faults {
         is_cut: true,
         ..healthy
     };
-    let wall = sample("partition", &|drawing| {
-        drawing.path("wall", &wall_path(&ENDS, 3.0), None);
-    });
+    let slow = Faults {
+        slow_us: 1,
+        ..healthy
+    };
+    let lossy = Faults {
+        loss_ppm: 1,
+        ..healthy
+    };
+    let flapping = Faults {
+        is_flapping: true,
+        ..healthy
+    };
+
     vec![
         entry(&wall, t!("legend-partition")),
         entry(&link([cut; 2]), t!("legend-cut-link")),
         entry(&link([cut, healthy]), t!("legend-one-way-link")),
-        entry(
-            &link(
-                [Faults {
-                    slow_us: 1,
-                    ..healthy
-                }; 2],
-            ),
-            t!("legend-slow-link"),
-        ),
-        entry(
-            &link(
-                [Faults {
-                    loss_ppm: 1,
-                    ..healthy
-                }; 2],
-            ),
-            t!("legend-lossy-link"),
-        ),
-        entry(
-            &link(
-                [Faults {
-                    is_flapping: true,
-                    ..healthy
-                }; 2],
-            ),
-            t!("legend-flapping-link"),
-        ),
+        entry(&link([slow; 2]), t!("legend-slow-link")),
+        entry(&link([lossy; 2]), t!("legend-lossy-link")),
+        entry(&link([flapping; 2]), t!("legend-flapping-link")),
     ]
 }

@@ -11,6 +11,7 @@ use raftworks_sim::{DelayDistribution, DistributionShape, Host, ServerId};
 
 use super::context::Context;
 use super::geometry::{ORIGIN, RoundedBox, Route};
+use super::layout::Layout;
 use super::text::{self, TextBox};
 use super::{SvgPart, classes};
 use crate::controls::is_cut;
@@ -23,8 +24,12 @@ use crate::t;
 const SLOW_FACTOR: u64 = 2;
 /// Probability of loss from which a link is drawn as lossy even if all links are, in parts per million.
 const NOTABLE_LOSS_PPM: u32 = 50_000;
+/// The place of the bar on a one-way cut, as a fraction of the way between the two servers.
+const ONE_WAY_BAR: f64 = 0.85;
 /// Maximum number of faulty links that are labeled.
 const MAX_LABELS: usize = 4;
+/// The positions on a route that a label tries, in order.
+const LABEL_POSITIONS: [f64; 7] = [0.5, 0.56, 0.62, 0.7, 0.42, 0.34, 0.26];
 
 /// The faults of one direction of a link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -47,6 +52,7 @@ impl Faults {
                 ..Faults::default()
             };
         };
+
         let usual = &world.settings().link;
         let latency_us = typical_us(link.settings.latency);
         let is_slow = latency_us >= typical_us(usual.latency).saturating_mul(SLOW_FACTOR);
@@ -57,6 +63,48 @@ impl Faults {
             is_flapping: link.flaps.is_some(),
             loss_ppm: if is_lossy { link.settings.loss_ppm } else { 0 },
             slow_us: if is_slow { latency_us } else { 0 },
+        }
+    }
+}
+
+/// One of the [`Faults`].
+#[derive(Clone, Copy)]
+enum FaultKind {
+    Cut,
+    Clogged,
+    Flapping,
+    Lossy,
+    Slow,
+}
+
+impl FaultKind {
+    /// All kinds, from the most serious to the least.
+    const BY_SEVERITY: [FaultKind; 5] = [
+        FaultKind::Cut,
+        FaultKind::Clogged,
+        FaultKind::Flapping,
+        FaultKind::Lossy,
+        FaultKind::Slow,
+    ];
+
+    /// Returns how much of this fault a direction has. It is 0 if the direction is free of it.
+    fn amount(self, faults: Faults) -> u64 {
+        match self {
+            FaultKind::Cut => faults.is_cut.into(),
+            FaultKind::Clogged => faults.is_clogged.into(),
+            FaultKind::Flapping => faults.is_flapping.into(),
+            FaultKind::Lossy => faults.loss_ppm.into(),
+            FaultKind::Slow => faults.slow_us,
+        }
+    }
+
+    fn describe(self, amount: u64) -> String {
+        match self {
+            FaultKind::Cut => t!("cluster-cut").to_owned(),
+            FaultKind::Clogged => t!("cluster-clogged").to_owned(),
+            FaultKind::Flapping => t!("cluster-flapping").to_owned(),
+            FaultKind::Lossy => t!("cluster-loss", share = Percent(amount as u32)),
+            FaultKind::Slow => t!("cluster-slow", latency = duration(amount)),
         }
     }
 }
@@ -80,8 +128,7 @@ pub(super) fn blocked_route(route: Route, font: f64) -> Route {
 /// Returns the position of the bar on a blocked route. It is near the receiver, so that even a short
 /// link has room for the arrow and a message.
 pub(super) fn one_way_bar(route: Route, ends: [RoundedBox; 2]) -> f64 {
-    let (start, end) = route.free_span(RoundedBox::default(), ends);
-    start + 0.85 * (end - start)
+    route.free_span(RoundedBox::default(), ends).at(ONE_WAY_BAR)
 }
 
 /// The prominence of a link.
@@ -147,6 +194,7 @@ fn emphasis(cx: &Context<'_>, a: &Host, b: &Host) -> Emphasis {
         && seating
             .wall_between(seating.row(a.id()), seating.row(b.id()))
             .is_some();
+
     match cx.options.selection {
         Selection::Link(one, other) if is_end(one) && is_end(other) => Emphasis::Selected,
         _ if is_walled => Emphasis::Walled,
@@ -165,46 +213,42 @@ impl LinkView {
         self.emphasis != Emphasis::Walled && self.faults != [Faults::default(); 2]
     }
 
+    fn is_one_way(&self) -> bool {
+        let [forward, reverse] = self.faults;
+        forward.is_cut != reverse.is_cut
+    }
+
+    fn is_cut_both_ways(&self) -> bool {
+        self.faults.iter().all(|faults| faults.is_cut)
+    }
+
+    fn route(&self, layout: &Layout) -> Route {
+        let (a, b) = self.ends;
+        layout.link(a, b)
+    }
+
     /// Describes the faults, from the most serious to the least. Where the directions differ,
     /// names the worse one.
     fn fault_texts(&self) -> Vec<String> {
         let (a, b) = self.ends;
         let mut texts = Vec::new();
-        let mut add = |severity: fn(Faults) -> u64, describe: fn(u64) -> String| {
-            let [forward, reverse] = self.faults.map(severity);
+        for kind in FaultKind::BY_SEVERITY {
+            let [forward, reverse] = self.faults.map(|faults| kind.amount(faults));
             match forward.cmp(&reverse) {
                 Ordering::Equal if forward == 0 => {}
-                Ordering::Equal => texts.push(describe(forward)),
-                Ordering::Greater => texts.push(format!("S{a}→S{b} {}", describe(forward))),
-                Ordering::Less => texts.push(format!("S{b}→S{a} {}", describe(reverse))),
+                Ordering::Equal => texts.push(kind.describe(forward)),
+                Ordering::Greater => texts.push(format!("S{a}→S{b} {}", kind.describe(forward))),
+                Ordering::Less => texts.push(format!("S{b}→S{a} {}", kind.describe(reverse))),
             }
-        };
-        add(
-            |faults| faults.is_cut.into(),
-            |_| t!("cluster-cut").to_owned(),
-        );
-        add(
-            |faults| faults.is_clogged.into(),
-            |_| t!("cluster-clogged").to_owned(),
-        );
-        add(
-            |faults| faults.is_flapping.into(),
-            |_| t!("cluster-flapping").to_owned(),
-        );
-        add(
-            |faults| faults.loss_ppm.into(),
-            |ppm| t!("cluster-loss", share = Percent(ppm as u32)),
-        );
-        add(
-            |faults| faults.slow_us,
-            |us| t!("cluster-slow", latency = duration(us)),
-        );
+        }
         texts
     }
 
     fn accessible_name(&self) -> String {
         let (a, b) = self.ends;
         let mut states = self.fault_texts();
+
+        // A cut is the most serious fault, so its text is the first.
         match self.faults.map(|faults| faults.is_cut) {
             [false, false] => states.insert(0, t!("cluster-open").to_owned()),
             [true, true] => t!("cluster-cut-both-ways").clone_into(&mut states[0]),
@@ -250,6 +294,7 @@ impl LinkView {
             (forward.loss_ppm.max(reverse.loss_ppm) > 0, "lossy"),
             (is_slow, "slow"),
         ];
+
         let (a, b) = self.ends;
         SvgPart::button(
             format!("link-{a}-{b}"),
@@ -272,7 +317,7 @@ fn draw_dead_end(drawing: &mut Drawing, line: Route, font: f64) {
 /// Messages in the other direction pass beside the bar.
 fn draw_one_way(drawing: &mut Drawing, route: Route, ends: [RoundedBox; 2], font: f64) {
     let route = blocked_route(route, font);
-    let (start, _) = route.free_span(RoundedBox::default(), ends);
+    let start = route.free_span(RoundedBox::default(), ends).start;
     let blocked = route.section(start, one_way_bar(route, ends));
     drawing.path("line", &blocked.path(), None);
     drawing.path("stop", &blocked.bar(1.1 * font), None);
@@ -294,47 +339,38 @@ fn wave(line: Route, font: f64) -> String {
 /// Names the most serious fault of each faulty link, if they are few and there is room.
 pub(super) fn fault_labels(cx: &Context<'_>, links: &[LinkView]) -> Option<SvgPart> {
     let layout = cx.layout;
-    let mut faulty: Vec<&LinkView> = links.iter().filter(|link| link.shows_fault()).collect();
+
     // The sender's lane names a one-way cut, where no message covers it.
-    faulty.retain(|link| link.faults[0].is_cut == link.faults[1].is_cut);
+    let faulty: Vec<&LinkView> = links
+        .iter()
+        .filter(|link| link.shows_fault() && !link.is_one_way())
+        .collect();
     if !(1..=MAX_LABELS).contains(&faulty.len()) || !cx.options.arrows.is_empty() {
         return None;
     }
 
     // The bars of the cuts must stay visible.
     let mut taken: Vec<RoundedBox> = layout.obstacles().collect();
-    for link in faulty
-        .iter()
-        .filter(|link| link.faults.iter().any(|faults| faults.is_cut))
-    {
-        taken.push(RoundedBox::disc(
-            layout.link(link.ends.0, link.ends.1).at(0.5),
-            0.6 * layout.font,
-        ));
+    for link in faulty.iter().filter(|link| link.is_cut_both_ways()) {
+        let middle = link.route(layout).at(0.5);
+        taken.push(RoundedBox::disc(middle, 0.6 * layout.font));
     }
 
     let mut drawing = Drawing::default();
     let size = layout.small_font();
     for link in faulty {
         // Two bars explain themselves, and a narrow picture needs its room for the messages.
-        if layout.is_narrow() && link.faults.iter().all(|faults| faults.is_cut) {
+        if layout.is_narrow() && link.is_cut_both_ways() {
             continue;
         }
+
         let words = link.fault_texts().swap_remove(0);
-        let route = layout.link(link.ends.0, link.ends.1);
-        let plate = RoundedBox::new(
-            ORIGIN,
-            text::width(&words, size) + 0.8 * size,
-            1.4 * size,
-            3.0,
-        );
-        if let Some(plate) = free_place(plate, route, &taken, layout.status_left) {
+        let width = text::width(&words, size) + 0.8 * size;
+        let plate = RoundedBox::new(ORIGIN, width, 1.4 * size, 3.0);
+        if let Some(plate) = free_place(plate, link.route(layout), &taken, layout.status_left) {
             plate.draw(&mut drawing, "behind");
-            TextBox::centered(plate.center, size, plate.width - 4.0).draw(
-                &mut drawing,
-                "note",
-                &words,
-            );
+            let line = TextBox::centered(plate.center, size, plate.width - 4.0);
+            line.draw(&mut drawing, "note", &words);
             taken.push(plate);
         }
     }
@@ -349,7 +385,7 @@ pub(super) fn free_place(
     right: f64,
 ) -> Option<RoundedBox> {
     let half = plate.width / 2.0;
-    let places = [0.5, 0.56, 0.62, 0.7, 0.42, 0.34, 0.26].map(|position| {
+    let places = LABEL_POSITIONS.map(|position| {
         let mut at = route.at(position);
         at.x = at.x.min(right - half).max(half + 2.0);
         plate.at(at)

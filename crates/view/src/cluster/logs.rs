@@ -17,6 +17,8 @@ use crate::t;
 
 /// The least height of a pointer target, in CSS pixels.
 const MIN_TARGET: f64 = 24.0;
+/// The least width of the scroll bar's thumb, relative to its track.
+const MIN_THUMB_SHARE: f64 = 0.15;
 
 /// The horizontal positions of the cells.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -68,9 +70,10 @@ pub(super) struct LogView {
     is_down: bool,
     columns: Columns,
     slots: Vec<Slot>,
-    /// The last index that has been discarded, and the last that the snapshot covers. A server may
-    /// keep some of the entries in its snapshot.
-    compacted: (u64, u64),
+    /// The last index that has been discarded.
+    base_index: u64,
+    /// The last index that the snapshot covers. A server may keep some of the entries in its snapshot.
+    snapshot_index: u64,
     last_index: u64,
     /// The terms of the nearest entries that are out of view, on the left and on the right.
     hidden: [Option<Term>; 2],
@@ -80,52 +83,23 @@ pub(super) struct LogView {
 
 impl LogView {
     pub(super) fn new(cx: &Context<'_>, window: LogWindow, host: &Host) -> LogView {
-        let log = host.node().log();
-        let (base, last_index) = (log.base().index.0, log.last().index.0);
-        let mut slots: Vec<Slot> = window
-            .indexes(host)
-            .map(|index| slot(cx, host, Index(index)))
-            .collect();
+        let node = host.node();
+        let base_index = node.log().base().index.0;
+        let last_index = node.log().last().index.0;
 
-        for removed in cx.world.overwritten_entries() {
-            let entry = &removed.entry;
-            // With a rule disabled, a follower removes entries and appends them again.
-            if removed.server == host.id()
-                && log.get(entry.index) != Some(entry)
-                && let Some(slot) = slots.iter_mut().find(|slot| slot.index == entry.index.0)
-            {
-                slot.overwritten = Some(cell(cx, entry, CellState::Open));
-            }
-        }
-
-        let before = (window.first - 1).min(last_index);
-        let mut after = slots.last().map_or(0, |slot| slot.index + 1);
-        // A no-op without a column must not look like a write beyond the edge.
-        while !window.has_indexes
-            && log
-                .get(Index(after))
-                .is_some_and(|entry| matches!(entry.payload, Payload::Noop))
-        {
-            after += 1;
-        }
-        let term_at = |index| {
-            (1..=last_index)
-                .contains(&index)
-                .then(|| log.term_at(Index(index)).unwrap_or_default())
-        };
+        let slots = slots(cx, window, host);
+        let hidden = hidden_terms(window, host, &slots);
         LogView {
             id: host.id(),
             is_down: !host.is_up(),
             columns: Columns::new(cx, window),
             slots,
-            compacted: (
-                base,
-                host.node()
-                    .snapshot()
-                    .map_or(base, |snapshot| snapshot.last.index.0),
-            ),
+            base_index,
+            snapshot_index: node
+                .snapshot()
+                .map_or(base_index, |snapshot| snapshot.last.index.0),
             last_index,
-            hidden: [term_at(before), term_at(after)],
+            hidden,
             early_end: early_end(window, last_index),
         }
     }
@@ -139,10 +113,10 @@ impl LogView {
 
         let compacted = self
             .slots
-            .partition_point(|slot| slot.index <= self.compacted.0);
+            .partition_point(|slot| slot.index <= self.base_index);
         if compacted > 0 {
             let [first, last] = [0, compacted - 1].map(|column| self.columns.center(column, y));
-            style.draw_snapshot(&mut drawing, first, last, self.compacted.1);
+            style.draw_snapshot(&mut drawing, first, last, self.snapshot_index);
         }
 
         let room_below = layout.pitch + status_y - y - layout.label_height().midpoint(style.height);
@@ -164,6 +138,7 @@ impl LogView {
         part
     }
 
+    /// Draws the selected leader's marks, and the words for a log that ends before the window.
     fn draw_annotations(&self, drawing: &mut Drawing, layout: &Layout, y: f64) {
         for (column, slot) in self.slots.iter().enumerate() {
             if let Some(mark) = slot.mark {
@@ -195,6 +170,7 @@ impl LogView {
         } else {
             outline.draw(drawing, "cell gap");
         }
+
         if slot.is_outlined {
             outline
                 .grown((0.08 * style.height).min(3.0))
@@ -205,11 +181,8 @@ impl LogView {
     /// Draws the edges of further cells on each side where the log continues.
     fn draw_hidden_entries(&self, drawing: &mut Drawing, layout: &Layout, y: f64) {
         let right = layout.logs_right() - self.columns.pitch + self.columns.cell.width;
-        for (term, (edge, step)) in self
-            .hidden
-            .into_iter()
-            .zip([(layout.logs_left, -3.4), (right, 3.4)])
-        {
+        let edges = [(layout.logs_left, -3.4), (right, 3.4)];
+        for (term, (edge, step)) in self.hidden.into_iter().zip(edges) {
             let Some(term) = term else { continue };
             for depth in [1.0, 2.0] {
                 let height = layout.cell_height * (1.0 - 0.16 * depth);
@@ -224,6 +197,7 @@ impl LogView {
         if let Some(words) = &self.early_end {
             name.extend([", ", words]);
         }
+
         for slot in &self.slots {
             let Some(cell) = &slot.entry else { continue };
             let state = match cell.state {
@@ -243,9 +217,51 @@ impl LogView {
     }
 }
 
+/// Returns the slots of `host` that are in the window, with the entries that were overwritten there.
+fn slots(cx: &Context<'_>, window: LogWindow, host: &Host) -> Vec<Slot> {
+    let log = host.node().log();
+    let mut slots: Vec<Slot> = window
+        .indexes(host)
+        .map(|index| slot(cx, host, Index(index)))
+        .collect();
+
+    for removed in cx.world.overwritten_entries() {
+        let entry = &removed.entry;
+        // With a rule disabled, a follower removes entries and appends them again.
+        if removed.server == host.id()
+            && log.get(entry.index) != Some(entry)
+            && let Some(slot) = slots.iter_mut().find(|slot| slot.index == entry.index.0)
+        {
+            slot.overwritten = Some(cell(cx, entry, CellState::Open));
+        }
+    }
+    slots
+}
+
+/// Returns the terms of the nearest entries to the left and to the right of `slots`.
+fn hidden_terms(window: LogWindow, host: &Host, slots: &[Slot]) -> [Option<Term>; 2] {
+    let log = host.node().log();
+    let last_index = log.last().index.0;
+    let before = (window.first - 1).min(last_index);
+
+    // A no-op without a column must not look like a write beyond the edge.
+    let mut after = slots.last().map_or(0, |slot| slot.index + 1);
+    while !window.has_column(host, after) {
+        after += 1;
+    }
+
+    let term_at = |index| {
+        (1..=last_index)
+            .contains(&index)
+            .then(|| log.term_at(Index(index)).unwrap_or_default())
+    };
+    [term_at(before), term_at(after)]
+}
+
 /// Returns whether marking an entry until it is on disk would only be a flash without consequence.
 fn is_write_fleeting(cx: &Context<'_>, host: &Host) -> bool {
-    let (disk, settings) = (host.disk(), cx.world.settings());
+    let disk = host.disk();
+    let settings = cx.world.settings();
     let write_us = disk.latency().unwrap_or(settings.disk).max_us;
     cx.viewport.is_playing
         && disk.state() == DiskState::default()
@@ -263,7 +279,12 @@ fn slot(cx: &Context<'_>, host: &Host, index: Index) -> Slot {
     } else {
         CellState::Open
     };
-    let mut labels = cx.pacer.labels().filter(|shown| shown.is_prominent);
+
+    let is_outlined = cx
+        .pacer
+        .labels()
+        .filter(|shown| shown.is_prominent)
+        .any(|shown| shown.label.outlined.contains(&(host.id(), index)));
     Slot {
         index: index.0,
         entry: host
@@ -273,7 +294,7 @@ fn slot(cx: &Context<'_>, host: &Host, index: Index) -> Slot {
             .map(|entry| cell(cx, entry, state)),
         overwritten: None,
         mark: progress_mark(cx, host.id(), index),
-        is_outlined: labels.any(|shown| shown.label.outlined.contains(&(host.id(), index))),
+        is_outlined,
     }
 }
 
@@ -309,6 +330,7 @@ fn cell(cx: &Context<'_>, entry: &Entry<Command>, state: CellState) -> Cell {
     {
         text = [command.key(), "=", value].concat();
     }
+
     Cell {
         term: entry.term,
         text,
@@ -341,6 +363,7 @@ pub(super) fn marked_columns(cx: &Context<'_>, window: LogWindow) -> SvgPart {
     SvgPart::decorative("columns", "marked-columns", drawing)
 }
 
+/// Returns the index of each column, as it is in the first server's log.
 fn heading_indexes(cx: &Context<'_>, window: LogWindow) -> impl Iterator<Item = u64> {
     cx.world
         .hosts()
@@ -358,6 +381,7 @@ pub(super) fn heading(cx: &Context<'_>, window: LogWindow) -> SvgPart {
     } else {
         draw_writes_heading(&mut drawing, cx, window);
     }
+
     if window.max_first == 1 {
         return SvgPart::decorative("log-head", "log-head", drawing);
     }
@@ -366,12 +390,10 @@ pub(super) fn heading(cx: &Context<'_>, window: LogWindow) -> SvgPart {
     if window.is_pinned {
         let button = follow_button(layout);
         button.draw(&mut drawing, "plate");
-        TextBox::centered(button.center, layout.small_font(), button.width - 8.0).draw(
-            &mut drawing,
-            "words",
-            t!("drawing-follow"),
-        );
+        let line = TextBox::centered(button.center, layout.small_font(), button.width - 8.0);
+        line.draw(&mut drawing, "words", t!("drawing-follow"));
     }
+
     SvgPart {
         accessible_name: t!("cluster-log-slider").to_owned(),
         control: Some(Control::LogSlider {
@@ -405,28 +427,23 @@ pub(super) fn follow_button(layout: &Layout) -> RoundedBox {
 
 fn draw_indexes(drawing: &mut Drawing, cx: &Context<'_>, window: LogWindow) {
     let columns = Columns::new(cx, window);
-    let (y, size) = (cx.layout.heading_y(), cx.layout.small_font());
+    let y = cx.layout.heading_y();
+    let size = cx.layout.small_font();
+
+    // While the window is pinned, the follow button takes the place of this word.
     if !window.is_pinned {
-        TextBox::new(Anchor::End, point(columns.left - 3.0, y), size, f64::MAX).draw(
-            drawing,
-            "note",
-            t!("drawing-index"),
-        );
+        let line = TextBox::new(Anchor::End, point(columns.left - 3.0, y), size, f64::MAX);
+        line.draw(drawing, "note", t!("drawing-index"));
     }
 
     // If the numbers are too long to stand side by side, only every second or third is drawn.
-    let widest = text::width(
-        &window.first.saturating_add(window.columns).to_string(),
-        size,
-    ) + 3.0;
+    let end = window.first.saturating_add(window.columns);
+    let widest = text::width(&end.to_string(), size) + 3.0;
     let step = (widest / columns.pitch).ceil();
     for (column, index) in heading_indexes(cx, window).enumerate() {
         if index.is_multiple_of(step as u64) {
-            TextBox::centered(columns.center(column, y), size, step * columns.pitch).draw(
-                drawing,
-                "index",
-                &index.to_string(),
-            );
+            let line = TextBox::centered(columns.center(column, y), size, step * columns.pitch);
+            line.draw(drawing, "index", &index.to_string());
         }
     }
 }
@@ -448,30 +465,30 @@ fn draw_writes_heading(drawing: &mut Drawing, cx: &Context<'_>, window: LogWindo
     let first_after = cx.options.writes_before_crash.map(|writes| writes + 2);
     let Some(column) = heading_indexes(cx, window).position(|index| Some(index) == first_after)
     else {
-        return line(Anchor::Start, columns.left, layout.logs_width()).draw(
-            drawing,
-            "index",
-            t!("drawing-writes"),
-        );
+        let heading = line(Anchor::Start, columns.left, layout.logs_width());
+        heading.draw(drawing, "index", t!("drawing-writes"));
+        return;
     };
 
     let x = columns.center(column, 0.0).x - columns.pitch / 2.0;
-    line(Anchor::End, x - 7.0, x).draw(drawing, "index", t!("drawing-before-crash"));
-    line(Anchor::Start, x + 7.0, layout.width - x - 9.0).draw(
-        drawing,
-        "index",
-        t!("drawing-after"),
-    );
+    let before = line(Anchor::End, x - 7.0, x);
+    let after = line(Anchor::Start, x + 7.0, layout.width - x - 9.0);
+    before.draw(drawing, "index", t!("drawing-before-crash"));
+    after.draw(drawing, "index", t!("drawing-after"));
+    draw_divider(drawing, cx, x);
+}
 
-    // The line is interrupted, so that it crosses no label.
+/// Draws a vertical line through the heading and the logs. It is interrupted, so that it crosses no
+/// label.
+fn draw_divider(drawing: &mut Drawing, cx: &Context<'_>, x: f64) {
+    let layout = cx.layout;
+    let (_, cells_y) = layout.row_lines();
     let mut stroke =
         |y: f64, reach: f64| drawing.line("divider", point(x, y - reach), point(x, y + reach));
+
     stroke(layout.heading_y(), 0.6 * layout.small_font());
     for row in 0..cx.world.hosts().len() {
-        stroke(
-            layout.row_y(row) + layout.row_lines().1,
-            layout.cell_height / 2.0 + 3.0,
-        );
+        stroke(layout.row_y(row) + cells_y, layout.cell_height / 2.0 + 3.0);
     }
 }
 
@@ -488,11 +505,12 @@ fn draw_scroll_bar(drawing: &mut Drawing, layout: &Layout, window: LogWindow) {
     track.draw(drawing, "scroll-track");
 
     let hidden = (window.max_first - 1) as f64;
-    let width = track.width * (window.columns as f64 / (hidden + window.columns as f64)).max(0.15);
+    let visible_share = window.columns as f64 / (hidden + window.columns as f64);
+    let width = track.width * visible_share.max(MIN_THUMB_SHARE);
     let shift = (track.width - width) * ((window.first - 1) as f64 / hidden - 0.5);
-    RoundedBox {
+    let thumb = RoundedBox {
         width,
         ..track.at(track.center.offset(shift, 0.0))
-    }
-    .draw(drawing, "scroll-thumb");
+    };
+    thumb.draw(drawing, "scroll-thumb");
 }

@@ -63,6 +63,7 @@ impl MessageShape {
         } else {
             font
         };
+
         match &self.contents {
             Contents::Words(words) => RoundedBox::new(
                 ORIGIN,
@@ -82,6 +83,7 @@ impl MessageShape {
     pub(super) fn draw(&self, drawing: &mut Drawing) {
         let body = self.body();
         body.grown(4.0).draw(drawing, "mark");
+
         match &self.contents {
             Contents::Words(words) => {
                 body.draw(drawing, "plate");
@@ -89,26 +91,36 @@ impl MessageShape {
                     .draw(drawing, "words", words);
             }
             Contents::Cells { cells, style, more } => {
-                let mut at = point((style.width - body.width) / 2.0, 0.0);
-                if *more > 0 {
-                    style
-                        .area(at.offset(-CELL_GAP, -CELL_GAP))
-                        .draw(drawing, "cell open");
-                }
-                for cell in cells {
-                    style.draw(drawing, at, cell);
-                    at.x += style.width + CELL_GAP;
-                }
-                if *more > 0 {
-                    let corner = point(body.width / 2.0, 2.0 - body.height / 2.0);
-                    TextBox::centered(corner, 0.8 * self.font, f64::MAX).draw(
-                        drawing,
-                        "remark",
-                        &format!("+{more}"),
-                    );
-                }
+                self.draw_cells(drawing, body, cells, *style, *more);
             }
             Contents::Dot | Contents::SmallDot => body.draw(drawing, "plate"),
+        }
+    }
+
+    /// Draws `cells` side by side in `body`, with a stack and a count if there are `more`.
+    fn draw_cells(
+        &self,
+        drawing: &mut Drawing,
+        body: RoundedBox,
+        cells: &[Cell],
+        style: CellStyle,
+        more: u64,
+    ) {
+        let mut at = point((style.width - body.width) / 2.0, 0.0);
+        if more > 0 {
+            let sheet = style.area(at.offset(-CELL_GAP, -CELL_GAP));
+            sheet.draw(drawing, "cell open");
+        }
+
+        for cell in cells {
+            style.draw(drawing, at, cell);
+            at.x += style.width + CELL_GAP;
+        }
+
+        if more > 0 {
+            let corner = point(body.width / 2.0, 2.0 - body.height / 2.0);
+            let line = TextBox::centered(corner, 0.8 * self.font, f64::MAX);
+            line.draw(drawing, "remark", &format!("+{more}"));
         }
     }
 

@@ -63,9 +63,8 @@ pub struct DisplayOptions {
     pub partition_side: Vec<ServerId>,
     /// Servers involved in a violation, each with its label.
     pub violation_labels: Vec<(ServerId, String)>,
-    /// Messages that led to a violation: sender, receiver, label, and whether a rule forbids the
-    /// message.
-    pub arrows: Vec<(ServerId, ServerId, String, bool)>,
+    /// Messages that led to a violation.
+    pub arrows: Vec<CauseArrow>,
     /// Whether to draw the user's client, even if it has sent no request.
     pub has_user_client: bool,
     /// The number of that client's requests that only prepared the cluster. Its card omits their
@@ -77,6 +76,19 @@ pub struct DisplayOptions {
     pub is_figure: bool,
     /// Whether to draw for presentation mode, to be legible from a distance.
     pub is_presentation: bool,
+}
+
+/// A message that led to a violation, drawn as an arrow between two servers.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CauseArrow {
+    /// The sender.
+    pub from: ServerId,
+    /// The receiver.
+    pub to: ServerId,
+    /// The words on the arrow. They are omitted if there is no room for them.
+    pub label: String,
+    /// Whether the message is blamed for the violation, which makes its arrow red.
+    pub is_faulty: bool,
 }
 
 /// One SVG group of a drawing.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use raftworks_scenario::analysis::faults::active_faults;
 use raftworks_scenario::{CaptionTopic, Scenario, ScenarioWorld};
-use raftworks_sim::{ServerId, Time};
+use raftworks_sim::{Host, ServerId, Time};
 
 use super::client::{CardView, add_cards};
 use super::context::Context;
@@ -32,6 +32,10 @@ use crate::timeline::{Pacer, ShownMessage};
 const RESEATING_MS: f64 = 700.0;
 /// The number of steps in which a timer drains with reduced motion.
 const TIMER_STEPS: f64 = 4.0;
+/// The distance by which a click may miss a lane, in pixels.
+const LANE_REACH: f64 = 2.0;
+/// The factor by which a link that is not visible counts as farther from the pointer.
+const HIDDEN_LINK_PENALTY: f64 = 1.5;
 
 /// Draws the cluster view. It remembers the seats, the window on the logs and the parts.
 #[derive(Default)]
@@ -79,10 +83,34 @@ enum Motion {
     Seat(ServerId),
     Row(ServerId),
     Timer(ServerId),
-    /// The message of the flight at this position, or its arrow.
+    /// The message of the flight at this index.
     Message(usize),
+    /// The arrow of the flight at this index.
     Arrow(usize),
     Clock,
+}
+
+/// The two layers of messages. Dots pass behind the servers, and words in front of them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MessageLayer {
+    Dots,
+    Words,
+}
+
+/// Something that a click could select, and its distance from the pointer in pixels.
+struct Target {
+    selection: Selection,
+    distance: f64,
+}
+
+impl Item {
+    fn uncached(part: Rc<SvgPart>, motion: Motion) -> Item {
+        Item {
+            part,
+            view: None,
+            motion,
+        }
+    }
 }
 
 impl View {
@@ -137,6 +165,7 @@ impl Painter {
             layout: &layout,
             mentions: Mentions::of(world),
         };
+
         self.window.update(cx);
         self.flights = flight::update(cx, std::mem::take(&mut self.flights));
         self.timers = ElectionTimers::new(world);
@@ -144,9 +173,9 @@ impl Painter {
 
         self.reusable = self.items.drain(..).rev().collect();
         self.add_background(cx);
-        self.add_messages(false);
+        self.add_messages(MessageLayer::Dots);
         self.add_participants(cx);
-        self.add_messages(true);
+        self.add_messages(MessageLayer::Words);
         self.add_foreground(cx);
 
         let mut parts: Vec<Rc<SvgPart>> = self
@@ -154,13 +183,8 @@ impl Painter {
             .iter()
             .map(|item| Rc::clone(&item.part))
             .collect();
-        for part in &mut parts {
-            if options.is_figure
-                && let Some(Control::Select(target)) = part.control
-                && !matches!(target, Selection::Server(_))
-            {
-                Rc::make_mut(part).control = None;
-            }
+        if options.is_figure {
+            keep_only_server_buttons(&mut parts);
         }
         parts
     }
@@ -173,11 +197,11 @@ impl Painter {
         viewport: Viewport,
         options: &DisplayOptions,
     ) {
-        if !self
+        let is_same_scenario = self
             .scenario
             .as_ref()
-            .is_some_and(|scenario| Arc::ptr_eq(scenario, world.scenario()))
-        {
+            .is_some_and(|scenario| Arc::ptr_eq(scenario, world.scenario()));
+        if !is_same_scenario {
             *self = Painter {
                 scenario: Some(Arc::clone(world.scenario())),
                 ..Painter::default()
@@ -192,10 +216,15 @@ impl Painter {
         add_cards(&mut layout, world, options.has_user_client);
         if layout != *self.layout || viewport.reduced_motion != self.viewport.reduced_motion {
             let before = std::mem::replace(&mut self.layout, Rc::new(layout));
-            let (old, new) = (&before.seating.order, &self.layout.seating.order);
+            let old = &before.seating.order;
+            let new = &self.layout.seating.order;
             if old != new {
-                self.reseating = (old.len() == new.len()).then_some((before, pacer.screen_ms()));
+                // A server that has just joined has no seat to set out from.
+                let can_slide = old.len() == new.len();
+                self.reseating = can_slide.then_some((before, pacer.screen_ms()));
             }
+
+            // A `View` does not include the layout, so it cannot tell that its part is outdated.
             self.items.clear();
             self.flights.clear();
         }
@@ -222,9 +251,11 @@ impl Painter {
         if self.reseating.is_some() {
             return;
         }
+
         for outline in annotations::caption_outlines(cx) {
             self.add_fixed(outline);
         }
+
         let links = links::links(cx);
         for &link in &links {
             self.add(View::Link(link), Motion::Fixed);
@@ -241,24 +272,18 @@ impl Painter {
     fn add_arrows(&mut self) {
         for (index, flight) in self.flights.iter().enumerate() {
             if let Some(part) = flight.arrow.clone() {
-                self.items.push(Item {
-                    part,
-                    view: None,
-                    motion: Motion::Arrow(index),
-                });
+                self.items.push(Item::uncached(part, Motion::Arrow(index)));
             }
         }
     }
 
-    /// Adds either the messages with words, or the dots.
-    fn add_messages(&mut self, with_words: bool) {
+    fn add_messages(&mut self, layer: MessageLayer) {
+        let with_words = layer == MessageLayer::Words;
         for (index, flight) in self.flights.iter().enumerate() {
             if flight.course.shape.has_words() == with_words {
-                self.items.push(Item {
-                    part: Rc::clone(&flight.part),
-                    view: None,
-                    motion: Motion::Message(index),
-                });
+                let part = Rc::clone(&flight.part);
+                self.items
+                    .push(Item::uncached(part, Motion::Message(index)));
             }
         }
     }
@@ -266,37 +291,39 @@ impl Painter {
     fn add_participants(&mut self, cx: &Context<'_>) {
         let faults = active_faults(cx.world);
         for host in cx.world.hosts() {
-            let id = host.id();
-            let status = Status::new(cx, host, &faults);
-            let line = cx
-                .layout
-                .has_row_text()
-                .then(|| StatusView::new(cx, host, &status));
-            let is_term_displaced = line.as_ref().is_some_and(|line| line.displaces_term);
-
-            if let Some(class) = server::timer_class(cx, host).filter(|_| self.reseating.is_none())
-            {
-                self.add(View::Timer(id, class), Motion::Timer(id));
-            }
-            self.add(
-                View::Server(ServerView::new(cx, host, &status, is_term_displaced)),
-                Motion::Seat(id),
-            );
-            if cx.shows_logs() {
-                self.add(
-                    View::Log(LogView::new(cx, self.window, host)),
-                    Motion::Row(id),
-                );
-            }
-            if let Some(line) = line {
-                self.add(View::Status(line), Motion::Row(id));
-            }
+            self.add_server(cx, host, &Status::new(cx, host, &faults));
         }
+
         for card in &cx.layout.cards {
-            self.add(
-                View::Card(CardView::new(cx, card), card.area),
-                Motion::Fixed,
-            );
+            let view = View::Card(CardView::new(cx, card), card.area);
+            self.add(view, Motion::Fixed);
+        }
+    }
+
+    /// Adds a server with its timer, its log and its status line.
+    fn add_server(&mut self, cx: &Context<'_>, host: &Host, status: &Status) {
+        let id = host.id();
+        let line = cx
+            .layout
+            .has_row_text()
+            .then(|| StatusView::new(cx, host, status));
+        let is_term_displaced = line.as_ref().is_some_and(|line| line.displaces_term);
+
+        // A timer is drawn at its server's new seat, and cannot slide there with it.
+        if let Some(class) = server::timer_class(cx, host)
+            && self.reseating.is_none()
+        {
+            self.add(View::Timer(id, class), Motion::Timer(id));
+        }
+        let server = ServerView::new(cx, host, status, is_term_displaced);
+        self.add(View::Server(server), Motion::Seat(id));
+
+        if cx.shows_logs() {
+            let log = LogView::new(cx, self.window, host);
+            self.add(View::Log(log), Motion::Row(id));
+        }
+        if let Some(line) = line {
+            self.add(View::Status(line), Motion::Row(id));
         }
     }
 
@@ -308,12 +335,9 @@ impl Painter {
             self.add_fixed(logs::heading(cx, self.window));
         }
         self.add_fixed(annotations::omissions(cx));
-        let part = Rc::new(annotations::clock(cx.layout, cx.pacer.now().0));
-        self.items.push(Item {
-            part,
-            view: None,
-            motion: Motion::Clock,
-        });
+
+        let clock = Rc::new(annotations::clock(cx.layout, cx.pacer.now().0));
+        self.items.push(Item::uncached(clock, Motion::Clock));
     }
 
     /// Adds the part for `view`, and draws it only if it was not there last time.
@@ -322,6 +346,8 @@ impl Painter {
             .reusable
             .iter()
             .rposition(|item| item.view.as_ref() == Some(&view));
+
+        // Parts keep their order, so those that were drawn before the match can be dropped.
         let part = match found.and_then(|index| self.reusable.drain(index..).next()) {
             Some(item) => item.part,
             None => Rc::new(view.draw(&self.layout)),
@@ -336,50 +362,53 @@ impl Painter {
     /// Adds a part that is too cheap or too rare to be cached, unless it is empty.
     fn add_fixed(&mut self, part: SvgPart) {
         if !part.markup.is_empty() {
-            self.items.push(Item {
-                part: Rc::new(part),
-                view: None,
-                motion: Motion::Fixed,
-            });
+            self.items
+                .push(Item::uncached(Rc::new(part), Motion::Fixed));
         }
     }
 
     /// Returns the pose of each of the last parts, which must be [current](Painter::is_current).
     pub fn poses(&self, world: &ScenarioWorld, pacer: &Pacer) -> Vec<Pose> {
         let messages: Vec<ShownMessage<'_>> = pacer.messages().collect();
-        let topic = world.caption().and_then(|caption| caption.about);
-        let is_busy = topic
-            .is_some_and(|topic| !matches!(topic, CaptionTopic::Messages | CaptionTopic::Links))
-            || pacer.labels().next().is_some()
-            || messages.iter().any(|shown| shown.has_words);
-        let pose = |motion| {
-            Some(match motion {
-                Motion::Fixed => Pose::Fixed,
-                Motion::Seat(id) => self.reseated(pacer, self.layout.radius, &|layout| {
-                    layout.server(id).center
-                }),
-                Motion::Row(id) => {
-                    self.reseated(pacer, 0.0, &|layout| point(0.0, layout.lane(id).center.y))
-                }
-                Motion::Timer(id) => {
-                    self.timer_pose(self.timers.left(world.host(id)?, pacer.now().0))
-                }
-                Motion::Message(index) => {
-                    let flight = &self.flights[index];
-                    flight.pose(messages.get(flight.position)?, is_busy)
-                }
-                Motion::Arrow(index) => {
-                    let flight = &self.flights[index];
-                    flight.arrow_pose(messages.get(flight.position)?.progress)
-                }
-                // The clock shows whole milliseconds, so it stays the same in most frames.
-                Motion::Clock => Pose::Clock(Time(pacer.now().0 / 1_000 * 1_000)),
-            })
-        };
+        let is_busy = has_news(world, pacer, &messages);
         self.items
             .iter()
-            .map(|item| pose(item.motion).unwrap_or(Pose::Fixed))
+            .map(|item| {
+                self.pose(item.motion, world, pacer, &messages, is_busy)
+                    .unwrap_or(Pose::Fixed)
+            })
             .collect()
+    }
+
+    /// Returns the pose for `motion`, or `None` if its server or message no longer exists.
+    fn pose(
+        &self,
+        motion: Motion,
+        world: &ScenarioWorld,
+        pacer: &Pacer,
+        messages: &[ShownMessage<'_>],
+        is_busy: bool,
+    ) -> Option<Pose> {
+        Some(match motion {
+            Motion::Fixed => Pose::Fixed,
+            Motion::Seat(id) => self.reseated(pacer, self.layout.radius, &|layout| {
+                layout.server(id).center
+            }),
+            Motion::Row(id) => {
+                self.reseated(pacer, 0.0, &|layout| point(0.0, layout.lane(id).center.y))
+            }
+            Motion::Timer(id) => self.timer_pose(self.timers.left(world.host(id)?, pacer.now().0)),
+            Motion::Message(index) => {
+                let flight = &self.flights[index];
+                flight.pose(messages.get(flight.position)?, is_busy)
+            }
+            Motion::Arrow(index) => {
+                let flight = &self.flights[index];
+                flight.arrow_pose(messages.get(flight.position)?.progress)
+            }
+            // The clock shows whole milliseconds, so it stays the same in most frames.
+            Motion::Clock => Pose::Clock(Time(pacer.now().0 / 1_000 * 1_000)),
+        })
     }
 
     fn timer_pose(&self, left: f64) -> Pose {
@@ -389,6 +418,7 @@ impl Painter {
         Pose::Stroke(left)
     }
 
+    /// Returns how far the servers have moved to their new seats, from 0 to 1.
     fn reseating_progress(&self, pacer: &Pacer) -> f64 {
         match self.reseating {
             Some((_, since_ms)) if since_ms <= pacer.screen_ms() => {
@@ -404,6 +434,8 @@ impl Painter {
         let Some((before, _)) = &self.reseating else {
             return Pose::At(place(&self.layout), 1.0);
         };
+
+        // Smoothstep easing: the motion starts and ends at rest.
         let progress = self.reseating_progress(pacer);
         let eased = progress * progress * (3.0 - 2.0 * progress);
         let way = Route::straight(place(before), place(&self.layout)).bent(bend);
@@ -412,73 +444,86 @@ impl Painter {
 
     /// Returns what a click selects. Messages and links may be missed by `reach` pixels.
     pub fn selection_at(&self, pacer: &Pacer, at: Point, reach: f64) -> Selection {
-        let layout = &self.layout;
         let pointer = RoundedBox::disc(at, 0.0);
-        let servers = || layout.seating.order.iter().copied();
+        let bodies = self.body_targets(pacer, pointer);
+        let links = self.link_targets(at);
+        let lanes = self.server_targets(pointer, Layout::lane);
 
-        let mut bodies: Vec<_> = servers()
-            .map(|id| (layout.server(id).gap(pointer), Selection::Server(id)))
-            .collect();
-        for card in &layout.cards {
-            bodies.extend(
-                card.clients
-                    .first()
-                    .map(|&id| (card.area.gap(pointer), Selection::Client(id))),
-            );
-        }
-        for shown in pacer.messages().filter(|shown| shown.loss.is_none()) {
-            if let Some(flight) = self
-                .flights
-                .iter()
-                .find(|flight| flight.id == shown.message.id)
-            {
-                bodies.push((
-                    flight.course.area(shown.progress).gap(pointer),
-                    Selection::Message(flight.id),
-                ));
-            }
-        }
-
-        let links = self.link_distances(at);
-        let lanes: Vec<_> = servers()
-            .map(|id| (layout.lane(id).gap(pointer), Selection::Server(id)))
-            .collect();
-        let layers = [
-            (&bodies, reach / 2.0),
-            (&links, reach),
-            (&bodies, reach),
-            (&lanes, 2.0),
-        ];
-        layers
-            .into_iter()
-            .find_map(|(layer, reach)| nearest(layer, reach))
+        // Links end at the servers and run under the messages. A body wins if the click is close to
+        // it, and gets a second chance if no link is within reach.
+        nearest(&bodies, reach / 2.0)
+            .or_else(|| nearest(&links, reach))
+            .or_else(|| nearest(&bodies, reach))
+            .or_else(|| nearest(&lanes, LANE_REACH))
             .unwrap_or_default()
     }
 
     /// Returns the nearest link within `reach` pixels, even if something else is nearer.
     pub fn link_at(&self, at: Point, reach: f64) -> Option<Selection> {
-        nearest(&self.link_distances(at), reach)
+        nearest(&self.link_targets(at), reach)
     }
 
-    fn link_distances(&self, at: Point) -> Vec<(f64, Selection)> {
-        let mut links = Vec::new();
-        for item in &self.items {
-            if let Some(View::Link(LinkView {
-                ends: (a, b),
-                emphasis,
-                ..
-            })) = item.view
-            {
-                // A link that the user cannot see must not take a tap that was meant for a lane.
-                let is_hidden = matches!(emphasis, Emphasis::Walled | Emphasis::Idle);
-                let distance = self.layout.link(a, b).distance_to(at);
-                links.push((
-                    if is_hidden { 1.5 * distance } else { distance },
-                    Selection::Link(a, b),
-                ));
+    /// Returns the servers, each measured from the box that `area` gives it.
+    fn server_targets(
+        &self,
+        pointer: RoundedBox,
+        area: fn(&Layout, ServerId) -> RoundedBox,
+    ) -> Vec<Target> {
+        self.layout
+            .seating
+            .order
+            .iter()
+            .map(|&id| Target {
+                selection: Selection::Server(id),
+                distance: area(&self.layout, id).gap(pointer),
+            })
+            .collect()
+    }
+
+    /// Returns the servers, the clients and the messages that are not lost.
+    fn body_targets(&self, pacer: &Pacer, pointer: RoundedBox) -> Vec<Target> {
+        let mut targets = self.server_targets(pointer, Layout::server);
+
+        for card in &self.layout.cards {
+            if let Some(&id) = card.clients.first() {
+                targets.push(Target {
+                    selection: Selection::Client(id),
+                    distance: card.area.gap(pointer),
+                });
             }
         }
-        links
+
+        for shown in pacer.messages().filter(|shown| shown.loss.is_none()) {
+            let id = shown.message.id;
+            if let Some(flight) = self.flights.iter().find(|flight| flight.id == id) {
+                targets.push(Target {
+                    selection: Selection::Message(id),
+                    distance: flight.course.area(shown.progress).gap(pointer),
+                });
+            }
+        }
+        targets
+    }
+
+    fn link_targets(&self, at: Point) -> Vec<Target> {
+        let mut targets = Vec::new();
+        for item in &self.items {
+            let Some(View::Link(link)) = &item.view else {
+                continue;
+            };
+            let (a, b) = link.ends;
+            let mut distance = self.layout.link(a, b).distance_to(at);
+
+            // A link that the user cannot see must not take a tap that was meant for a lane.
+            if matches!(link.emphasis, Emphasis::Walled | Emphasis::Idle) {
+                distance *= HIDDEN_LINK_PENALTY;
+            }
+            targets.push(Target {
+                selection: Selection::Link(a, b),
+                distance,
+            });
+        }
+        targets
     }
 
     /// Returns how a click on the heading of the logs moves them, or `None` for a click elsewhere.
@@ -487,15 +532,13 @@ impl Painter {
         if self.window.is_pinned && logs::follow_button(&self.layout).gap(pointer) <= reach {
             return Some(LogScroll::Follow);
         }
+
         let slider = logs::slider(&self.layout);
         if self.column_width_at(at).is_none() || slider.gap(pointer) > 0.0 {
             return None;
         }
-        Some(LogScroll::Pages(if at.x < slider.center.x {
-            -1
-        } else {
-            1
-        }))
+        let pages = if at.x < slider.center.x { -1 } else { 1 };
+        Some(LogScroll::Pages(pages))
     }
 
     /// Returns the width of a column if `at` is over logs that can be moved.
@@ -511,8 +554,29 @@ impl Painter {
     }
 }
 
-/// Returns the candidate with the least distance, if that is within `reach`.
-fn nearest(candidates: &[(f64, Selection)], reach: f64) -> Option<Selection> {
-    let (distance, selection) = candidates.iter().min_by(|a, b| a.0.total_cmp(&b.0))?;
-    (*distance <= reach).then_some(*selection)
+/// Turns every button except the servers into a plain part.
+fn keep_only_server_buttons(parts: &mut [Rc<SvgPart>]) {
+    for part in parts {
+        if let Some(Control::Select(target)) = part.control
+            && !matches!(target, Selection::Server(_))
+        {
+            Rc::make_mut(part).control = None;
+        }
+    }
+}
+
+/// Returns whether something deserves more attention than the routine messages.
+fn has_news(world: &ScenarioWorld, pacer: &Pacer, messages: &[ShownMessage<'_>]) -> bool {
+    let topic = world.caption().and_then(|caption| caption.about);
+    topic.is_some_and(|topic| !matches!(topic, CaptionTopic::Messages | CaptionTopic::Links))
+        || pacer.labels().next().is_some()
+        || messages.iter().any(|shown| shown.has_words)
+}
+
+/// Returns the selection of the nearest target, if that is within `reach`.
+fn nearest(targets: &[Target], reach: f64) -> Option<Selection> {
+    let target = targets
+        .iter()
+        .min_by(|a, b| a.distance.total_cmp(&b.distance))?;
+    (target.distance <= reach).then_some(target.selection)
 }

@@ -30,6 +30,7 @@ impl Seating {
         } else {
             self.clone()
         };
+
         for host in &world.hosts()[next.order.len()..] {
             next.order.push(host.id());
         }
@@ -45,7 +46,7 @@ impl Seating {
         next
     }
 
-    /// Seats the sides in the order of their mean rows, which keeps the ways short.
+    /// Seats the sides in the order of their mean rows, so that the servers do not move far.
     fn group(&mut self, mut sides: Vec<Vec<ServerId>>) {
         let mut order = Vec::new();
         self.boundaries.clear();
@@ -64,6 +65,7 @@ impl Seating {
         100 * servers.iter().map(|&id| self.row(id)).sum::<usize>() / servers.len()
     }
 
+    /// Returns the row of a server, or 0 if it has no seat.
     pub(super) fn row(&self, id: ServerId) -> usize {
         self.order
             .iter()

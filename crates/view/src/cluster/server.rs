@@ -14,6 +14,7 @@ use super::geometry::{ORIGIN, RoundedBox, point};
 use super::layout::{Layout, TIMER_RADIUS};
 use super::status::{Status, list};
 use super::text::{self, MIN_FONT, TextBox};
+use super::timers::election_deadline;
 use super::{SvgPart, classes, translate};
 use crate::markup::number::{Fixed, tenths};
 use crate::markup::svg::{Drawing, Point, polyline};
@@ -28,6 +29,8 @@ pub(super) const MIN_RADIUS_FOR_TERM: f64 = 24.0;
 const MIN_RADIUS_FOR_DISPLACED_TERM: f64 = 18.0;
 /// The radius for which the icons of badges are drawn.
 const ICON_RADIUS: f64 = 13.0;
+/// The centers of a server's badges, in multiples of its radius. Further badges are not drawn.
+const BADGE_POSITIONS: [(f64, f64); 3] = [(0.98, -0.72), (-0.9, -0.8), (1.05, 0.85)];
 
 /// A sign for the part of a server that is faulty.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -73,28 +76,7 @@ impl ServerView {
         status: &Status,
         is_term_displaced: bool,
     ) -> ServerView {
-        let (id, node) = (host.id(), host.node());
-        let role_class = match status.role {
-            None => "down",
-            Some(Role::Leader) => "leader",
-            Some(Role::Follower) => "follower",
-            Some(Role::Candidate) => "candidate",
-            Some(Role::PreCandidate) => "candidate pre-candidate",
-        };
-        let is_invited = cx
-            .world
-            .invitation()
-            .is_some_and(|invitation| invitation.servers.contains(&id));
-        let states = [
-            (host.is_paused(), "paused"),
-            (status.membership == MemberRole::Learner, "learner"),
-            (status.membership == MemberRole::NonMember, "outside"),
-            (cx.violation_label(id).is_some(), "wrong"),
-            (cx.options.selection == Selection::Server(id), "chosen"),
-            (cx.options.partition_side.contains(&id), "on-side"),
-            (is_invited && !cx.options.is_figure, "invited"),
-            (cx.layout.ring.is_some(), "in-ring"),
-        ];
+        let id = host.id();
 
         // On a small server, the tag of a joint configuration would cover the term.
         let min_radius = if is_term_displaced && status.joint.is_none() {
@@ -102,14 +84,12 @@ impl ServerView {
         } else {
             MIN_RADIUS_FOR_TERM
         };
+        let has_room_for_term = cx.layout.radius >= min_radius;
 
         ServerView {
             id,
-            class: classes(
-                &["server", &term_class(cx.color(node.term())), role_class],
-                &states,
-            ),
-            term: status.term.filter(|_| cx.layout.radius >= min_radius),
+            class: server_class(cx, host, status),
+            term: if has_room_for_term { status.term } else { None },
             role: status.role,
             badges: status.faults.iter().map(|(badge, _)| *badge).collect(),
             tag: tag(cx, id, status),
@@ -122,20 +102,7 @@ impl ServerView {
     pub(super) fn draw(&self, radius: f64) -> SvgPart {
         let mut drawing = Drawing::default();
         drawing.circle("mark", ORIGIN, 1.33 * radius, None);
-        match self.role {
-            Some(Role::Leader) => {
-                let corners = (0..6).map(|corner| {
-                    let (sin, cos) = (TAU * f64::from(corner) / 6.0).sin_cos();
-                    point(1.12 * radius * sin, 1.12 * radius * cos)
-                });
-                drawing.path("body", &polyline(corners, true), None);
-            }
-            Some(Role::Candidate | Role::PreCandidate) => {
-                drawing.circle("body", ORIGIN, 0.88 * radius, None);
-                drawing.unit_path("edge", &circle_path(ORIGIN, 0.93 * radius), 0.15 * radius);
-            }
-            Some(Role::Follower) | None => drawing.circle("body", ORIGIN, radius, None),
-        }
+        self.draw_body(&mut drawing, radius);
         self.draw_name(&mut drawing, radius);
         self.draw_tag(&mut drawing, radius);
         self.draw_badges(&mut drawing, radius);
@@ -150,36 +117,57 @@ impl ServerView {
         )
     }
 
+    /// Draws the shape of the role: a hexagon for a leader, a disc with an edge for a candidate, and
+    /// otherwise a plain disc.
+    fn draw_body(&self, drawing: &mut Drawing, radius: f64) {
+        match self.role {
+            Some(Role::Leader) => {
+                let corners = (0..6).map(|corner| {
+                    let (sin, cos) = (TAU * f64::from(corner) / 6.0).sin_cos();
+                    point(1.12 * radius * sin, 1.12 * radius * cos)
+                });
+                drawing.path("body", &polyline(corners, true), None);
+            }
+            Some(Role::Candidate | Role::PreCandidate) => {
+                drawing.circle("body", ORIGIN, 0.88 * radius, None);
+                drawing.unit_path("edge", &circle_path(ORIGIN, 0.93 * radius), 0.15 * radius);
+            }
+            Some(Role::Follower) | None => drawing.circle("body", ORIGIN, radius, None),
+        }
+    }
+
     fn draw_name(&self, drawing: &mut Drawing, radius: f64) {
         let line = |y: f64, size: f64| {
             TextBox::centered(point(0.0, y * radius), size * radius, 1.55 * radius)
         };
         let name = format!("S{}", self.id);
+
         if let Some(term) = self.term {
-            line(-0.29, 0.56).draw(drawing, "name", &name);
-            line(0.24_f64.max(MIN_FONT / radius - 0.29), 0.35).draw_first(
-                drawing,
-                "term",
-                &[&t!("drawing-term", term), &term.to_string()],
-            );
-        } else if 2.0 * radius >= MIN_FONT {
+            // On a small server, the term moves down so that the two lines do not overlap.
+            let name_y = -0.29;
+            let term_y = f64::max(0.24, MIN_FONT / radius + name_y);
+            let choices: [&str; 2] = [&t!("drawing-term", term), &term.to_string()];
+            line(name_y, 0.56).draw(drawing, "name", &name);
+            line(term_y, 0.35).draw_first(drawing, "term", &choices);
+            return;
+        }
+        if 2.0 * radius < MIN_FONT {
+            return;
+        }
+
+        let mut only_line = line(0.0, 0.7);
+        if only_line.fits(&name) {
+            only_line.draw(drawing, "name", &name);
+        } else {
             // A bare number may take the whole disc.
-            let mut line = line(0.0, 0.7);
-            if line.fits(&name) {
-                return line.draw(drawing, "name", &name);
-            }
-            line.max_width = 1.85 * radius;
-            line.draw_first(drawing, "name", &[&name[1..]]);
+            only_line.max_width = 1.85 * radius;
+            only_line.draw_first(drawing, "name", &[&name[1..]]);
         }
     }
 
     fn draw_badges(&self, drawing: &mut Drawing, radius: f64) {
         let size = 0.27 * radius + 4.5;
-        for (badge, (x, y)) in self
-            .badges
-            .iter()
-            .zip([(0.98, -0.72), (-0.9, -0.8), (1.05, 0.85)])
-        {
+        for (badge, (x, y)) in self.badges.iter().zip(BADGE_POSITIONS) {
             let at = point(x * radius, y * radius);
             drawing.circle("badge", at, size, None);
             let transform = format!("{} scale({})", translate(at), Fixed(size / ICON_RADIUS, 2));
@@ -204,14 +192,43 @@ impl ServerView {
     }
 }
 
+fn server_class(cx: &Context<'_>, host: &Host, status: &Status) -> String {
+    let id = host.id();
+    let color = term_class(cx.color(host.node().term()));
+    let role_class = match status.role {
+        None => "down",
+        Some(Role::Leader) => "leader",
+        Some(Role::Follower) => "follower",
+        Some(Role::Candidate) => "candidate",
+        Some(Role::PreCandidate) => "candidate pre-candidate",
+    };
+
+    let is_invited = cx
+        .world
+        .invitation()
+        .is_some_and(|invitation| invitation.servers.contains(&id));
+    let states = [
+        (host.is_paused(), "paused"),
+        (status.membership == MemberRole::Learner, "learner"),
+        (status.membership == MemberRole::NonMember, "outside"),
+        (cx.violation_label(id).is_some(), "wrong"),
+        (cx.options.selection == Selection::Server(id), "chosen"),
+        (cx.options.partition_side.contains(&id), "on-side"),
+        (is_invited && !cx.options.is_figure, "invited"),
+        (cx.layout.ring.is_some(), "in-ring"),
+    ];
+    classes(&["server", &color, role_class], &states)
+}
+
 /// Returns the text of a server's tag. The label comes last, because the end may be truncated.
 fn tag(cx: &Context<'_>, id: ServerId, status: &Status) -> String {
-    let labels = &cx.world.scenario().server_labels;
     // In a ring, neighbors would cover each other's labels.
     let has_room = cx.layout.ring.is_none() || cx.options.selection == Selection::Server(id);
+    let labels = &cx.world.scenario().server_labels;
     let label = labels.iter().rfind(|(server, _)| has_room && *server == id);
+
     list(vec![
-        status.joint.map_or("", |(tag, _)| tag),
+        status.joint.map_or("", |joint| joint.tag),
         label.map_or("", |(_, text)| text),
     ])
 }
@@ -224,19 +241,13 @@ fn circle_path(at: Point, radius: f64) -> String {
 
 /// Returns the CSS class of a server's election timer, or `None` if the timer is not drawn.
 pub(super) fn timer_class(cx: &Context<'_>, host: &Host) -> Option<&'static str> {
-    let node = host.node();
-    let is_known = if node.is_external() {
-        node.timer()
-    } else {
-        node.deadline()
-    }
-    .is_some();
-    let is_running = host.is_up() && !node.is_leader() && is_known;
+    let is_running = election_deadline(host).is_some();
     // While repeated elections are skipped, the rings would only flicker.
-    let flickers = cx.pacer.is_skipping() && cx.pacer.is_gray(node.term());
+    let flickers = cx.pacer.is_skipping() && cx.pacer.is_gray(host.node().term());
     if !cx.shows(Details::TIMERS) || !is_running || flickers {
         return None;
     }
+
     Some(if cx.is_about(CaptionTopic::ElectionTimer) {
         "timer is-topic"
     } else {
@@ -263,18 +274,16 @@ pub(super) fn lane_class(cx: &Context<'_>, id: ServerId) -> String {
         .world
         .caption()
         .is_some_and(|caption| !caption.outlines.is_empty());
+    let is_named = cx.mentions.servers.contains(&id) && !has_outlines;
+    let is_deciding = cx
+        .label(Address::Server(id))
+        .is_some_and(|shown| shown.is_prominent);
     let is_chosen =
         cx.options.selection == Selection::Server(id) || cx.options.partition_side.contains(&id);
+
     let states = [
-        (
-            cx.label(Address::Server(id))
-                .is_some_and(|shown| shown.is_prominent),
-            "is-deciding",
-        ),
-        (
-            cx.mentions.servers.contains(&id) && !has_outlines,
-            "is-named",
-        ),
+        (is_deciding, "is-deciding"),
+        (is_named, "is-named"),
         (is_chosen, "is-chosen"),
     ];
     classes(&["lane"], &states)
@@ -287,15 +296,20 @@ pub(super) fn lane(layout: &Layout, id: ServerId, class: &str) -> SvgPart {
     if layout.ring.is_some() {
         area.draw(&mut drawing, "band");
     } else {
-        let start = area
-            .center
-            .offset((area.height - area.width) / 2.0, -area.height / 2.0);
-        let length = area.width - area.height / 2.0 - area.radius;
-        let side = area.height - 2.0 * area.radius;
-        let [x, y, length, side, r] = [start.x, start.y, length, side, area.radius].map(tenths);
-        let path =
-            format!("M{x} {y}h{length}q{r} 0 {r} {r}v{side}q0 {r}-{r} {r}H{x}A1 1 0 0 1 {x} {y}");
-        drawing.path("band", &path, None);
+        drawing.path("band", &lane_path(area), None);
     }
     SvgPart::decorative(format!("lane-{id}"), class, drawing)
+}
+
+/// Returns the outline of `area` with a semicircle as its left end.
+fn lane_path(area: RoundedBox) -> String {
+    let start = area
+        .center
+        .offset((area.height - area.width) / 2.0, -area.height / 2.0);
+    let length = area.width - area.height / 2.0 - area.radius;
+    let side = area.height - 2.0 * area.radius;
+
+    // SVG scales up an arc whose radius is too small, so `A1 1` is a semicircle of any height.
+    let [x, y, length, side, r] = [start.x, start.y, length, side, area.radius].map(tenths);
+    format!("M{x} {y}h{length}q{r} 0 {r} {r}v{side}q0 {r}-{r} {r}H{x}A1 1 0 0 1 {x} {y}")
 }

@@ -1,4 +1,4 @@
-//! Words and draws the line above a server's log.
+//! Composes and draws the status line above a server's log.
 //!
 //! The line states the role and the faults. While the server has a label, the label takes its place,
 //! so that two labels can never collide.
@@ -32,8 +32,9 @@ pub(super) struct Status {
     /// The term, unless it is hidden or unknown.
     pub(super) term: Option<Term>,
     pub(super) membership: MemberRole,
-    /// The server's part in a joint configuration, as a tag and in words.
-    pub(super) joint: Option<(&'static str, &'static str)>,
+    /// The server's part in a joint configuration.
+    pub(super) joint: Option<JointRole>,
+    /// The badge and the description of each fault.
     pub(super) faults: Vec<(Badge, &'static str)>,
     /// The effect of a stuck disk or a one-way cut on the server.
     hindrance: Option<String>,
@@ -43,12 +44,23 @@ pub(super) struct Status {
     activity: Option<String>,
 }
 
+/// The sets of voters that a server belongs to in a joint configuration (§6): old, new or both.
+#[derive(Clone, Copy)]
+pub(super) struct JointRole {
+    /// The short form, for the plate below the server.
+    pub(super) tag: &'static str,
+    /// The long form, for the status line and screen readers.
+    words: &'static str,
+}
+
 impl Status {
     pub(super) fn new(cx: &Context<'_>, host: &Host, faults: &[ActiveFault]) -> Status {
-        let (id, node) = (host.id(), host.node());
+        let id = host.id();
+        let node = host.node();
         let configuration = configuration_for(cx.world, host);
         let membership =
             configuration.map_or(MemberRole::Voter, |members| member_role(members, id));
+
         let has_role = cx.shows(Details::ROLES) && node.reports_status();
         let role = if has_role {
             node.role()
@@ -62,21 +74,23 @@ impl Status {
             (Role::Follower, MemberRole::NonMember) => t!("drawing-outside"),
             _ => role_name(role),
         };
+
         Status {
             role: host.is_up().then_some(role),
             term: (node.reports_status() && cx.shows(Details::TERMS)).then_some(node.term()),
             membership,
             joint: configuration.and_then(|configuration| joint_role(configuration, id)),
             faults: marked_faults(host, faults),
-            hindrance: hindrance(cx.world, host).filter(|_| host.is_up()),
+            hindrance: hindrance(cx.world, host),
             role_text,
-            activity: activity(cx, host).filter(|_| has_role && host.is_up()),
+            activity: if has_role { activity(cx, host) } else { None },
         }
     }
 
     /// Returns the server's name for screen readers, with as much as is known about it.
     pub(super) fn accessible_name(&self, cx: &Context<'_>, host: &Host) -> String {
-        let (server, node) = (host.id(), host.node());
+        let server = host.id();
+        let node = host.node();
         let name = if node.reports_status() {
             t!("cluster-server", server, term = node.term())
         } else {
@@ -90,7 +104,7 @@ impl Status {
 
         let mut facts = vec![&*name, self.role_text];
         facts.extend(self.activity.as_deref());
-        facts.extend(self.joint.map(|(_, words)| words));
+        facts.extend(self.joint.map(|joint| joint.words));
         facts.extend(self.faults.iter().map(|(_, words)| words));
         facts.extend(self.hindrance.as_deref());
         facts.extend(
@@ -120,18 +134,25 @@ pub(super) fn list(mut phrases: Vec<&str>) -> String {
     phrases.join(", ")
 }
 
-fn joint_role(configuration: &Configuration, id: ServerId) -> Option<(&'static str, &'static str)> {
+fn joint_role(configuration: &Configuration, id: ServerId) -> Option<JointRole> {
     let is_old = configuration.outgoing()?.voters().contains(&id);
-    match (is_old, configuration.members()?.voters().contains(&id)) {
-        (true, true) => Some((t!("drawing-tag-both"), t!("drawing-in-both"))),
-        (true, false) => Some((t!("drawing-tag-old"), t!("drawing-in-old"))),
-        (false, true) => Some((t!("drawing-tag-new"), t!("drawing-in-new"))),
-        (false, false) => None,
-    }
+    let is_new = configuration.members()?.voters().contains(&id);
+    let (tag, words) = match (is_old, is_new) {
+        (true, true) => (t!("drawing-tag-both"), t!("drawing-in-both")),
+        (true, false) => (t!("drawing-tag-old"), t!("drawing-in-old")),
+        (false, true) => (t!("drawing-tag-new"), t!("drawing-in-new")),
+        (false, false) => return None,
+    };
+    Some(JointRole { tag, words })
 }
 
+/// Describes a leader's transfer, or the votes that a candidate has collected.
 fn activity(cx: &Context<'_>, host: &Host) -> Option<String> {
-    let (world, node) = (cx.world, host.node());
+    if !host.is_up() {
+        return None;
+    }
+
+    let node = host.node();
     if let Some(server) = node.transfer_target() {
         return Some(t!("drawing-transferring", server));
     }
@@ -143,20 +164,23 @@ fn activity(cx: &Context<'_>, host: &Host) -> Option<String> {
     let has_granted = |&&voter: &&ServerId| {
         node.votes().any(|vote| vote == (voter, true)) || (node.is_external() && voter == host.id())
     };
-    let voters = node.configuration().voters();
-    let (votes, voters) = (voters.iter().filter(has_granted).count(), voters.len());
+    let electorate = node.configuration().voters();
+    let votes = electorate.iter().filter(has_granted).count();
+    let voters = electorate.len();
 
-    // Only then does a single, known number of votes decide.
-    let is_plain = !node.configuration().is_joint()
+    // A joint configuration has two quorums, and an external server or one with a disabled rule may
+    // count differently.
+    let has_known_quorum = !node.configuration().is_joint()
         && !node.is_external()
-        && world.ever_disabled_rules().is_empty();
+        && cx.world.ever_disabled_rules().is_empty();
     // A term of two digits leaves a narrow lane room only for the shorter wording.
     let has_room = !cx.layout.is_narrow() || node.term() < Term(10);
+
     Some(match node.role() {
         // A candidate has voted for itself, but counts that vote only once it is durable.
         Role::Candidate if votes == 0 => return None,
         Role::PreCandidate => t!("drawing-pre-votes", votes, voters),
-        _ if is_plain && has_room => {
+        _ if has_known_quorum && has_room => {
             let needed = node.configuration().members()?.quorums().election;
             t!("drawing-votes-needed", count = votes, needed)
         }
@@ -164,7 +188,12 @@ fn activity(cx: &Context<'_>, host: &Host) -> Option<String> {
     })
 }
 
+/// Describes what a one-way cut or a stuck disk keeps a running server from doing.
 fn hindrance(world: &ScenarioWorld, host: &Host) -> Option<String> {
+    if !host.is_up() {
+        return None;
+    }
+
     let mut peers = one_way_cuts(world, host.id());
     if let Some(peer) = peers.next() {
         return Some(match peers.count() {
@@ -188,6 +217,7 @@ fn marked_faults(host: &Host, faults: &[ActiveFault]) -> Vec<(Badge, &'static st
     if host.is_paused() {
         marks.push((Badge::Paused, t!("drawing-paused")));
     }
+
     for fault in faults {
         if let ActiveFault::Servers(fault, servers) = fault
             && servers.contains(&host.id())
@@ -262,6 +292,7 @@ impl StatusView {
         let is_topic = is_about_term
             || (progress.is_some() && cx.is_about(CaptionTopic::Progress))
             || (is_about_values && fact.is_some());
+
         let line = label_line(cx, host, is_topic)
             .unwrap_or_else(|| role_line(cx.layout, status, progress.or(fact).as_deref()));
         StatusView {
@@ -275,25 +306,7 @@ impl StatusView {
 
     /// Draws the text, with the middle of its row at height 0.
     pub(super) fn draw(&self, layout: &Layout) -> SvgPart {
-        let (status_y, cells_y) = layout.row_lines();
-        let y = if self.has_log || self.value.is_some() {
-            status_y
-        } else {
-            0.0
-        };
-        let is_beside_log = layout.ring.is_some() && self.has_log;
-        let right = if is_beside_log {
-            layout.logs_left - 8.0
-        } else {
-            layout.width - layout.margin - 2.0
-        };
-        let mut line = TextBox::new(
-            Anchor::Start,
-            point(layout.status_left, y),
-            layout.font,
-            right - layout.status_left,
-        );
-
+        let mut line = self.text_box(layout);
         let mut drawing = Drawing::default();
         let class = match &self.line {
             Line::Role {
@@ -310,7 +323,7 @@ impl StatusView {
                 is_round,
             } => {
                 // Beside a ring, a label that has no column of its own covers the log.
-                if is_beside_log && !line.fits(text) {
+                if self.is_beside_log(layout) && !line.fits(text) {
                     let lane = layout.lane(self.id);
                     lane.at(point(lane.center.x, 0.0))
                         .draw(&mut drawing, "behind");
@@ -320,22 +333,29 @@ impl StatusView {
                 class
             }
         };
+
         if let Some(value) = &self.value {
-            let (class, ems) = if value.contains('=') {
-                ("value", 1.6)
-            } else {
-                ("note", 1.2)
-            };
-            let size = (ems * layout.font).min(0.85 * layout.cell_height);
-            TextBox::new(
-                Anchor::Start,
-                point(layout.logs_left, cells_y),
-                size,
-                layout.logs_width(),
-            )
-            .draw(&mut drawing, class, value);
+            draw_value(&mut drawing, layout, value);
         }
         SvgPart::decorative(format!("status-{}", self.id), class, drawing)
+    }
+
+    /// Returns whether the line is to the left of the log, as in a ring, rather than above it.
+    fn is_beside_log(&self, layout: &Layout) -> bool {
+        layout.ring.is_some() && self.has_log
+    }
+
+    fn text_box(&self, layout: &Layout) -> TextBox {
+        let (status_y, _) = layout.row_lines();
+        let shares_row = self.has_log || self.value.is_some();
+        let at = point(layout.status_left, if shares_row { status_y } else { 0.0 });
+
+        let right = if self.is_beside_log(layout) {
+            layout.logs_left - 8.0
+        } else {
+            layout.width - layout.margin - 2.0
+        };
+        TextBox::new(Anchor::Start, at, layout.font, right - layout.status_left)
     }
 
     fn draw_role(
@@ -346,16 +366,15 @@ impl StatusView {
         fact: &str,
         is_leader: bool,
     ) {
-        // If space is short, the role gives way to the fact, because the shape shows it too.
         let name = format!("S{}", self.id);
-        let role = match (role, fact) {
-            ("", _) | (_, "") => role.to_owned(),
-            _ if text::width(&format!("{name} {role}, {fact}"), line.size)
-                <= line.max_width + 4.0 =>
-            {
-                format!("{role},")
-            }
-            _ => String::new(),
+        let fits = |words: &str| text::width(words, line.size) <= line.max_width + 4.0;
+        let role = if role.is_empty() || fact.is_empty() {
+            role.to_owned()
+        } else if fits(&format!("{name} {role}, {fact}")) {
+            format!("{role},")
+        } else {
+            // The role gives way to the fact, because the server's shape shows it too.
+            String::new()
         };
 
         let role_class = if is_leader { "role is-strong" } else { "role" };
@@ -363,12 +382,14 @@ impl StatusView {
             if words.is_empty() || line.max_width < 1.5 * line.size {
                 continue;
             }
+
             let width = text::width(words, line.size).min(line.max_width);
             TextBox {
                 max_width: width,
                 ..line
             }
             .draw(drawing, class, words);
+
             line.at.x += width + 0.3 * line.size;
             line.max_width -= width + 0.3 * line.size;
         }
@@ -409,6 +430,20 @@ impl StatusView {
     }
 }
 
+/// Draws the state machine's value, or the note that it has none, in place of the log.
+fn draw_value(drawing: &mut Drawing, layout: &Layout, value: &str) {
+    let (class, ems) = if value.contains('=') {
+        ("value", 1.6)
+    } else {
+        ("note", 1.2)
+    };
+    let size = (ems * layout.font).min(0.85 * layout.cell_height);
+
+    let (_, cells_y) = layout.row_lines();
+    let at = point(layout.logs_left, cells_y);
+    TextBox::new(Anchor::Start, at, size, layout.logs_width()).draw(drawing, class, value);
+}
+
 /// Returns the label of a server, if it has one. `is_topic` says that the label would hide a fact
 /// that the caption is about.
 fn label_line(cx: &Context<'_>, host: &Host, is_topic: bool) -> Option<Line> {
@@ -421,13 +456,16 @@ fn label_line(cx: &Context<'_>, host: &Host, is_topic: bool) -> Option<Line> {
     }
 
     let shown = cx.label(Address::Server(host.id()))?;
-    let hides_log = cx.layout.ring.is_some() && cx.layout.is_narrow();
-    let hides_votes = host.is_up() && host.node().role() == Role::Candidate;
-    if (is_topic && !cx.viewport.is_playing)
-        || ((is_topic || hides_log || hides_votes) && !shown.is_prominent)
-    {
+    if is_topic && !cx.viewport.is_playing {
         return None;
     }
+
+    let hides_log = cx.layout.ring.is_some() && cx.layout.is_narrow();
+    let hides_votes = host.is_up() && host.node().role() == Role::Candidate;
+    if !shown.is_prominent && (is_topic || hides_log || hides_votes) {
+        return None;
+    }
+
     // A pause would keep an old label forever, although the caption has moved on.
     if !shown.is_prominent && !cx.viewport.is_playing && cx.world.caption().is_some() {
         return None;
@@ -450,33 +488,47 @@ fn label_line(cx: &Context<'_>, host: &Host, is_topic: bool) -> Option<Line> {
     })
 }
 
+/// Returns the line of a server without a label: its role, and `fact` followed by its faults.
 fn role_line(layout: &Layout, status: &Status, fact: Option<&str>) -> Line {
-    let faults = status.faults.iter().map(|(_, words)| *words);
-    let faults = faults.chain(status.hindrance.as_deref());
-    let fact = list(fact.into_iter().chain(faults).collect());
+    let faults = status
+        .faults
+        .iter()
+        .map(|(_, words)| *words)
+        .chain(status.hindrance.as_deref());
+    let facts = list(fact.into_iter().chain(faults).collect());
 
     // A small server has no room for its term.
-    let term = status
-        .term
-        .filter(|_| layout.radius < MIN_RADIUS_FOR_TERM && status.role.is_some());
-    let term = term.map(|term| t!("drawing-term", term));
-    let joint = status
-        .joint
-        .filter(|_| !layout.is_narrow())
-        .map(|(_, words)| words);
-    let detail = status.activity.as_deref().or(joint).or(term.as_deref());
-    let detail = detail.filter(|_| fact.is_empty()).unwrap_or_default();
+    let needs_term = layout.radius < MIN_RADIUS_FOR_TERM && status.role.is_some();
+    let term = match status.term {
+        Some(term) if needs_term => Some(t!("drawing-term", term)),
+        _ => None,
+    };
+    let joint = match status.joint {
+        Some(joint) if !layout.is_narrow() => Some(joint.words),
+        _ => None,
+    };
+    let detail = if facts.is_empty() {
+        status
+            .activity
+            .as_deref()
+            .or(joint)
+            .or(term.as_deref())
+            .unwrap_or_default()
+    } else {
+        ""
+    };
 
     // The votes imply the role, which leaves room for the term.
     let shows_votes =
         status.role == Some(Role::Candidate) && status.activity.as_deref() == Some(detail);
-    let role = term
-        .as_deref()
-        .filter(|_| shows_votes)
-        .unwrap_or(status.role_text);
+    let role = match term.as_deref() {
+        Some(term) if shows_votes => term,
+        _ => status.role_text,
+    };
+
     Line::Role {
         role: list(vec![role, detail]),
-        fact,
+        fact: facts,
         is_leader: status.role == Some(Role::Leader),
     }
 }
@@ -513,27 +565,29 @@ fn progress(cx: &Context<'_>, host: &Host) -> Option<String> {
 /// clients used most recently.
 fn values(world: &ScenarioWorld, host: &Host) -> String {
     let store = host.store();
-    let pairs = store.values().take(MAX_KEYS + 1);
-    let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={value}")).collect();
+    let pairs: Vec<String> = store
+        .values()
+        .take(MAX_KEYS + 1)
+        .map(|(key, value)| format!("{key}={value}"))
+        .collect();
     if (2..=MAX_KEYS).contains(&pairs.len()) {
         return pairs.join(" ");
     }
 
-    let requests = world
+    let latest_request = world
         .clients()
         .iter()
         .filter_map(|client| match client.current() {
             Some(operation) => Some(&operation.invocation),
             None => client.last_completed().map(|(invocation, _)| invocation),
-        });
-    let key = match (
-        requests.max_by_key(|request| request.sequence()),
-        store.values().next(),
-    ) {
+        })
+        .max_by_key(|request| request.sequence());
+    let key = match (latest_request, store.values().next()) {
         (Some(request), _) => request.key(),
         (None, Some((key, _))) => key,
         (None, None) => return String::new(),
     };
+
     match store.get(key) {
         Some(value) => t!(
             "drawing-value-is",

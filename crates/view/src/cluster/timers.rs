@@ -26,10 +26,13 @@ struct ForcedTimeout {
 impl ElectionTimers {
     /// Reads the timers and the scheduled steps of `world`.
     pub(super) fn new(world: &ScenarioWorld) -> ElectionTimers {
-        let hosts = world.hosts().iter();
-        let longest = hosts.map(|host| host.node().config().election_timeout_max_us);
+        let longest_us = world
+            .hosts()
+            .iter()
+            .map(|host| host.node().config().election_timeout_max_us)
+            .max();
         ElectionTimers {
-            longest_us: longest.max().unwrap_or(0).max(1),
+            longest_us: longest_us.unwrap_or(0).max(1),
             forced: forced_timeouts(world),
         }
     }
@@ -37,36 +40,48 @@ impl ElectionTimers {
     /// Returns the fraction of the ring of `host` that is left at `now_us`, from 0 to 1. It is 0 for
     /// a leader and for a server that is down.
     pub(super) fn left(&self, host: &Host, now_us: u64) -> f64 {
-        let node = host.node();
-        // An external node may wake up for many reasons, such as a periodic tick.
-        let deadline = if node.is_external() {
-            node.timer()
-        } else {
-            node.deadline()
-        };
-        let Some(deadline) = deadline.filter(|_| host.is_up() && !node.is_leader()) else {
+        let Some(deadline) = election_deadline(host) else {
             return 0.0;
         };
+
         // The deadline is on the server's local clock, so convert the time to that clock too.
         let now = host.clock().local_time(Time(now_us));
         let left = deadline.0.saturating_sub(now.0) as f64 / self.longest_us as f64;
-        let forced = self
-            .forced
+
+        self.forced
             .iter()
-            .filter(|forced| forced.server == host.id());
-        let limits = forced.map(|forced| {
-            let drain_us = forced.notice_us.min(self.longest_us / 2).max(1);
-            forced.at.0.saturating_sub(now_us) as f64 / drain_us as f64
-        });
-        limits.fold(left.min(1.0), f64::min)
+            .filter(|forced| forced.server == host.id())
+            .map(|forced| {
+                let drain_us = forced.notice_us.min(self.longest_us / 2).max(1);
+                forced.at.0.saturating_sub(now_us) as f64 / drain_us as f64
+            })
+            .fold(left.min(1.0), f64::min)
     }
 }
 
-fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
-    let (steps, mut forced) = (&world.scenario().steps, Vec::new());
-    if !steps.iter().any(|step| timeout_target(step).is_some()) {
-        return forced;
+/// Returns when the election timer of `host` expires on its local clock, if it is running and known.
+pub(super) fn election_deadline(host: &Host) -> Option<Time> {
+    let node = host.node();
+    if !host.is_up() || node.is_leader() {
+        return None;
     }
+
+    // An external node may wake up for many reasons, such as a periodic tick.
+    if node.is_external() {
+        node.timer()
+    } else {
+        node.deadline()
+    }
+}
+
+/// Returns the timeouts that the scenario will force at a known time.
+fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
+    let steps = &world.scenario().steps;
+    if !steps.iter().any(|step| timeout_target(step).is_some()) {
+        return Vec::new();
+    }
+
+    let mut forced = Vec::new();
     for UpcomingStep { at, step: due } in world.upcoming_steps() {
         let Some(at) = at else {
             continue;
@@ -76,13 +91,15 @@ fn forced_timeouts(world: &ScenarioWorld) -> Vec<ForcedTimeout> {
             Schedule::Every { every_us, .. } => every_us,
             Schedule::On(_) | Schedule::Now => due.delay_us,
         };
+
         let position = steps
             .iter()
             .position(|step| *step == due)
             .unwrap_or(steps.len());
-        let targets =
-            simultaneous_steps(&steps[position..], at > world.now()).filter_map(timeout_target);
-        let servers = targets.flat_map(|target| world.resolve(target));
+        let is_future = at > world.now();
+        let servers = simultaneous_steps(&steps[position..], is_future)
+            .filter_map(timeout_target)
+            .flat_map(|target| world.resolve(target));
         forced.extend(servers.map(|server| ForcedTimeout {
             server,
             at,
@@ -99,21 +116,21 @@ fn simultaneous_steps(
     steps: &[ScenarioStep],
     is_future: bool,
 ) -> impl Iterator<Item = &ScenarioStep> {
+    let max_captions = usize::from(is_future);
     let mut captions = 0;
-    let steps = steps
+    steps
         .iter()
         .enumerate()
         .take_while(move |(position, step)| {
+            if matches!(step.directive, Directive::Say { .. } | Directive::Ask(_)) {
+                captions += 1;
+            }
+
             let is_immediate = step.then && step.when == Schedule::Now && step.delay_us == 0;
-            captions += usize::from(matches!(
-                step.directive,
-                Directive::Say { .. } | Directive::Ask(_)
-            ));
-            (*position == 0 || is_immediate)
-                && captions <= usize::from(is_future)
-                && !matches!(step.directive, Directive::Invite(_))
-        });
-    steps.map(|(_, step)| step)
+            let is_invitation = matches!(step.directive, Directive::Invite(_));
+            (*position == 0 || is_immediate) && captions <= max_captions && !is_invitation
+        })
+        .map(|(_, step)| step)
 }
 
 fn timeout_target(step: &ScenarioStep) -> Option<&Selector> {
@@ -141,6 +158,7 @@ mod tests {
     fn ring_drains_and_is_empty_for_the_leader() {
         let run = run_of("servers 3\n", 0);
         assert!(rings(run.world(), 100_000)[0] + 3 <= rings(run.world(), 0)[0]);
+
         let run = run_of("servers 3\nat 1ms timeout 1\n", 1_000_000);
         assert!(matches!(
             rings(run.world(), 1_000_000)[..],
@@ -170,6 +188,7 @@ mod tests {
         let mut run = run_of(&text, 0);
         run.seek(2);
         assert!(rings(run.world(), 0)[0] >= 9);
+
         run.seek(3);
         assert_eq!(&*run.world().caption().unwrap().text, "Three.");
         assert_eq!(rings(run.world(), 0)[0], 0);

@@ -42,16 +42,19 @@ pub(super) struct LogWindow {
 }
 
 impl LogWindow {
+    /// Adapts the window to the current logs and layout.
     pub(super) fn update(&mut self, cx: &Context<'_>) {
         let was_at_end = self.first == self.max_first;
         self.has_indexes = cx.shows(Details::INDEXES);
         self.columns = column_count(cx);
-        let ends = cx
+
+        self.max_first = cx
             .world
             .hosts()
             .iter()
-            .map(|host| self.first_at_end_of(host));
-        self.max_first = ends.max().unwrap_or(1);
+            .map(|host| self.first_at_end_of(host))
+            .max()
+            .unwrap_or(1);
 
         // The mark for nextIndex needs the column after the leader's last entry.
         if let Some(leader) = cx.selected_leader() {
@@ -66,13 +69,16 @@ impl LogWindow {
                 self.first = self.max_first;
             }
             for index in indexes_in_question(cx) {
-                self.first = self
-                    .first
-                    .max(index.saturating_sub(self.columns - 1))
-                    .min(index);
+                self.reveal(index);
             }
         }
         self.first = self.first.clamp(1, self.max_first);
+    }
+
+    /// Moves the window as little as is needed to include `index`.
+    fn reveal(&mut self, index: u64) {
+        let min_first = index.saturating_sub(self.columns - 1);
+        self.first = self.first.max(min_first).min(index);
     }
 
     pub(super) fn scroll(&mut self, scroll: LogScroll) {
@@ -90,19 +96,22 @@ impl LogWindow {
 
     /// Returns the index that each column shows in the log of `host`.
     pub(super) fn indexes(self, host: &Host) -> impl Iterator<Item = u64> {
-        let shown = (self.first..u64::MAX).filter(move |&index| self.has_column(host, index));
-        shown.take(self.columns as usize)
+        (self.first..u64::MAX)
+            .filter(move |&index| self.has_column(host, index))
+            .take(self.columns as usize)
     }
 
+    /// Returns the value of `first` that shows the end of the log of `host`.
     fn first_at_end_of(self, host: &Host) -> u64 {
-        let indexes = (1..=host.node().log().last().index.0).rev();
-        let mut shown = indexes.filter(|&index| self.has_column(host, index));
-        shown
+        (1..=host.node().log().last().index.0)
+            .rev()
+            .filter(|&index| self.has_column(host, index))
             .nth(self.columns as usize)
             .map_or(1, |hidden| hidden + 1)
     }
 
-    fn has_column(self, host: &Host, index: u64) -> bool {
+    /// Returns whether `index` takes up a column in the log of `host`. Only no-ops are skipped.
+    pub(super) fn has_column(self, host: &Host, index: u64) -> bool {
         let entry = host.node().log().get(Index(index));
         self.has_indexes || !entry.is_some_and(|entry| matches!(entry.payload, Payload::Noop))
     }
@@ -114,33 +123,26 @@ fn column_count(cx: &Context<'_>) -> u64 {
     if cx.layout.ring.is_some() {
         return fitting(1.2 * MIN_WRITE_PITCH);
     }
-    let roomy = fitting(3.8 * cx.layout.font).max(4);
 
-    let has_high_terms = cx
-        .world
-        .hosts()
-        .iter()
-        .any(|host| host.node().log().last().term.0 > 9);
+    let hosts = cx.world.hosts();
+    let has_high_terms = hosts.iter().any(|host| host.node().log().last().term.0 > 9);
     let digits = if has_high_terms { 2.0 } else { 1.0 };
 
     // Logs that a scenario starts with are there to be compared, along with the next leader's entry.
-    let initial = cx
-        .world
-        .settings()
-        .logs
+    let initial_logs = &cx.world.settings().logs;
+    let for_initial_logs = initial_logs
         .iter()
-        .map(|log| log.terms.len() as u64 + 1);
-    let initial = initial
+        .map(|log| log.terms.len() as u64 + 1)
         .max()
         .unwrap_or(0)
         .min(fitting(MIN_TERM_PITCH * digits));
-    let columns = roomy.max(initial);
-    if cx
-        .world
-        .hosts()
+    let roomy = fitting(3.8 * cx.layout.font).max(4);
+    let columns = roomy.max(for_initial_logs);
+
+    let all_logs_fit = hosts
         .iter()
-        .all(|host| host.node().log().last().index.0 <= columns)
-    {
+        .all(|host| host.node().log().last().index.0 <= columns);
+    if all_logs_fit {
         return columns;
     }
     columns.max(fitting(MIN_COMMAND_PITCH.max(2.9 * cx.layout.font)))
@@ -149,12 +151,10 @@ fn column_count(cx: &Context<'_>) -> u64 {
 /// Returns the indexes that should be visible. Later ones take precedence.
 fn indexes_in_question(cx: &Context<'_>) -> Vec<u64> {
     let mut indexes = cx.mentions.indexes.clone();
-    for shown in cx
-        .pacer
-        .messages()
-        .filter(|shown| shown.has_words && shown.loss.is_none())
-    {
-        indexes.extend(shown.words.entries.last().map(|entry| entry.index.0));
+    for shown in cx.pacer.messages() {
+        if shown.has_words && shown.loss.is_none() {
+            indexes.extend(shown.words.entries.last().map(|entry| entry.index.0));
+        }
     }
     for shown in cx.pacer.labels().filter(|shown| shown.is_prominent) {
         indexes.extend(shown.label.outlined.iter().map(|(_, index)| index.0));

@@ -65,7 +65,8 @@ pub fn common_faults(world: &ScenarioWorld) -> Vec<Button> {
         .collect()
 }
 
-/// Returns each shortcut of a button with its effect, such as `C` and "Server: Crash or Restart".
+/// Returns each shortcut of a button with its effect, such as `C` and
+/// "Crash / Restart (selected server)".
 pub fn button_shortcuts() -> Vec<(&'static str, String)> {
     let mut shortcuts = Vec::new();
     for (kind, rows) in [
@@ -73,12 +74,13 @@ pub fn button_shortcuts() -> Vec<(&'static str, String)> {
         (t!("keys-link"), LINK_BUTTONS),
         (t!("keys-message"), MESSAGE_BUTTONS),
     ] {
-        for rows in rows.chunk_by(|a, b| a.shortcut == b.shortcut) {
-            let names: Vec<&str> = rows.iter().map(|row| (row.name)().name).collect();
+        for group in rows.chunk_by(|row, next| row.shortcut == next.shortcut) {
+            let names: Vec<&str> = group.iter().map(|row| (row.name)().name).collect();
             let commands = names.join(t!("keys-or"));
-            shortcuts.push((rows[0].shortcut, t!("keys-on-selection", kind, commands)));
+            shortcuts.push((group[0].shortcut, t!("keys-on-selection", kind, commands)));
         }
     }
+
     shortcuts.retain(|(key, _)| !key.is_empty());
     shortcuts
 }
@@ -137,10 +139,12 @@ impl ButtonRow {
         ButtonRow { is_shown, ..self }
     }
 
+    /// Returns the button for `target`, unless it is hidden or the run does not allow its lines.
     pub(super) fn button(&self, target: Target<'_>) -> Option<Button> {
         if !(self.is_shown)(target) {
             return None;
         }
+
         let name = (self.name)();
         Some(Button {
             key: self.message.strip_prefix("command-")?,

@@ -42,8 +42,13 @@ pub fn refusal(world: &ScenarioWorld, actions: &[Action]) -> Option<SkipReason> 
     let mut trial = world.clone();
     let mut reason = None;
     for action in actions {
-        if let EventKind::Acted { skipped, .. } = &trial.act(world.now(), action.clone()).kind {
-            reason = Some(skipped.clone()?);
+        match &trial.act(world.now(), action.clone()).kind {
+            EventKind::Acted { skipped: None, .. } => return None,
+            EventKind::Acted {
+                skipped: Some(skipped),
+                ..
+            } => reason = Some(skipped.clone()),
+            _ => {}
         }
     }
     reason
@@ -54,6 +59,7 @@ fn evident_refusal(world: &ScenarioWorld, action: &Action) -> Option<SkipReason>
     if let Err(reason) = world.resolve_action(action) {
         return Some(reason);
     }
+
     let (Action::Pause(Selector::Server(id)) | Action::Campaign(Selector::Server(id))) = *action
     else {
         return None;

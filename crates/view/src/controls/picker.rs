@@ -50,6 +50,7 @@ pub fn pickers(world: &ScenarioWorld, selection: Selection) -> Vec<Picker> {
         Selection::Cluster => CLUSTER_PICKERS,
         Selection::Message(_) | Selection::Client(_) | Selection::Nothing => &[],
     };
+
     let gaps = values::gaps(target);
     rows.iter()
         .filter_map(|row| row.picker(target, &gaps))
@@ -74,6 +75,7 @@ pub(super) struct ChoiceRow {
 }
 
 impl PickerRow {
+    /// Returns the picker for `target`, unless it has no value or the run does not allow a choice.
     fn picker(&self, target: Target<'_>, gaps: &[(&str, String)]) -> Option<Picker> {
         let current = (self.current)(target)?;
         let lines = fill(self.lines, gaps);
@@ -102,6 +104,7 @@ impl PickerRow {
         } else {
             String::new()
         };
+
         Some(Picker {
             key: self.message.strip_prefix("picker-")?,
             name: (self.name)(),

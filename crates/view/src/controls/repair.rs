@@ -44,11 +44,15 @@ pub fn repairs(world: &ScenarioWorld) -> [Repair; 3] {
     }
 
     for fault in active_faults(world) {
-        let Some(actions) = undo(world, &fault).filter(|actions| refusal(world, actions).is_none())
-        else {
+        let Some(actions) = undo(world, &fault) else {
             continue;
         };
+        if refusal(world, &actions).is_some() {
+            continue;
+        }
+
         match &fault {
+            // `heal` already covers these.
             ActiveFault::Links(LinkFault::Cut | LinkFault::Clogged | LinkFault::Flapping, _) => {}
             ActiveFault::Servers(ServerFault::Down, servers) => {
                 restart.object = names(servers);

@@ -7,19 +7,20 @@ use raftworks_sim::Rule;
 use crate::scenarios::{chapter_count, chapter_rule};
 use crate::{describe, t};
 
-/// Returns all rules, grouped under headings. The first group holds the rules that the tutorial
+/// Returns all rules, grouped under headings. The first group holds the rules that the course
 /// demonstrates.
 pub fn rules() -> Vec<(&'static str, Vec<Rule>)> {
-    let tutorial_rules: Vec<Rule> = (1..=chapter_count()).filter_map(chapter_rule).collect();
-    let mut groups = vec![(t!("rules-first"), tutorial_rules.clone())];
+    let course_rules: Vec<Rule> = (1..=chapter_count()).filter_map(chapter_rule).collect();
+    let mut groups = vec![(t!("rules-first"), course_rules.clone())];
+
     let others = Rule::all()
         .into_iter()
-        .filter(|rule| !tutorial_rules.contains(rule));
+        .filter(|rule| !course_rules.contains(rule));
     for rule in others {
         let heading = describe::rule_group(rule.group());
-        match groups.last_mut().filter(|(other, _)| *other == heading) {
-            Some((_, group)) => group.push(rule),
-            None => groups.push((heading, vec![rule])),
+        match groups.last_mut() {
+            Some((last_heading, group)) if *last_heading == heading => group.push(rule),
+            _ => groups.push((heading, vec![rule])),
         }
     }
     groups
@@ -41,7 +42,6 @@ pub fn modified_badge(world: &ScenarioWorld) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use crate::run_of;
 

@@ -117,8 +117,9 @@ impl<'a> Target<'a> {
         let Selection::Message(id) = self.selection else {
             return false;
         };
-        let message = self.world.in_flight_message(id);
-        message.is_some_and(|message| message.held_at.is_some())
+        self.world
+            .in_flight_message(id)
+            .is_some_and(|message| message.held_at.is_some())
     }
 
     pub(super) fn is_user(self) -> bool {

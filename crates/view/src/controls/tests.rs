@@ -35,13 +35,19 @@ fn perform(run: &mut Run, actions: &[Action]) {
 }
 
 fn picker(run: &Run, selection: Selection, key: &str) -> Picker {
-    let mut all = pickers(run.world(), selection).into_iter();
-    all.find(|picker| picker.key == key).unwrap()
+    pickers(run.world(), selection)
+        .into_iter()
+        .find(|picker| picker.key == key)
+        .unwrap()
 }
 
 fn current(picker: &Picker) -> Vec<&'static str> {
-    let current = picker.choices.iter().filter(|choice| choice.is_current);
-    current.map(|choice| choice.label).collect()
+    picker
+        .choices
+        .iter()
+        .filter(|choice| choice.is_current)
+        .map(|choice| choice.label)
+        .collect()
 }
 
 #[test]
@@ -90,6 +96,7 @@ fn every_choice_replaces_every_other() {
         for initial in all {
             assert!(initial.choices[0].is_current, "{initial:?}");
             let mut run = cluster("");
+
             let count = initial.choices.len();
             for index in (0..count * count).flat_map(|pair| [pair / count, pair % count]) {
                 let choice = picker(&run, selection, initial.key).choices.remove(index);
@@ -141,12 +148,14 @@ fn a_value_without_a_name_is_shown_and_can_be_replaced() {
         let custom = picker(&cluster(lines), selection, key);
         assert_eq!(custom.detail, format!("Custom: {value}"));
         assert!(current(&custom).is_empty());
+
         for choice in custom.choices {
             let mut run = cluster(lines);
             perform(&mut run, &choice.actions);
             assert_eq!(current(&picker(&run, selection, key)), [choice.label]);
         }
     }
+
     let overridden = picker(&cluster("server 2 pre-vote on"), all, "pre-vote");
     assert_eq!(overridden.detail, "Custom: differs between servers");
 }
@@ -219,11 +228,13 @@ fn every_action_and_setting_can_be_typed() {
             perform(&mut run, &actions);
         }
     }
+
     for line in REFUSED.split(';') {
         let actions = parse_line(line).expect(line);
         verbs.push(actions[0].verb());
         assert!(refusal(cluster("").world(), &actions).is_some(), "{line}");
     }
+
     for verb in VERBS {
         assert!(verbs.contains(&verb), "no line has the verb {verb}");
     }

@@ -29,6 +29,7 @@ pub fn parse_line(line: &str) -> Result<Vec<Action>, LineError> {
     let line = line.trim();
     let (keyword, rest) = line.split_once(' ').unwrap_or((line, ""));
     let rest = rest.trim_start();
+
     // `disk` and `duplicate` start both a setting and an action.
     let is_amount = rest.starts_with(|letter: char| letter.is_ascii_digit())
         && rest.ends_with(['s', '%'])
@@ -43,8 +44,10 @@ pub fn parse_line(line: &str) -> Result<Vec<Action>, LineError> {
         "link" => format!("set {rest}"),
         _ => line.to_owned(),
     };
+
     match parse_actions(&action) {
         Ok(actions) => Ok(actions),
+        // The parser got past the first word, so the text was meant as a line.
         Err(error) if error.column > 1 => Err(LineError::Syntax(error)),
         Err(_) if is_statement(keyword) => Err(LineError::NeedsEditor),
         Err(error) if error.suggestion.is_some() => Err(LineError::Syntax(error)),

@@ -5,6 +5,7 @@ use raftworks_sim::notation::{DisplayMicros, OrOff, Percent};
 use raftworks_sim::{DelayDistribution, DiskFault, DiskState, Link, LinkChange, LinkSettings};
 
 use super::target::Target;
+use crate::describe::STEADY_PERMILLE;
 use crate::{i18n, t};
 
 /// The least factor by which "Slow" exceeds the scenario's own latency.
@@ -13,6 +14,7 @@ const SLOWDOWN: u64 = 5;
 const SLOW_LINK_US: u64 = 60_000;
 /// The latency of a slow disk.
 const SLOW_DISK_US: u64 = 100_000;
+const PPM_PER_PERMILLE: u32 = 1_000;
 
 /// Returns the gaps in the pickers' lines that depend on the state of the world, with their values.
 ///
@@ -56,6 +58,7 @@ fn disk_faults(target: Target<'_>) -> Vec<DiskFault> {
     let Some(host) = target.host() else {
         return Vec::new();
     };
+
     let disk = host.disk();
     let state = match disk.state() {
         DiskState::Healthy => None,
@@ -76,8 +79,9 @@ pub(super) fn clock(target: Target<'_>) -> Option<String> {
     let clock = target.host()?.clock();
     Some(match clock.rate_permille() {
         _ if clock.is_steady(target.world.now()) => "reset".to_owned(),
-        1_000 => t!("choice-set-back").to_owned(),
-        permille => format!("rate {}", Percent(permille * 1_000)),
+        // A clock without drift is only unsteady while it catches up after a jump back.
+        STEADY_PERMILLE => t!("choice-set-back").to_owned(),
+        permille => format!("rate {}", Percent(permille * PPM_PER_PERMILLE)),
     })
 }
 
@@ -88,6 +92,7 @@ pub(super) fn network(target: Target<'_>) -> Option<String> {
     if links.iter().any(|link| link.settings != *settings) {
         return Some(t!("choice-links-differ").to_owned());
     }
+
     let mut faults = LinkChange::default();
     add_differences(&mut faults, &normal_link(target), settings);
     Some(faults.to_string())
@@ -108,6 +113,7 @@ fn add_differences(change: &mut LinkChange, from: &LinkSettings, to: &LinkSettin
             *change = Some(to);
         }
     }
+
     add(&mut change.latency, from.latency, to.latency);
     add(&mut change.loss_ppm, from.loss_ppm, to.loss_ppm);
     add(
@@ -169,8 +175,12 @@ pub(super) fn heartbeat(target: Target<'_>) -> Option<String> {
 /// Returns the value that the servers actually use, since each can override the cluster's.
 fn on_all_servers(target: Target<'_>, value: fn(&Config) -> String) -> Option<String> {
     let settings = target.world.settings();
-    let hosts = target.world.hosts().iter();
-    let mut values = hosts.map(|host| value(&settings.server_config(host.id())));
+    let mut values = target
+        .world
+        .hosts()
+        .iter()
+        .map(|host| value(&settings.server_config(host.id())));
+
     let first = values.next()?;
     if values.any(|other| other != first) {
         return Some(t!("choice-servers-differ").to_owned());

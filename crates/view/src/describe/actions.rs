@@ -5,7 +5,7 @@ use std::fmt::Display;
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Attack, Fault, MemberChange, ReadMode, Selector, ServerId, SkipReason,
+    Action, Attack, ClientId, Fault, MemberChange, ReadMode, Selector, ServerId, SkipReason,
 };
 
 use super::faults::{fault_targets, link_action_text, link_change, server_fault_text};
@@ -16,6 +16,8 @@ use super::{Sentence, servers};
 use crate::i18n::join;
 use crate::{about_servers, t};
 
+/// Describes an action in the imperative, or says why it was skipped. `groups` are the servers that
+/// its selectors matched.
 pub(crate) fn action_sentence(
     action: &Action,
     groups: &[Vec<ServerId>],
@@ -24,6 +26,7 @@ pub(crate) fn action_sentence(
     if let Some(skipped) = skipped {
         return sentence!("action-skipped", action, reason = skipped);
     }
+
     let [first, second] = targets(action);
     let target_name =
         |index: usize, selector: Option<&Selector>| match (selector, groups.get(index)) {
@@ -33,6 +36,7 @@ pub(crate) fn action_sentence(
             (_, Some(group)) => servers(group),
             _ => String::new(),
         };
+
     let sides: Vec<String> = groups.iter().map(|group| servers(group)).collect();
     let text = action_text(
         action,
@@ -52,6 +56,7 @@ pub(super) fn happened(action: &Action, groups: &[Vec<ServerId>]) -> Option<Sent
         servers(&ids)
     };
     let names: Vec<String> = groups.iter().map(name).collect();
+
     let text = match (action, groups) {
         (Action::Crash(_), [ids]) => about_servers!(ids, "happened-crash"),
         (Action::Restart(_), [ids]) => about_servers!(ids, "happened-restart"),
@@ -78,10 +83,14 @@ pub(crate) fn performed_action(
     let is_all = action
         .selectors()
         .map(|selector| selector == Some(&Selector::All));
-    let [first, second] = [0, 1].map(|index| match groups.get(index) {
-        _ if is_all[index] => t!("action-all-servers").to_owned(),
-        group => servers(group.map_or(&[], Vec::as_slice)),
+    let [first, second] = [0, 1].map(|index| {
+        if is_all[index] {
+            t!("action-all-servers").to_owned()
+        } else {
+            servers(groups.get(index).map_or(&[], Vec::as_slice))
+        }
     });
+
     let is_one_server = groups.first().is_some_and(|group| group.len() == 1) && !is_all[0];
     if is_one_server && let Some((_, label)) = fault_label(action) {
         return format!("{first} {label}");
@@ -146,11 +155,13 @@ pub(super) fn two_way_cut(world: &ScenarioWorld, groups: &[Vec<ServerId>]) -> Op
     let ((&[id], peers) | (peers, &[id])) = (&from[..], &to[..]) else {
         return None;
     };
+
     let is_cut = |from, to| world.link(from, to).is_some_and(|link| link.cut);
-    let is_apart = |peer| peer == id || is_cut(id, peer) && is_cut(peer, id);
+    let is_apart = |peer| peer == id || (is_cut(id, peer) && is_cut(peer, id));
     if world.hosts().iter().all(|host| is_apart(host.id())) {
         return Some(about_servers!(&[id], "happened-isolate"));
     }
+
     let is_one_link = matches!(*peers, [peer] if is_apart(peer));
     is_one_link.then(|| t!("happened-cut-both", from = servers(to), to = servers(from)))
 }
@@ -166,11 +177,15 @@ pub(super) fn targets(action: &Action) -> [Option<&Selector>; 2] {
 
 /// Lists the sides of a partition so that it is clear where each one ends.
 fn partition_sides(sides: &[String]) -> String {
-    let phrases = sides.iter().enumerate().map(|(index, side)| match index {
-        0 => t!("action-first-side", side),
-        _ => t!("action-other-side", side),
-    });
-    phrases.collect::<Vec<_>>().join(", ")
+    sides
+        .iter()
+        .enumerate()
+        .map(|(index, side)| match index {
+            0 => t!("action-first-side", side),
+            _ => t!("action-other-side", side),
+        })
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 /// Describes an action, given the names of its targets and, for a partition, of its sides.
@@ -179,7 +194,7 @@ pub(super) fn action_text(
     [first, second]: [&dyn Display; 2],
     sides: &[String],
 ) -> String {
-    let all = targets(action) == [Some(&Selector::All); 2];
+    let is_every_link = targets(action) == [Some(&Selector::All); 2];
     match action {
         Action::Crash(_) => t!("action-crash", servers = first),
         Action::Restart(_) => t!("action-restart", servers = first),
@@ -187,9 +202,10 @@ pub(super) fn action_text(
         Action::Resume(_) => t!("action-resume", servers = first),
         Action::TimeOut(_) => t!("action-time-out", servers = first),
         Action::Campaign(_) => t!("action-campaign", servers = first),
-        Action::Cut { .. } if all => t!("action-cut-all").to_owned(),
-        Action::Restore { .. } if all => t!("action-restore-all").to_owned(),
-        Action::SetLink { change, .. } if all => {
+
+        Action::Cut { .. } if is_every_link => t!("action-cut-all").to_owned(),
+        Action::Restore { .. } if is_every_link => t!("action-restore-all").to_owned(),
+        Action::SetLink { change, .. } if is_every_link => {
             t!("action-set-all-links", change = link_change(change))
         }
         Action::Cut { .. }
@@ -205,6 +221,7 @@ pub(super) fn action_text(
         Action::SettleAll => t!("action-settle-all").to_owned(),
         Action::Settle => t!("action-settle", servers = first),
         Action::TakeOver => t!("action-take-over").to_owned(),
+
         Action::Write { key, value, to } => match to {
             Some(Selector::Server(_)) => t!("action-write-to", key, value, servers = first),
             _ => t!("action-write", key, value),
@@ -221,26 +238,28 @@ pub(super) fn action_text(
         Action::SendAgain { .. } => t!("action-send-again").to_owned(),
         Action::WriteOnce {
             client, key, value, ..
-        } => match client.0 {
-            0 => t!("action-write-to", key, value, servers = first),
-            client => t!("action-client-writes", client, key, value, servers = first),
+        } => match *client {
+            ClientId::USER => t!("action-write-to", key, value, servers = first),
+            ClientId(client) => t!("action-client-writes", client, key, value, servers = first),
         },
         Action::Submit {
             client, key, value, ..
-        } => match (client.0, value) {
-            (0, Some(value)) => t!("action-write", key, value),
-            (0, None) => t!("action-read", key),
-            (client, Some(value)) => t!("action-client-submits-write", client, key, value),
-            (client, None) => t!("action-client-submits-read", client, key),
+        } => match (*client, value) {
+            (ClientId::USER, Some(value)) => t!("action-write", key, value),
+            (ClientId::USER, None) => t!("action-read", key),
+            (ClientId(client), Some(value)) => {
+                t!("action-client-submits-write", client, key, value)
+            }
+            (ClientId(client), None) => t!("action-client-submits-read", client, key),
         },
-        Action::Abandon(client) => match client.0 {
-            0 => t!("action-abandon").to_owned(),
-            client => t!("action-client-abandons", client),
+        Action::Abandon(client) => match *client {
+            ClientId::USER => t!("action-abandon").to_owned(),
+            ClientId(client) => t!("action-client-abandons", client),
         },
         Action::StopRetrying => t!("action-stop-retrying").to_owned(),
         Action::Load(true) => t!("action-load-on").to_owned(),
         Action::Load(false) => t!("action-load-off").to_owned(),
-        Action::ReadOnce { client, key, .. } if client.0 > 0 => {
+        Action::ReadOnce { client, key, .. } if *client != ClientId::USER => {
             t!(
                 "action-client-reads",
                 client = client.0,
@@ -254,6 +273,7 @@ pub(super) fn action_text(
             ReadMode::Lease => t!("action-read-lease", key),
             ReadMode::Stale => t!("action-read-stale", key),
         },
+
         Action::Transfer { .. } => t!("action-transfer", servers = first),
         Action::Change { change, .. } => member_change(change, first),
         Action::AddServer => t!("action-add-server", servers = first),
@@ -264,12 +284,15 @@ pub(super) fn action_text(
             t!("action-force-members", members, servers = first)
         }
         Action::Switch(setting) => t!("action-switch", setting),
+
         Action::Drop(id) => t!("action-dropped", message = message(*id)),
         Action::Duplicate(id) => t!("action-duplicated", message = message(*id)),
         Action::Hold(id) => t!("action-held", message = message(*id)),
         Action::Release(id) => t!("action-released", message = message(*id)),
         Action::Fault(fault) => server_fault_text(fault, first),
-        Action::Attack(Attack::Tap { .. }) if all => t!("action-attack-tap-all").to_owned(),
+        Action::Attack(Attack::Tap { .. }) if is_every_link => {
+            t!("action-attack-tap-all").to_owned()
+        }
         Action::Attack(attack) => attack_text(attack, [first, second]),
     }
 }

@@ -3,8 +3,8 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    AppendRefusal, CommitReason, ElectionReason, Index, Note, Position, ServerId, StepDownReason,
-    TransferEnd, VoteRefusal,
+    AppendRefusal, CommitReason, ElectionReason, Index, Note, Position, Role, ServerId,
+    StepDownReason, TransferEnd, VoteRefusal,
 };
 
 use super::Sentence;
@@ -57,6 +57,7 @@ pub(super) fn election_reason(reason: ElectionReason) -> &'static str {
     }
 }
 
+/// Describes a decision of `server`, with its reason.
 #[expect(clippy::too_many_lines, reason = "one arm for each note")]
 pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
     match note {
@@ -87,32 +88,8 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
         Note::TermAdopted { from, new, .. } => {
             sentence!("note-term-adopted", server, term = new, from)
         }
-        Note::SteppedDown { was, reason } => {
-            let cause = match reason {
-                StepDownReason::HigherTerm { term, from } => {
-                    t!("note-higher-term", server = from, term)
-                }
-                StepDownReason::LeaderExists { leader } => t!("note-leader-exists", leader),
-                StepDownReason::NoQuorum => t!("note-no-quorum").to_owned(),
-                StepDownReason::Removed { index } => t!("note-removed", index),
-                StepDownReason::OthersCanLead => t!("note-others-can-lead").to_owned(),
-                StepDownReason::NotMember => t!("note-not-member").to_owned(),
-            };
-            let mut sentence = sentence!(
-                "note-stepped-down",
-                server,
-                role = role_name(*was),
-                reason = cause
-            );
-            // The paper's rule covers only these two reasons.
-            if !matches!(
-                reason,
-                StepDownReason::HigherTerm { .. } | StepDownReason::LeaderExists { .. }
-            ) {
-                (sentence.paper, sentence.section) = ("", "");
-            }
-            sentence
-        }
+        Note::SteppedDown { was, reason } => stepped_down(server, *was, *reason),
+
         Note::EntriesAppended { first, last } => {
             sentence!(
                 "note-appended",
@@ -139,6 +116,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
         },
         Note::CommitWithheld { index, term } => sentence!("note-withheld", index, term, server),
         Note::TimerReset { .. } => sentence!("note-timer-reset", server),
+
         Note::PreElectionStarted { term, reason } => {
             let cause = election_reason(*reason);
             sentence!("extension-pre-election", server, reason = cause, term)
@@ -165,6 +143,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
                 sentence!("extension-would-not-vote", server, voter, votes, needed)
             }
         }
+
         Note::FollowerRegressed {
             follower,
             match_index,
@@ -182,6 +161,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
         Note::CaughtUp { follower, rounds } => {
             sentence!("extension-caught-up", server, follower, rounds)
         }
+
         Note::TransferStarted { target } => sentence!("extension-transfer-started", server, target),
         Note::TransferAsked { target } => sentence!("extension-transfer-asked", server, target),
         Note::TransferEnded { target, end } => {
@@ -191,6 +171,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
             };
             sentence!("extension-transfer-ended", server, target, reason = cause)
         }
+
         Note::SnapshotTaken { last, compacted_to } => {
             sentence!(
                 "extension-snapshot-taken",
@@ -226,6 +207,7 @@ pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
                 )
             }
         }
+
         Note::ReadWaits { index, .. } => sentence!("extension-read-waits", server, index),
         Note::ReadConfirmed { index, .. } => sentence!("extension-read-confirmed", server, index),
         Note::ReadRefused { reason, .. } => {
@@ -246,6 +228,7 @@ pub(super) fn log_decision(
         let term = world.host(server)?.node().log().term_at(index)?;
         Some(Position { term, index })
     };
+
     match *note {
         Note::EntriesAppended { first, last } => {
             let entries = entries(first, position(after, last)?);
@@ -289,6 +272,33 @@ pub(super) fn entry_range(first: u64, last: u64) -> String {
     }
 }
 
+fn stepped_down(server: ServerId, was: Role, reason: StepDownReason) -> Sentence {
+    let cause = match reason {
+        StepDownReason::HigherTerm { term, from } => t!("note-higher-term", server = from, term),
+        StepDownReason::LeaderExists { leader } => t!("note-leader-exists", leader),
+        StepDownReason::NoQuorum => t!("note-no-quorum").to_owned(),
+        StepDownReason::Removed { index } => t!("note-removed", index),
+        StepDownReason::OthersCanLead => t!("note-others-can-lead").to_owned(),
+        StepDownReason::NotMember => t!("note-not-member").to_owned(),
+    };
+    let mut sentence = sentence!(
+        "note-stepped-down",
+        server,
+        role = role_name(was),
+        reason = cause
+    );
+
+    // The paper's rule covers only these two reasons.
+    if !matches!(
+        reason,
+        StepDownReason::HigherTerm { .. } | StepDownReason::LeaderExists { .. }
+    ) {
+        sentence.paper = "";
+        sentence.section = "";
+    }
+    sentence
+}
+
 fn vote_refused(server: ServerId, prefix: &str, reason: &VoteRefusal) -> Sentence {
     match reason {
         VoteRefusal::StaleTerm { current } => {
@@ -301,16 +311,12 @@ fn vote_refused(server: ServerId, prefix: &str, reason: &VoteRefusal) -> Sentenc
                 candidate = for_candidate
             )
         }
-        VoteRefusal::LogBehind {
-            candidate: last,
-            voter,
-        } => {
-            let last = (last.index, last.term);
+        VoteRefusal::LogBehind { candidate, voter } => {
             sentence!(
                 "note-log-behind",
                 refusal = prefix,
-                candidate_index = last.0,
-                candidate_term = last.1,
+                candidate_index = candidate.index,
+                candidate_term = candidate.term,
                 index = voter.index,
                 term = voter.term
             )

@@ -3,8 +3,8 @@
 
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{
-    Action, Address, Body, ClientId, CommandResult, Effect, Event, EventKind, Invocation,
-    LossReason, MessageId, Note, Packet, ResponseBody, ServerId,
+    Action, Address, Body, ClientId, Command, CommandResult, Effect, Event, EventKind, Invocation,
+    LossReason, Message, MessageId, Note, Packet, ResponseBody, ServerId,
 };
 
 use super::Sentence;
@@ -34,6 +34,7 @@ pub fn last_event_sentence(world: &ScenarioWorld) -> Sentence {
         return initial_sentence();
     };
     let mut sentence = event_sentence(event);
+
     // Other servers may have a different entry at the same index, which is not committed.
     if let Some((server, note @ Note::CommitAdvanced { .. })) = main_note(event)
         && !event.is_external
@@ -41,6 +42,7 @@ pub fn last_event_sentence(world: &ScenarioWorld) -> Sentence {
     {
         sentence.text = text;
     }
+
     if let EventKind::Acted {
         action: Action::Cut { .. },
         groups,
@@ -68,6 +70,7 @@ pub fn event_sentence(event: &Event) -> Sentence {
     {
         return sentence;
     }
+
     match &event.kind {
         // The packet is missing only after `ScenarioWorld::omit_packets`, which is for bulk runs.
         EventKind::Delivered { message, packet } => {
@@ -135,6 +138,7 @@ fn completed_write(event: &Event, before: &ScenarioWorld) -> Option<String> {
     else {
         return None;
     };
+
     let is_success = matches!(
         response.body,
         ResponseBody::Done {
@@ -142,8 +146,12 @@ fn completed_write(event: &Event, before: &ScenarioWorld) -> Option<String> {
             ..
         }
     );
-    let mut pending = before.clients().get(client.0 as usize)?.in_flight().iter();
-    let operation = pending.find(|pending| pending.invocation.sequence() == response.sequence)?;
+    let operation = before
+        .clients()
+        .get(client.0 as usize)?
+        .in_flight()
+        .iter()
+        .find(|pending| pending.invocation.sequence() == response.sequence)?;
     match &operation.invocation {
         Invocation::Command(write) if is_success => Some(t!(
             "event-named-write-done",
@@ -156,94 +164,95 @@ fn completed_write(event: &Event, before: &ScenarioWorld) -> Option<String> {
 
 /// Returns the most important decision in `event`, unless all are minor.
 fn main_note(event: &Event) -> Option<&(ServerId, Note)> {
-    let notes = event.notes.iter().filter(|(_, note)| weight(note) > 0);
-    notes.max_by_key(|(_, note)| weight(note))
+    event
+        .notes
+        .iter()
+        .filter(|(_, note)| weight(note) > 0)
+        .max_by_key(|(_, note)| weight(note))
 }
 
 fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
-    let to = id.to;
     match packet {
-        Packet::Raft(message) => {
-            let (from, to) = (message.from, message.to);
-            match &message.body {
-                Body::AppendEntries { entries, .. } if entries.is_empty() => {
-                    sentence!("event-heartbeat", follower = to, leader = from)
-                }
-                Body::AppendEntries { .. } => {
-                    sentence!("event-has-all", follower = to, leader = from)
-                }
-                Body::AppendEntriesAccepted { match_index, .. } => {
-                    sentence!(
-                        "event-acknowledges",
-                        follower = from,
-                        leader = to,
-                        match_index
-                    )
-                }
-                Body::InstallSnapshot { data, .. } if data.is_empty() => {
-                    sentence!("event-snapshot-query", leader = from, follower = to)
-                }
-                Body::InstallSnapshot {
-                    offset,
-                    data,
-                    snapshot,
-                    ..
-                } => {
-                    let end = offset + data.len() as u64;
-                    sentence!(
-                        "event-snapshot-chunk",
-                        server = to,
-                        offset,
-                        end,
-                        size_bytes = snapshot.size_bytes
-                    )
-                }
-                Body::InstallSnapshotReply { received, .. } => {
-                    sentence!("event-snapshot-received", server = from, received)
-                }
-                Body::ReadIndex { .. } => sentence!("event-asks-leader", server = from),
-                _ => {
-                    let name = with_article(message_name(id.kind));
-                    let (from, to) = (address(id.from), address(id.to));
-                    sentence!("event-changes-nothing", message = name, from, to)
-                }
-            }
-        }
-        Packet::Request(request) => {
-            let operation = match &request.invocation {
-                Invocation::Command(command) => self::command(command),
-                Invocation::Read { key, .. } => read_of(key),
-            };
-            let refused = event.effects.iter().find_map(|effect| match effect {
-                Effect::Refused { by, reason, .. } => Some((by, reason)),
-                _ => None,
-            });
-            if let Some((by, reason)) = refused {
-                return sentence!("event-refuses", server = by, request = operation, reason);
-            }
-            let redirected = event.effects.iter().find_map(|effect| match effect {
-                Effect::Redirected { by, leader, .. } => Some((by, *leader)),
-                _ => None,
-            });
-            match redirected {
-                Some((by, Some(leader))) => {
-                    sentence!("event-redirects", server = by, request = operation, leader)
-                }
-                Some((by, None)) => {
-                    sentence!("event-knows-no-leader", server = by, request = operation)
-                }
-                None => sentence!(
-                    "event-receives-request",
-                    server = subject(to),
-                    request = operation
-                ),
-            }
-        }
+        Packet::Raft(message) => raft_sentence(id, message),
+        Packet::Request(request) => request_sentence(event, id.to, &request.invocation),
         Packet::Response(response) if is_ignored(event, &response.body) => {
-            sentence!("event-late-response", client = subject(to))
+            sentence!("event-late-response", client = subject(id.to))
         }
-        Packet::Response(response) => response_sentence(&subject(to), &response.body),
+        Packet::Response(response) => response_sentence(&subject(id.to), &response.body),
         Packet::External(message) => observed_delivery(id, packet, message.info),
+    }
+}
+
+/// Describes the arrival of a Raft message that has led to no important decision.
+fn raft_sentence(id: MessageId, message: &Message<Command>) -> Sentence {
+    let (from, to) = (message.from, message.to);
+    match &message.body {
+        Body::AppendEntries { entries, .. } if entries.is_empty() => {
+            sentence!("event-heartbeat", follower = to, leader = from)
+        }
+        Body::AppendEntries { .. } => sentence!("event-has-all", follower = to, leader = from),
+        Body::AppendEntriesAccepted { match_index, .. } => {
+            sentence!(
+                "event-acknowledges",
+                follower = from,
+                leader = to,
+                match_index
+            )
+        }
+        Body::InstallSnapshot { data, .. } if data.is_empty() => {
+            sentence!("event-snapshot-query", leader = from, follower = to)
+        }
+        Body::InstallSnapshot {
+            offset,
+            data,
+            snapshot,
+            ..
+        } => {
+            let end = offset + data.len() as u64;
+            sentence!(
+                "event-snapshot-chunk",
+                server = to,
+                offset,
+                end,
+                size_bytes = snapshot.size_bytes
+            )
+        }
+        Body::InstallSnapshotReply { received, .. } => {
+            sentence!("event-snapshot-received", server = from, received)
+        }
+        Body::ReadIndex { .. } => sentence!("event-asks-leader", server = from),
+        _ => sentence!(
+            "event-changes-nothing",
+            message = with_article(message_name(id.kind)),
+            from = address(id.from),
+            to = address(id.to)
+        ),
+    }
+}
+
+/// Describes what the server at `to` does with a client's request.
+fn request_sentence(event: &Event, to: Address, invocation: &Invocation) -> Sentence {
+    let request = match invocation {
+        Invocation::Command(command) => self::command(command),
+        Invocation::Read { key, .. } => read_of(key),
+    };
+
+    let refused = event.effects.iter().find_map(|effect| match effect {
+        Effect::Refused { by, reason, .. } => Some((by, reason)),
+        _ => None,
+    });
+    if let Some((server, reason)) = refused {
+        return sentence!("event-refuses", server, request, reason);
+    }
+
+    let redirected = event.effects.iter().find_map(|effect| match effect {
+        Effect::Redirected { by, leader, .. } => Some((by, *leader)),
+        _ => None,
+    });
+    match redirected {
+        Some((server, Some(leader))) => sentence!("event-redirects", server, request, leader),
+        Some((server, None)) => sentence!("event-knows-no-leader", server, request),
+        None => sentence!("event-receives-request", server = subject(to), request),
     }
 }
 
@@ -294,8 +303,10 @@ pub(super) fn with_article(name: &str) -> String {
 
 fn lost(id: MessageId, reason: LossReason) -> Sentence {
     let name = with_article(message_name(id.kind));
-    let (from, to) = (address(id.from), address(id.to));
+    let from = address(id.from);
+    let to = address(id.to);
     let message = t!("event-a-message", message = name, from, to);
+
     let text = match reason {
         LossReason::Lost => t!("event-lost-in-network", message),
         LossReason::Cut => t!("event-cut", message),
@@ -366,6 +377,7 @@ pub fn servers(ids: &[ServerId]) -> String {
         }
     }
 }
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -382,8 +394,7 @@ mod tests {
     }
 
     fn count(sentences: &[String], part: &str) -> usize {
-        let matching = sentences.iter().filter(|text| text.contains(part));
-        matching.count()
+        sentences.iter().filter(|text| text.contains(part)).count()
     }
 
     #[test]

@@ -41,6 +41,7 @@ pub(super) fn observed_note(server: ServerId, note: &Note) -> Sentence {
         }
         _ => return usual,
     };
+
     Sentence {
         text,
         paper: "",
@@ -54,6 +55,7 @@ pub(super) fn observed_event(event: &Event) -> Option<Sentence> {
         Effect::Restored { server, last } => Some((server, last)),
         _ => None,
     });
+
     let text = match (&event.kind, restored) {
         (EventKind::Acted { .. }, _) => return None,
         (_, Some((server, index))) => t!("external-restored", server, index),
@@ -73,7 +75,6 @@ fn timer_text(server: ServerId, event: &Event) -> String {
 
 /// Describes the arrival of a message that has not visibly changed its receiver.
 pub(super) fn observed_delivery(id: MessageId, packet: &Packet, info: MessageInfo) -> Sentence {
-    let (from, to) = (address(id.from), address(id.to));
     let message = match (info, packet.entry_range()) {
         (_, Some((first, last))) => t!("external-with-entries", entries = entry_range(first, last)),
         (MessageInfo::AppendEntries { .. } | MessageInfo::Heartbeat { .. }, _) => {
@@ -101,7 +102,13 @@ pub(super) fn observed_delivery(id: MessageId, packet: &Packet, info: MessageInf
         ) => return acknowledgment(id, match_index),
         _ => with_article(message_name(id.kind)),
     };
-    plain(&t!("external-reaches", message, from, to))
+
+    plain(&t!(
+        "external-reaches",
+        message,
+        from = address(id.from),
+        to = address(id.to)
+    ))
 }
 
 fn acknowledgment(id: MessageId, match_index: u64) -> Sentence {

@@ -44,8 +44,8 @@ pub(super) fn link_action_text(action: &Action, route: &str) -> Option<String> {
         Action::Fault(Fault::Clog { .. }) => t!("fault-clog", route),
         Action::Fault(Fault::Unclog { .. }) => t!("fault-unclog", route),
         Action::Fault(Fault::Flap { duty_cycle, .. }) => {
-            let (period, up) = (duration(duty_cycle.period_us), Percent(duty_cycle.up_ppm));
-            t!("fault-flap", route, period, up)
+            let period = duration(duty_cycle.period_us);
+            t!("fault-flap", route, period, up = Percent(duty_cycle.up_ppm))
         }
         _ => return None,
     })
@@ -99,7 +99,6 @@ pub(super) fn server_fault_text(fault: &Fault, servers: &dyn Display) -> String 
 
 /// Lists the new settings of a link, as in "latency 5 ms, loss 30%".
 pub(super) fn link_change(change: &LinkChange) -> String {
-    let stragglers = change.stragglers.map(|(ppm, _)| ppm);
     let parts = [
         change
             .latency
@@ -116,7 +115,9 @@ pub(super) fn link_change(change: &LinkChange) -> String {
         change
             .corrupt_ppm
             .map(|ppm| t!("fault-link-corrupt", value = Percent(ppm))),
-        stragglers.map(|ppm| t!("fault-link-stragglers", value = Percent(ppm))),
+        change
+            .stragglers
+            .map(|(ppm, _)| t!("fault-link-stragglers", value = Percent(ppm))),
         change.bandwidth.map(|value| match value {
             0 => t!("fault-link-any-bandwidth").to_owned(),
             _ => t!("fault-link-bandwidth", value),
@@ -130,7 +131,8 @@ pub(super) fn link_change(change: &LinkChange) -> String {
 }
 
 fn delay(delay: DelayDistribution) -> String {
-    let (min, max) = (duration(delay.min_us), duration(delay.max_us));
+    let min = duration(delay.min_us);
+    let max = duration(delay.max_us);
     match delay.shape {
         _ if delay.min_us == delay.max_us => min,
         DistributionShape::Uniform => t!("fault-delay-range", min, max),

@@ -5,7 +5,7 @@
 //! arguments. Text that only one feature needs lives with that feature. Errors, such as violations
 //! and refusals, are worded by their own `Display` implementations.
 //!
-//! - `events`, `decisions`, `actions`: what happened in an event, and why.
+//! - `events`, `decisions`, `actions`, `faults`: what happened in an event, and why.
 //! - `external`: what was observed in an event of another implementation.
 //! - `words`: the few words on a message in flight, and on a server that decides something.
 //! - `planned_actions`, `commands`: actions that are yet to happen, and their button labels.
@@ -52,6 +52,9 @@ pub use words::{
 };
 pub(crate) use words::{SHORT_KEY_CHARS, cut_peers, is_filler, one_way_cuts};
 
+/// The rate of a clock that does not drift.
+pub(crate) const STEADY_PERMILLE: u32 = 1_000;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -59,8 +62,11 @@ mod tests {
     /// Users search for the symptom that they see, rather than for the paper's term.
     #[test]
     fn keywords_include_common_symptoms() {
-        let rules = raftworks_sim::Rule::all().into_iter();
-        let list: Vec<&str> = rules.map(|rule| rule_text(rule).keywords).collect();
+        let keywords: Vec<&str> = raftworks_sim::Rule::all()
+            .into_iter()
+            .map(|rule| rule_text(rule).keywords)
+            .collect();
+
         for symptom in [
             "two leaders",
             "split brain",
@@ -69,7 +75,10 @@ mod tests {
             "power loss",
             "stuck",
         ] {
-            assert!(list.iter().any(|text| text.contains(symptom)), "{symptom}");
+            assert!(
+                keywords.iter().any(|text| text.contains(symptom)),
+                "{symptom}"
+            );
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use raftworks_sim::{
     Command, CommandKind, CommandResult, Configuration, DeliveryOutcome, MessageId, MessageKind,
-    Payload, ReadMode, ResponseBody, Role, ServerId,
+    Payload, Quorums, ReadMode, ResponseBody, Role, ServerId,
 };
 
 use super::events::address;
@@ -114,26 +114,24 @@ pub fn payload(payload: &Payload<Command>) -> String {
 /// Formats a configuration, such as `1 2 3; learner 4`. Outgoing voters and non-majority
 /// quorum sizes are included if there are any.
 pub fn configuration(configuration: &Configuration) -> String {
-    let list = |ids: &[ServerId]| {
-        let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
-        ids.join(" ")
-    };
     let Some(members) = configuration.members() else {
         return t!("label-no-members").to_owned();
     };
-    let mut parts = vec![list(members.voters())];
+
+    let mut parts = vec![id_list(members.voters())];
     if let Some(outgoing) = configuration.outgoing() {
-        parts.push(t!("label-joint-with", voters = list(outgoing.voters())));
+        parts.push(t!("label-joint-with", voters = id_list(outgoing.voters())));
     }
     if !members.learners().is_empty() {
         parts.push(format!(
             "{} {}",
             t!("label-learner"),
-            list(members.learners())
+            id_list(members.learners())
         ));
     }
-    let (quorums, voters) = (members.quorums(), members.voters().len());
-    if quorums != raftworks_sim::Quorums::majority(voters) {
+
+    let quorums = members.quorums();
+    if quorums != Quorums::majority(members.voters().len()) {
         let sizes = t!(
             "label-quorums",
             election = quorums.election,
@@ -141,7 +139,13 @@ pub fn configuration(configuration: &Configuration) -> String {
         );
         parts.push(sizes);
     }
+
     parts.join("; ")
+}
+
+fn id_list(ids: &[ServerId]) -> String {
+    let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+    ids.join(" ")
 }
 
 /// Describes the delivery outcome of an in-flight message.
@@ -189,7 +193,8 @@ pub const NO_VALUE: &str = "–";
 
 /// Describes a message by its kind, sender and receiver.
 pub fn message(id: MessageId) -> String {
-    let (from, to) = (address(id.from), address(id.to));
+    let from = address(id.from);
+    let to = address(id.to);
     t!("cluster-message", message = message_name(id.kind), from, to)
 }
 

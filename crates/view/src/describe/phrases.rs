@@ -9,14 +9,14 @@ use crate::t;
 const MAX_LISTED: usize = 4;
 
 /// Formats a number for running text. Small numbers are spelled out.
-pub fn number_word(n: usize) -> String {
-    t!("format-number-word", count = n)
+pub fn number_word(count: usize) -> String {
+    t!("format-number-word", count)
 }
 
 /// Capitalizes the first character of `text` if it is an ASCII letter.
 pub fn capitalize(text: &str) -> String {
     let mut chars = text.chars();
-    let first = chars.next().map(|c| c.to_ascii_uppercase());
+    let first = chars.next().map(|letter| letter.to_ascii_uppercase());
     first.into_iter().chain(chars).collect()
 }
 

@@ -29,9 +29,14 @@ pub fn planned_step(step: &ScenarioStep) -> String {
             if matches!(step.when, Schedule::At(_)) {
                 return t!("planned-scenario", description);
             }
-            let (line, suffix) = (step.to_string(), action.to_string());
-            let when = line.strip_suffix(&suffix).unwrap_or_default().trim();
-            t!("planned-scenario-when", trigger = when, description)
+
+            // A step's line is its trigger, followed by its action.
+            let line = step.to_string();
+            let trigger = line
+                .strip_suffix(&action.to_string())
+                .unwrap_or_default()
+                .trim();
+            t!("planned-scenario-when", trigger, description)
         }
         Directive::Say { text, .. } | Directive::Takeaway(text) => {
             t!("planned-scenario-says", text = emphasis::plain(text))
@@ -76,9 +81,12 @@ pub fn is_reverse(there: &Action, back: &Action) -> bool {
     reversed == *back && there != back
 }
 
+/// Describes an action on links together with its reverse. Returns `None` for any other action.
 fn both_ways_text(action: &Action) -> Option<String> {
     let [from, to] = targets(action);
-    let (one, other) = (selector_text(from?), selector_text(to?));
+    let one = selector_text(from?);
+    let other = selector_text(to?);
+
     if matches!(action, Action::Cut { .. }) && to == Some(&Selector::All) {
         return Some(t!("action-isolate", sides = one));
     }
@@ -88,12 +96,15 @@ fn both_ways_text(action: &Action) -> Option<String> {
 fn planned_text(action: &Action) -> String {
     let [mut first, second] =
         targets(action).map(|selector| selector.map_or(String::new(), selector_text));
+
+    // These two actions affect servers, but have no selector for them.
     if *action == Action::AddServer {
         t!("planned-new-server").clone_into(&mut first);
     }
     if *action == Action::Settle {
         t!("planned-core").clone_into(&mut first);
     }
+
     let sides: Vec<String> = match action {
         Action::Partition(sides, _) => sides.iter().map(|side| group_text(side)).collect(),
         _ => Vec::new(),
@@ -103,13 +114,17 @@ fn planned_text(action: &Action) -> String {
 
 /// Describes a group of servers, such as one side of a partition.
 fn group_text(side: &[Selector]) -> String {
-    let ids = side.iter().map(|selector| match selector {
-        Selector::Server(id) => Some(*id),
-        _ => None,
-    });
-    if let Some(ids) = ids.collect::<Option<Vec<_>>>() {
+    let ids: Option<Vec<_>> = side
+        .iter()
+        .map(|selector| match selector {
+            Selector::Server(id) => Some(*id),
+            _ => None,
+        })
+        .collect();
+    if let Some(ids) = ids {
         return super::servers(&ids);
     }
+
     let names: Vec<String> = side.iter().map(selector_text).collect();
     names.join(", ")
 }
@@ -218,8 +233,10 @@ mod tests {
                 "Drop the AppendEntries from S2 to S5",
             ),
         ] {
-            let actions = lines.split("; ").map(|line| parse_action(line).unwrap());
-            let actions: Vec<Action> = actions.collect();
+            let actions: Vec<Action> = lines
+                .split("; ")
+                .map(|line| parse_action(line).unwrap())
+                .collect();
             assert_eq!(action_title(&actions), expected);
         }
     }

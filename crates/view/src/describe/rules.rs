@@ -102,6 +102,7 @@ pub fn fault_text(rule: Rule, server: ServerId) -> (String, &'static str) {
             (t!($id, server), t!(concat!($id, ".mark")))
         };
     }
+
     match rule {
         Rule::Raft(RaftRule::VoteUpToDate) => fault_text!("counterexample-fault-vote-up-to-date"),
         Rule::Raft(RaftRule::VoteByLastTerm) => {

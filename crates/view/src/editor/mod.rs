@@ -7,6 +7,8 @@
 
 pub mod labels;
 
+use std::ops::Range;
+
 use raftworks_scenario::{Completion, ParseError, Scenario, complete};
 
 /// Maximum number of completions.
@@ -32,38 +34,44 @@ pub struct EditorView {
 /// ```
 pub fn editor(text: &str) -> EditorView {
     let errors = Scenario::check(text);
-    let segments = |(line, number): (&str, u32)| {
-        let Some(error) = errors.iter().find(|error| error.line == number) else {
-            return vec![(line.to_owned(), false)];
-        };
-        let start = byte_offset(line, error.column);
-        let end = start + token_len(&line[start..]);
-        let marked = if start == end { " " } else { &line[start..end] };
-        let parts = [
-            (&line[..start], false),
-            (marked, true),
-            (&line[end..], false),
-        ];
-        parts
-            .map(|(text, is_error)| (text.to_owned(), is_error))
-            .to_vec()
-    };
-    let lines = text.split('\n').zip(1..).map(segments).collect();
+    let lines = text
+        .split('\n')
+        .zip(1..)
+        .map(|(line, number)| segments(line, number, &errors))
+        .collect();
     EditorView { errors, lines }
 }
 
-/// Converts a 1-based character column to a byte offset in `line`.
-fn byte_offset(line: &str, column: u32) -> usize {
-    let mut characters = line.char_indices();
-    let found = characters.nth(column.saturating_sub(1) as usize);
-    found.map_or(line.len(), |(at, _)| at)
+/// Splits the line with this 1-based `number` around the token of its first error, if it has one.
+fn segments(line: &str, number: u32, errors: &[ParseError]) -> Vec<(String, bool)> {
+    let Some(error) = errors.iter().find(|error| error.line == number) else {
+        return vec![(line.to_owned(), false)];
+    };
+
+    let Range { start, end } = token_range(line, error.column);
+    let marked = if start == end { " " } else { &line[start..end] };
+    vec![
+        (line[..start].to_owned(), false),
+        (marked.to_owned(), true),
+        (line[end..].to_owned(), false),
+    ]
+}
+
+/// Returns the byte range of the token that starts at the 1-based character `column` of `line`.
+fn token_range(line: &str, column: u32) -> Range<usize> {
+    let start = line
+        .char_indices()
+        .nth(column.saturating_sub(1) as usize)
+        .map_or(line.len(), |(offset, _)| offset);
+    start..start + token_len(&line[start..])
 }
 
 /// Returns the length in bytes of the token at the start of `rest`: a quoted string, or everything
 /// up to the next whitespace.
 fn token_len(rest: &str) -> usize {
     let end = match rest.strip_prefix('"') {
-        Some(inside) => inside.find('"').map(|at| at + 2),
+        // Both quotation marks are part of the token.
+        Some(inside) => inside.find('"').map(|len| len + 2),
         None => rest.find(char::is_whitespace),
     };
     end.unwrap_or(rest.len())
@@ -74,8 +82,8 @@ pub fn error_range_utf16(text: &str, error: &ParseError) -> (u32, u32) {
     let mut lines = text.split_inclusive('\n');
     let before: String = lines.by_ref().take(error.line as usize - 1).collect();
     let line = lines.next().unwrap_or_default().trim_end_matches('\n');
-    let start = byte_offset(line, error.column);
-    let end = start + token_len(&line[start..]);
+    let Range { start, end } = token_range(line, error.column);
+
     let units = |text: &str| text.encode_utf16().count() as u32;
     let from = units(&before) + units(&line[..start]);
     (from, from + units(&line[start..end]))
@@ -84,12 +92,13 @@ pub fn error_range_utf16(text: &str, error: &ParseError) -> (u32, u32) {
 /// Returns the text before `cursor`, which is an offset in UTF-16 code units.
 fn text_before(text: &str, cursor: u32) -> &str {
     let mut units = 0;
-    let after = text.char_indices().find(|(_, c)| {
-        let reached = units >= cursor;
-        units += c.len_utf16() as u32;
-        reached
-    });
-    &text[..after.map_or(text.len(), |(at, _)| at)]
+    for (offset, character) in text.char_indices() {
+        if units >= cursor {
+            return &text[..offset];
+        }
+        units += character.len_utf16() as u32;
+    }
+    text
 }
 
 /// Returns the completions at `cursor`, which is an offset in UTF-16 code units.
@@ -115,8 +124,12 @@ mod tests {
         let joined: String = segments.iter().map(|(segment, _)| &**segment).collect();
         assert_eq!(joined.replace(' ', ""), text.replace([' ', '\n'], ""));
         assert_eq!(view.lines.len(), text.split('\n').count());
-        let marked = segments.into_iter().filter(|(_, marked)| *marked);
-        marked.map(|(segment, _)| segment).collect()
+
+        segments
+            .into_iter()
+            .filter(|(_, marked)| *marked)
+            .map(|(segment, _)| segment)
+            .collect()
     }
 
     #[test]

@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart, Wait};
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
 use raftworks_scenario::{Run, RunAction};
-use raftworks_sim::{Action, Event, EventKind, Fault, Time};
+use raftworks_sim::{Action, Event, EventKind, Fault, ServerId, Time};
 
 use crate::describe::{action_sentence, action_title, is_reverse, servers, without_effect};
 use crate::i18n::duration;
@@ -17,8 +17,28 @@ use crate::t;
 #[derive(Default)]
 pub struct ActionReporter(RefCell<Option<LastAction>>);
 
-/// The seed and the actions that identify a run, and the event of its last action.
-type LastAction = (u64, Vec<RunAction>, Option<(Event, ReportStart)>);
+/// The last action of a run, which the seed and the actions identify.
+struct LastAction {
+    seed: u64,
+    /// The user's actions, up to and including the last one.
+    actions: Vec<RunAction>,
+    /// The [first event](first_event), with the start of the report that it determines.
+    start: Option<(Event, ReportStart)>,
+}
+
+impl LastAction {
+    fn find(run: &Run, actions: &[RunAction]) -> LastAction {
+        let start = first_event(run, actions).map(|event| {
+            let start = ReportStart::new(&run.world_at(event.number), &event);
+            (event, start)
+        });
+        LastAction {
+            seed: run.seed(),
+            actions: actions.to_vec(),
+            start,
+        }
+    }
+}
 
 /// Returns the report on the user's last action, from that action up to the playhead, which is at
 /// `now`. Client requests do not count as actions here.
@@ -44,6 +64,7 @@ fn confirmation(run: &Run) -> Option<String> {
     ) {
         return None;
     }
+
     Some(t!(
         "report-line-action",
         action = action_title(std::slice::from_ref(&last.action))
@@ -85,23 +106,23 @@ fn outage_sentence(report: &ImpactReport) -> Option<String> {
 
 /// Returns the name of the last action, and what was measured since.
 fn measure(reporter: &ActionReporter, run: &Run, now: Time) -> Option<(String, ImpactReport)> {
-    let (world, actions) = (run.world(), run.actions());
-    let is_past_intervention =
-        |action: &RunAction| is_intervention(&action.action) && action.number < run.moment();
     // Another implementation need not report its roles and logs.
-    let last = actions.iter().rposition(is_past_intervention);
-    let last = last.filter(|_| world.capabilities().is_none())?;
-    let prefix = actions.get(..=last)?;
+    let world = run.world();
+    if world.capabilities().is_some() {
+        return None;
+    }
+
+    let last = run
+        .actions()
+        .iter()
+        .rposition(|action| is_intervention(&action.action) && action.number < run.moment())?;
+    let prefix = run.actions().get(..=last)?;
+
     let mut cache = reporter.0.borrow_mut();
-    cache.take_if(|(seed, actions, _)| *seed != run.seed() || actions != prefix);
-    let (.., start) = cache.get_or_insert_with(|| {
-        let start = first_event(run, prefix).map(|event| {
-            let start = ReportStart::new(&run.world_at(event.number), &event);
-            (event, start)
-        });
-        (run.seed(), prefix.to_vec(), start)
-    });
-    let (event, start) = start.as_ref()?;
+    cache.take_if(|cached| cached.seed != run.seed() || cached.actions != prefix);
+    let last_action = cache.get_or_insert_with(|| LastAction::find(run, prefix));
+
+    let (event, start) = last_action.start.as_ref()?;
     if event.time >= now {
         return None;
     }
@@ -118,20 +139,26 @@ fn title(event: &Event, actions: &[RunAction]) -> Option<String> {
     let EventKind::Acted { action, groups, .. } = &event.kind else {
         return None;
     };
-    let mut simultaneous = actions.iter().filter(|other| other.time == event.time);
-    if let Some(back) = simultaneous.find(|other| is_reverse(action, &other.action)) {
+
+    let reverse = actions
+        .iter()
+        .filter(|other| other.time == event.time)
+        .find(|other| is_reverse(action, &other.action));
+    if let Some(back) = reverse {
         return Some(action_title(&[action.clone(), back.action.clone()]));
     }
+
     // The event's own sentence would describe how a server reacted to the action.
     let sentence = action_sentence(action, groups, None).text;
-    let action = without_effect(&sentence);
+    let name = without_effect(&sentence);
+
     // The report covers all simultaneous actions, so it must not be attributed to the first alone.
     let is_further =
         |other: &RunAction| other.number > event.number && is_intervention(&other.action);
     Some(if actions.iter().any(is_further) {
-        t!("report-and-others", action)
+        t!("report-and-others", action = name)
     } else {
-        action.to_owned()
+        name.to_owned()
     })
 }
 
@@ -142,9 +169,11 @@ fn first_event(run: &Run, actions: &[RunAction]) -> Option<Event> {
         action.time == last.time
             && !matches!(action.action, Action::TakeOver | Action::StopRetrying)
     };
-    let simultaneous = actions.iter().filter(is_simultaneous);
-    let mut events = simultaneous.filter_map(|action| run.event_at(action.number));
-    events.find(|event| matches!(event.kind, EventKind::Acted { skipped: None, .. }))
+    actions
+        .iter()
+        .filter(is_simultaneous)
+        .filter_map(|action| run.event_at(action.number))
+        .find(|event| matches!(event.kind, EventKind::Acted { skipped: None, .. }))
 }
 
 fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
@@ -154,13 +183,15 @@ fn report_card(title: &str, report: &ImpactReport) -> InfoCard {
     }
     fields.push((t!("report-replicas"), replicas_text(&report.replicas)));
 
-    let fields = fields.into_iter().map(|(name, value)| InspectorField {
-        name: name.into(),
-        value,
-    });
     InfoCard {
         title: title.to_owned(),
-        fields: fields.collect(),
+        fields: fields
+            .into_iter()
+            .map(|(name, value)| InspectorField {
+                name: name.into(),
+                value,
+            })
+            .collect(),
     }
 }
 
@@ -168,10 +199,12 @@ fn downtime_text(report: &ImpactReport) -> String {
     if report.outages.is_empty() {
         return t!("report-none").to_owned();
     }
+
     let mut total = duration(report.downtime_us());
     if report.ongoing_outage().is_some() {
         total = t!("report-so-far", total);
     }
+
     if report.earlier_downtime_us() == 0 {
         return total;
     }
@@ -199,24 +232,30 @@ pub fn replicas_text(replicas: &ReplicaComparison) -> String {
         clauses.push(t!("report-no-conflicts").to_owned());
     }
 
-    let list = |ids: &[_]| (!ids.is_empty()).then(|| (ids.len(), servers(ids)));
-    if let Some((count, servers)) = list(&replicas.conflicting) {
-        let (reference, index) = (replicas.reference, replicas.first_conflict);
+    if let Some((count, servers)) = count_and_list(&replicas.conflicting) {
+        let reference = replicas.reference;
+        let index = replicas.first_conflict;
         clauses.push(t!("report-conflicting", count, servers, reference, index));
     }
-    if let Some((_, servers)) = list(&replicas.diverged) {
+    if let Some((_, servers)) = count_and_list(&replicas.diverged) {
         clauses.push(t!("report-diverged", servers));
     }
-    if let Some((count, servers)) = list(&replicas.behind) {
+    if let Some((count, servers)) = count_and_list(&replicas.behind) {
         clauses.push(t!("report-behind", count, servers));
     }
-    if let Some((count, servers)) = list(&replicas.unapplied) {
+    if let Some((count, servers)) = count_and_list(&replicas.unapplied) {
         clauses.push(t!("report-unapplied", count, servers));
     }
-    if let Some((count, servers)) = list(&replicas.stopped) {
+    if let Some((count, servers)) = count_and_list(&replicas.stopped) {
         clauses.push(t!("report-not-compared", count, servers));
     }
+
     clauses.join("; ")
+}
+
+/// Returns the number of `ids` and their names, unless there are none.
+fn count_and_list(ids: &[ServerId]) -> Option<(usize, String)> {
+    (!ids.is_empty()).then(|| (ids.len(), servers(ids)))
 }
 
 #[cfg(test)]
@@ -309,10 +348,12 @@ mod tests {
         let action_report = |run: &Run| action_report(&reporter, run);
         let mut run = run_of("servers 5\nclient pause 20ms\n", 1_000_000);
         assert_eq!(action_report(&run), None);
+
         run.act(Time(1_000_000), parse_action("crash leader").unwrap());
         run.seek_time(Time(1_050_000));
         let early = action_report(&run).unwrap();
         assert!(early.fields[0].value.ends_with(" so far"), "{early:?}");
+
         run.seek_time(Time(3_000_000));
         let card = action_report(&run).unwrap();
         assert!(card.title.starts_with("Crash S"), "{}", card.title);
@@ -321,8 +362,10 @@ mod tests {
         };
         assert!(stopped.value.ends_with(" ms"), "{stopped:?}");
         assert!(agree.value.ends_with("is not running and was not compared"));
+
         run.seek_time(Time(1_050_000));
         assert_eq!(action_report(&run), Some(early));
+
         run.seek_time(Time(3_000_000));
         // A client write does not start a new report.
         run.act(Time(3_000_000), parse_action("write x=1").unwrap());
@@ -341,6 +384,7 @@ mod tests {
             let fields = action_report(&reporter, &run).unwrap().fields;
             fields.last().unwrap().value.clone()
         };
+
         let replicas = values_after("partition 1 2 | rest");
         assert_eq!(replicas, "no conflicts; S1 and S2 lack committed entries");
         let replicas = values_after("write x=1 to 1");

@@ -37,9 +37,11 @@ pub fn bet_outcome(world: &ScenarioWorld, bet: ServerId) -> Option<String> {
     } else {
         t!("player-bet-answers", others = others.join(", "), last)
     };
+
     if caption.winners.contains(&bet) {
         return Some(t!("player-bet-won", answer));
     }
+
     let mut outcome = t!("player-bet-lost", bet, answer);
     if let Some(explanation) = &caption.decided_bet.as_ref()?.explanation {
         outcome.push(' ');

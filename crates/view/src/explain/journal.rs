@@ -47,6 +47,7 @@ pub fn newest_line(run: &Run) -> Option<String> {
     Some(t!("journal-newest", line = newest.text))
 }
 
+/// Describes the line at `index`, or returns `None` if the history omits it.
 fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
     use RequestStage::{NoQuorum, NotLeader, Retried, Sent, Waiting};
 
@@ -86,6 +87,7 @@ fn line(journal: &Journal, index: usize, setup_requests: u64) -> Option<Line> {
     })
 }
 
+/// Returns whether two lines report one change to both directions of a link, at the same time.
 fn is_way_back(first: &JournalLine, second: &JournalLine) -> bool {
     match (&first.event, &second.event) {
         (
@@ -165,11 +167,12 @@ fn does(server: ServerId, label: &str) -> String {
 }
 
 fn request_text(client: ClientId, invocation: &Invocation, stage: &RequestStage) -> String {
-    let request = describe_request(invocation);
+    let operation = describe_request(invocation);
     let request = match client {
-        ClientId::USER => t!("request-yours", request),
-        ClientId(client) => t!("request-of-client", client, request),
+        ClientId::USER => t!("request-yours", request = operation),
+        ClientId(client) => t!("request-of-client", client, request = operation),
     };
+
     match stage {
         RequestStage::Waiting => t!("request-waiting", request),
         RequestStage::Sent(server) => t!("request-sent", request, server),

@@ -10,7 +10,7 @@
 //! - `counterexample`: the few events that led to a violation or a stall.
 //! - `rule_story`: the part of a disabled rule's example that Break it plays.
 //! - `health_check`: the note beside an action, such as that it leaves no majority.
-//! - `action_report`: the outages and the longest wait since the last action.
+//! - `action_report`: what followed the user's last action, such as downtime and waiting requests.
 //! - `run_history`: the faults, leaders and elections of a whole run.
 
 pub mod action_report;

@@ -28,21 +28,12 @@ pub enum CaptionPiece {
 
 /// Splits `text` into pieces, each with its CSS class if it is drawn as a cell, as `term-2` is.
 pub fn split_at_cells(text: &str) -> Vec<(&str, Option<String>)> {
-    let cell_at = |rest: &str| {
-        let after = rest.strip_prefix("term-")?;
-        let digits = after
-            .split(|letter: char| !letter.is_ascii_digit())
-            .next()?;
-        Some((
-            "term-".len() + digits.len(),
-            term_class(Term(digits.parse().ok()?)),
-        ))
-    };
-    let (mut pieces, mut start) = (Vec::new(), 0);
+    let mut pieces = Vec::new();
+    let mut start = 0;
     for (offset, _) in text.char_indices() {
         if offset >= start
             && !text[..offset].ends_with(char::is_alphanumeric)
-            && let Some((length, class)) = cell_at(&text[offset..])
+            && let Some((length, class)) = leading_cell(&text[offset..])
         {
             pieces.push((&text[start..offset], None));
             start = offset + length;
@@ -51,6 +42,18 @@ pub fn split_at_cells(text: &str) -> Vec<(&str, Option<String>)> {
     }
     pieces.push((&text[start..], None));
     pieces
+}
+
+/// Returns the length and the CSS class of the cell that `text` starts with, such as `term-2`.
+fn leading_cell(text: &str) -> Option<(usize, String)> {
+    const PREFIX: &str = "term-";
+
+    let digits = text
+        .strip_prefix(PREFIX)?
+        .split(|letter: char| !letter.is_ascii_digit())
+        .next()?;
+    let term = Term(digits.parse().ok()?);
+    Some((PREFIX.len() + digits.len(), term_class(term)))
 }
 
 /// Splits off a text's *cue*: a last sentence that starts with "Watch", and says what to look for
@@ -134,27 +137,16 @@ pub fn is_narrated(run: &Run) -> bool {
 pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration {
     let world = run.world();
     let last = world.last_event();
-    let event = describe::last_event_sentence(world);
-    let mut paper: Vec<String> = vec![event.paper.to_owned(), event.section.to_owned()];
-    paper.extend(last.map(|event| t!("player-event", event = event.number)));
-    paper.retain(|part| !part.is_empty());
-    let leader = world.leader().and_then(|id| world.host(id));
-    let term = leader.map_or(Term(0), |host| host.node().term());
-    let mut narration = Narration {
-        source: CaptionSource::Event,
-        headline: event.text,
-        details: Vec::new(),
-        cue: String::new(),
-        paper: paper.join(" \u{b7} "),
-        newest_line: None,
-        term_class: term_class(term),
-    };
+    let mut narration = event_narration(world);
+
     let is_new_caption = last.is_some_and(|event| matches!(event.kind, EventKind::Narrated));
     let is_undisturbed = !user_has_acted(run);
     // After a user action, show its effect on the cluster rather than repeating the action.
     let is_user_action = last.is_some_and(|event| {
-        let mut actions = run.actions().iter().rev();
-        actions.any(|action| action.number == event.number)
+        run.actions()
+            .iter()
+            .rev()
+            .any(|action| action.number == event.number)
     });
     // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
     let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
@@ -164,6 +156,7 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
         Audience::Guest => is_undisturbed || (world.has_script() && world.caption().is_some()),
         Audience::Explorer => false,
     };
+
     match world.caption() {
         Some(caption)
             if prefers_scenario
@@ -203,13 +196,37 @@ pub fn narration(run: &Run, playhead: Playhead, audience: Audience) -> Narration
     narration
 }
 
+/// Returns the caption that describes the last event.
+fn event_narration(world: &ScenarioWorld) -> Narration {
+    let sentence = describe::last_event_sentence(world);
+
+    let mut footnote = vec![sentence.paper.to_owned(), sentence.section.to_owned()];
+    footnote.extend(
+        world
+            .last_event()
+            .map(|event| t!("player-event", event = event.number)),
+    );
+    footnote.retain(|part| !part.is_empty());
+
+    let leader = world.leader().and_then(|id| world.host(id));
+    let term = leader.map_or(Term(0), |host| host.node().term());
+    Narration {
+        source: CaptionSource::Event,
+        headline: sentence.text,
+        details: Vec::new(),
+        cue: String::new(),
+        paper: footnote.join(" \u{b7} "),
+        newest_line: None,
+        term_class: term_class(term),
+    }
+}
+
 /// Returns whether the user has acted since the scenario's latest caption.
 fn user_has_acted(run: &Run) -> bool {
     let caption_time = run.world().caption().map(|caption| caption.time);
-    let actions = run.actions().iter().rev();
-    let mut actions = actions.skip_while(|action| action.number >= run.moment());
-    actions
-        .next()
+    run.actions()
+        .iter()
+        .rfind(|action| action.number < run.moment())
         .is_some_and(|action| Some(action.time) >= caption_time)
 }
 
@@ -218,7 +235,9 @@ fn split_caption(world: &ScenarioWorld, marked: &str) -> (String, Vec<CaptionPie
     let plain = emphasis::plain(split_cue(marked).0);
     let (headline, rest) = split_first_sentence(&plain);
     let rest_offset = plain.len() - rest.len();
-    let (mut details, mut start) = (Vec::new(), rest_offset);
+
+    let mut details = Vec::new();
+    let mut start = rest_offset;
     for (offset, icon) in icon_offsets(world, marked, rest) {
         let end = rest_offset + offset;
         details.push(CaptionPiece::Text(emphasis::slice(marked, start..end)));
@@ -229,6 +248,7 @@ fn split_caption(world: &ScenarioWorld, marked: &str) -> (String, Vec<CaptionPie
         let text = emphasis::slice(marked, start..plain.len());
         details.push(CaptionPiece::Text(text));
     }
+
     (emphasis::slice(marked, 0..headline.len()), details)
 }
 
@@ -239,12 +259,15 @@ fn icon_offsets(
     marked: &str,
     rest_of_caption: &str,
 ) -> Vec<(usize, CaptionIcon)> {
-    let earlier: Vec<String> = {
-        // Skip the scenario's title and description.
-        let texts = world.scenario().texts().skip(2);
-        let texts = texts.take_while(|text| *text != marked);
-        texts.map(emphasis::plain).collect()
-    };
+    // Skip the scenario's title and description.
+    let earlier: Vec<String> = world
+        .scenario()
+        .texts()
+        .skip(2)
+        .take_while(|text| *text != marked)
+        .map(emphasis::plain)
+        .collect();
+
     // The leader icon has the color of one term, which would mislead if there are several leaders.
     let several_leaders = world.hosts().iter().filter(|host| host.is_leader()).count() > 1;
     let icons = icon_words()
@@ -252,6 +275,7 @@ fn icon_offsets(
         .filter(|(_, icon)| !(several_leaders && *icon == CaptionIcon::Leader))
         .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
         .filter_map(|(word, icon)| Some((find_word(rest_of_caption, word)? + word.len(), icon)));
+
     let mut found: Vec<(usize, CaptionIcon)> = Vec::new();
     for (offset, icon) in icons {
         let position = found.partition_point(|&(other, _)| other < offset);
@@ -262,14 +286,14 @@ fn icon_offsets(
 
 /// Returns the byte offset of the first whole-word occurrence of `word`.
 fn find_word(text: &str, word: &str) -> Option<usize> {
-    let mut offsets = text.match_indices(word).map(|(offset, _)| offset);
-    offsets.find(|&offset| {
-        let before = text[..offset].chars().next_back();
-        let after = text[offset + word.len()..].chars().next();
-        // Skip words followed by punctuation, where an icon would look misplaced.
-        let is_letter = |letter: Option<char>| letter.is_some_and(char::is_alphabetic);
-        !is_letter(before) && after.is_none_or(|letter| letter == ' ')
-    })
+    text.match_indices(word)
+        .map(|(offset, _)| offset)
+        .find(|&offset| {
+            let before = text[..offset].chars().next_back();
+            let after = text[offset + word.len()..].chars().next();
+            // Skip words followed by punctuation, where an icon would look misplaced.
+            !before.is_some_and(char::is_alphabetic) && after.is_none_or(|letter| letter == ' ')
+        })
 }
 
 /// An inline icon in a caption, drawn like the corresponding element of the cluster view.
@@ -283,14 +307,14 @@ pub enum CaptionIcon {
 
 /// Returns the words that are followed by an icon, each with its icon.
 fn icon_words() -> Vec<(&'static str, CaptionIcon)> {
-    let all = [
+    let word_lists = [
         (t!("player-leader-words"), CaptionIcon::Leader),
         (t!("player-ring-words"), CaptionIcon::Ring),
     ];
-    let each = all
+    word_lists
         .into_iter()
-        .flat_map(|(words, icon)| words.split(", ").map(move |word| (word, icon)));
-    each.collect()
+        .flat_map(|(words, icon)| words.split(", ").map(move |word| (word, icon)))
+        .collect()
 }
 
 #[cfg(test)]

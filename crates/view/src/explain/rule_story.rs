@@ -72,6 +72,7 @@ impl RuleStory {
                 scenario.expectations.clear();
             }
         }
+
         RuleStory {
             start: find_start(&mut run, stop),
             scenario,
@@ -83,11 +84,15 @@ impl RuleStory {
 
 /// Returns the step that breaks the disabled rule, if `run` plays that rule's example unchanged.
 pub fn forbidden_step(run: &Run) -> Option<CounterexampleStep> {
-    let example = Arc::new(unchanged_example(run)?.1);
+    let (_, scenario) = unchanged_example(run)?;
+    let example = Arc::new(scenario);
     let mut whole = Run::new(Arc::clone(&example), example.seed).with_event_index();
     whole.seek_time(example.until);
-    let steps = find_counterexample(&whole)?.steps;
-    steps.into_iter().find(|step| step.objection.is_some())
+
+    find_counterexample(&whole)?
+        .steps
+        .into_iter()
+        .find(|step| step.objection.is_some())
 }
 
 /// Builds the counterexample for `run`, if it has failed. A rule's unchanged example keeps its own
@@ -126,12 +131,14 @@ fn find_start(run: &mut Run, stop: Stop) -> Time {
     }
     starts.dedup();
 
-    let mut starts = starts.into_iter().take(MAX_STARTS);
     starts
+        .into_iter()
+        .take(MAX_STARTS)
         .find(|&start| plays_in_time(run, start, stop))
         .unwrap_or(Time(0))
 }
 
+/// Returns whether playback from `start` reaches `stop` within [`MAX_STORY_MS`].
 fn plays_in_time(run: &mut Run, start: Time, stop: Stop) -> bool {
     run.seek_time(start);
     let mut pacer = Pacer::at(run, start);

@@ -117,6 +117,7 @@ impl RunHistory {
         let begun = self
             .conditions
             .partition_point(|conditions| conditions.time <= outage.start);
+
         let mut during: Vec<Conditions> = Vec::new();
         for conditions in &self.conditions[begun.saturating_sub(1)..] {
             if outage.end.is_some_and(|end| end <= conditions.time) {
@@ -192,6 +193,7 @@ impl RunHistory {
                 ..ElectionSeries::default()
             });
         }
+
         let current = self.elections.len() - 1;
         let series = &mut self.elections[current];
         series.last = now;
@@ -203,6 +205,7 @@ impl RunHistory {
         for host in world.hosts() {
             let server = host.id();
             let term = host.node().term();
+
             if let Some(&position) = self.leaders.get(&server) {
                 let tenure = &mut self.tenures[position];
                 if host.is_leader() && tenure.term == term {
@@ -216,6 +219,7 @@ impl RunHistory {
                 tenure.end = Some((world.now(), end));
                 self.leaders.remove(&server);
             }
+
             if host.is_leader() {
                 self.leaders.insert(server, self.tenures.len());
                 self.tenures.push(Tenure {
@@ -244,6 +248,7 @@ impl Conditions {
             });
             Vec::new()
         };
+
         Conditions {
             time: world.now(),
             faults: faults

@@ -42,15 +42,17 @@ pub fn selection_caption(
     (headline.clone(), details.join(" "))
 }
 
+/// Returns the sentences about a server: its faults first, then its role, then its progress.
 fn server(world: &ScenarioWorld, host: &Host, now: Time) -> Vec<String> {
     let id = host.id();
     let faults = server_faults(world, host);
-    let claims = faults.iter().map(|fault| Claim::Servers(*fault, vec![id]));
-    let mut sentences: Vec<String> = claims.map(|claim| claim.text()).collect();
+    let mut sentences: Vec<String> = faults
+        .iter()
+        .map(|fault| Claim::Servers(*fault, vec![id]).text())
+        .collect();
     if is_isolated(world, id) {
         sentences.push(Claim::Isolated(vec![id]).text());
     }
-
     let is_faulty = !sentences.is_empty();
 
     // A healthy disk lags too, but too briefly for anyone to read about it.
@@ -85,6 +87,7 @@ fn consequences(world: &ScenarioWorld, host: &Host, is_faulty: bool) -> Vec<Stri
     if world.capabilities().is_some() {
         return Vec::new();
     }
+
     let is_relevant = |claim: &&Claim| match claim {
         Claim::CannotStoreWrites(_)
         | Claim::AwaitsFirstCommit(_)
@@ -97,8 +100,7 @@ fn consequences(world: &ScenarioWorld, host: &Host, is_faulty: bool) -> Vec<Stri
         Claim::Available { .. } | Claim::Running { .. } => is_faulty,
         _ => false,
     };
-    let status = cluster_status(world);
-    status
+    cluster_status(world)
         .claims
         .iter()
         .filter(is_relevant)
@@ -114,6 +116,7 @@ fn server_faults(world: &ScenarioWorld, host: &Host) -> Vec<ServerFault> {
     } else if host.is_paused() {
         faults.push(ServerFault::Paused);
     }
+
     for active in active_faults(world) {
         if let ActiveFault::Servers(fault, ids) = active
             && ids.contains(&host.id())
@@ -146,6 +149,7 @@ fn role(world: &ScenarioWorld, host: &Host) -> String {
     if !node.reports_status() {
         return t!("selected-unreported", server);
     }
+
     let membership =
         effective_configuration(world).map(|configuration| member_role(configuration, server));
     match (node.role(), membership, node.leader()) {
@@ -168,7 +172,7 @@ fn progress(host: &Host, now: Time) -> Vec<String> {
         sentences.push(t!("selected-snapshot", server, index = snapshot.last.index));
     }
     if let Some(until) = node.lease_until() {
-        // The leader goes by its own clock, however wrong that is.
+        // The leader uses its own clock, however wrong that is.
         sentences.push(if host.clock().local_time(now) < until {
             t!("selected-lease", server)
         } else {
@@ -215,6 +219,7 @@ fn message(world: &ScenarioWorld, id: MessageId) -> Vec<String> {
         ),
         Some(message) => t!("selected-due", time = i18n::time(message.arrives_at.0)),
     };
+
     vec![
         describe::capitalize(describe::message_name(id.kind)),
         t!(

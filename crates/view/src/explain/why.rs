@@ -25,6 +25,7 @@ pub fn selected_event(run: &Run) -> Option<u64> {
     if run.world().capabilities().is_some() {
         return None;
     }
+
     let event = run.world().last_event()?;
     // The user or the scenario chose these, so the run does not know why.
     if matches!(event.kind, EventKind::Acted { .. } | EventKind::Narrated) {
@@ -43,10 +44,12 @@ pub fn answer(run: &Run, number: u64) -> Vec<WhyStep> {
     let Some(mut effect) = step(run, number) else {
         return Vec::new();
     };
+
     let causes = causes(run, number);
     if causes.is_empty() {
         effect.text = [&effect.text, " ", t!("why-no-cause")].concat();
     }
+
     let mut steps = vec![effect];
     for cause in causes {
         let Some(mut step) = step(run, cause.event) else {

@@ -9,6 +9,7 @@ use std::fmt::Display;
 use std::str::Chars;
 use std::sync::OnceLock;
 
+// These must equal the markers that `raftworks-i18n-build` writes.
 const SEPARATOR: char = '\0';
 const VARIABLE: char = '\x01';
 const SELECT: char = '\x02';
@@ -130,6 +131,7 @@ impl Signature {
         key: &str,
         arguments: &[&str],
     ) -> &'static Signature {
+        // `slice::binary_search_by` cannot be called in a constant.
         let (mut low, mut high) = (0, signatures.len());
         loop {
             assert!(low < high, "no such message in locales/en");
@@ -149,6 +151,7 @@ impl Signature {
         }
     }
 
+    /// Returns whether `arguments` are exactly the variables, in any order.
     const fn accepts(&self, arguments: &[&str]) -> bool {
         let mut variables = self.variables;
         while let [variable, rest @ ..] = variables {

@@ -6,7 +6,8 @@ use crate::markup::number::Fixed;
 
 /// Formats a time in seconds, truncated to milliseconds: `1.516 s`.
 pub fn time(time_us: u64) -> String {
-    let (seconds, millis) = (time_us / 1_000_000, time_us / 1_000 % 1_000);
+    let seconds = time_us / 1_000_000;
+    let millis = time_us / 1_000 % 1_000;
     format!("{seconds}.{millis:03} s")
 }
 

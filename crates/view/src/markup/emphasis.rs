@@ -9,7 +9,8 @@ const MARKER: &str = "**";
 
 /// Splits `text` into spans without markers, each with whether it is bold.
 pub fn spans(text: &str) -> Vec<(&str, bool)> {
-    let (mut spans, mut rest) = (Vec::new(), text);
+    let mut spans = Vec::new();
+    let mut rest = text;
     while let Some((before, opened)) = rest.split_once(MARKER)
         && let Some((term, after)) = opened.split_once(MARKER)
     {
@@ -17,6 +18,7 @@ pub fn spans(text: &str) -> Vec<(&str, bool)> {
         rest = after;
     }
     spans.push((rest, false));
+
     spans.retain(|(span, _)| !span.is_empty());
     spans
 }
@@ -29,11 +31,13 @@ pub fn plain(text: &str) -> String {
 /// Returns a part of `text` with its markers. `range` is in bytes of the [`plain`] text. A term that
 /// is split stays bold.
 pub fn slice(text: &str, range: Range<usize>) -> String {
-    let (mut part, mut offset) = (String::new(), 0);
+    let mut part = String::new();
+    let mut offset = 0;
     for (span, is_bold) in spans(text) {
         let within = |index: usize| index.saturating_sub(offset).min(span.len());
-        let kept = span.get(within(range.start)..within(range.end));
-        if let Some(kept) = kept.filter(|kept| !kept.is_empty()) {
+        if let Some(kept) = span.get(within(range.start)..within(range.end))
+            && !kept.is_empty()
+        {
             let marker = if is_bold { MARKER } else { "" };
             part.extend([marker, kept, marker]);
         }

@@ -81,6 +81,7 @@ pub fn shell(word: &str) -> Cow<'_, str> {
     if !word.is_empty() && word.chars().all(is_plain) {
         return Cow::Borrowed(word);
     }
+
     // Backslashes go outside the quotes too, because fish treats them as escapes inside.
     let escaped = replace(word, |c| {
         matches!(c, '\'' | '\\').then(|| format!("'\\{c}'"))
@@ -96,12 +97,13 @@ pub fn csv(field: &str) -> Cow<'_, str> {
     if !is_formula && !field.contains([',', ';', '"', '\t', '\n', '\r']) {
         return Cow::Borrowed(field);
     }
+
     let apostrophe = if is_formula { "'" } else { "" };
     Cow::Owned(format!("\"{apostrophe}{}\"", field.replace('"', "\"\"")))
 }
 
-/// Control characters except newline and tab, bidirectional overrides and isolates, and the
-/// two noncharacters that XML forbids.
+/// Returns whether `c` is a control character other than newline and tab, a bidirectional override
+/// or isolate, or one of the two noncharacters that XML forbids.
 fn is_unprintable(c: char) -> bool {
     match c {
         '\t' | '\n' => false,
@@ -132,17 +134,19 @@ fn entity(c: char) -> Option<String> {
 /// Percent-encodes everything except ASCII letters, digits and the characters in `keep`.
 fn percent_encode<'a>(text: &'a str, keep: &str) -> Cow<'a, str> {
     replace(text, |c| {
-        (!c.is_ascii_alphanumeric() && !keep.contains(c)).then(|| {
-            let mut buffer = [0; 4];
-            let bytes = c.encode_utf8(&mut buffer).bytes();
-            bytes.map(percent_encoding::percent_encode_byte).collect()
-        })
+        if c.is_ascii_alphanumeric() || keep.contains(c) {
+            return None;
+        }
+        let mut buffer = [0; 4];
+        let bytes = c.encode_utf8(&mut buffer).bytes();
+        Some(bytes.map(percent_encoding::percent_encode_byte).collect())
     })
 }
 
 /// Replaces each character for which `replacement` returns a string.
 fn replace(text: &str, replacement: impl Fn(char) -> Option<String>) -> Cow<'_, str> {
-    let (mut escaped, mut copied) = (String::new(), 0);
+    let mut escaped = String::new();
+    let mut copied = 0;
     for (offset, c) in text.char_indices() {
         if let Some(replacement) = replacement(c) {
             escaped.push_str(&text[copied..offset]);
@@ -150,6 +154,7 @@ fn replace(text: &str, replacement: impl Fn(char) -> Option<String>) -> Cow<'_, 
             copied = offset + c.len_utf8();
         }
     }
+
     if copied == 0 {
         return Cow::Borrowed(text);
     }

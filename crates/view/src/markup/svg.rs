@@ -8,6 +8,9 @@ use std::fmt::{Display, Write as _};
 use crate::markup::escape;
 use crate::markup::number::tenths;
 
+/// The estimated width of a character, relative to the font size.
+const AVERAGE_CHAR_WIDTH: f64 = 0.52;
+
 /// A point, in CSS pixels.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
@@ -236,37 +239,70 @@ pub enum SvgEdit<'a> {
 ///
 /// Returns `None` unless both have the same elements with the same attribute names.
 pub fn edits<'a>(before: &str, after: &'a str) -> Option<Vec<(u32, SvgEdit<'a>)>> {
-    let (mut before, mut edits, mut index) = (before.split('<').skip(1), Vec::new(), 0);
+    // Text is escaped, so each piece is one tag and the text that follows it.
+    let mut old_pieces = before.split('<').skip(1);
+    let mut edits = Vec::new();
+    let mut index = 0;
     for new in after.split('<').skip(1) {
-        let old = before.next()?;
+        let old = old_pieces.next()?;
         if old != new {
-            let ((old, old_text), (new, new_text)) = (old.split_once('>')?, new.split_once('>')?);
-            // Splitting at quotation marks yields attribute names and values alternately.
-            let (mut old, mut new) = (old.split('"'), new.split('"'));
-            while let Some(name) = new.next() {
-                (old.next()? == name).then_some(())?;
-                if let Some(value) = new.next()
-                    && old.next()? != value
-                {
-                    let name = name.rsplit(' ').next()?.strip_suffix('=')?;
-                    edits.push((index, SvgEdit::Attribute(name, value)));
-                }
-            }
-            edits.extend((old_text != new_text).then_some((index, SvgEdit::Text(new_text))));
+            add_element_edits(&mut edits, index, old, new)?;
         }
-        index += u32::from(!new.starts_with('/'));
+
+        let is_end_tag = new.starts_with('/');
+        if !is_end_tag {
+            index += 1;
+        }
     }
-    before.next().is_none().then_some(edits)
+
+    if old_pieces.next().is_some() {
+        return None;
+    }
+    Some(edits)
+}
+
+/// Adds the edits for the element at `index`, whose versions have the form `tag>text`. Returns
+/// `None` if they differ in more than attribute values and text.
+fn add_element_edits<'a>(
+    edits: &mut Vec<(u32, SvgEdit<'a>)>,
+    index: u32,
+    old: &str,
+    new: &'a str,
+) -> Option<()> {
+    let (old_tag, old_text) = old.split_once('>')?;
+    let (new_tag, new_text) = new.split_once('>')?;
+
+    // Splitting at quotation marks yields attribute names and values alternately.
+    let mut old_pieces = old_tag.split('"');
+    let mut new_pieces = new_tag.split('"');
+    while let Some(before_value) = new_pieces.next() {
+        if old_pieces.next()? != before_value {
+            return None;
+        }
+        if let Some(value) = new_pieces.next()
+            && old_pieces.next()? != value
+        {
+            let name = before_value.rsplit(' ').next()?.strip_suffix('=')?;
+            edits.push((index, SvgEdit::Attribute(name, value)));
+        }
+    }
+
+    if old_text != new_text {
+        edits.push((index, SvgEdit::Text(new_text)));
+    }
+    Some(())
 }
 
 /// Splits `text` into two lines at the space nearest to its middle, or returns `None` if it has no
 /// space.
 pub fn split_in_half(text: &str) -> Option<(&str, &str)> {
-    let middle = text.chars().count() / 2;
-    let middle = text.char_indices().nth(middle).map_or(0, |(at, _)| at);
-    let spaces = text.match_indices(' ').map(|(at, _)| at);
-    let split_at = spaces.min_by_key(|at| at.abs_diff(middle));
-    split_at.map(|at| (&text[..at], &text[at + 1..]))
+    let half_chars = text.chars().count() / 2;
+    let middle = text.char_indices().nth(half_chars).map_or(0, |(at, _)| at);
+    let space = text
+        .match_indices(' ')
+        .map(|(at, _)| at)
+        .min_by_key(|at| at.abs_diff(middle))?;
+    Some((&text[..space], &text[space + 1..]))
 }
 
 /// Returns SVG path data for a polyline through `points`, or for a polygon if `closed` is set.
@@ -290,7 +326,7 @@ pub fn curve_to(control: Point, to: Point) -> String {
 
 /// Estimates the width of `text` in a sans-serif font of size `size`.
 pub fn text_width(text: &str, size: f64) -> f64 {
-    text.chars().count() as f64 * 0.52 * size
+    text.chars().count() as f64 * AVERAGE_CHAR_WIDTH * size
 }
 
 #[cfg(test)]
@@ -307,13 +343,16 @@ mod tests {
             drawing.circle(class, Point::default(), 3.0, stroke);
             drawing.into_markup()
         };
-        let (before, after) = (markup("a", None, "1"), markup("a b", None, "<\"2>"));
+        let before = markup("a", None, "1");
+        let after = markup("a b", None, "<\"2>");
+
         let expected = vec![
             (1, SvgEdit::Text("&lt;&quot;2&gt;")),
             (2, SvgEdit::Attribute("class", "a b")),
         ];
         assert_eq!(edits(&before, &after), Some(expected));
         assert_eq!(edits(&before, &before), Some(Vec::new()));
+
         for other in [markup("a", Some(2.0), "1"), before.repeat(2), String::new()] {
             assert_eq!(
                 (edits(&before, &other), edits(&other, &before)),

@@ -89,6 +89,7 @@ fn volatile_state(host: &Host) -> Vec<InspectorField> {
     if !host.is_up() {
         return Vec::new();
     }
+
     let node = host.node();
     let mut fields = vec![field("lastApplied", &node.last_applied())];
     for follower in node.followers() {
@@ -128,10 +129,12 @@ fn client(client: &Client) -> Vec<InspectorField> {
         field(t!("inspector-completed"), &client.completed()),
         field(t!("inspector-assumed-leader"), &leader),
     ];
+
     if let Some((invocation, response)) = client.last_completed() {
         let result = format!("{invocation}: {}", describe::response_name(response));
         fields.push(field(t!("inspector-last"), &result));
     }
+
     if let Some(operation) = client.current().filter(|operation| operation.attempts > 0) {
         let target = t!("panel-server", server = operation.target);
         fields.push(field(t!("inspector-sent-to"), &target));
@@ -198,6 +201,7 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
         } => {
             fields.push(field("prevLogIndex", &previous.index));
             fields.push(field("prevLogTerm", &previous.term));
+
             let list: Vec<String> = entries
                 .iter()
                 .take(MAX_ENTRIES)
@@ -209,6 +213,7 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<InspectorField>) {
                 count => t!("inspector-more-entries", first = list.join(", "), count),
             };
             fields.push(field(t!("inspector-entries"), &description));
+
             fields.push(field("leaderCommit", &commit));
             fields.push(field(t!("inspector-round"), &round.0));
         }
@@ -323,8 +328,10 @@ fn external_fields(info: MessageInfo) -> Vec<InspectorField> {
             match_index,
         } => {
             let success = field(t!("inspector-success"), yes_or_no(success));
-            let fields = [term(number), success].into_iter();
-            fields.chain(matched(match_index)).collect()
+            [term(number), success]
+                .into_iter()
+                .chain(matched(match_index))
+                .collect()
         }
         MessageInfo::Heartbeat { term: number } => vec![term(number)],
         MessageInfo::InstallSnapshot {

@@ -44,8 +44,11 @@ pub fn effective_configuration(world: &ScenarioWorld) -> Option<&Configuration> 
     let leader = world.leader().and_then(|id| world.host(id));
     let most_advanced = || {
         let has_configuration = |host: &&Host| host.node().configuration().members().is_some();
-        let hosts = world.hosts().iter().filter(has_configuration);
-        hosts.max_by_key(|host| host.node().log().last())
+        world
+            .hosts()
+            .iter()
+            .filter(has_configuration)
+            .max_by_key(|host| host.node().log().last())
     };
     let host = leader.or_else(most_advanced)?;
     Some(host.node().configuration())
@@ -83,11 +86,16 @@ pub fn members(world: &ScenarioWorld) -> MembersView {
         Some(members) if members.learners().contains(&id) => MemberRole::Learner,
         _ => MemberRole::NonMember,
     };
-    let hosts = world.hosts().iter();
+    let roles = world
+        .hosts()
+        .iter()
+        .map(|host| (host.id(), role_of(host.id())))
+        .collect();
+
     let majority = Quorums::majority(members.map_or(0, |members| members.voters().len()));
     let quorums = members.map_or(majority, Members::quorums);
     MembersView {
-        roles: hosts.map(|host| (host.id(), role_of(host.id()))).collect(),
+        roles,
         outgoing: configuration
             .and_then(Configuration::outgoing)
             .map_or(Vec::new(), |outgoing| outgoing.voters().to_vec()),
@@ -112,6 +120,7 @@ pub fn reconfiguration(roles: &[(ServerId, MemberRole)]) -> Result<Action, Strin
         }
     }
     members.build().map_err(|error| error.to_string())?;
+
     let change = MemberChange::Replace {
         members,
         stay: false,
@@ -129,6 +138,7 @@ pub fn summary(view: &MembersView) -> String {
     if !view.outgoing.is_empty() {
         return t!("members-joint", servers = servers(&view.outgoing), leader);
     }
+
     let Quorums { election, commit } = view.quorums;
     let sizes = t!("members-quorums", election, commit, leader);
     if view.majority {

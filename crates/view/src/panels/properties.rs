@@ -1,8 +1,7 @@
 //! View model of the Properties panel: the five guarantees of the paper's Figure 3, and
 //! linearizability. The invariants that support them appear only once they are violated.
 
-use raftworks_check::LinearizabilityResult;
-use raftworks_check::{PROPERTIES, Property};
+use raftworks_check::{LinearizabilityResult, PROPERTIES, Property};
 use raftworks_scenario::ScenarioWorld;
 
 /// The steps that each update of the panel may spend on the search for a linearization.
@@ -37,6 +36,7 @@ pub fn properties(world: &ScenarioWorld) -> Vec<(Property, PropertyStatus)> {
             _ => {}
         }
     }
+
     violated.append(&mut others);
     violated
 }

@@ -65,6 +65,7 @@ pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
     let steps = run.world().upcoming_steps();
     let events = run.world().upcoming();
     let omitted = (steps.len() + events.len()).saturating_sub(MAX_ROWS);
+
     let mut steps = steps.iter().peekable();
     let mut events = events.iter().peekable();
     let due = |at: Option<Time>| at.unwrap_or(Time(u64::MAX));
@@ -73,30 +74,37 @@ pub fn upcoming_events(run: &Run, now_us: u64) -> UpcomingView {
         // A step runs before the events that are due at the same time.
         match steps.next_if(|step| due(step.at) <= event_at) {
             Some(step) => Some(step_row(now_us, step)),
-            None => Some(row(run, now_us, events.next()?)),
+            None => Some(event_row(run, now_us, events.next()?)),
         }
     });
     let mut rows: Vec<UpcomingRow> = merged.take(MAX_ROWS).collect();
-    // After a rewind, the user's recorded actions will be replayed, so list them too.
+
+    insert_recorded_actions(&mut rows, run, now_us);
+    UpcomingView { rows, omitted }
+}
+
+/// Inserts a row for each of the user's actions that will be replayed after a rewind.
+fn insert_recorded_actions(rows: &mut Vec<UpcomingRow>, run: &Run, now_us: u64) {
     let moment = run.moment();
-    for action in run
-        .actions()
-        .iter()
-        .filter(|action| action.number >= moment)
-    {
-        let before = |row: &UpcomingRow| row.in_us.is_some_and(|us| now_us + us < action.time.0);
+    for action in run.actions() {
+        if action.number < moment {
+            continue;
+        }
+
+        let is_earlier =
+            |row: &UpcomingRow| row.in_us.is_some_and(|us| now_us + us < action.time.0);
         let index = if action.number == moment {
             0
         } else {
             rows.iter()
-                .position(|row| !before(row))
+                .position(|row| !is_earlier(row))
                 .unwrap_or(rows.len())
         };
+
         let mut row = empty_row(format!("own-{}", action.number), "plan");
         row.text = describe::planned_action(&action.action);
         rows.insert(index, with_time(row, now_us, Some(action.time)));
     }
-    UpcomingView { rows, omitted }
 }
 
 fn empty_row(key: String, class: &'static str) -> UpcomingRow {
@@ -124,7 +132,7 @@ fn with_time(mut row: UpcomingRow, now_us: u64, at: Option<Time>) -> UpcomingRow
     row
 }
 
-fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
+fn event_row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
     let row = match &upcoming.kind {
         UpcomingKind::Operator(action) => {
             let mut row = empty_row("operator".to_owned(), "plan");
@@ -132,43 +140,50 @@ fn row(run: &Run, now_us: u64, upcoming: &UpcomingEvent) -> UpcomingRow {
             row
         }
         UpcomingKind::Write(server, write) => {
-            let mut row = empty_row(format!("write-{server}-{}", write.0), "write");
-            row.text = t!("panel-coming-write", server);
-            row.selection = Selection::Server(*server);
-            row
+            let key = format!("write-{server}-{}", write.0);
+            server_row(key, *server, t!("panel-coming-write", server))
         }
         UpcomingKind::Applied(server) => {
-            let mut row = empty_row(format!("applied-{server}"), "write");
-            row.text = t!("panel-coming-applied", server);
-            row.selection = Selection::Server(*server);
-            row
+            let key = format!("applied-{server}");
+            server_row(key, *server, t!("panel-coming-applied", server))
         }
         UpcomingKind::Poll(server) => {
-            let mut row = empty_row(format!("poll-{server}"), "write");
-            row.text = t!("panel-coming-poll", server);
-            row.selection = Selection::Server(*server);
-            row
+            let key = format!("poll-{server}");
+            server_row(key, *server, t!("panel-coming-poll", server))
         }
-        UpcomingKind::Deadline(server) => deadline(run, *server),
-        UpcomingKind::Message(id) => message(run, *id),
-        UpcomingKind::Client(client) => {
-            let mut row = empty_row(format!("client-{}", client.0), "client");
-            let is_waiting = run.world().clients().get(client.0 as usize);
-            let is_waiting = is_waiting.is_some_and(|client| client.current().is_some());
-            row.text = client_text(client.0, is_waiting);
-            row.selection = Selection::Client(client.0);
-            row
-        }
+        UpcomingKind::Deadline(server) => deadline_row(run, *server),
+        UpcomingKind::Message(id) => message_row(run, *id),
+        UpcomingKind::Client(client) => client_row(run, client.0),
     };
     with_time(row, now_us, upcoming.at)
 }
 
-fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
+/// Returns a row for a server's local work, all of which is styled like a disk write.
+fn server_row(key: String, server: ServerId, text: String) -> UpcomingRow {
+    let mut row = empty_row(key, "write");
+    row.text = text;
+    row.selection = Selection::Server(server);
+    row
+}
+
+fn client_row(run: &Run, id: u32) -> UpcomingRow {
+    let client = run.world().clients().get(id as usize);
+    let is_waiting = client.is_some_and(|client| client.current().is_some());
+
+    let mut row = empty_row(format!("client-{id}"), "client");
+    row.text = client_text(id, is_waiting);
+    row.selection = Selection::Client(id);
+    row
+}
+
+fn deadline_row(run: &Run, server: ServerId) -> UpcomingRow {
     let mut row = empty_row(format!("deadline-{server}"), "timer");
     row.selection = Selection::Server(server);
     let Some(node) = run.world().host(server).map(Host::node) else {
         return row;
     };
+
+    // A leadership transfer or a read can time out before the election or heartbeat timer fires.
     let is_own_timer = node.deadline() == node.timer();
     row.text = if node.is_external() {
         t!("external-timer", server)
@@ -186,17 +201,19 @@ fn deadline(run: &Run, server: ServerId) -> UpcomingRow {
     row
 }
 
-fn message(run: &Run, id: MessageId) -> UpcomingRow {
+fn message_row(run: &Run, id: MessageId) -> UpcomingRow {
     let mut row = empty_row(id.to_string(), "message");
     row.selection = Selection::Message(id);
     let Some(in_flight) = run.world().in_flight_message(id) else {
         return row;
     };
+
     row.text = message_text(run.world(), in_flight);
     row.term_class = match (id.from, id.to) {
         (Address::Server(_), Address::Server(_)) => term_class(id.term),
         _ => "of-client".to_owned(),
     };
+
     row.buttons
         .push((UpcomingButton::Now, Action::Fault(Fault::Deliver(id))));
     row.buttons.push(match in_flight.held_at {
@@ -251,6 +268,7 @@ fn message_text(world: &ScenarioWorld, in_flight: &InFlightMessage) -> String {
         (_, _, DeliveryOutcome::Corrupt) => t!("panel-corrupt"),
         (_, _, DeliveryOutcome::Evicted) => t!("panel-link-full"),
     };
+
     let endpoints = endpoint(id.from) + "→" + &endpoint(id.to);
     let contents = contents_text(&in_flight.packet);
     t!(
@@ -269,6 +287,7 @@ fn contents_text(packet: &Packet) -> String {
         Some((first, last)) => return t!("panel-entries", first, last),
         None => {}
     }
+
     let text = match packet {
         Packet::Raft(message) => match &message.body {
             Body::AppendEntries { .. } => t!("panel-a-heartbeat"),
@@ -330,13 +349,15 @@ mod tests {
                         _ => true,
                     })
             );
-            let keys: std::collections::BTreeSet<_> = view.rows.iter().map(|r| &r.key).collect();
+            let keys: std::collections::BTreeSet<_> =
+                view.rows.iter().map(|row| &row.key).collect();
             assert_eq!(keys.len(), view.rows.len());
             assert!(
                 view.rows.iter().all(|row| row.text.ends_with('.')),
                 "{:?}",
                 view.rows
             );
+
             for row in view.rows.iter().filter(|_| run.moment() % 50 == 7) {
                 for (button, action) in &row.buttons {
                     let mut other = run.clone();
@@ -348,6 +369,7 @@ mod tests {
                     done[*button as usize / 2] += 1;
                 }
             }
+
             let first = view.rows[0].clone();
             let event = run.step_forward().unwrap();
             assert_eq!(first.in_us, Some(event.time.0 - now));
@@ -360,8 +382,9 @@ mod tests {
         let mut run = run_of(TEXT, 400_000);
         let last_message = |run: &Run| {
             let rows = upcoming_events(run, run.world().now().0).rows;
-            let mut messages = rows.into_iter().filter(|row| row.class == "message");
-            messages.next_back().unwrap()
+            rows.into_iter()
+                .rfind(|row| row.class == "message")
+                .unwrap()
         };
         while run.world().in_flight_messages().count() < 2 {
             run.step_forward();
@@ -392,7 +415,8 @@ mod tests {
 
     /// Returns the text of every row that is listed during the first second of a scenario.
     fn all_rows(text: &str) -> std::collections::BTreeSet<String> {
-        let (mut run, mut rows) = (run_of(text, 0), std::collections::BTreeSet::new());
+        let mut run = run_of(text, 0);
+        let mut rows = std::collections::BTreeSet::new();
         while run.next_event_by(raftworks_sim::Time(1_000_000)).is_some() {
             let view = upcoming_events(&run, run.world().now().0);
             rows.extend(view.rows.into_iter().map(|row| row.text));

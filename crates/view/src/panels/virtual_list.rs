@@ -28,6 +28,11 @@ impl VirtualList {
         self.total as f64 * self.row_px <= MAX_HEIGHT_PX
     }
 
+    /// Returns the scroll offset at the end of a list whose height is capped.
+    fn max_scaled_offset_px(self) -> f64 {
+        MAX_HEIGHT_PX - self.visible.saturating_sub(1) as f64 * self.row_px
+    }
+
     /// Returns the first visible row when the list is scrolled to the end.
     pub fn max_first_row(self) -> u64 {
         (self.total + 1).saturating_sub(self.visible)
@@ -38,9 +43,7 @@ impl VirtualList {
         let rows = if self.is_exact() {
             top_px / self.row_px
         } else {
-            let max_offset_px =
-                MAX_HEIGHT_PX - (self.visible.saturating_sub(1)) as f64 * self.row_px;
-            top_px / max_offset_px * self.max_first_row() as f64
+            top_px / self.max_scaled_offset_px() * self.max_first_row() as f64
         };
         (rows.round().max(0.0) as u64).min(self.max_first_row())
     }
@@ -50,8 +53,7 @@ impl VirtualList {
         if self.is_exact() {
             return first as f64 * self.row_px;
         }
-        let max_offset_px = MAX_HEIGHT_PX - (self.visible.saturating_sub(1)) as f64 * self.row_px;
-        first as f64 / self.max_first_row().max(1) as f64 * max_offset_px
+        first as f64 / self.max_first_row().max(1) as f64 * self.max_scaled_offset_px()
     }
 
     /// Returns the first visible row that centers `row` in the viewport.

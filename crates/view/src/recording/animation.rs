@@ -2,9 +2,9 @@
 
 use raftworks_sim::Time;
 
-use super::RecordedRun;
+use super::{RecordedRun, RecordingCaption};
 use crate::cluster::animated_svg::{Animation, AnimationStep, RecordOptions, record_steps};
-use crate::explain::counterexample::RecordedFailure;
+use crate::explain::counterexample::{CounterexampleStep, RecordedFailure};
 use crate::markup::shorten;
 use crate::timeline::Playhead;
 use crate::{i18n, t};
@@ -21,33 +21,51 @@ impl RecordedRun {
     /// Draws the steps from `options.from` on, and ends at the failure, which must be at
     /// `options.until`. If the two times are equal, the result is a still image of the failure.
     pub fn animation(&self, options: &RecordOptions) -> Animation {
-        let (last, mut steps) = (self.last_step(), Vec::new());
-        let failure = self.counterexample();
-        let all = failure.into_iter().flat_map(|failure| &failure.steps);
-        for (step, number) in all.zip(1_u32..) {
-            let is_last = step.event + 1 == last.moment;
-            let is_headline = failure.is_some_and(|failure| failure.headline == step.sentence);
-            let is_repeated = is_last && (is_headline || last.caption.contains(&step.sentence));
-            if options.from < options.until && step.time_us >= options.from.0 && !is_repeated {
-                let objection = step.objection.as_deref().filter(|_| !is_last);
-                let text = [step.sentence.as_str(), objection.unwrap_or_default()].join(" ");
-                let (time, text) = (
-                    i18n::time(step.time_us),
-                    shorten(text.trim_end(), MAX_CAPTION_CHARS),
-                );
-                steps.push(AnimationStep {
-                    moment: step.event + 1,
-                    caption: t!("recording-step-caption", number, time, text),
-                    ..AnimationStep::default()
-                });
-            }
-        }
+        let last = self.last_step();
+        let mut steps = if options.from < options.until {
+            self.steps_between(options.from, &last)
+        } else {
+            Vec::new()
+        };
         steps.push(last);
+
         let mut run = self.run.fork();
         run.seek(0);
         record_steps(run, options, &steps)
     }
 
+    /// Returns the steps of the counterexample from `from` on, except any that `last` would repeat.
+    fn steps_between(&self, from: Time, last: &AnimationStep) -> Vec<AnimationStep> {
+        let Some(counterexample) = self.counterexample() else {
+            return Vec::new();
+        };
+
+        let mut steps = Vec::new();
+        for (step, number) in counterexample.steps.iter().zip(1_u32..) {
+            let moment = step.event + 1;
+            let is_last = moment == last.moment;
+            let is_repeated = is_last
+                && (counterexample.headline == step.sentence
+                    || last.caption.contains(&step.sentence));
+            if step.time_us < from.0 || is_repeated {
+                continue;
+            }
+
+            let objection = if is_last {
+                None
+            } else {
+                step.objection.as_deref()
+            };
+            steps.push(AnimationStep {
+                moment,
+                caption: step_caption(number, step, objection),
+                ..AnimationStep::default()
+            });
+        }
+        steps
+    }
+
+    /// Returns the step at which the recording opens, with the marks of its failure.
     fn last_step(&self) -> AnimationStep {
         let moment = self.opening_moment();
         let world = self.run.world_at(moment);
@@ -55,30 +73,57 @@ impl RecordedRun {
             time_us: world.now().0,
             playing: false,
         };
-        let (caption, failure) = (self.caption(&world, playhead), self.counterexample());
+        let caption = self.caption(&world, playhead);
+
+        let marks = self
+            .counterexample()
+            .and_then(|counterexample| counterexample.highlights_at(moment))
+            .cloned()
+            .unwrap_or_default();
+        AnimationStep {
+            moment,
+            caption: self.caption_with_verdict(&caption),
+            violators: marks.servers,
+            arrows: marks.arrows,
+        }
+    }
+
+    /// Joins the parts of `caption`, and adds the implementation's name and any violated property.
+    fn caption_with_verdict(&self, caption: &RecordingCaption) -> String {
+        let name = &self.name;
+        let text = shorten(
+            &[caption.headline.as_str(), &caption.details].join(" "),
+            MAX_CAPTION_CHARS,
+        );
+
+        let verdict = match (&self.failure, self.counterexample()) {
+            (Some(_), Some(counterexample)) => Some(&counterexample.property),
+            _ => None,
+        };
         let observation = self.failure.as_ref().map(RecordedFailure::observation);
         let is_self_contained = self.reported.is_none()
             && observation.is_some_and(|observation| observation == caption.details);
-        let (name, short) = (&self.name, |text: &str| shorten(text, MAX_CAPTION_CHARS));
-        let text = short(&[caption.headline.as_str(), &caption.details].join(" "));
-        let violated = failure.filter(|_| self.failure.is_some());
-        let text = match violated.map(|violation| &violation.property) {
+
+        match verdict {
             // The headline would only repeat the details, so the verdict replaces it.
             Some(verdict) if is_self_contained => {
-                format!("{name}: {verdict}. {}", short(&caption.details))
+                let details = shorten(&caption.details, MAX_CAPTION_CHARS);
+                format!("{name}: {verdict}. {details}")
             }
             Some(verdict) if !caption.headline.starts_with(verdict) => {
                 format!("{text} {name}: {verdict}.")
             }
             _ => format!("{text} ({name})"),
-        };
-        let marks = failure.and_then(|failure| failure.highlights_at(moment));
-        let marks = marks.cloned().unwrap_or_default();
-        AnimationStep {
-            moment,
-            caption: text,
-            violators: marks.servers,
-            arrows: marks.arrows,
         }
     }
+}
+
+fn step_caption(number: u32, step: &CounterexampleStep, objection: Option<&str>) -> String {
+    let text = [step.sentence.as_str(), objection.unwrap_or_default()].join(" ");
+    t!(
+        "recording-step-caption",
+        number,
+        time = i18n::time(step.time_us),
+        text = shorten(text.trim_end(), MAX_CAPTION_CHARS)
+    )
 }

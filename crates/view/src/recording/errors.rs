@@ -8,7 +8,10 @@ use crate::t;
 pub fn error_text(error: &RecordingError) -> String {
     match error {
         RecordingError::NotARecording => t!("recording-error-format").to_owned(),
-        RecordingError::TooLarge => t!("recording-error-size", limit = Recording::MAX_BYTES >> 20),
+        RecordingError::TooLarge => t!(
+            "recording-error-size",
+            limit = Recording::MAX_BYTES / (1024 * 1024)
+        ),
         RecordingError::TooLong => t!("recording-error-length").to_owned(),
         RecordingError::UnsupportedVersion(version) => t!("recording-error-version", version),
         RecordingError::Syntax {

@@ -61,17 +61,22 @@ impl Review {
         (0..events).any(|_| !self.step())
     }
 
+    /// Plays and checks one event. Returns `false` if there was none left.
     fn step(&mut self) -> bool {
         let Some(number) = self.run.step_forward().map(|event| event.number) else {
             return false;
         };
+
         self.recovery.observe(self.run.world());
         self.expectations.observe(self.run.world());
+
         if self.missed_deadline.is_none() {
-            let missed = self.recovery.verdict().and_then(|verdict| verdict.missed());
-            let failure = missed.and_then(|missed| missed.failure.clone());
-            self.missed_deadline =
-                failure.map(|failure| RecordedFailure::Liveness(number, failure));
+            self.missed_deadline = self
+                .recovery
+                .verdict()
+                .and_then(|verdict| verdict.missed())
+                .and_then(|missed| missed.failure.clone())
+                .map(|failure| RecordedFailure::Liveness(number, failure));
         }
         true
     }
@@ -90,26 +95,40 @@ impl Review {
 
     /// Returns the verdicts, once the recording has ended.
     pub fn finish(self) -> RecordedRun {
-        let (world, missed) = (self.run.world(), self.missed_deadline);
-        let implementation = self.run.scenario().implementation.as_ref();
-        let mut expectations = self.expectations.finish(world).into_iter();
+        let world = self.run.world();
+        let name = self
+            .run
+            .scenario()
+            .implementation
+            .as_ref()
+            .map_or("", |implementation| implementation.name())
+            .to_owned();
+        let unmet_expectation = self
+            .expectations
+            .finish(world)
+            .into_iter()
+            .find(|expectation| !expectation.holds);
+        let checks = properties::verdicts(world, &self.recovery, self.missed_deadline.as_ref());
+
+        // If a test reported a failure, the recording opens there. A failure that the checks find
+        // in another event must not take its place.
         let reported = ReportedFailure::of(self.run.scenario());
-        let is_at_opening = |failure: &RecordedFailure| {
-            let events = reported.as_ref().map(ReportedFailure::events);
-            events.is_none_or(|events| events == failure.event() + 1)
-        };
+        let failure = main_failure(world, self.missed_deadline).filter(|failure| {
+            reported
+                .as_ref()
+                .is_none_or(|reported| reported.events() == failure.event() + 1)
+        });
+
         RecordedRun {
-            unmet_expectation: expectations.find(|expectation| !expectation.holds),
-            name: implementation
-                .map_or("", |implementation| implementation.name())
-                .to_owned(),
+            name,
             seed: self.run.seed(),
             example: None,
-            checks: properties::verdicts(world, &self.recovery, missed.as_ref()),
-            failure: main_failure(world, missed).filter(is_at_opening),
-            reported,
-            counterexample: OnceCell::new(),
             run: self.run,
+            checks,
+            failure,
+            reported,
+            unmet_expectation,
+            counterexample: OnceCell::new(),
         }
     }
 }
@@ -130,15 +149,25 @@ fn valid_violations(world: &ScenarioWorld) -> &[Violation] {
 /// been told to continue past earlier ones.
 fn main_failure(world: &ScenarioWorld, missed: Option<RecordedFailure>) -> Option<RecordedFailure> {
     let is_last = |event: u64| event + 1 >= world.events();
-    let all = valid_violations(world);
-    let last = all.iter().filter(|violation| is_last(violation.event));
-    let earlier = most_serious(all).filter(|_| {
-        missed
-            .as_ref()
-            .is_none_or(|failure| !is_last(failure.event()))
-    });
-    let violation = most_serious(last).or(earlier).cloned();
-    violation.map(RecordedFailure::Violation).or(missed)
+    let violations = valid_violations(world);
+
+    let in_last_event = violations
+        .iter()
+        .filter(|violation| is_last(violation.event));
+    if let Some(violation) = most_serious(in_last_event) {
+        return Some(RecordedFailure::Violation(violation.clone()));
+    }
+    if missed
+        .as_ref()
+        .is_some_and(|failure| is_last(failure.event()))
+    {
+        return missed;
+    }
+
+    most_serious(violations)
+        .cloned()
+        .map(RecordedFailure::Violation)
+        .or(missed)
 }
 
 /// A recording that has been played to its end, and its verdicts.
@@ -185,9 +214,12 @@ impl RecordedRun {
     /// Returns the number of events after which the recording opens: at its failure, or else at its
     /// end.
     pub fn opening_moment(&self) -> u64 {
-        let failed = self.failure.as_ref().map(|failure| failure.event() + 1);
-        let failed = failed.or(self.reported.as_ref().map(ReportedFailure::events));
-        failed.unwrap_or(u64::MAX).min(self.run.frontier())
+        let end = self.run.frontier();
+        match (&self.failure, &self.reported) {
+            (Some(failure), _) => end.min(failure.event() + 1),
+            (None, Some(reported)) => end.min(reported.events()),
+            (None, None) => end,
+        }
     }
 
     /// Returns the explanation of the failure.
@@ -207,22 +239,24 @@ impl RecordedRun {
         // Stepping puts the playhead exactly on an event, whereas pausing leaves it between two.
         let is_stepping = !playhead.playing && playhead.time_us == world.now().0;
         let is_opening = !playhead.playing && world.events() == self.opening_moment();
-        if let Some(reported) = self.reported.as_ref().filter(|_| is_opening) {
+
+        if is_opening && let Some(reported) = &self.reported {
             return RecordingCaption {
                 headline: t!("recording-reported-headline", text = reported.headline()),
                 details: reported.details().to_owned(),
                 is_failure: true,
             };
         }
+
         let (headline, details) = match self.counterexample() {
             Some(failure) if is_opening => (failure.headline.clone(), failure.details.clone()),
             None if is_opening => self.verdict_without_failure(),
             failure if is_stepping && world.events() > 0 => {
-                let step =
-                    failure.and_then(|failure| failure.steps.get(failure.step_at(world.events())?));
-                let objection = step.and_then(|step| step.objection.clone());
-                let event = describe::last_event_text(world);
-                (event, objection.unwrap_or_default())
+                let objection = failure
+                    .and_then(|failure| failure.steps.get(failure.step_at(world.events())?))
+                    .and_then(|step| step.objection.clone())
+                    .unwrap_or_default();
+                (describe::last_event_text(world), objection)
             }
             _ => observed_status(world),
         };
@@ -233,19 +267,27 @@ impl RecordedRun {
         }
     }
 
+    /// Returns the headline and the details for the end of a recording that has no failure.
     fn verdict_without_failure(&self) -> (String, String) {
         if let Some(error) = self.run.world().node_error() {
             return (t!("recording-cut-short").to_owned(), error.to_string());
         }
+
         if let Some(unmet) = &self.unmet_expectation {
-            let outcome = unmet.failure.as_ref().map(ToString::to_string);
-            let (line, outcome) = (&unmet.text, outcome.unwrap_or_default());
-            let details = t!("recording-expectation-details", line, outcome);
+            let outcome = unmet
+                .failure
+                .as_ref()
+                .map(ToString::to_string)
+                .unwrap_or_default();
+            let details = t!("recording-expectation-details", line = unmet.text, outcome);
             return (t!("recording-expectation").to_owned(), details);
         }
-        let is_unchecked =
-            |(_, verdict): &&(Check, Verdict)| matches!(verdict, Verdict::NotChecked(_));
-        let count = self.checks.iter().filter(is_unchecked).count();
+
+        let count = self
+            .checks
+            .iter()
+            .filter(|(_, verdict)| matches!(verdict, Verdict::NotChecked(_)))
+            .count();
         let details = t!("recording-unchecked-note", count, total = self.checks.len());
         (t!("recording-no-violation").to_owned(), details)
     }

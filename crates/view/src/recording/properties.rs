@@ -66,9 +66,9 @@ pub(super) fn verdicts(
         (None, Some(_)) => Verdict::NotChecked(Reason::NotGuaranteed),
         (None, None) => Verdict::NotChecked(Reason::NoRecovery),
     };
-    let safety =
-        PROPERTIES.map(|property| (Check::Safety(property), safety_verdict(world, property)));
-    safety
+
+    PROPERTIES
+        .map(|property| (Check::Safety(property), safety_verdict(world, property)))
         .into_iter()
         .chain([(Check::Liveness, liveness)])
         .collect()
@@ -76,25 +76,23 @@ pub(super) fn verdicts(
 
 /// Returns the verdict on `property` for the events of `world` so far.
 pub fn safety_verdict(world: &ScenarioWorld, property: Property) -> Verdict {
-    let first = |all: &[Violation]| {
-        all.iter()
-            .find(|violation| violation.property == property)
-            .cloned()
-    };
-    let missing = world
-        .capabilities()
-        .and_then(|capabilities| Requirement::missing_for(property, &capabilities));
-    match (
-        first(super::valid_violations(world)),
-        first(world.warnings()),
-        missing,
-    ) {
-        (Some(violation), ..) => Verdict::Violated(RecordedFailure::Violation(violation)),
-        (_, Some(warning), _) => Verdict::Warned(warning),
-        (_, _, Some(requirement)) => Verdict::NotChecked(Reason::Missing(requirement)),
-        _ if world.evaluations(property) == 0 => Verdict::NotChecked(Reason::NeverEvaluated),
-        _ => Verdict::Held,
+    let is_of_property = |violation: &&Violation| violation.property == property;
+    if let Some(violation) = super::valid_violations(world).iter().find(is_of_property) {
+        return Verdict::Violated(RecordedFailure::Violation(violation.clone()));
     }
+    if let Some(warning) = world.warnings().iter().find(is_of_property) {
+        return Verdict::Warned(warning.clone());
+    }
+
+    if let Some(capabilities) = world.capabilities()
+        && let Some(requirement) = Requirement::missing_for(property, &capabilities)
+    {
+        return Verdict::NotChecked(Reason::Missing(requirement));
+    }
+    if world.evaluations(property) == 0 {
+        return Verdict::NotChecked(Reason::NeverEvaluated);
+    }
+    Verdict::Held
 }
 
 /// The contents of the Properties panel of a recording.
@@ -148,11 +146,11 @@ pub struct UncheckedGroup {
 impl super::RecordedRun {
     /// Returns the contents of the Properties panel.
     pub fn properties(&self) -> PropertiesView {
-        let (mut view, mut unchecked) = (PropertiesView::default(), Vec::new());
         let mut checks: Vec<&(Check, Verdict)> = self.checks.iter().collect();
-        checks.sort_by_key(
-            |(check, _)| matches!(check, Check::Safety(property) if !property.is_theorem()),
-        );
+        checks.sort_by_key(|(check, _)| check.is_supporting_invariant());
+
+        let mut view = PropertiesView::default();
+        let mut unchecked = Vec::new();
         for (check, verdict) in checks {
             match verdict {
                 Verdict::Violated(failure) => view.violated.push(self.finding(failure)),
@@ -165,15 +163,10 @@ impl super::RecordedRun {
                 Verdict::NotChecked(reason) => unchecked.push((*reason, check.name())),
             }
         }
+
         view.violated.sort_by_key(|finding| finding.event);
-        unchecked.sort_by_key(|(reason, _)| *reason);
-        let groups = unchecked
-            .chunk_by(|a, b| a.0 == b.0)
-            .map(|group| UncheckedGroup {
-                reason: group[0].0.text().to_owned(),
-                names: group.iter().map(|(_, name)| *name).collect(),
-            });
-        view.unchecked = groups.collect();
+        view.unchecked = group_by_reason(unchecked);
+
         view.reported = self.reported.as_ref().map(|failure| ReportedFinding {
             moment: failure.events(),
             headline: failure.headline().to_owned(),
@@ -185,8 +178,11 @@ impl super::RecordedRun {
     }
 
     fn pauses_near(&self, failed_at: Time) -> Vec<String> {
-        let stalls = self.run.latest().stalls();
-        let earlier = stalls.filter(|stall| stall.time <= failed_at);
+        let earlier = self
+            .run
+            .latest()
+            .stalls()
+            .filter(|stall| stall.time <= failed_at);
         let mut sentences = Vec::new();
         for stall in StalledThread::nearest(earlier, failed_at, MAX_PAUSES) {
             sentences.push(t!(
@@ -201,9 +197,10 @@ impl super::RecordedRun {
     }
 
     fn time_of(&self, failure: &RecordedFailure) -> Time {
-        let index = self.run.event_index();
-        let summary = index.and_then(|index| index.summaries().get(failure.event() as usize));
-        summary.map_or(Time(0), |summary| summary.time)
+        self.run
+            .event_index()
+            .and_then(|index| index.summaries().get(failure.event() as usize))
+            .map_or(Time(0), |summary| summary.time)
     }
 
     fn finding(&self, failure: &RecordedFailure) -> Finding {
@@ -216,6 +213,21 @@ impl super::RecordedRun {
     }
 }
 
+/// Groups the names of the unchecked properties, in the order of the variants of [`Reason`].
+fn group_by_reason(mut unchecked: Vec<(Reason, &'static str)>) -> Vec<UncheckedGroup> {
+    unchecked.sort_by_key(|(reason, _)| *reason);
+    unchecked
+        .chunk_by(|(reason, _), (next, _)| reason == next)
+        .map(|group| {
+            let (reason, _) = group[0];
+            UncheckedGroup {
+                reason: reason.text().to_owned(),
+                names: group.iter().map(|(_, name)| *name).collect(),
+            }
+        })
+        .collect()
+}
+
 impl Check {
     /// Returns the name of the property.
     pub fn name(self) -> &'static str {
@@ -223,6 +235,11 @@ impl Check {
             Check::Safety(property) => property.name(),
             Check::Liveness => liveness::NAME,
         }
+    }
+
+    /// Returns whether this is a safety property that is not one of the paper's theorems.
+    fn is_supporting_invariant(self) -> bool {
+        matches!(self, Check::Safety(property) if !property.is_theorem())
     }
 }
 

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use raftworks_scenario::{MarkKind, Run, Scenario, ScenarioWorld};
-use raftworks_sim::{Action, Host, Index, Selector, ServerId, Time};
+use raftworks_sim::{Action, Index, Selector, ServerId, Time};
 
 use crate::{i18n, t};
 
@@ -38,6 +38,8 @@ const START: Time = Time(224_000);
 pub const READY: Time = Time(300_000);
 /// The number of writes before the crash.
 const WRITES_BEFORE: u64 = 3;
+/// The index of the last write. The log then has four writes, and a no-op from each leader.
+const LAST_INDEX: Index = Index(6);
 const FIRST_LEADER: ServerId = ServerId(1);
 const SECOND_LEADER: ServerId = ServerId(3);
 
@@ -105,6 +107,7 @@ pub fn view(run: &Run) -> IntroductionView {
         t!("introduction-took-over"),
         t!("introduction-nothing-lost"),
     ];
+
     let (headline, details) = match stage {
         Stage::Unscripted => (&recovery[..0], String::new()),
         Stage::Healthy => (
@@ -126,6 +129,7 @@ pub fn view(run: &Run) -> IntroductionView {
             t!("introduction-no-majority").to_owned(),
         ),
     };
+
     IntroductionView {
         stage,
         headline: headline.to_vec(),
@@ -135,12 +139,12 @@ pub fn view(run: &Run) -> IntroductionView {
 }
 
 fn stage(run: &Run) -> Stage {
-    let world = run.world();
-    let performed = run
+    let performed: Vec<Action> = run
         .actions()
         .iter()
-        .take_while(|action| action.number < run.moment());
-    let performed: Vec<Action> = performed.map(|action| action.action.clone()).collect();
+        .take_while(|action| action.number < run.moment())
+        .map(|action| action.action.clone())
+        .collect();
     if performed == [first_crash(), second_crash()].concat() {
         return Stage::NoMajority;
     }
@@ -150,6 +154,8 @@ fn stage(run: &Run) -> Stage {
     if performed != first_crash() {
         return Stage::Unscripted;
     }
+
+    let world = run.world();
     if world.leader() != Some(SECOND_LEADER) {
         Stage::Crashed
     } else if time_to_response_us(run).is_none() {
@@ -162,10 +168,11 @@ fn stage(run: &Run) -> Stage {
 }
 
 fn has_finished(world: &ScenarioWorld) -> bool {
-    // Four writes, and a no-op from each leader.
-    let has_applied_all = |host: &Host| host.node().last_applied() >= Index(6);
-    let mut running = world.hosts().iter().filter(|host| host.is_up());
-    running.all(has_applied_all)
+    world
+        .hosts()
+        .iter()
+        .filter(|host| host.is_up())
+        .all(|host| host.node().last_applied() >= LAST_INDEX)
 }
 
 /// Returns the time from the crash to the next response, if that is before the playhead.
@@ -179,14 +186,17 @@ fn time_to_response_us(run: &Run) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
+    use raftworks_sim::Host;
+
     use super::*;
     use crate::timeline::{Pacer, Plan};
 
     fn commands(host: &Host) -> Vec<String> {
         let log = host.node().log();
-        let entries = log.range(Index(1), log.last().index);
-        let commands = entries.filter_map(|entry| entry.command());
-        commands.map(crate::describe::command).collect()
+        log.range(Index(1), log.last().index)
+            .filter_map(|entry| entry.command())
+            .map(crate::describe::command)
+            .collect()
     }
 
     fn perform(run: &mut Run, at: Time, actions: Vec<Action>) {
@@ -220,6 +230,7 @@ mod tests {
                 assert_eq!(host.store().get("x"), Some("3"), "at {click_us}");
             }
             perform(&mut run, Time(click_us), first_crash());
+
             let mut pacer = Pacer::at(&run, Time(click_us));
             let mut stages = vec![view(&run).stage];
             while stages.last() != Some(&Stage::Finished) {
@@ -237,6 +248,7 @@ mod tests {
                 assert_eq!(world.clients()[0].completed() > 3, stage >= Stage::Resumed);
                 stages.push(stage);
             }
+
             assert!(stages.is_sorted(), "{stages:?}");
             for host in &run.world().hosts()[1..] {
                 assert_eq!(commands(host), all_writes);

@@ -33,6 +33,7 @@ macro_rules! scenarios {
         pub const LIST: &[ScenarioFile] = &[$($(ScenarioFile {
             key: $key,
             category: ScenarioCategory::$category,
+            // The file is named after the key, unless `in` gives another name.
             file: [$($file,)? $key][0],
         }),*),*];
     };
@@ -129,8 +130,9 @@ pub fn chapter_count() -> usize {
 
 /// Returns a scenario's one-based chapter number, or `None` if it is not part of the course.
 pub fn chapter(key: &str) -> Option<usize> {
-    let index = in_category(ScenarioCategory::Course).position(|file| file.key == key);
-    index.map(|index| index + 1)
+    in_category(ScenarioCategory::Course)
+        .position(|file| file.key == key)
+        .map(|index| index + 1)
 }
 
 /// The Raft rule that each chapter teaches.
@@ -185,9 +187,11 @@ impl ScenarioFile {
 
     /// Returns the title without parsing the scenario.
     pub fn title(&self) -> &'static str {
-        let title = self.text().lines().find(|line| line.starts_with("title "));
-        let quoted = title.and_then(|line| line.split('"').nth(1));
-        quoted.unwrap_or(self.key)
+        self.text()
+            .lines()
+            .find(|line| line.starts_with("title "))
+            .and_then(|line| line.split('"').nth(1))
+            .unwrap_or(self.key)
     }
 }
 

@@ -2,23 +2,36 @@
 
 use raftworks_sim::Time;
 
-use super::display_list::{DisplayList, Paint, ShapeStyle};
+use super::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
 use super::viewport::{ViewWindow, axis_step};
 use crate::describe;
+use crate::markup::svg::Point;
 
 /// Height of the time axis above the lanes, in pixels.
 pub(crate) const AXIS_HEIGHT: f64 = 22.0;
+/// Minimum distance between two grid lines, in pixels, unless the diagram is very narrow.
+const MIN_GRID_SPACING: f64 = 90.0;
+/// Offset of a time label from its grid line, and the y coordinate of its baseline, in pixels.
+const LABEL_INDENT: f64 = 3.0;
+const LABEL_BASELINE: f64 = 14.0;
+/// Radius of the knob at the top of the playhead, in pixels.
+const KNOB_RADIUS: f64 = 4.0;
+
+const GRID: ShapeStyle = ShapeStyle::stroke(Layer::Background, Paint::Line).opacity_percent(60);
+const VEIL: ShapeStyle = ShapeStyle::fill(Layer::Future, Paint::Surface).opacity_percent(60);
+const PLAYHEAD: ShapeStyle = ShapeStyle::stroke(Layer::Playhead, Paint::Ink).width_px(2.0);
 
 /// Draws the time axis and its grid lines.
 pub(crate) fn draw_axis(list: &mut DisplayList, window: ViewWindow) {
-    let grid = ShapeStyle::stroke(0, Paint::Line, 10, 60);
-    let step = axis_step(window.span, (list.width / 90.0).max(2.0));
+    let max_ticks = (list.width / MIN_GRID_SPACING).max(2.0);
+    let step = axis_step(window.span, max_ticks);
+
     let mut position = (window.from / step).ceil() * step;
     while position <= window.from + window.span {
         let x = window.x_of(position as u64, list.width);
-        list.line(grid, [x, AXIS_HEIGHT, x, list.height]);
+        list.vertical_line(GRID, x, AXIS_HEIGHT..list.height);
         let text = describe::axis_time(position as u64, step as u64);
-        list.label(Paint::Muted, x + 3.0, 14.0, text);
+        list.label(Paint::Muted, x + LABEL_INDENT, LABEL_BASELINE, text);
         position += step;
     }
 }
@@ -27,14 +40,22 @@ pub(crate) fn draw_axis(list: &mut DisplayList, window: ViewWindow) {
 pub(crate) fn draw_playhead(list: &mut DisplayList, window: ViewWindow, now: Time) {
     let DisplayList { width, height, .. } = *list;
     let x = window.x_of(now.0, width);
+
     if x < width {
         let left = x.max(0.0);
-        let future = [left, AXIS_HEIGHT, width - left, height - AXIS_HEIGHT];
-        list.rect(ShapeStyle::fill(7, Paint::Surface, 60), future);
+        let future = Rect {
+            left,
+            top: AXIS_HEIGHT,
+            width: width - left,
+            height: height - AXIS_HEIGHT,
+        };
+        list.rect(VEIL, future);
     }
+
+    // The line is two pixels wide, so part of it shows from just beyond an edge.
     if (-1.0..=width + 1.0).contains(&x) {
-        let needle = ShapeStyle::stroke(8, Paint::Ink, 20, 100);
-        list.line(needle, [x, 0.0, x, height]);
-        list.dot(ShapeStyle::fill(8, Paint::Ink, 100), x, 4.0, 4.0);
+        let knob = Point { x, y: KNOB_RADIUS };
+        list.vertical_line(PLAYHEAD, x, 0.0..height);
+        list.dot(PLAYHEAD.filled(), knob, KNOB_RADIUS);
     }
 }

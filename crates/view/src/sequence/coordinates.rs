@@ -1,14 +1,21 @@
 //! Computes the pixel position of each event in the sequence diagram, and finds the event that is
 //! under the pointer.
 
+use std::ops::Range;
+
 use raftworks_scenario::{EventIndex, EventSummary, EventTag, Run};
 use raftworks_sim::Time;
 
 use super::axis::AXIS_HEIGHT;
 use super::viewport::ViewWindow;
+use crate::markup::svg::Point;
 
 /// Look-ahead past the end of the window, in microseconds, for messages that were sent inside it.
 const LOOKAHEAD_US: f64 = 200_000.0;
+/// Maximum number of events in the look-ahead.
+const MAX_LOOKAHEAD_EVENTS: u64 = 2_000;
+/// Distance by which hit testing favors a marker, and disfavors a cluster-wide event, in pixels.
+const HIT_BIAS: f64 = 2.0;
 
 /// Maps the visible part of a run to pixel coordinates.
 pub struct Plot<'a> {
@@ -32,12 +39,12 @@ pub enum EventGeometry {
     /// A message, drawn as an arrow.
     Arrow {
         /// The point where the message was sent.
-        from: (f64, f64),
+        from: Point,
         /// The point where the message was delivered or lost.
-        to: (f64, f64),
+        to: Point,
     },
-    /// A marker at (x, y) on a single lane.
-    Mark(f64, f64),
+    /// A marker on a single lane.
+    Mark(Point),
     /// A cluster-wide event at this x coordinate.
     ClusterWide(f64),
 }
@@ -76,18 +83,24 @@ impl<'a> Plot<'a> {
         self.window.x_of(time.0, self.width)
     }
 
-    /// Returns the half-open range of event indexes inside the window.
-    pub fn range(&self) -> (u64, u64) {
-        let ViewWindow { from, span, .. } = self.window;
-        (self.number_at(from), self.number_at(from + span))
+    /// Returns the indexes of the events inside the window.
+    pub fn range(&self) -> Range<u64> {
+        let ViewWindow { from, span } = self.window;
+        self.number_at(from)..self.number_at(from + span)
     }
 
     /// Returns [`range`](Self::range) extended by up to 2,000 later events, to include messages
     /// that were sent inside the window but arrive after it.
-    pub fn range_with_lookahead(&self) -> (u64, u64) {
-        let ViewWindow { from, span, .. } = self.window;
+    pub fn range_with_lookahead(&self) -> Range<u64> {
+        let ViewWindow { from, span } = self.window;
+        let visible = self.range();
         let end = self.number_at(from + span + LOOKAHEAD_US);
-        (self.number_at(from), end.min(self.range().1 + 2_000))
+        visible.start..end.min(visible.end + MAX_LOOKAHEAD_EVENTS)
+    }
+
+    /// Returns the summary of event `number`, if it has been simulated.
+    pub(super) fn summary(&self, number: u64) -> Option<&'a EventSummary> {
+        self.event_index.summaries().get(number as usize)
     }
 
     fn number_at(&self, position: f64) -> u64 {
@@ -96,8 +109,8 @@ impl<'a> Plot<'a> {
 
     /// Returns whether the window holds more than one event per pixel.
     pub fn is_dense(&self) -> bool {
-        let (first, end) = self.range();
-        (end - first) as f64 > self.width
+        let visible = self.range();
+        (visible.end - visible.start) as f64 > self.width
     }
 
     /// Returns the event's geometry, or `None` if one of its lanes does not exist yet.
@@ -106,18 +119,23 @@ impl<'a> Plot<'a> {
         let Some(lane) = summary.lane() else {
             return Some(EventGeometry::ClusterWide(x));
         };
+
         let y = self.y_of(lane)?;
-        let (Some(other), Some(cause)) = (summary.sender_lane(), summary.cause()) else {
-            return Some(EventGeometry::Mark(x, y));
+        let (Some(sender), Some(cause)) = (summary.sender_lane(), summary.cause()) else {
+            return Some(EventGeometry::Mark(Point { x, y }));
         };
-        let send_event = self.event_index.summaries().get(cause as usize)?;
-        let from = (self.x_at(send_event.time), self.y_of(other)?);
+        let from = Point {
+            x: self.x_at(self.summary(cause)?.time),
+            y: self.y_of(sender)?,
+        };
+
         // A lost message stops half a row short of its receiver. Halfway there, it could end on the
         // lane of a server in between.
-        let to = match summary.tag {
-            EventTag::Lost => (x, y - (self.row_height() / 2.0).copysign(y - from.1)),
-            _ => (x, y),
+        let end_y = match summary.tag {
+            EventTag::Lost => y - (self.row_height() / 2.0).copysign(y - from.y),
+            _ => y,
         };
+        let to = Point { x, y: end_y };
         Some(EventGeometry::Arrow { from, to })
     }
 
@@ -128,16 +146,12 @@ impl<'a> Plot<'a> {
         if self.is_dense() {
             let position = self.window.position_at(x, self.width).max(0.0);
             let number = self.number_at(position).saturating_sub(1);
-            return self
-                .event_index
-                .summaries()
-                .get(number as usize)
-                .map(|_| number);
+            return self.summary(number).map(|_| number);
         }
-        let (first, end) = self.range_with_lookahead();
+
         let mut best: Option<(f64, u64)> = None;
-        for number in first..end {
-            let Some(summary) = self.event_index.summaries().get(number as usize) else {
+        for number in self.range_with_lookahead() {
+            let Some(summary) = self.summary(number) else {
                 break;
             };
             if self.is_folded(summary) {
@@ -146,7 +160,8 @@ impl<'a> Plot<'a> {
             let Some(geometry) = self.geometry(summary) else {
                 continue;
             };
-            let distance = distance(geometry, x, y);
+
+            let distance = distance(geometry, Point { x, y });
             if distance <= reach && best.is_none_or(|(nearest, _)| distance < nearest) {
                 best = Some((distance, number));
             }
@@ -157,17 +172,16 @@ impl<'a> Plot<'a> {
 
 /// Returns the distance from a point to an event. Markers get a small bonus, so that they win over
 /// arrows that pass through them.
-fn distance(geometry: EventGeometry, x: f64, y: f64) -> f64 {
-    let distance_to = |(a, b): (f64, f64)| ((a - x) * (a - x) + (b - y) * (b - y)).sqrt();
+fn distance(geometry: EventGeometry, pointer: Point) -> f64 {
     match geometry {
-        EventGeometry::Mark(a, b) => (distance_to((a, b)) - 2.0).max(0.0),
-        EventGeometry::ClusterWide(a) => (a - x).abs() + 2.0,
+        EventGeometry::Mark(at) => (at.distance(pointer) - HIT_BIAS).max(0.0),
+        EventGeometry::ClusterWide(x) => (x - pointer.x).abs() + HIT_BIAS,
         EventGeometry::Arrow { from, to } => {
-            let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-            let length = (dx * dx + dy * dy).max(1e-9);
-            let along = ((x - from.0) * dx + (y - from.1) * dy) / length;
-            let along = along.clamp(0.0, 1.0);
-            distance_to((from.0 + dx * along, from.1 + dy * along))
+            // Unlike `Point::distance_to_segment`, this is exact for arrows shorter than a pixel.
+            let (dx, dy) = (to.x - from.x, to.y - from.y);
+            let length_squared = (dx * dx + dy * dy).max(1e-9);
+            let along = ((pointer.x - from.x) * dx + (pointer.y - from.y) * dy) / length_squared;
+            from.lerp(to, along.clamp(0.0, 1.0)).distance(pointer)
         }
     }
 }

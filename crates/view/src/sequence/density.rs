@@ -3,122 +3,146 @@
 //! Each lane becomes a histogram of event counts, with markers for new leaders, faults and
 //! violations. The number of shapes depends on the width rather than on the length of the run.
 
-use raftworks_scenario::{EventFlags, EventTag};
+use raftworks_scenario::{EventFlags, EventSummary, EventTag};
 
 use super::axis::AXIS_HEIGHT;
-use super::display_list::{DisplayList, Paint, ShapeStyle};
-use super::{Plot, term_paint};
+use super::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
+use super::{Plot, VIOLATION_LINE, term_paint};
+use crate::markup::svg::Point;
 
 /// Width of a histogram bin, in pixels.
 const BIN_WIDTH: f64 = 2.0;
 /// Maximum number of events examined. Longer ranges are sampled at a fixed stride.
 const MAX_SAMPLED_EVENTS: u64 = 150_000;
+/// Height of the tallest bar, as a fraction of a row.
+const MAX_BAR_FRACTION: f64 = 0.62;
+/// Minimum height of a bar, in pixels.
+const MIN_BAR_HEIGHT: f64 = 2.0;
 
+/// Minimum distance between two markers on a lane, in pixels.
+const MIN_MARK_SPACING: f64 = 3.0;
+/// Stands in for the previous marker of a lane that has none. It is well left of the diagram.
+const NO_MARK_X: f64 = -9.0;
+/// Radius of the dot for a new leader, in pixels.
+const LEADER_RADIUS: f64 = 4.5;
+/// Half the height of the tick for a fault or a recovery, in pixels.
+const TICK_REACH: f64 = 7.0;
+
+const TICK: ShapeStyle = ShapeStyle::stroke(Layer::Markers, Paint::Ink).width_px(2.0);
+const CLUSTER_WIDE_LINE: ShapeStyle = ShapeStyle::stroke(Layer::Dividers, Paint::Muted)
+    .width_px(1.2)
+    .opacity_percent(80)
+    .dashed();
+
+/// The sampled events of one lane in one column.
 #[derive(Clone, Copy, Default)]
 struct Bin {
     events: u32,
+    /// The highest term of those events.
     term: u64,
 }
 
+/// Draws a histogram on each lane, and the markers of notable events.
 pub(super) fn draw(list: &mut DisplayList, plot: &Plot<'_>) {
     let columns = (plot.width / BIN_WIDTH).ceil().max(1.0) as usize;
-    let lanes: Vec<(usize, f64)> = plot.lanes().collect();
-    let lane_count = lanes.iter().map(|(lane, _)| lane + 1).max().unwrap_or(0);
-    let mut counts = vec![Bin::default(); columns * lane_count];
-    let mut last_marks = vec![-9.0; lane_count + 1];
-    let (first, end) = plot.range();
-    let stride = (end - first).div_ceil(MAX_SAMPLED_EVENTS).max(1);
-    let mut number = first;
-    while number < end {
-        let Some(summary) = plot.event_index.summaries().get(number as usize) else {
+    let lane_count = plot.lanes().count();
+    let mut bins = vec![Bin::default(); columns * lane_count];
+    let mut last_marks = vec![NO_MARK_X; lane_count + 1];
+
+    let visible = plot.range();
+    let stride = (visible.end - visible.start)
+        .div_ceil(MAX_SAMPLED_EVENTS)
+        .max(1);
+    let mut number = visible.start;
+    while number < visible.end {
+        let Some(summary) = plot.summary(number) else {
             break;
         };
+
         let x = plot.x_at(summary.time);
-        let bin_index = (x / BIN_WIDTH) as usize;
+        let column = (x / BIN_WIDTH) as usize;
         if let Some(lane) = summary.lane()
             && lane < lane_count
-            && bin_index < columns
+            && column < columns
         {
-            let bin = &mut counts[lane * columns + bin_index];
+            let bin = &mut bins[lane * columns + column];
             bin.events += 1;
             bin.term = bin.term.max(summary.term().0);
         }
+
         draw_mark(list, plot, summary, x, &mut last_marks);
         number += stride;
     }
-    let max_count = counts
-        .iter()
-        .map(|bin| bin.events)
-        .max()
-        .unwrap_or(1)
-        .max(1);
-    for (lane, y) in lanes {
-        for bin_index in 0..columns {
-            let Bin { events, term } = counts[lane * columns + bin_index];
+
+    draw_histograms(list, plot, &bins, columns);
+}
+
+/// Draws a bar for each bin that has events. `bins` holds `columns` bins for each lane in turn.
+fn draw_histograms(list: &mut DisplayList, plot: &Plot<'_>, bins: &[Bin], columns: usize) {
+    let max_events = bins.iter().map(|bin| bin.events).max().unwrap_or(0).max(1);
+    for (lane, y) in plot.lanes() {
+        for column in 0..columns {
+            let Bin { events, term } = bins[lane * columns + column];
             if events == 0 {
                 continue;
             }
-            let fraction = (f64::from(events) / f64::from(max_count)).sqrt();
-            let height = (fraction * plot.row_height() * 0.62).max(2.0);
+
+            // The square root keeps quiet periods visible beside a burst.
+            let fraction = (f64::from(events) / f64::from(max_events)).sqrt();
+            let height = (fraction * plot.row_height() * MAX_BAR_FRACTION).max(MIN_BAR_HEIGHT);
+            let bar = Rect {
+                left: column as f64 * BIN_WIDTH,
+                top: y - height / 2.0,
+                width: BIN_WIDTH,
+                height,
+            };
+
             let paint = if term == 0 {
                 Paint::Muted
             } else {
                 term_paint(term)
             };
-            let x = bin_index as f64 * BIN_WIDTH;
-            list.rect(
-                ShapeStyle::fill(3, paint, 42),
-                [x, y - height / 2.0, BIN_WIDTH, height],
-            );
+            let style = ShapeStyle::fill(Layer::Activity, paint).opacity_percent(42);
+            list.rect(style, bar);
         }
     }
 }
 
-/// Draws a marker if the event is a new leader, a fault, a recovery or a violation. `last` holds
-/// the x coordinate of each lane's previous marker, to avoid overlaps.
+/// Draws a marker if the event is a new leader, a fault, a recovery or a violation.
+///
+/// `last_marks` holds the x coordinate of each lane's previous marker, to avoid overlaps. Its final
+/// slot is for the events that have no lane.
 fn draw_mark(
     list: &mut DisplayList,
     plot: &Plot<'_>,
-    summary: &raftworks_scenario::EventSummary,
+    summary: &EventSummary,
     x: f64,
-    last: &mut [f64],
+    last_marks: &mut [f64],
 ) {
-    let cluster_slot = last.len() - 1;
-    let slot = summary.lane().unwrap_or(cluster_slot).min(cluster_slot);
     let is_violation = summary.flags.intersects(EventFlags::VIOLATION);
-    let is_notable = is_violation
-        || summary.flags.intersects(EventFlags::LEADER)
-        || matches!(
-            summary.tag,
-            EventTag::Crash | EventTag::Restart | EventTag::Cut | EventTag::Heal
-        );
-    if !is_notable || (x - last[slot] < 3.0 && !is_violation) {
+    let is_new_leader = summary.flags.intersects(EventFlags::LEADER);
+    let is_fault_or_recovery = matches!(
+        summary.tag,
+        EventTag::Crash | EventTag::Restart | EventTag::Cut | EventTag::Heal
+    );
+    if !(is_violation || is_new_leader || is_fault_or_recovery) {
         return;
     }
-    last[slot] = x;
-    if is_violation {
-        list.line(
-            ShapeStyle::stroke(6, Paint::Bad, 25, 100),
-            [x, AXIS_HEIGHT, x, plot.height],
-        );
+
+    let cluster_slot = last_marks.len() - 1;
+    let slot = summary.lane().unwrap_or(cluster_slot).min(cluster_slot);
+    if x - last_marks[slot] < MIN_MARK_SPACING && !is_violation {
         return;
     }
+    last_marks[slot] = x;
+
     match summary.lane().and_then(|lane| plot.y_of(lane)) {
-        Some(y) if summary.flags.intersects(EventFlags::LEADER) => {
-            list.dot(
-                ShapeStyle::fill(5, term_paint(summary.term().0), 100),
-                x,
-                y,
-                4.5,
-            );
+        _ if is_violation => list.vertical_line(VIOLATION_LINE, x, AXIS_HEIGHT..plot.height),
+        Some(y) if is_new_leader => {
+            let style = ShapeStyle::fill(Layer::Markers, term_paint(summary.term().0));
+            list.dot(style, Point { x, y }, LEADER_RADIUS);
         }
-        Some(y) => list.line(
-            ShapeStyle::stroke(5, Paint::Ink, 20, 100),
-            [x, y - 7.0, x, y + 7.0],
-        ),
-        None => {
-            let divider = ShapeStyle::stroke(4, Paint::Muted, 12, 80).dashed();
-            list.line(divider, [x, AXIS_HEIGHT, x, plot.height]);
-        }
+        Some(y) => list.vertical_line(TICK, x, y - TICK_REACH..y + TICK_REACH),
+        None => list.vertical_line(CLUSTER_WIDE_LINE, x, AXIS_HEIGHT..plot.height),
     }
 }

@@ -5,8 +5,10 @@
 //! path per style. Tests inspect the list directly.
 
 use std::fmt::Write as _;
+use std::ops::Range;
 
 use crate::markup::number::tenths;
+use crate::markup::svg::Point;
 
 /// A semantic color. The theme maps it to an actual color.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -51,11 +53,38 @@ impl Paint {
     }
 }
 
+/// The stacking order of shapes, from back to front.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Layer {
+    /// The grid, and the background of the selected lane.
+    Background,
+    /// The lines of the lanes.
+    Lanes,
+    /// Periods on a lane: roles, folded heartbeats and the fill of operations.
+    Spans,
+    /// Arrows, histograms, the outlines of operations, and the dashes of a server that is down.
+    Activity,
+    /// Lines that cross other shapes, such as the start of a partition.
+    Dividers,
+    /// Pins and dots that mark single events, and the outline of a highlighted operation.
+    Markers,
+    /// Highlighted events, and violations.
+    Emphasis,
+    /// The veil that dims everything after the playhead.
+    Future,
+    /// The playhead, and the messages in flight on it.
+    Playhead,
+    /// The shapes behind labels.
+    Badges,
+    /// The insides of hollow badges.
+    BadgeInteriors,
+}
+
 /// Fill or stroke style of a shape.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct ShapeStyle {
-    /// Stacking order. Higher levels are drawn over lower ones.
-    pub level: u8,
+    /// Stacking order. This field comes first because styles are sorted into drawing order.
+    pub layer: Layer,
     /// Fill or stroke color.
     pub paint: Paint,
     /// Stroke width in tenths of a pixel, or 0 to fill the shape.
@@ -67,24 +96,46 @@ pub struct ShapeStyle {
 }
 
 impl ShapeStyle {
-    /// Creates a fill style.
-    pub const fn fill(level: u8, paint: Paint, opacity_percent: u8) -> ShapeStyle {
-        ShapeStyle::stroke(level, paint, 0, opacity_percent)
+    /// Creates an opaque fill.
+    pub const fn fill(layer: Layer, paint: Paint) -> ShapeStyle {
+        ShapeStyle::stroke(layer, paint).filled()
     }
 
-    /// Creates a solid stroke style.
-    pub const fn stroke(
-        level: u8,
-        paint: Paint,
-        width_tenths: u8,
-        opacity_percent: u8,
-    ) -> ShapeStyle {
+    /// Creates a solid, opaque stroke that is one pixel wide.
+    pub const fn stroke(layer: Layer, paint: Paint) -> ShapeStyle {
         ShapeStyle {
-            level,
+            layer,
             paint,
-            width_tenths,
-            opacity_percent,
+            width_tenths: 10,
+            opacity_percent: 100,
             dashed: false,
+        }
+    }
+
+    /// Returns this style with the given stroke width, rounded to a tenth of a pixel.
+    #[must_use]
+    pub const fn width_px(self, width_px: f64) -> ShapeStyle {
+        ShapeStyle {
+            width_tenths: (width_px * 10.0 + 0.5) as u8,
+            ..self
+        }
+    }
+
+    /// Returns this style with the given opacity.
+    #[must_use]
+    pub const fn opacity_percent(self, opacity_percent: u8) -> ShapeStyle {
+        ShapeStyle {
+            opacity_percent,
+            ..self
+        }
+    }
+
+    /// Returns this style as a fill.
+    #[must_use]
+    pub const fn filled(self) -> ShapeStyle {
+        ShapeStyle {
+            width_tenths: 0,
+            ..self
         }
     }
 
@@ -96,6 +147,19 @@ impl ShapeStyle {
             ..self
         }
     }
+}
+
+/// An axis-aligned rectangle, in pixels.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Rect {
+    /// The x coordinate of the left edge.
+    pub left: f64,
+    /// The y coordinate of the top edge.
+    pub top: f64,
+    /// Distance from the left edge to the right edge.
+    pub width: f64,
+    /// Distance from the top edge to the bottom edge.
+    pub height: f64,
 }
 
 /// A geometric primitive, in pixel coordinates.
@@ -152,25 +216,47 @@ impl DisplayList {
 
     /// Adds a shape to the batch for its style.
     pub fn add(&mut self, style: ShapeStyle, shape: DiagramShape) {
-        match self.batches.iter_mut().rev().find(|(s, _)| *s == style) {
+        match self
+            .batches
+            .iter_mut()
+            .rev()
+            .find(|(other, _)| *other == style)
+        {
             Some((_, shapes)) => shapes.push(shape),
             None => self.batches.push((style, vec![shape])),
         }
     }
 
     /// Adds a line.
-    pub fn line(&mut self, style: ShapeStyle, ends: [f64; 4]) {
-        self.add(style, DiagramShape::Line(ends));
+    pub fn line(&mut self, style: ShapeStyle, from: Point, to: Point) {
+        self.add(style, DiagramShape::Line([from.x, from.y, to.x, to.y]));
+    }
+
+    /// Adds a line at `y` that spans a range of x coordinates.
+    pub fn horizontal_line(&mut self, style: ShapeStyle, y: f64, Range { start, end }: Range<f64>) {
+        self.line(style, Point { x: start, y }, Point { x: end, y });
+    }
+
+    /// Adds a line at `x` that spans a range of y coordinates.
+    pub fn vertical_line(&mut self, style: ShapeStyle, x: f64, Range { start, end }: Range<f64>) {
+        self.line(style, Point { x, y: start }, Point { x, y: end });
     }
 
     /// Adds a rectangle.
-    pub fn rect(&mut self, style: ShapeStyle, rect: [f64; 4]) {
-        self.add(style, DiagramShape::Rect(rect));
+    pub fn rect(&mut self, style: ShapeStyle, rect: Rect) {
+        let shape = DiagramShape::Rect([rect.left, rect.top, rect.width, rect.height]);
+        self.add(style, shape);
     }
 
-    /// Adds a circle with center (`x`, `y`) and radius `r`.
-    pub fn dot(&mut self, style: ShapeStyle, x: f64, y: f64, r: f64) {
-        self.add(style, DiagramShape::Dot([x, y, r]));
+    /// Adds a circle.
+    pub fn dot(&mut self, style: ShapeStyle, center: Point, radius: f64) {
+        self.add(style, DiagramShape::Dot([center.x, center.y, radius]));
+    }
+
+    /// Adds a triangle.
+    pub fn triangle(&mut self, style: ShapeStyle, [a, b, c]: [Point; 3]) {
+        let corners = vec![(a.x, a.y), (b.x, b.y), (c.x, c.y)];
+        self.add(style, DiagramShape::Poly(corners));
     }
 
     /// Adds a label that starts at `x`, and returns it for further styling.
@@ -207,28 +293,10 @@ impl DisplayList {
     /// a CSS color for each entry of [`PAINTS`].
     pub fn to_svg_fragment(&self, colors: &[String]) -> String {
         let color = |paint: Paint| colors.get(paint.index()).map_or("black", String::as_str);
+
         let mut svg = String::new();
         for (style, shapes) in &self.batches {
-            let paint = color(style.paint);
-            let _ = match style.width_tenths {
-                0 => write!(svg, "<path fill=\"{paint}\""),
-                width => write!(
-                    svg,
-                    "<path fill=\"none\" stroke=\"{paint}\" stroke-width=\"{}\"",
-                    tenths(f64::from(width) / 10.0)
-                ),
-            };
-            if style.opacity_percent < 100 {
-                let _ = write!(svg, " opacity=\"0.{:02}\"", style.opacity_percent);
-            }
-            if style.dashed {
-                svg.push_str(" stroke-dasharray=\"4 3\"");
-            }
-            svg.push_str(" d=\"");
-            for shape in shapes {
-                write_path(&mut svg, shape);
-            }
-            svg.push_str("\"/>\n");
+            write_batch(&mut svg, *style, shapes, color(style.paint));
         }
         for label in &self.labels {
             write_label(&mut svg, label, color(label.paint), color(Paint::Surface));
@@ -237,18 +305,46 @@ impl DisplayList {
     }
 }
 
+/// Writes the shapes of one style as a single `<path>`.
+fn write_batch(svg: &mut String, style: ShapeStyle, shapes: &[DiagramShape], paint: &str) {
+    let _ = match style.width_tenths {
+        0 => write!(svg, "<path fill=\"{paint}\""),
+        width => write!(
+            svg,
+            "<path fill=\"none\" stroke=\"{paint}\" stroke-width=\"{}\"",
+            tenths(f64::from(width) / 10.0)
+        ),
+    };
+    if style.opacity_percent < 100 {
+        let _ = write!(svg, " opacity=\"0.{:02}\"", style.opacity_percent);
+    }
+    if style.dashed {
+        svg.push_str(" stroke-dasharray=\"4 3\"");
+    }
+
+    svg.push_str(" d=\"");
+    for shape in shapes {
+        write_path(svg, shape);
+    }
+    svg.push_str("\"/>\n");
+}
+
 fn write_path(svg: &mut String, shape: &DiagramShape) {
     let _ = match shape {
-        DiagramShape::Line([x1, y1, x2, y2]) => {
-            let (x1, y1, x2, y2) = (tenths(*x1), tenths(*y1), tenths(*x2), tenths(*y2));
+        DiagramShape::Line(ends) => {
+            let [x1, y1, x2, y2] = ends.map(tenths);
             write!(svg, "M{x1} {y1}L{x2} {y2}")
         }
-        DiagramShape::Rect([x, y, w, h]) => {
-            let (x, y, w, h) = (tenths(*x), tenths(*y), tenths(*w), tenths(*h));
-            write!(svg, "M{x} {y}h{w}v{h}h-{w}z")
+        DiagramShape::Rect(rect) => {
+            let [left, top, width, height] = rect.map(tenths);
+            write!(svg, "M{left} {top}h{width}v{height}h-{width}z")
         }
-        DiagramShape::Dot([x, y, r]) => {
-            let (left, y, d, r) = (tenths(x - r), tenths(*y), tenths(2.0 * r), tenths(*r));
+        DiagramShape::Dot([x, y, radius]) => {
+            let left = tenths(x - radius);
+            let y = tenths(*y);
+            let r = tenths(*radius);
+            let d = tenths(2.0 * radius);
+
             // Clockwise like a rectangle, or their overlap would be a hole.
             write!(svg, "M{left} {y}a{r} {r} 0 1 1 {d} 0a{r} {r} 0 1 1 -{d} 0")
         }
@@ -275,6 +371,7 @@ fn write_label(svg: &mut String, label: &TextLabel, paint: &str, surface: &str) 
             " stroke=\"{surface}\" stroke-width=\"3\" paint-order=\"stroke\""
         );
     }
+
     let text = crate::markup::escape::xml(&label.text);
     let _ = writeln!(svg, ">{text}</text>");
 }

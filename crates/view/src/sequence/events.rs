@@ -5,12 +5,13 @@ use raftworks_scenario::{EventFlags, EventSummary, EventTag};
 use raftworks_sim::{DeliveryOutcome, InFlightMessage, Term, Time};
 
 use super::axis::AXIS_HEIGHT;
-use super::display_list::{DiagramShape, DisplayList, Paint, ShapeStyle};
+use super::display_list::{DisplayList, Layer, Paint, ShapeStyle};
 use super::heartbeats::Folds;
 use super::placement::{Badge, LabelPlacer, along_arrow, badge_width};
 use super::transcript::Replay;
-use super::{EventGeometry, Highlight, Plot, term_paint};
+use super::{EventGeometry, Highlight, Plot, VIOLATION_LINE, term_paint};
 use crate::describe::{Label, MessageWords, Tone, WordsKind};
+use crate::markup::svg::Point;
 use crate::selection::{Selection, lane_of, lane_of_address};
 use crate::t;
 
@@ -18,15 +19,45 @@ use crate::t;
 const MAX_LABELED_ARROWS: usize = 200;
 /// Distance from a lane to the middle of a decision's label, in pixels.
 const LABEL_OFFSET: f64 = 17.0;
+/// Distance by which a decision's label still extends past its pin when it moves aside, in pixels.
+const LABEL_OVERHANG: f64 = 8.0;
+/// Distance from the bottom edge to the middle of a partition's label, in pixels.
+const PARTITION_LABEL_OFFSET: f64 = 9.0;
+
+/// Length of the shortest arrow that gets a head, in pixels.
+const MIN_LENGTH_FOR_HEAD: f64 = 12.0;
+/// Length of an arrowhead, and of that of a routine message, in pixels.
+const HEAD_LENGTH: f64 = 7.0;
+const ROUTINE_HEAD_LENGTH: f64 = 5.0;
+/// Half the width of an arrowhead, as a fraction of its length.
+const HEAD_SPREAD: f64 = 0.42;
+/// Half the width of the cross at the end of a lost message, in pixels.
+const CROSS_REACH: f64 = 3.5;
+/// Radius of the head of a pin, and of the tip of a message in flight, in pixels.
+const DOT_RADIUS: f64 = 3.0;
+/// Radius of the ring around the event under the pointer, in pixels.
+const HOVER_RADIUS: f64 = 10.0;
+/// Opacity of the arrow of a routine message.
+const ROUTINE_OPACITY_PERCENT: u8 = 35;
+
+const HOVER_RING: ShapeStyle = ShapeStyle::stroke(Layer::Emphasis, Paint::Accent).width_px(2.0);
+const HIGHLIGHTED_ARROW: ShapeStyle = ShapeStyle::stroke(Layer::Emphasis, Paint::Accent)
+    .width_px(2.4)
+    .opacity_percent(90);
+const PARTITION_LINE: ShapeStyle = ShapeStyle::stroke(Layer::Dividers, Paint::Muted)
+    .width_px(1.4)
+    .dashed();
 
 /// A message and the ends of its arrow.
 struct Arrow<'a> {
     words: &'a MessageWords,
+    /// Number of the event that sent the message.
     sent_in: Option<u64>,
-    from: (f64, f64),
-    to: (f64, f64),
+    from: Point,
+    to: Point,
 }
 
+/// Draws the events in view, and then as many of their words as there is room for.
 pub(super) fn draw(
     list: &mut DisplayList,
     plot: &Plot<'_>,
@@ -36,6 +67,7 @@ pub(super) fn draw(
 ) {
     let mut folds = Folds::default();
     let mut arrows = draw_events(list, plot, replay, highlight, &mut folds);
+
     // After a rewind, the index already has the ends of the messages in flight.
     if plot.run.moment() == plot.run.frontier() {
         let messages = plot.run.world().in_flight_messages();
@@ -60,25 +92,23 @@ fn draw_events<'a>(
     folds: &mut Folds,
 ) -> Vec<Arrow<'a>> {
     let mut arrows = Vec::new();
-    let (first, end) = plot.range_with_lookahead();
-    for number in first..end {
-        let (Some(summary), Some(event)) = (
-            plot.event_index.summaries().get(number as usize),
-            replay.event(number),
-        ) else {
+    for number in plot.range_with_lookahead() {
+        let (Some(summary), Some(event)) = (plot.summary(number), replay.event(number)) else {
             break;
         };
         draw_divider(list, plot, summary);
+
+        let is_hovered = highlight.hover == Some(number);
         match (plot.geometry(summary), &event.message) {
-            (Some(EventGeometry::Arrow { from, to }), Some(words)) if from.0 < plot.width => {
-                let is_highlighted = highlight.hover == Some(number)
-                    || is_selected(plot, summary, highlight.selection);
+            (Some(EventGeometry::Arrow { from, to }), Some(words)) if from.x < plot.width => {
+                let is_highlighted = is_hovered || is_selected(plot, summary, highlight.selection);
                 if plot.is_folded(summary) && !is_highlighted {
-                    if number < plot.run.moment() && to.0 <= plot.width {
-                        folds.add(summary, from.0, to.0);
+                    if number < plot.run.moment() && to.x <= plot.width {
+                        folds.add(summary, from.x, to.x);
                     }
                     continue;
                 }
+
                 let arrow = Arrow {
                     words,
                     sent_in: summary.cause(),
@@ -90,8 +120,8 @@ fn draw_events<'a>(
                     arrows.push(arrow);
                 }
             }
-            (Some(EventGeometry::Mark(x, y)), _) if highlight.hover == Some(number) => {
-                list.dot(ShapeStyle::stroke(6, Paint::Accent, 20, 100), x, y, 10.0);
+            (Some(EventGeometry::Mark(at)), _) if is_hovered => {
+                list.dot(HOVER_RING, at, HOVER_RADIUS);
             }
             _ => {}
         }
@@ -99,7 +129,8 @@ fn draw_events<'a>(
     arrows
 }
 
-/// Returns the color of a message or label. Refusals and clients have that of no term.
+/// Returns the color of a message or label. It is the term's color, except for refusals and for
+/// clients, which have no term.
 fn paint_of(tone: Tone, term: Term) -> Paint {
     if tone == Tone::Refusal || term == Term(0) {
         Paint::Ink
@@ -132,65 +163,78 @@ fn draw_arrow(
     arrow: &Arrow<'_>,
     is_highlighted: bool,
 ) {
-    let &Arrow {
-        words, from, to, ..
-    } = arrow;
-    let lost = matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown);
-    let paint = match (is_highlighted, lost) {
-        (true, _) => Paint::Accent,
-        (_, true) => Paint::Muted,
-        _ => paint_of(words.tone, words.term),
-    };
-    let percent = if words.kind.is_routine() && !is_highlighted {
-        35
+    let words = arrow.words;
+    let is_lost = matches!(summary.tag, EventTag::Lost | EventTag::ReceiverDown);
+    let paint = if is_lost {
+        Paint::Muted
     } else {
-        90
+        paint_of(words.tone, words.term)
     };
-    let level = if is_highlighted { 6 } else { 3 };
-    let width = if is_highlighted { 24 } else { 12 };
-    let mut style = ShapeStyle::stroke(level, paint, width, percent);
-    if lost {
-        style = style.dashed();
+    let style = if is_highlighted {
+        HIGHLIGHTED_ARROW
+    } else if words.kind.is_routine() {
+        arrow_style(paint).opacity_percent(ROUTINE_OPACITY_PERCENT)
+    } else {
+        arrow_style(paint)
+    };
+
+    if is_lost {
+        list.line(style.dashed(), arrow.from, arrow.to);
+        draw_cross(list, style.layer.max(Layer::Dividers), arrow.to);
+    } else {
+        list.line(style, arrow.from, arrow.to);
+        draw_arrowhead(list, style.filled(), arrow);
     }
-    list.line(style, [from.0, from.1, to.0, to.1]);
-    if lost {
-        let (x, y) = to;
-        let cross = ShapeStyle::stroke(level.max(4), Paint::Ink, 14, 100);
-        list.line(cross, [x - 3.5, y - 3.5, x + 3.5, y + 3.5]);
-        list.line(cross, [x - 3.5, y + 3.5, x + 3.5, y - 3.5]);
+}
+
+/// Returns the style of an arrow that is neither faint nor highlighted.
+fn arrow_style(paint: Paint) -> ShapeStyle {
+    ShapeStyle::stroke(Layer::Activity, paint)
+        .width_px(1.2)
+        .opacity_percent(90)
+}
+
+fn draw_cross(list: &mut DisplayList, layer: Layer, center: Point) {
+    let style = ShapeStyle::stroke(layer, Paint::Ink).width_px(1.4);
+    for dy in [CROSS_REACH, -CROSS_REACH] {
+        let left = center.offset(-CROSS_REACH, -dy);
+        let right = center.offset(CROSS_REACH, dy);
+        list.line(style, left, right);
+    }
+}
+
+/// Draws a triangle at the end of an arrow, unless the arrow is too short for one.
+fn draw_arrowhead(list: &mut DisplayList, style: ShapeStyle, arrow: &Arrow<'_>) {
+    let Arrow { from, to, .. } = *arrow;
+    let length = from.distance(to);
+    if length < MIN_LENGTH_FOR_HEAD {
         return;
     }
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-    let length = (dx * dx + dy * dy).sqrt();
-    if length < 12.0 {
-        return;
-    }
-    let (ux, uy) = (dx / length, dy / length);
-    let size = if words.kind.is_routine() { 5.0 } else { 7.0 };
-    let base = (to.0 - ux * size, to.1 - uy * size);
-    let half = size * 0.42;
-    let head = vec![
-        to,
-        (base.0 - uy * half, base.1 + ux * half),
-        (base.0 + uy * half, base.1 - ux * half),
-    ];
-    list.add(
-        ShapeStyle::fill(level, paint, percent),
-        DiagramShape::Poly(head),
-    );
+
+    let head_length = if arrow.words.kind.is_routine() {
+        ROUTINE_HEAD_LENGTH
+    } else {
+        HEAD_LENGTH
+    };
+    let half_width = head_length * HEAD_SPREAD;
+
+    let (dx, dy) = ((to.x - from.x) / length, (to.y - from.y) / length);
+    let base = to.offset(-dx * head_length, -dy * head_length);
+    let right = base.offset(-dy * half_width, dx * half_width);
+    let left = base.offset(dy * half_width, -dx * half_width);
+    list.triangle(style, [to, right, left]);
 }
 
 /// Draws a line across all lanes if the event violates a property, or cuts or restores links.
 fn draw_divider(list: &mut DisplayList, plot: &Plot<'_>, summary: &EventSummary) {
     let style = if summary.flags.intersects(EventFlags::VIOLATION) {
-        ShapeStyle::stroke(6, Paint::Bad, 25, 100)
+        VIOLATION_LINE
     } else if matches!(summary.tag, EventTag::Cut | EventTag::Heal) {
-        ShapeStyle::stroke(4, Paint::Muted, 14, 100).dashed()
+        PARTITION_LINE
     } else {
         return;
     };
-    let x = plot.x_at(summary.time);
-    list.line(style, [x, AXIS_HEIGHT, x, plot.height]);
+    list.vertical_line(style, plot.x_at(summary.time), AXIS_HEIGHT..plot.height);
 }
 
 /// Draws the part of its way that a message has traveled by `now`.
@@ -204,23 +248,29 @@ fn draw_in_flight<'a>(
     if plot.folds_in_flight(message) {
         return None;
     }
+
     let words = replay.in_flight(message.id)?;
     let servers = plot.run.server_lanes();
     let from_y = plot.y_of(lane_of_address(message.id.from, servers))?;
     let to_y = plot.y_of(lane_of_address(message.id.to, servers))?;
+
+    // A message that will be lost gets no further than halfway.
     let mut progress = message.progress_permille(now) as f64 / 1000.0;
     if message.outcome != DeliveryOutcome::Arrives {
         progress = progress.min(0.5);
     }
+    let from = Point {
+        x: plot.x_at(message.sent_at),
+        y: from_y,
+    };
+    let to = Point {
+        x: plot.x_at(now),
+        y: from_y + (to_y - from_y) * progress,
+    };
 
-    let from = (plot.x_at(message.sent_at), from_y);
-    let to = (plot.x_at(now), from_y + (to_y - from_y) * progress);
     let paint = paint_of(words.tone, words.term);
-    list.line(
-        ShapeStyle::stroke(3, paint, 12, 90),
-        [from.0, from.1, to.0, to.1],
-    );
-    list.dot(ShapeStyle::fill(8, paint, 100), to.0, to.1, 3.0);
+    list.line(arrow_style(paint), from, to);
+    list.dot(ShapeStyle::fill(Layer::Playhead, paint), to, DOT_RADIUS);
     Some(Arrow {
         words,
         sent_in: Some(message.sent_in),
@@ -236,31 +286,31 @@ fn label_decisions(
     replay: &Replay,
     placer: &mut LabelPlacer,
 ) {
-    let (first, end) = plot.range();
-    for number in first..end.min(plot.run.moment()) {
-        let (Some(summary), Some(event)) = (
-            plot.event_index.summaries().get(number as usize),
-            replay.event(number),
-        ) else {
+    let visible = plot.range();
+    for number in visible.start..visible.end.min(plot.run.moment()) {
+        let (Some(summary), Some(event)) = (plot.summary(number), replay.event(number)) else {
             break;
         };
+
         let x = plot.x_at(summary.time);
         for label in &event.labels {
             if let Some(y) = plot.y_of(lane_of_address(label.at, plot.run.server_lanes())) {
-                pin_label(list, placer, label, (x, y));
+                pin_label(list, placer, label, Point { x, y });
             }
         }
+
         let text = match summary.tag {
             EventTag::Cut => t!("sequence-cut"),
             EventTag::Heal => t!("sequence-healed"),
             _ => continue,
         };
-        placer.place(list, text, Badge::Note, &[(x, plot.height - 9.0)]);
+        let y = plot.height - PARTITION_LABEL_OFFSET;
+        placer.place(list, text, Badge::Note, &[Point { x, y }]);
     }
 }
 
 /// Pins a label to a point of its lane. If there is no room for the words, only the pin is drawn.
-fn pin_label(list: &mut DisplayList, placer: &mut LabelPlacer, label: &Label, (x, y): (f64, f64)) {
+fn pin_label(list: &mut DisplayList, placer: &mut LabelPlacer, label: &Label, at: Point) {
     let paint = paint_of(label.tone, label.term);
     let badge = match label.tone {
         Tone::Refusal => Badge::Refusal,
@@ -268,19 +318,23 @@ fn pin_label(list: &mut DisplayList, placer: &mut LabelPlacer, label: &Label, (x
         _ if paint == Paint::Ink => Badge::Hollow(paint),
         _ => Badge::Filled(paint),
     };
+
     // Above the lane, the left leaves room for the consequences. Below it, the right keeps the
     // labels in reading order.
-    let reach = badge_width(&label.text) / 2.0 - 8.0;
-    let (left, right) = ((x - reach).max(0.0), (x + reach).min(list.width));
+    let reach = badge_width(&label.text) / 2.0 - LABEL_OVERHANG;
+    let (left, right) = ((at.x - reach).max(0.0), (at.x + reach).min(list.width));
+    let (above, below) = (at.y - LABEL_OFFSET, at.y + LABEL_OFFSET);
     let positions = [
-        [left, x, right].map(|x| (x, y - LABEL_OFFSET)),
-        [right, x, left].map(|x| (x, y + LABEL_OFFSET)),
+        [left, at.x, right].map(|x| Point { x, y: above }),
+        [right, at.x, left].map(|x| Point { x, y: below }),
     ];
     let placed = placer.place(list, &label.text, badge, positions.as_flattened());
 
-    let head_y = placed.map_or(y - LABEL_OFFSET / 2.0, |(_, row)| row);
-    list.line(ShapeStyle::stroke(5, paint, 20, 100), [x, y, x, head_y]);
-    list.dot(ShapeStyle::fill(5, paint, 100), x, head_y, 3.0);
+    let head_y = placed.map_or(at.y - LABEL_OFFSET / 2.0, |position| position.y);
+    let head = Point { y: head_y, ..at };
+    let pin = ShapeStyle::stroke(Layer::Markers, paint).width_px(2.0);
+    list.line(pin, at, head);
+    list.dot(pin.filled(), head, DOT_RADIUS);
 }
 
 /// Labels as many arrows as there is room for, heartbeats last. Identical messages that one event
@@ -295,33 +349,36 @@ fn label_arrows(
     let heartbeats = arrows
         .iter()
         .filter(|arrow| arrow.words.kind == WordsKind::Heartbeat);
+
     let mut labeled = Vec::new();
-    for &Arrow {
-        words,
-        sent_in,
-        from,
-        to,
-    } in important.chain(heartbeats).take(MAX_LABELED_ARROWS)
-    {
-        if labeled.contains(&(sent_in, &words.text)) {
-            continue;
-        }
-        // The arrows of a broadcast and of its replies are furthest apart at the followers.
-        let positions = if words.kind.is_reply() {
-            along_arrow(plot, from, to)
-        } else {
-            along_arrow(plot, to, from)
-        };
-        let badge = match words.kind {
-            WordsKind::Heartbeat => Badge::Note,
-            _ => Badge::of(words.tone, paint_of(words.tone, words.term)),
-        };
-        if placer.place(list, &words.text, badge, &positions).is_some()
-            || placer
-                .place(list, &words.short_text, badge, &positions)
-                .is_some()
-        {
-            labeled.push((sent_in, &words.text));
+    for arrow in important.chain(heartbeats).take(MAX_LABELED_ARROWS) {
+        let key = (arrow.sent_in, &arrow.words.text);
+        if !labeled.contains(&key) && label_arrow(list, plot, placer, arrow) {
+            labeled.push(key);
         }
     }
+}
+
+/// Labels an arrow with its full words, or else its short ones. Returns whether either had room.
+fn label_arrow(
+    list: &mut DisplayList,
+    plot: &Plot<'_>,
+    placer: &mut LabelPlacer,
+    arrow: &Arrow<'_>,
+) -> bool {
+    let words = arrow.words;
+    let badge = match words.kind {
+        WordsKind::Heartbeat => Badge::Note,
+        _ => Badge::of(words.tone, paint_of(words.tone, words.term)),
+    };
+
+    // The arrows of a broadcast and of its replies are furthest apart at the followers.
+    let positions = if words.kind.is_reply() {
+        along_arrow(plot, arrow.from, arrow.to)
+    } else {
+        along_arrow(plot, arrow.to, arrow.from)
+    };
+
+    let mut place = |text: &str| placer.place(list, text, badge, &positions).is_some();
+    place(&words.text) || place(&words.short_text)
 }

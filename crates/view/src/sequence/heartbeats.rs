@@ -8,9 +8,18 @@ use raftworks_scenario::{EventFlags, EventSummary, EventTag};
 use raftworks_sim::{InFlightMessage, MessageKind};
 
 use super::Plot;
-use super::display_list::{DisplayList, Paint, ShapeStyle};
+use super::display_list::{DisplayList, Layer, Paint, ShapeStyle};
 use super::placement::{Badge, LabelPlacer};
+use crate::markup::svg::Point;
 use crate::t;
+
+const BRACKET: ShapeStyle = ShapeStyle::stroke(Layer::Spans, Paint::Muted).opacity_percent(70);
+/// Maximum distance from a lane to its bracket, in pixels.
+const MAX_BRACKET_OFFSET: f64 = 17.0;
+/// Height of the ends of a bracket, in pixels.
+const BRACKET_HEIGHT: f64 = 4.0;
+/// The positions that are tried for a bracket's label, as fractions of its width.
+const LABEL_POSITIONS: [f64; 9] = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9];
 
 /// The effects that make a heartbeat or its reply worth drawing.
 const NOTABLE: [EventFlags; 8] = [
@@ -45,11 +54,15 @@ impl Plot<'_> {
         )
     }
 
-    fn folds(&self, kind: MessageKind, has_entries: bool, cause: u64) -> bool {
-        let cause = self.event_index.summaries().get(cause as usize);
-        let Some(cause) = cause.filter(|_| !self.unfolds_heartbeats) else {
+    /// Returns whether a message is folded. `sent_in` is the number of the event that sent it.
+    fn folds(&self, kind: MessageKind, has_entries: bool, sent_in: u64) -> bool {
+        if self.unfolds_heartbeats {
+            return false;
+        }
+        let Some(cause) = self.summary(sent_in) else {
             return false;
         };
+
         match kind {
             MessageKind::AppendEntries => !has_entries && cause.tag == EventTag::Deadline,
             MessageKind::AppendEntriesReply => self.is_folded(cause),
@@ -74,17 +87,24 @@ pub(super) struct Folds(Vec<Fold>);
 impl Folds {
     /// Counts a folded event that was sent at `from_x` and delivered at `to_x`.
     pub(super) fn add(&mut self, summary: &EventSummary, from_x: f64, to_x: f64) {
-        let is_heartbeat = summary.message() == Some(MessageKind::AppendEntries);
-        let Some(lane) = summary.sender_lane().filter(|_| is_heartbeat) else {
+        // Replies are folded too, but not counted.
+        if summary.message() != Some(MessageKind::AppendEntries) {
+            return;
+        }
+        let Some(lane) = summary.sender_lane() else {
             return;
         };
+
         let term = summary.term().0;
-        match self
+        let existing = self
             .0
             .iter_mut()
-            .find(|fold| (fold.lane, fold.term) == (lane, term))
-        {
-            Some(fold) => (fold.to_x, fold.count) = (to_x, fold.count + 1),
+            .find(|fold| fold.lane == lane && fold.term == term);
+        match existing {
+            Some(fold) => {
+                fold.to_x = to_x;
+                fold.count += 1;
+            }
             None => self.0.push(Fold {
                 lane,
                 term,
@@ -97,25 +117,24 @@ impl Folds {
 
     /// Draws a bracket for each fold, with its count wherever there is room.
     pub(super) fn draw(&self, list: &mut DisplayList, plot: &Plot<'_>, placer: &mut LabelPlacer) {
-        let style = ShapeStyle::stroke(2, Paint::Muted, 10, 70);
         for fold in &self.0 {
             let Some(lane_y) = plot.y_of(fold.lane) else {
                 continue;
             };
+
             let (left, right) = (fold.from_x.max(0.0), fold.to_x);
-            let y = lane_y + (plot.row_height() / 2.0).min(17.0);
-            list.line(style, [left, y, right, y]);
+            let y = lane_y + (plot.row_height() / 2.0).min(MAX_BRACKET_OFFSET);
+            list.horizontal_line(BRACKET, y, left..right);
             for x in [left, right] {
-                list.line(style, [x, y - 4.0, x, y]);
+                list.vertical_line(BRACKET, x, y - BRACKET_HEIGHT..y);
             }
-            let positions = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9]
-                .map(|fraction| (left + (right - left) * fraction, y));
-            placer.place(
-                list,
-                &t!("sequence-folded", count = fold.count),
-                Badge::Note,
-                &positions,
-            );
+
+            let text = t!("sequence-folded", count = fold.count);
+            let positions = LABEL_POSITIONS.map(|fraction| Point {
+                x: left + (right - left) * fraction,
+                y,
+            });
+            placer.place(list, &text, Badge::Note, &positions);
         }
     }
 }

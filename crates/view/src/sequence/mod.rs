@@ -29,12 +29,15 @@ mod tests;
 
 use coordinates::EventGeometry;
 pub use coordinates::Plot;
-use display_list::{DisplayList, Paint};
+use display_list::{DisplayList, Layer, Paint, ShapeStyle};
 use raftworks_sim::{Term, Time};
 pub use transcript::Transcript;
 
 use crate::markup::term_colors;
 use crate::selection::Selection;
+
+/// The line across all lanes that marks a violation, at any zoom.
+const VIOLATION_LINE: ShapeStyle = ShapeStyle::stroke(Layer::Emphasis, Paint::Bad).width_px(2.5);
 
 /// The selected and hovered elements, which the diagram emphasizes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -54,12 +57,14 @@ pub fn draw(
 ) -> DisplayList {
     let mut list = DisplayList::new(plot.width, plot.height);
     lanes::draw(&mut list, plot, highlight, now);
+
     if plot.is_dense() {
         density::draw(&mut list, plot);
     } else {
         let replay = transcript.cover(plot.run, plot.range_with_lookahead());
         events::draw(&mut list, plot, replay, highlight, now);
     }
+
     axis::draw_playhead(&mut list, plot.window, now);
     list.finish();
     list

@@ -2,8 +2,9 @@
 
 use super::Plot;
 use super::axis::AXIS_HEIGHT;
-use super::display_list::{DisplayList, Paint, ShapeStyle};
+use super::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
 use crate::describe::Tone;
+use crate::markup::svg::Point;
 
 /// Distance that an arrow's label keeps from the lanes and their markers, in pixels.
 const LANE_CLEARANCE: f64 = 15.0;
@@ -15,8 +16,12 @@ const GAP: f64 = 2.0;
 const FONT_SIZE: f64 = 11.0;
 /// Height of a label's badge, in pixels.
 const HEIGHT: f64 = 16.0;
-/// Stacking level of the badges, which is above the playhead.
-const LEVEL: u8 = 9;
+/// Total space to the left and right of the text in a badge, in pixels.
+const PADDING: f64 = 12.0;
+/// Distance from the middle of a badge to the baseline of its text, in pixels.
+const BASELINE_OFFSET: f64 = 4.0;
+/// Width of the outline of a hollow badge, in pixels.
+const OUTLINE_WIDTH: f64 = 1.2;
 
 /// The shape behind a label, as in the cluster view.
 #[derive(Clone, Copy)]
@@ -38,53 +43,52 @@ impl Badge {
     }
 
     /// Draws the badge, and returns the color for its text.
-    fn draw(self, list: &mut DisplayList, rect: [f64; 4]) -> Paint {
+    fn draw(self, list: &mut DisplayList, rect: Rect) -> Paint {
+        let fill = |paint| ShapeStyle::fill(Layer::Badges, paint);
         match self {
             Badge::Filled(paint) => {
-                draw_pill(list, ShapeStyle::fill(LEVEL, paint, 100), rect, 0.0);
+                draw_pill(list, fill(paint), rect, 0.0);
                 Paint::Surface
             }
             Badge::Hollow(paint) => {
-                draw_pill(list, ShapeStyle::fill(LEVEL, paint, 100), rect, 0.0);
-                draw_pill(
-                    list,
-                    ShapeStyle::fill(LEVEL + 1, Paint::Surface, 100),
-                    rect,
-                    1.2,
-                );
+                let interior = ShapeStyle::fill(Layer::BadgeInteriors, Paint::Surface);
+                draw_pill(list, fill(paint), rect, 0.0);
+                draw_pill(list, interior, rect, OUTLINE_WIDTH);
                 paint
             }
             Badge::Refusal => {
-                list.rect(ShapeStyle::fill(LEVEL, Paint::Ink, 100), rect);
+                list.rect(fill(Paint::Ink), rect);
                 Paint::Surface
             }
             Badge::Note => {
-                list.rect(ShapeStyle::fill(LEVEL, Paint::Surface, 90), rect);
+                list.rect(fill(Paint::Surface).opacity_percent(90), rect);
                 Paint::Muted
             }
         }
     }
 }
 
-fn draw_pill(
-    list: &mut DisplayList,
-    style: ShapeStyle,
-    [x, y, width, height]: [f64; 4],
-    inset: f64,
-) {
-    let radius = height / 2.0;
-    list.rect(
-        style,
-        [x + radius, y + inset, width - height, height - 2.0 * inset],
-    );
-    list.dot(style, x + radius, y + radius, radius - inset);
-    list.dot(style, x + width - radius, y + radius, radius - inset);
+/// Draws a rectangle with round ends, `inset` pixels inside `bounds`.
+fn draw_pill(list: &mut DisplayList, style: ShapeStyle, bounds: Rect, inset: f64) {
+    let radius = bounds.height / 2.0;
+    let body = Rect {
+        left: bounds.left + radius,
+        top: bounds.top + inset,
+        width: bounds.width - bounds.height,
+        height: bounds.height - 2.0 * inset,
+    };
+    list.rect(style, body);
+
+    let y = bounds.top + radius;
+    for x in [body.left, bounds.left + bounds.width - radius] {
+        list.dot(style, Point { x, y }, radius - inset);
+    }
 }
 
 /// The rectangles that labels occupy so far.
 #[derive(Default)]
 pub(super) struct LabelPlacer {
-    taken: Vec<[f64; 4]>,
+    taken: Vec<Rect>,
 }
 
 impl LabelPlacer {
@@ -94,22 +98,28 @@ impl LabelPlacer {
         list: &mut DisplayList,
         text: &str,
         badge: Badge,
-        positions: &[(f64, f64)],
-    ) -> Option<(f64, f64)> {
+        positions: &[Point],
+    ) -> Option<Point> {
         let width = badge_width(text);
-        for &(x, y) in positions {
+        for &Point { x, y } in positions {
             let left = (x - width / 2.0).min(list.width - width).max(0.0);
-            let rect = [left, y - HEIGHT / 2.0, width, HEIGHT];
+            let rect = Rect {
+                left,
+                top: y - HEIGHT / 2.0,
+                width,
+                height: HEIGHT,
+            };
             let is_in_view = (0.0..=list.width).contains(&x) && y + HEIGHT / 2.0 <= list.height;
             if !is_in_view || self.taken.iter().any(|other| overlap(rect, *other)) {
                 continue;
             }
+
             self.taken.push(rect);
             let paint = badge.draw(list, rect);
-            let text = text.to_owned();
-            list.label(paint, left + width / 2.0, y + 4.0, text)
-                .centered = true;
-            return Some((x, y));
+            let middle = left + width / 2.0;
+            let label = list.label(paint, middle, y + BASELINE_OFFSET, text.to_owned());
+            label.centered = true;
+            return Some(Point { x, y });
         }
         None
     }
@@ -123,28 +133,27 @@ pub(super) fn badge_width(text: &str) -> f64 {
         'm' | 'w' | '…' => 0.88,
         _ => 0.61,
     });
-    (ems.sum::<f64>() * FONT_SIZE + 12.0).max(HEIGHT)
+    (ems.sum::<f64>() * FONT_SIZE + PADDING).max(HEIGHT)
 }
 
-/// Returns whether two rectangles, each given as `[left, top, width, height]`, are too close.
-pub(super) fn overlap([x, y, width, height]: [f64; 4], other: [f64; 4]) -> bool {
-    x < other[0] + other[2] + GAP
-        && other[0] < x + width + GAP
-        && y < other[1] + other[3] + GAP
-        && other[1] < y + height + GAP
+/// Returns whether two rectangles overlap, or are less than [`GAP`] apart.
+pub(super) fn overlap(one: Rect, other: Rect) -> bool {
+    one.left < other.left + other.width + GAP
+        && other.left < one.left + one.width + GAP
+        && one.top < other.top + other.height + GAP
+        && other.top < one.top + one.height + GAP
 }
 
 /// Returns the points of an arrow that can take a label, from `near` to `far`.
-pub(super) fn along_arrow(plot: &Plot<'_>, near: (f64, f64), far: (f64, f64)) -> Vec<(f64, f64)> {
-    let (row, rise) = (plot.row_height(), (far.1 - near.1).abs());
+pub(super) fn along_arrow(plot: &Plot<'_>, near: Point, far: Point) -> Vec<Point> {
+    // In low rows, the clearance shrinks so that a step's height remains between two lanes.
+    let row = plot.row_height();
     let clearance = LANE_CLEARANCE.min(row / 2.0 - STEP / 2.0);
     let is_between_lanes = |y: f64| ((y - AXIS_HEIGHT) % row - row / 2.0).abs() >= clearance;
-    let fractions = (1..(rise / STEP) as u32).map(|step| f64::from(step) * STEP / rise);
-    let points = fractions.map(|fraction| {
-        (
-            near.0 + (far.0 - near.0) * fraction,
-            near.1 + (far.1 - near.1) * fraction,
-        )
-    });
-    points.filter(|(_, y)| is_between_lanes(*y)).collect()
+
+    let rise = (far.y - near.y).abs();
+    (1..(rise / STEP) as u32)
+        .map(|step| near.lerp(far, f64::from(step) * STEP / rise))
+        .filter(|point| is_between_lanes(point.y))
+        .collect()
 }

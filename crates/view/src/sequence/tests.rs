@@ -3,7 +3,7 @@
 use raftworks_scenario::{EventTag, Run};
 use raftworks_sim::{Action, EventKind, Selector, ServerId, Time};
 
-use super::display_list::{DiagramShape, DisplayList, PAINTS, Paint};
+use super::display_list::{DiagramShape, DisplayList, Layer, PAINTS, Paint, Rect};
 use super::placement::{badge_width, overlap};
 use super::viewport::ViewWindow;
 use super::{EventGeometry, Highlight, Plot, Transcript, draw};
@@ -58,12 +58,13 @@ fn count(list: &DisplayList, wanted: impl Fn(&DiagramShape) -> bool) -> usize {
 fn messages_are_arrows_from_sender_to_receiver() {
     let run = run_of(FAULTS, 2_000_000);
     let plot = unfolded(plot(&run, window_around(300_000.0)));
-    let (first, end) = plot.range();
-    assert!(end - first > 10 && !plot.is_dense());
+    let visible = plot.range();
+    assert!(visible.end - visible.start > 10 && !plot.is_dense());
+
     let mut arrows = 0;
-    for number in first..end {
+    for number in visible {
         let event = run.event_at(number).unwrap();
-        let summary = plot.event_index.summaries().get(number as usize).unwrap();
+        let summary = plot.summary(number).unwrap();
         let EventKind::Delivered { .. } = event.kind else {
             continue;
         };
@@ -71,19 +72,21 @@ fn messages_are_arrows_from_sender_to_receiver() {
             panic!("event {number} is a message");
         };
         arrows += 1;
-        assert!(from.0 < to.0, "time runs to the right");
+
+        assert!(from.x < to.x, "time runs to the right");
         let y = plot.y_of(summary.lane().unwrap()).unwrap();
-        assert!((to.1 - y).abs() < 1e-9 && (from.1 - y).abs() > 1.0);
+        assert!((to.y - y).abs() < 1e-9 && (from.y - y).abs() > 1.0);
         let x = plot.x_at(event.time);
-        assert!((to.0 - x).abs() < 1e-6);
-        let (x, y) = (f64::midpoint(from.0, to.0), f64::midpoint(from.1, to.1));
+        assert!((to.x - x).abs() < 1e-6);
+
+        let (x, y) = (f64::midpoint(from.x, to.x), f64::midpoint(from.y, to.y));
         let near = plot
             .nearest(x, y, 3.0)
             .expect("hit testing finds the drawn message");
-        let near = plot.event_index.summaries().get(near as usize).unwrap();
-        assert!(near.message().is_some());
+        assert!(plot.summary(near).unwrap().message().is_some());
     }
     assert!(arrows > 5);
+
     let list = render(&plot);
     let lines = count(
         &list,
@@ -100,13 +103,13 @@ fn lost_message_stops_short_and_missed_message_ends_at_lane() {
     let ends_at_lane = |tag: EventTag| {
         let found = summaries
             .iter()
-            .position(|b| b.tag == tag && b.lane().is_some())
+            .position(|summary| summary.tag == tag && summary.lane().is_some())
             .unwrap();
         let summary = summaries.get(found).unwrap();
         let Some(EventGeometry::Arrow { to, .. }) = plot.geometry(summary) else {
             panic!("a message");
         };
-        (to.1 - plot.y_of(summary.lane().unwrap()).unwrap()).abs() < 1e-9
+        (to.y - plot.y_of(summary.lane().unwrap()).unwrap()).abs() < 1e-9
     };
     assert!(!ends_at_lane(EventTag::Lost));
     assert!(ends_at_lane(EventTag::ReceiverDown));
@@ -117,6 +120,7 @@ fn lost_message_ends_beside_its_receiver_and_on_no_lane() {
     let text = "servers 5\nat 1ms timeout 3\nat 1s partition 2 3 | rest\n";
     let run = run_of(text, 1_100_000);
     let plot = plot(&run, window_around(1_050_000.0));
+
     let mut receivers = std::collections::BTreeSet::new();
     for summary in plot.event_index.summaries().iter() {
         let (EventTag::Lost, Some(EventGeometry::Arrow { to, .. })) =
@@ -124,7 +128,7 @@ fn lost_message_ends_beside_its_receiver_and_on_no_lane() {
         else {
             continue;
         };
-        let rows_to = |lane| (plot.y_of(lane).unwrap() - to.1).abs() / plot.row_height();
+        let rows_to = |lane| (plot.y_of(lane).unwrap() - to.y).abs() / plot.row_height();
         let receiver = summary.lane().unwrap();
         assert!(rows_to(receiver) < 0.51);
         assert!((0..5).all(|lane| rows_to(lane) > 0.49));
@@ -143,6 +147,7 @@ fn shape_count_of_dense_plot_is_bounded_by_width() {
     let mut window = ViewWindow::default();
     window.fit(run.frontier_time().0 as f64);
     let plot = Plot::new(&run, window, SIZE).unwrap();
+
     assert!(plot.is_dense());
     let list = render(&plot);
     let columns = SIZE.0 / 2.0;
@@ -156,6 +161,7 @@ fn shape_count_of_dense_plot_is_bounded_by_width() {
         |shape| matches!(shape, DiagramShape::Rect([_, _, w, _]) if (w - 2.0).abs() < 1e-9),
     );
     assert!(busy > 500, "{busy} columns");
+
     // Zooming in on the end shows individual arrows again.
     let end = run.frontier_time().0 as f64;
     window.zoom(1e-9, end, end);
@@ -169,7 +175,10 @@ fn future_is_dimmed_and_in_flight_messages_are_drawn() {
     run.seek_time(Time(300_000));
     let window = window_around(300_000.0);
     let rewound = render(&plot(&run, window));
-    let overlay = rewound.batches().iter().find(|(style, _)| style.level == 7);
+    let overlay = rewound
+        .batches()
+        .iter()
+        .find(|(style, _)| style.layer == Layer::Future);
     let (_, overlay) = overlay.expect("an overlay");
     let playhead_x = plot(&run, window).x_at(run.world().now());
     assert!(matches!(overlay[0], DiagramShape::Rect([x, ..]) if (x - playhead_x).abs() < 1e-6));
@@ -218,6 +227,7 @@ fn messages_and_decisions_have_the_words_of_the_cluster_view() {
         ..ViewWindow::default()
     };
     let list = render(&plot(&run, window));
+
     let texts = texts(&list);
     for label in [
         "vote?",
@@ -247,6 +257,7 @@ fn reused_transcript_follows_pans_and_a_rewritten_run() {
     for from in [0.0, 3e5, 6e6, 12e6, 19e6, 3e5] {
         check(&run, from);
     }
+
     run.seek_time(Time(350_000));
     run.act(Time(350_000), Action::Crash(Selector::Follower));
     run.seek_time(Time(2_000_000));
@@ -264,7 +275,12 @@ fn labels_never_overlap() {
         let mut badges = Vec::new();
         for label in list.labels.iter().filter(|label| label.centered) {
             let width = badge_width(&label.text);
-            let badge = [label.x - width / 2.0, label.y, width, 15.0];
+            let badge = Rect {
+                left: label.x - width / 2.0,
+                top: label.y,
+                width,
+                height: 15.0,
+            };
             assert!(
                 !badges.iter().any(|other| overlap(badge, *other)),
                 "{label:?}"
@@ -286,6 +302,7 @@ fn idle_heartbeats_are_folded_but_lost_ones_are_not() {
     let folded = render(&plot(&run, window_from(500_000.0)));
     let all = render(&unfolded(plot(&run, window_from(500_000.0))));
     assert_eq!(arrow_heads(&folded), 0);
+
     // 400 ms hold eight heartbeats to each of two followers.
     assert!(
         texts(&folded).contains(&"16 heartbeats"),

@@ -4,6 +4,7 @@
 //! keeps its place, and following a playing run costs one step for each new event.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_scenario::{Run, RunAction, RunCursor};
@@ -27,6 +28,7 @@ pub(super) struct EventWords {
     pub(super) labels: Vec<Label>,
 }
 
+/// A replay of part of a run, with the words for each of its recent events.
 pub(super) struct Replay {
     /// The user's actions in the run that is replayed.
     actions: Vec<RunAction>,
@@ -38,18 +40,20 @@ pub(super) struct Replay {
 }
 
 impl Transcript {
-    /// Returns a replay that includes the events `first..end` of `run`.
-    pub(super) fn cover(&mut self, run: &Run, (first, end): (u64, u64)) -> &Replay {
-        let needed = first.saturating_sub(LEAD_IN_EVENTS);
+    /// Returns a replay that includes the events `start..end` of `run`.
+    pub(super) fn cover(&mut self, run: &Run, Range { start, end }: Range<u64>) -> &Replay {
+        let needed = start.saturating_sub(LEAD_IN_EVENTS);
         self.0.take_if(|replay| !replay.can_reach(run, needed));
+
         // Start earlier than needed, so that dragging backwards seldom starts over.
-        let start = needed.saturating_sub(LEAD_IN_EVENTS);
-        let replay = self.0.get_or_insert_with(|| Replay::new(run, start));
+        let origin = needed.saturating_sub(LEAD_IN_EVENTS);
+        let replay = self.0.get_or_insert_with(|| Replay::new(run, origin));
 
         while replay.cursor.moment() < end && replay.cursor.step(run).is_some() {
             replay.record();
         }
-        let excess = first.saturating_sub(replay.first() + NEARBY_EVENTS) as usize;
+
+        let excess = start.saturating_sub(replay.first() + NEARBY_EVENTS) as usize;
         replay.events.drain(..excess.min(replay.events.len()));
         replay
     }
@@ -60,11 +64,12 @@ impl Replay {
         let cursor = run.cursor_at(moment);
         let world = cursor.world();
         let narrator = Narrator::new(world);
-        let messages = world.in_flight_messages();
-        let in_flight =
-            messages.map(|message| (message.id, narrator.message_words(world, message)));
+        let in_flight = world
+            .in_flight_messages()
+            .map(|message| (message.id, narrator.message_words(world, message)))
+            .collect();
         Replay {
-            in_flight: in_flight.collect(),
+            in_flight,
             actions: run.actions().to_vec(),
             events: VecDeque::new(),
             cursor,
@@ -78,14 +83,19 @@ impl Replay {
 
     /// Returns the words on a message that is in flight at the end of the replay.
     pub(super) fn in_flight(&self, id: MessageId) -> Option<&MessageWords> {
-        let found = self.in_flight.iter().find(|(other, _)| *other == id);
-        found.map(|(_, words)| words)
+        self.in_flight
+            .iter()
+            .find(|(other, _)| *other == id)
+            .map(|(_, words)| words)
     }
 
+    /// Returns the number of the oldest event that is kept.
     fn first(&self) -> u64 {
         self.cursor.moment() - self.events.len() as u64
     }
 
+    /// Returns whether this replays `run`, and has either kept the event `moment` or nearly
+    /// reached it.
     fn can_reach(&self, run: &Run, moment: u64) -> bool {
         let world = self.cursor.world();
         let is_same_run = Arc::ptr_eq(world.scenario(), run.scenario())
@@ -95,6 +105,7 @@ impl Replay {
         is_same_run && (self.first()..world.events() + NEARBY_EVENTS).contains(&moment)
     }
 
+    /// Stores the words for the event that the cursor has just passed.
     fn record(&mut self) {
         let world = self.cursor.world();
         self.narrator.observe(world);

@@ -10,6 +10,14 @@ const INITIAL_SPAN_US: f64 = 400_000.0;
 /// Maximum span as a multiple of the run's length. The excess leaves space after the playhead.
 const MAX_SPAN_FACTOR: f64 = 1.15;
 
+/// The part of the window that needs no scrolling, as fractions of the span from the left edge.
+const LEFT_LIMIT: f64 = 0.04;
+const RIGHT_LIMIT: f64 = 0.88;
+/// Fraction of the span that is shown before a position after scrolling back to it.
+const LEFT_MARGIN: f64 = 0.12;
+/// Fraction of the span that the run still fills when the window is scrolled all the way right.
+const MIN_FILLED: f64 = 0.2;
+
 /// The visible range of a run, in microseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ViewWindow {
@@ -65,15 +73,15 @@ impl ViewWindow {
     /// Scrolls to bring `position` into view, with a margin, unless it is already well inside the
     /// window.
     pub fn reveal(&mut self, position: f64) {
-        if position > self.from + self.span * 0.88 {
-            self.from = position - self.span * 0.88;
-        } else if position < self.from + self.span * 0.04 {
-            self.from = (position - self.span * 0.12).max(0.0);
+        if position > self.from + self.span * RIGHT_LIMIT {
+            self.from = position - self.span * RIGHT_LIMIT;
+        } else if position < self.from + self.span * LEFT_LIMIT {
+            self.from = (position - self.span * LEFT_MARGIN).max(0.0);
         }
     }
 
     fn clamp_to_run(&mut self, end: f64) {
-        let max_from = (end - self.span * 0.2).max(0.0);
+        let max_from = (end - self.span * MIN_FILLED).max(0.0);
         self.from = self.from.clamp(0.0, max_from);
     }
 }
@@ -108,14 +116,17 @@ mod tests {
         window.zoom(0.5, position, end);
         assert!((fraction(&window) - before).abs() < 1e-9);
         assert!((window.span - INITIAL_SPAN_US / 2.0).abs() < 1e-6);
+
         for _ in 0..60 {
             window.zoom(0.5, position, end);
         }
         assert!((window.span - MIN_SPAN_US).abs() < 1e-6);
+
         for _ in 0..60 {
             window.zoom(2.0, position, end);
         }
         assert!(window.from.abs() < 1e-6 && window.span <= end * MAX_SPAN_FACTOR);
+
         window.pan(50.0, end);
         assert!(window.from < end);
     }
@@ -125,14 +136,17 @@ mod tests {
         let mut window = ViewWindow::default();
         window.reveal(100_000.0);
         assert!(window.from.abs() < 1e-6, "it is in sight");
+
         window.reveal(900_000.0);
         assert!(window.from > 500_000.0 && window.from + window.span > 900_000.0);
+
         let from = window.from;
         window.reveal(800_000.0);
         assert!(
             (window.from - from).abs() < 1e-6,
             "stepping back moves nothing else"
         );
+
         window.reveal(0.0);
         assert!(window.from.abs() < 1e-6);
     }

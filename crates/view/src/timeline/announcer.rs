@@ -84,6 +84,7 @@ impl Announcer {
         if self.collected.is_empty() {
             return;
         }
+
         for kind in OUTCOMES.iter().chain(&REASONS).rev() {
             if self.collected.len() > MAX_LABELS {
                 self.collected.retain(|(other, _)| other != kind);
@@ -124,6 +125,7 @@ mod tests {
             speed,
             ..Plan::default()
         };
+
         let mut heard = Vec::new();
         for _ in 0..200 {
             let mut left_ms = FRAME_MS;

@@ -17,6 +17,9 @@ use crate::markup::term_colors::term_class;
 /// Width below which a band is dropped as invisible.
 const MIN_BAND_WIDTH: f64 = 0.5;
 
+/// Minimum distance between two ticks, in timeline units.
+const MIN_TICK_SPACING: f64 = 2.0;
+
 /// Maximum number of milestones kept. The oldest are dropped first.
 const MAX_MILESTONES: usize = 60;
 
@@ -48,7 +51,7 @@ struct Ticks {
 
 impl Ticks {
     fn add(&mut self, x: f64) {
-        if self.last.is_none_or(|last| x - last >= 2.0) {
+        if self.last.is_none_or(|last| x - last >= MIN_TICK_SPACING) {
             let _ = write!(self.path, "M{} 0v1", tenths(x));
             self.last = Some(x);
         }
@@ -75,10 +78,7 @@ impl TimelineBuilder {
             end_us if end_us > start_us => end_us,
             _ => start_us.saturating_add(INITIAL_SPAN_US),
         });
-        let before = self.processed.saturating_sub(1);
-        let is_continuation = (self.generation, self.end_us) == (generation, end_us)
-            && run.marks_from(before).next() == self.last.as_ref().or(run.marks_from(0).next());
-        if !is_continuation {
+        if (self.generation, self.end_us) != (generation, end_us) || !self.is_prefix_of(run) {
             *self = TimelineBuilder {
                 clip: self.clip,
                 generation,
@@ -86,6 +86,7 @@ impl TimelineBuilder {
                 ..TimelineBuilder::default()
             };
         }
+
         let x_of = |us: u64| {
             let offset_us = us.clamp(start_us, end_us) - start_us;
             offset_us as f64 / (end_us - start_us) as f64 * WIDTH
@@ -95,11 +96,13 @@ impl TimelineBuilder {
             self.processed += 1;
             self.last = Some(*mark);
         }
+
         let mut view = self.view(x_of(run.frontier_time().0));
         if !Downtime::is_measurable(run.world()) {
             return view;
         }
 
+        // Outages merge across a gap that is too narrow to see.
         for outage in run.downtime().outages() {
             let from = x_of(outage.start.0);
             let to = outage.end.map_or(view.frontier, |end| x_of(end.0));
@@ -110,6 +113,14 @@ impl TimelineBuilder {
             }
         }
         view
+    }
+
+    /// Returns whether `run` still has the last processed mark at the same index.
+    fn is_prefix_of(&self, run: &Run) -> bool {
+        let Some(last) = &self.last else {
+            return true;
+        };
+        run.marks_from(self.processed - 1).next() == Some(last)
     }
 
     fn add_mark(&mut self, mark: &RunMark, x: f64) {
@@ -139,6 +150,7 @@ impl TimelineBuilder {
             }
             _ => return,
         };
+
         if self.milestones.len() >= MAX_MILESTONES {
             self.milestones.pop_front();
         }
@@ -150,6 +162,7 @@ impl TimelineBuilder {
         if term < self.last_led_term {
             return;
         }
+
         self.last_led_term = term;
         self.end_band(x);
         self.bands.push(TermBand {
@@ -164,8 +177,9 @@ impl TimelineBuilder {
     fn end_band(&mut self, x: f64) {
         if let Some(mut last) = self.bands.pop() {
             last.width = x - last.x;
-            self.bands
-                .extend((last.width >= MIN_BAND_WIDTH).then_some(last));
+            if last.width >= MIN_BAND_WIDTH {
+                self.bands.push(last);
+            }
         }
     }
 
@@ -175,6 +189,7 @@ impl TimelineBuilder {
             last.width = end - last.x;
         }
         bands.retain(|band| band.width >= MIN_BAND_WIDTH);
+
         TimelineView {
             milestones: self.milestones.iter().copied().collect(),
             bands,
@@ -209,6 +224,7 @@ mod tests {
             run.seek_time(raftworks_sim::Time(ms * 1_000));
             assert_eq!(builder.update(&run, 0), timeline(&run), "at {ms} ms");
         }
+
         // Acting in the past must rebuild the timeline, whether or not the generation changes.
         for (ms, generation) in [(2_500, 0), (1_500, 1), (10, 1)] {
             run.seek_time(raftworks_sim::Time(ms * 1_000));

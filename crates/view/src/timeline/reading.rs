@@ -1,24 +1,30 @@
 //! Estimates how long a caption takes to read, and finds its first sentence.
 
+/// Reading time of any caption, and the additional time per word, in milliseconds.
+const BASE_MS: f64 = 1_000.0;
+const WORD_MS: f64 = 250.0;
+
 /// Splits `text` into its first sentence and the remainder.
 pub fn split_first_sentence(text: &str) -> (&str, &str) {
     let ends = text
         .char_indices()
-        .filter(|(_, c)| matches!(c, '.' | '?' | '!'));
-    for (offset, c) in ends {
-        let after = offset + c.len_utf8();
+        .filter(|(_, mark)| matches!(mark, '.' | '?' | '!'));
+    for (offset, mark) in ends {
+        let after = offset + mark.len_utf8();
         let rest = &text[after..];
+
+        // The periods in "1.5 s" and "e.g. this" end no sentence.
         let next = rest.strip_prefix(' ').and_then(|rest| rest.chars().next());
-        if next.is_some_and(|c| !c.is_lowercase()) {
+        if next.is_some_and(|letter| !letter.is_lowercase()) {
             return (&text[..after], rest.trim_start());
         }
     }
     (text, "")
 }
 
-/// Estimates the reading time of `text` in milliseconds: one second, plus 250 ms per word.
+/// Estimates the reading time of `text` in milliseconds.
 pub fn reading_ms(text: &str) -> f64 {
-    1_000.0 + 250.0 * text.split_whitespace().count() as f64
+    BASE_MS + WORD_MS * text.split_whitespace().count() as f64
 }
 
 #[cfg(test)]

@@ -47,8 +47,10 @@ impl Steps {
         if count_written(run) == 0 {
             return Steps::default();
         }
+
         let end_us = clip.end_us.unwrap_or(u64::MAX);
         let (ahead, is_complete) = look_ahead(run, end_us);
+
         let captions = || ahead.marks().filter(|mark| mark.kind == MarkKind::Caption);
         let holds = captions().map(|mark| Hold {
             moment: mark.number + 1,
@@ -111,18 +113,23 @@ impl Steps {
             .holds
             .iter()
             .rfind(|other| other.time_us < hold.time_us);
+        if let Some(&earlier) = earlier {
+            return Some(ReplayStart::Hold(earlier));
+        }
+
         let lead_in_us = hold.time_us.saturating_sub(LEAD_IN_US).max(self.start_us);
-        let lead_in = (lead_in_us < hold.time_us).then_some(ReplayStart::Time(lead_in_us));
-        earlier.copied().map(ReplayStart::Hold).or(lead_in)
+        (lead_in_us < hold.time_us).then_some(ReplayStart::Time(lead_in_us))
     }
 }
 
 /// Simulates a copy of `run` until no further caption is expected. Returns it, and whether it got
 /// that far within the limit.
 fn look_ahead(run: &Run, end_us: u64) -> (Run, bool) {
-    let (written, until) = (count_written(run), run.scenario().until);
+    let written = count_written(run);
+    let until = run.scenario().until;
     let mut ahead = run.fork();
     ahead.seek(run.frontier());
+
     for _ in 0..MAX_LOOK_AHEAD_EVENTS {
         let is_missing_one = (caption_number(ahead.world()) as usize) < written;
         let next = ahead.next_time().filter(|time| time.0 <= end_us);
@@ -136,8 +143,9 @@ fn look_ahead(run: &Run, end_us: u64) -> (Run, bool) {
 
 /// Counts the captions in the scenario's text. In a run, some may repeat or never appear.
 fn count_written(run: &Run) -> usize {
-    let steps = run.scenario().steps.iter();
-    steps
+    run.scenario()
+        .steps
+        .iter()
         .filter(|step| !step.directive.texts().is_empty())
         .count()
 }

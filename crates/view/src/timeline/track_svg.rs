@@ -1,6 +1,9 @@
-//! Renders the timeline of a run as SVG: a band for each term, hatching for outages, labels for notable events, and a
-//! tick for each commit. The marker for the current playback position is drawn separately.
+//! Renders the timeline of a run as SVG: a band for each term, hatching for outages, labels for
+//! notable events, and a tick for each commit. The playhead is drawn separately.
 
+use std::borrow::Cow;
+
+use crate::markup::number::Fixed;
 use crate::markup::svg::{Anchor, Drawing, Point};
 use crate::t;
 use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
@@ -9,12 +12,36 @@ use crate::timeline::{Milestone, MilestoneKind, TimelineView, WIDTH};
 const BAND_TOP: f64 = 22.0;
 /// Height of the term bands.
 const BAND_HEIGHT: f64 = 20.0;
+/// Radius of the corners of the track behind the bands.
+const CORNER_RADIUS: f64 = 6.0;
+/// Distance from the top of a band to the baseline of its label.
+const BAND_BASELINE: f64 = 14.5;
+/// Offset of a term's label from the left edge of its band.
+const TERM_INDENT: f64 = 8.0;
+/// Space that a term band, and an outage, needs beside its label.
+const TERM_PADDING: f64 = 14.0;
+const OUTAGE_PADDING: f64 = 8.0;
+
+/// Space before and after the text of an event label, and their sum.
+const LABEL_INDENT: f64 = 7.0;
+const LABEL_MARGIN: f64 = 4.0;
+const LABEL_PADDING: f64 = LABEL_INDENT + LABEL_MARGIN;
+/// The y coordinate of the baseline of the event labels.
+const LABEL_BASELINE: f64 = 13.0;
+/// The y coordinate of the top of an event's line, and of a line that ends below another label.
+const LINE_TOP: f64 = 3.0;
+const SHORT_LINE_TOP: f64 = 16.0;
 /// Width below which the timeline omits event labels and ticks.
 const MIN_WIDTH_FOR_LABELS: f64 = 420.0;
+
+/// Font size of all labels.
+const FONT_SIZE: f64 = 12.0;
 /// Upper estimate of the average character width in a label.
 const CHAR_WIDTH: f64 = 6.7;
 /// Upper estimate of the width of a digit in a label.
 const DIGIT_WIDTH: f64 = 7.7;
+/// Gap between the parts of a label, in digit widths.
+const PART_GAP_DIGITS: f64 = 0.7;
 
 /// A step of a counterexample, shown as a numbered marker on the timeline.
 #[derive(Clone, PartialEq, Debug)]
@@ -29,80 +56,145 @@ pub struct StepMarker {
 /// numbers replace the event labels.
 pub fn draw(view: &TimelineView, width: f64, steps: &[StepMarker]) -> String {
     let mut drawing = Drawing::default();
-    let px = |x: f64| x / WIDTH * width;
-    let bar = |x: f64, w: f64| (Point { x, y: BAND_TOP }, (w, BAND_HEIGHT));
-    let (at, size) = bar(0.0, width);
-    drawing.rectangle("whole", at, size, 6.0);
-    for band in &view.bands {
-        let (at, size) = bar(px(band.x), px(band.width).max(1.0));
-        drawing.rectangle(&["band ", &band.term_class].concat(), at, size, 0.0);
+    let corner = Point {
+        x: 0.0,
+        y: BAND_TOP,
+    };
+    drawing.rectangle("whole", corner, (width, BAND_HEIGHT), CORNER_RADIUS);
+    draw_terms(&mut drawing, view, width);
+    draw_outages(&mut drawing, view, width);
+    label_terms(&mut drawing, view, width);
+
+    let is_wide = width >= MIN_WIDTH_FOR_LABELS;
+    if is_wide {
+        draw_commits(&mut drawing, view, width);
     }
-    for outage in &view.downtime {
-        let (at, size) = bar(px(outage.start), px(outage.end - outage.start).max(1.0));
-        drawing.rectangle("band downtime", at, size, 0.0);
-        drawing.rectangle("band nobody", at, size, 0.0);
-        let label = t!("player-no-working-leader");
-        if size.0 > label.chars().count() as f64 * CHAR_WIDTH + 8.0 {
-            let middle = at.offset(size.0 / 2.0, 14.5);
-            drawing.text("outage-n", middle, 12.0, Anchor::Middle, label);
+
+    if is_wide && steps.is_empty() {
+        label_milestones(&mut drawing, view, width);
+    } else {
+        for label in step_labels(view, width, steps) {
+            draw_label(&mut drawing, label.x, label.start(width), &label.parts);
         }
     }
+    drawing.into_markup()
+}
+
+/// Converts timeline units to pixels on a timeline that is `width` pixels wide.
+fn to_px(units: f64, width: f64) -> f64 {
+    units / WIDTH * width
+}
+
+/// Returns the top left corner of a band that starts at `x` timeline units.
+fn band_corner(x: f64, width: f64) -> Point {
+    Point {
+        x: to_px(x, width),
+        y: BAND_TOP,
+    }
+}
+
+/// Returns an upper estimate of the width of `text`.
+fn text_width(text: &str) -> f64 {
+    text.chars().count() as f64 * CHAR_WIDTH
+}
+
+fn draw_terms(drawing: &mut Drawing, view: &TimelineView, width: f64) {
     for band in &view.bands {
-        // The label goes on the first part of the band that is not hatched.
+        let class = ["band ", &band.term_class].concat();
+        let size = (to_px(band.width, width).max(1.0), BAND_HEIGHT);
+        drawing.rectangle(&class, band_corner(band.x, width), size, 0.0);
+    }
+}
+
+fn draw_outages(drawing: &mut Drawing, view: &TimelineView, width: f64) {
+    for outage in &view.downtime {
+        let corner = band_corner(outage.start, width);
+        let length = to_px(outage.end - outage.start, width).max(1.0);
+        drawing.rectangle("band downtime", corner, (length, BAND_HEIGHT), 0.0);
+        drawing.rectangle("band nobody", corner, (length, BAND_HEIGHT), 0.0);
+
+        let label = t!("player-no-working-leader");
+        if length > text_width(label) + OUTAGE_PADDING {
+            let middle = corner.offset(length / 2.0, BAND_BASELINE);
+            drawing.text("outage-n", middle, FONT_SIZE, Anchor::Middle, label);
+        }
+    }
+}
+
+/// Labels each term on the first part of its band that is not hatched, if there is room.
+fn label_terms(drawing: &mut Drawing, view: &TimelineView, width: f64) {
+    for band in &view.bands {
         let covering = view.downtime.iter().find(|outage| outage.contains(&band.x));
         let from = covering.map_or(band.x, |outage| outage.end);
         let next = view.downtime.iter().find(|outage| outage.start >= from);
         let to = next
             .map_or(f64::MAX, |outage| outage.start)
             .min(band.x + band.width);
+
         let label = t!("drawing-term", term = band.term);
-        if px(to - from) > label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
+        if to_px(to - from, width) > text_width(&label) + TERM_PADDING {
             let class = ["band-n ", &band.term_class].concat();
-            let (at, _) = bar(px(from), 0.0);
-            drawing.text(&class, at.offset(8.0, 14.5), 12.0, Anchor::Start, label);
+            let at = band_corner(from, width).offset(TERM_INDENT, BAND_BASELINE);
+            drawing.text(&class, at, FONT_SIZE, Anchor::Start, label);
         }
     }
-    let is_wide = width >= MIN_WIDTH_FOR_LABELS;
-    if is_wide {
-        let stretch = crate::markup::number::Fixed(width / WIDTH, 4);
-        let transform = format!("translate(0 46) scale({stretch} 6)");
-        drawing.transformed_path("ticks", &view.commits, &transform);
+}
+
+fn draw_commits(drawing: &mut Drawing, view: &TimelineView, width: f64) {
+    // The ticks are in timeline units and of height 1. Move them below the bands, and stretch them.
+    let stretch = Fixed(width / WIDTH, 4);
+    let transform = format!("translate(0 46) scale({stretch} 6)");
+    drawing.transformed_path("ticks", &view.commits, &transform);
+}
+
+fn label_milestones(drawing: &mut Drawing, view: &TimelineView, width: f64) {
+    for label in placed_labels(&view.milestones, width) {
+        let Milestone { x, kind, .. } = label.milestone;
+        let part = LabelPart {
+            text: milestone_label(kind).into(),
+            is_bad: kind == MilestoneKind::Violation,
+        };
+        draw_label(drawing, to_px(x, width), label.left, &[part]);
     }
-    if is_wide && steps.is_empty() {
-        for (milestone, x) in placed_labels(&view.milestones, width) {
-            let is_bad = milestone.kind == MilestoneKind::Violation;
-            let text = milestone_label(milestone.kind);
-            draw_label(&mut drawing, (px(milestone.x), x), &[(text, is_bad)]);
-        }
-    } else {
-        for label in step_labels(view, width, steps) {
-            let parts = label.parts.iter().map(|(text, is_bad)| (&**text, *is_bad));
-            let parts: Vec<_> = parts.collect();
-            draw_label(&mut drawing, (label.x, label.start(width)), &parts);
-        }
-    }
-    drawing.into_markup()
+}
+
+/// A piece of a label that has one color.
+#[derive(Clone)]
+struct LabelPart {
+    text: Cow<'static, str>,
+    /// Whether the text is red.
+    is_bad: bool,
+}
+
+/// The label of a milestone, and its horizontal extent in pixels.
+#[derive(Clone, Copy, Debug)]
+struct PlacedLabel {
+    milestone: Milestone,
+    left: f64,
+    right: f64,
 }
 
 /// The numbers of one or more steps that are too close to be labeled separately.
 struct StepLabel {
     x: f64,
     /// The numbers, grouped by whether their steps break a rule.
-    parts: Vec<(String, bool)>,
+    parts: Vec<LabelPart>,
 }
 
 impl StepLabel {
     fn width(&self) -> f64 {
-        let chars: usize = self.parts.iter().map(|(text, _)| text.len() + 1).sum();
-        11.0 + (chars - 1) as f64 * CHAR_WIDTH
+        let chars: usize = self.parts.iter().map(|part| part.text.len() + 1).sum();
+        LABEL_PADDING + (chars - 1) as f64 * CHAR_WIDTH
     }
 
     /// Puts the numbers of `earlier` in front of these.
     fn prepend(&mut self, earlier: &StepLabel) {
-        for (text, breaks_rule) in earlier.parts.iter().rev() {
-            match self.parts.first_mut().filter(|part| part.1 == *breaks_rule) {
-                Some((first, _)) => *first = format!("{text} {first}"),
-                None => self.parts.insert(0, (text.clone(), *breaks_rule)),
+        for part in earlier.parts.iter().rev() {
+            match self.parts.first_mut() {
+                Some(first) if first.is_bad == part.is_bad => {
+                    first.text = format!("{} {}", part.text, first.text).into();
+                }
+                _ => self.parts.insert(0, part.clone()),
             }
         }
     }
@@ -124,8 +216,13 @@ fn step_labels(view: &TimelineView, width: f64, steps: &[StepMarker]) -> Vec<Ste
     for (step, number) in steps.iter().zip(1_u32..) {
         let mut label = StepLabel {
             x: step.time_us.saturating_sub(view.start_us) as f64 / span_us * width,
-            parts: vec![(number.to_string(), step.breaks_rule)],
+            parts: vec![LabelPart {
+                text: number.to_string().into(),
+                is_bad: step.breaks_rule,
+            }],
         };
+
+        // Merging widens the label, which can make it overlap the one before as well.
         while let Some(last) =
             labels.pop_if(|previous| label.start(width) < previous.start(width) + previous.width())
         {
@@ -140,55 +237,75 @@ fn step_labels(view: &TimelineView, width: f64, steps: &[StepMarker]) -> Vec<Ste
 }
 
 /// Draws a line at `x` and a label at `label_x`. If the label has moved aside for another, the line
-/// ends below that one. Each of the label's `parts` has a flag that makes it red.
-fn draw_label(drawing: &mut Drawing, (x, label_x): (f64, f64), parts: &[(&str, bool)]) {
-    let has_bad_part = parts.iter().any(|(_, is_bad)| *is_bad);
+/// ends below that one.
+fn draw_label(drawing: &mut Drawing, x: f64, label_x: f64, parts: &[LabelPart]) {
+    let has_bad_part = parts.iter().any(|part| part.is_bad);
     let class = if has_bad_part { "beat is-bad" } else { "beat" };
-    let top = if label_x > x { 16.0 } else { 3.0 };
     drawing.group(class, |drawing| {
-        drawing.line("beat-line", Point { x, y: top }, Point { x, y: BAND_TOP });
-        let mut at = Point {
-            x: label_x + 7.0,
-            y: 13.0,
+        let top = if label_x > x {
+            SHORT_LINE_TOP
+        } else {
+            LINE_TOP
         };
-        for &(text, is_bad) in parts {
-            let class = if is_bad { "beat-n is-bad" } else { "beat-n" };
-            drawing.text(class, at, 12.0, Anchor::Start, text);
+        drawing.line("beat-line", Point { x, y: top }, Point { x, y: BAND_TOP });
+
+        let mut at = Point {
+            x: label_x + LABEL_INDENT,
+            y: LABEL_BASELINE,
+        };
+        for part in parts {
+            let text: &str = &part.text;
+            let class = if part.is_bad {
+                "beat-n is-bad"
+            } else {
+                "beat-n"
+            };
+            drawing.text(class, at, FONT_SIZE, Anchor::Start, text);
+
             // A space is about half as wide as a digit.
             let spaces = text.matches(' ').count() as f64;
-            at.x += (text.len() as f64 - spaces / 2.0 + 0.7) * DIGIT_WIDTH;
+            at.x += (text.len() as f64 - spaces / 2.0 + PART_GAP_DIGITS) * DIGIT_WIDTH;
         }
     });
 }
 
 /// Chooses the event labels that fit without overlapping, preferring the more important ones.
-/// Returns them with their x coordinates, from left to right.
-fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<(Milestone, f64)> {
-    let mut order: Vec<Milestone> = milestones.to_vec();
-    order.sort_by_key(|milestone| std::cmp::Reverse(milestone.kind));
-    let mut placed: Vec<(Milestone, f64, f64)> = Vec::new();
-    for milestone in order {
-        let mut from = milestone.x / WIDTH * width;
+/// Returns them from left to right.
+fn placed_labels(milestones: &[Milestone], width: f64) -> Vec<PlacedLabel> {
+    let mut by_importance = milestones.to_vec();
+    by_importance.sort_by_key(|milestone| std::cmp::Reverse(milestone.kind));
+
+    let mut placed: Vec<PlacedLabel> = Vec::new();
+    for milestone in by_importance {
         // The label of a short partition would otherwise hide that it has ended.
+        let mut left = to_px(milestone.x, width);
         if milestone.kind == MilestoneKind::Heal
-            && let Some((.., end)) = placed.iter().find(|(other, start, end)| {
-                other.kind == MilestoneKind::Partition && (*start..*end).contains(&from)
+            && let Some(partition) = placed.iter().find(|other| {
+                other.milestone.kind == MilestoneKind::Partition
+                    && (other.left..other.right).contains(&left)
             })
         {
-            from = *end;
+            left = partition.right;
         }
-        let chars = milestone_label(milestone.kind).chars().count() as f64;
-        let to = from + 7.0 + chars * CHAR_WIDTH + 4.0;
-        let is_free = placed.iter().all(|(_, a, b)| to <= *a || from >= *b);
-        if is_free && to <= width {
-            let position = placed.partition_point(|(_, start, _)| *start < from);
-            placed.insert(position, (milestone, from, to));
+
+        let text = milestone_label(milestone.kind);
+        let right = left + LABEL_INDENT + text_width(text) + LABEL_MARGIN;
+        let is_free = placed
+            .iter()
+            .all(|other| right <= other.left || left >= other.right);
+        if is_free && right <= width {
+            let index = placed.partition_point(|other| other.left < left);
+            placed.insert(
+                index,
+                PlacedLabel {
+                    milestone,
+                    left,
+                    right,
+                },
+            );
         }
     }
     placed
-        .into_iter()
-        .map(|(milestone, x, _)| (milestone, x))
-        .collect()
 }
 
 /// Returns the index of the event whose label is at (`x`, `y`) on a timeline of the given width.
@@ -196,12 +313,16 @@ pub fn milestone_at(view: &TimelineView, width: f64, (x, y): (f64, f64)) -> Opti
     if y >= BAND_TOP || width < MIN_WIDTH_FOR_LABELS {
         return None;
     }
-    let mut placed = placed_labels(&view.milestones, width).into_iter().rev();
-    let found = placed.find(|(milestone, from)| {
-        let chars = milestone_label(milestone.kind).chars().count() as f64;
-        (from - 4.0..from + 11.0 + chars * CHAR_WIDTH).contains(&x)
-    });
-    found.map(|(milestone, _)| milestone.number)
+
+    let is_hit = |label: &PlacedLabel| {
+        let text = milestone_label(label.milestone.kind);
+        let right = label.left + LABEL_PADDING + text_width(text);
+        (label.left - LABEL_MARGIN..right).contains(&x)
+    };
+    placed_labels(&view.milestones, width)
+        .into_iter()
+        .rfind(is_hit)
+        .map(|label| label.milestone.number)
 }
 
 /// Returns the label of a milestone.
@@ -234,16 +355,16 @@ mod tests {
             let placed = placed_labels(&view.milestones, width);
             assert!(placed.len() >= 2, "{width}: {placed:?}");
             for pair in placed.windows(2) {
-                let chars = milestone_label(pair[0].0.kind).len() as f64;
+                let chars = milestone_label(pair[0].milestone.kind).len() as f64;
                 assert!(
-                    pair[0].1 + 7.0 + chars * CHAR_WIDTH + 2.0 <= pair[1].1,
+                    pair[0].left + LABEL_INDENT + chars * CHAR_WIDTH + 2.0 <= pair[1].left,
                     "{placed:?}"
                 );
             }
-            for (milestone, x) in &placed {
+            for label in &placed {
                 assert_eq!(
-                    milestone_at(&view, width, (x + 9.0, 8.0)),
-                    Some(milestone.number)
+                    milestone_at(&view, width, (label.left + 9.0, 8.0)),
+                    Some(label.milestone.number)
                 );
             }
         }
@@ -270,12 +391,14 @@ mod tests {
         let text = draw(&view, 816.0, &steps);
         assert!(text.contains(">1<") && text.contains("is-bad") && !text.contains(">crash<"));
         assert!(draw(&view, 220.0, &steps).contains(">2<"));
+
         let close = [1_000_000, 1_001_000, 2_000_000].map(|time_us| StepMarker {
             time_us,
             breaks_rule: false,
         });
         let text = draw(&view, 816.0, &close);
         assert!(text.contains(">1 2<") && text.contains(">3<"));
+
         let failing = [1_000_000, 1_001_000, 1_002_000].map(|time_us| StepMarker {
             time_us,
             breaks_rule: time_us > 1_001_000,

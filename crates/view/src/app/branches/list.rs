@@ -22,22 +22,30 @@ pub struct BranchView {
 
 /// Lists all branches, oldest first. `run` is the run of the current branch.
 pub fn branches(tree: &BranchTree<SavedRun>, run: &Run) -> Vec<BranchView> {
-    let branches = tree.branches().iter();
-    let view = branches.map(|branch| {
-        let run = branch.stored.as_ref().map_or(run, |stored| &stored.run);
-        let forked_from = branch.fork.and_then(|fork| {
-            let summary = run.event_index()?.summaries().get(fork.moment as usize)?;
-            Some((branch_name(tree.get(fork.parent)?), summary.time.0))
-        });
-        BranchView {
-            id: branch.id,
-            name: branch_name(branch),
-            depth: tree.depth(branch.id),
-            forked_from,
-            current: branch.id == tree.current(),
-        }
-    });
-    view.collect()
+    tree.branches()
+        .iter()
+        .map(|branch| {
+            let run = branch.stored.as_ref().map_or(run, |stored| &stored.run);
+            BranchView {
+                id: branch.id,
+                name: branch_name(branch),
+                depth: tree.depth(branch.id),
+                forked_from: forked_from(tree, branch, run),
+                current: branch.id == tree.current(),
+            }
+        })
+        .collect()
+}
+
+/// Returns the name of the parent of `branch`, and the time of the fork in the branch's own `run`.
+fn forked_from(
+    tree: &BranchTree<SavedRun>,
+    branch: &Branch<SavedRun>,
+    run: &Run,
+) -> Option<(String, u64)> {
+    let fork = branch.fork?;
+    let first_event = run.event_index()?.summaries().get(fork.moment as usize)?;
+    Some((branch_name(tree.get(fork.parent)?), first_event.time.0))
 }
 
 /// Returns a branch's display name, or "original" if it is unnamed.

@@ -119,9 +119,8 @@ impl<R> BranchTree<R> {
     /// ID. `stored` becomes the parent's stored state.
     pub fn fork(&mut self, name: String, moment: u64, stored: R) -> u32 {
         let parent = self.current;
-        if let Some(branch) = self.get_mut(parent) {
-            branch.stored = Some(stored);
-        }
+        self.store_current(stored);
+
         let id = self.next_id;
         self.next_id += 1;
         self.branches.push(Branch {
@@ -131,12 +130,14 @@ impl<R> BranchTree<R> {
             stored: None,
         });
         self.current = id;
+
         if self.branches.len() > MAX_BRANCHES {
             let oldest = self
                 .branches
                 .iter()
-                .find(|branch| branch.id != parent && branch.id != id);
-            if let Some(oldest) = oldest.map(|branch| branch.id) {
+                .map(|branch| branch.id)
+                .find(|&other| other != parent && other != id);
+            if let Some(oldest) = oldest {
                 self.remove(oldest);
             }
         }
@@ -150,19 +151,20 @@ impl<R> BranchTree<R> {
     ///
     /// Returns `active` and changes nothing if the branch does not exist or is already current.
     pub fn switch(&mut self, id: u32, active: R) -> Result<R, R> {
-        let taken = match self.get_mut(id) {
-            Some(branch) => branch.stored.take(),
-            None => None,
-        };
-        let Some(taken) = taken else {
+        let Some(taken) = self.get_mut(id).and_then(|branch| branch.stored.take()) else {
             return Err(active);
         };
-        let previous = self.current;
-        if let Some(branch) = self.get_mut(previous) {
-            branch.stored = Some(active);
-        }
+
+        self.store_current(active);
         self.current = id;
         Ok(taken)
+    }
+
+    /// Stores the state of the current branch, before another branch becomes current.
+    fn store_current(&mut self, stored: R) {
+        if let Some(branch) = self.get_mut(self.current) {
+            branch.stored = Some(stored);
+        }
     }
 
     /// Removes a branch and attaches its children to its parent. Does nothing for the current
@@ -171,8 +173,11 @@ impl<R> BranchTree<R> {
         if id == self.current {
             return;
         }
+
         let fork = self.get(id).and_then(|branch| branch.fork);
         self.branches.retain(|branch| branch.id != id);
+
+        // A child shares with its grandparent only the events before both forks.
         for branch in &mut self.branches {
             if let Some(child) = branch.fork
                 && child.parent == id
@@ -189,6 +194,7 @@ impl<R> BranchTree<R> {
     pub fn depth(&self, id: u32) -> usize {
         let mut depth = 0;
         let mut ancestor = self.get(id);
+        // The bound ends the loop even if a restored tree has a cycle.
         while let Some(fork) = ancestor.and_then(|branch| branch.fork)
             && depth < MAX_BRANCHES
         {
@@ -214,6 +220,7 @@ mod tests {
         let one = tree.fork("crash 1".to_owned(), 100, "the first run");
         assert_eq!((tree.current(), tree.branches().len()), (one, 2));
         assert_eq!(tree.get(0).unwrap().stored, Some("the first run"));
+
         assert_eq!(tree.switch(0, "the crashed run"), Ok("the first run"));
         let two = tree.fork("crash 2".to_owned(), 50, "the first run again");
         assert_eq!(
@@ -224,6 +231,7 @@ mod tests {
             })
         );
         assert_eq!(tree.get(one).unwrap().stored, Some("the crashed run"));
+
         assert_eq!(tree.switch(9, "lost?"), Err("lost?"), "nothing is lost");
         assert_eq!(
             tree.switch(two, "lost?"),
@@ -239,6 +247,7 @@ mod tests {
         let two = tree.fork("two".to_owned(), 300, ());
         let three = tree.fork("three".to_owned(), 400, ());
         assert_eq!((tree.depth(0), tree.depth(three)), (0, 3));
+
         tree.remove(one);
         assert_eq!(
             tree.get(two).unwrap().fork,
@@ -247,8 +256,10 @@ mod tests {
                 moment: 100
             })
         );
+
         tree.remove(three);
         assert!(tree.get(three).is_some(), "it is played");
+
         tree.remove(0);
         assert_eq!(tree.get(two).unwrap().fork, None);
         assert_eq!(tree.depth(three), 1);

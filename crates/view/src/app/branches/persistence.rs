@@ -15,19 +15,11 @@ const MAX_SAVED_ID: u32 = u32::MAX / 2;
 impl BranchTree<SavedRun> {
     /// Serializes all branches. `current_run` is the state of the current branch.
     pub fn save(&self, current_run: &SavedRun) -> String {
-        let lines = self.branches.iter().map(|branch| {
-            let mut metadata = Serializer::new(String::new());
-            metadata.append_pair("branch", &branch.id.to_string());
-            metadata.append_pair("name", &branch.name);
-            if let Some(fork) = branch.fork {
-                metadata.append_pair("of", &fork.parent.to_string());
-                metadata.append_pair("left", &fork.moment.to_string());
-            }
-            let SavedRun { run, source, .. } = branch.stored.as_ref().unwrap_or(current_run);
-            let link = ShareLink::from_run(run, source.clone(), run.world().now().0);
-            [metadata.finish(), encode(&link)].join("&")
-        });
-        let lines: Vec<String> = lines.collect();
+        let lines: Vec<String> = self
+            .branches
+            .iter()
+            .map(|branch| save_branch(branch, current_run))
+            .collect();
         format!("{}\n{}", self.current, lines.join("\n"))
     }
 
@@ -39,43 +31,73 @@ impl BranchTree<SavedRun> {
     pub fn restore(text: &str, current_run: &SavedRun) -> Option<BranchTree<SavedRun>> {
         let (current, lines) = text.split_once('\n')?;
         let current = current.parse().ok()?;
-        let mut branches: Vec<Branch<SavedRun>> = Vec::new();
+        let mut branches = Vec::new();
         for line in lines.lines().take(MAX_BRANCHES) {
-            let (pairs, link) = (pairs(line).ok()?, decode(line).ok()?);
-            let number = |name| value(&pairs, name)?.parse::<u64>().ok();
-            let id = u32::try_from(number("branch")?).ok()?;
-            let stored = if id == current {
-                let is_same =
-                    link.source == current_run.source && link.seed == current_run.run.seed();
-                is_same.then_some(None)?
-            } else {
-                let run = link.run().ok()?;
-                Some(SavedRun::new(run, link.source))
-            };
-            let fork = number("of")
-                .zip(number("left"))
-                .map(|(parent, moment)| Fork {
-                    parent: parent as u32,
-                    moment,
-                });
-            branches.push(Branch {
-                id,
-                name: value(&pairs, "name")?.to_owned(),
-                fork,
-                stored,
-            });
+            branches.push(restore_branch(line, current, current_run)?);
         }
-        let current_run = branches.iter().filter(|branch| branch.stored.is_none());
+
         let last_id = branches.iter().map(|branch| branch.id).max()?;
-        if last_id > MAX_SAVED_ID {
+        let current_count = branches
+            .iter()
+            .filter(|branch| branch.stored.is_none())
+            .count();
+        if last_id > MAX_SAVED_ID || current_count != 1 {
             return None;
         }
-        (current_run.count() == 1).then_some(BranchTree {
+
+        Some(BranchTree {
             branches,
             current,
             next_id: last_id + 1,
         })
     }
+}
+
+/// Returns the line for one branch.
+fn save_branch(branch: &Branch<SavedRun>, current_run: &SavedRun) -> String {
+    let mut metadata = Serializer::new(String::new());
+    metadata.append_pair("branch", &branch.id.to_string());
+    metadata.append_pair("name", &branch.name);
+    if let Some(fork) = branch.fork {
+        metadata.append_pair("of", &fork.parent.to_string());
+        metadata.append_pair("left", &fork.moment.to_string());
+    }
+
+    let SavedRun { run, source, .. } = branch.stored.as_ref().unwrap_or(current_run);
+    let link = ShareLink::from_run(run, source.clone(), run.world().now().0);
+    [metadata.finish(), encode(&link)].join("&")
+}
+
+/// Parses the line for one branch, and replays its run unless its ID is `current`.
+fn restore_branch(line: &str, current: u32, current_run: &SavedRun) -> Option<Branch<SavedRun>> {
+    let pairs = pairs(line).ok()?;
+    let link = decode(line).ok()?;
+    let number = |name| value(&pairs, name)?.parse::<u64>().ok();
+    let id = u32::try_from(number("branch")?).ok()?;
+
+    let stored = if id == current {
+        if link.source != current_run.source || link.seed != current_run.run.seed() {
+            return None;
+        }
+        None
+    } else {
+        let run = link.run().ok()?;
+        Some(SavedRun::new(run, link.source))
+    };
+
+    let fork = match (number("of"), number("left")) {
+        (Some(parent), Some(moment)) => Some(Fork {
+            parent: parent as u32,
+            moment,
+        }),
+        _ => None,
+    };
+    Some(Branch {
+        id,
+        name: value(&pairs, "name")?.to_owned(),
+        fork,
+        stored,
+    })
 }
 
 #[cfg(test)]
@@ -97,6 +119,7 @@ mod tests {
         tree.fork("crash 1 & more".to_owned(), 100, stored(three, 900_000));
         tree.fork("other servers".to_owned(), 0, stored(three, 700_000));
         let active = stored(five, 500_000);
+
         let text = tree.save(&active);
         let restored = BranchTree::restore(&text, &active).unwrap();
         assert_eq!(
@@ -116,6 +139,7 @@ mod tests {
             BranchTree::restore(&text, &stored(three, 0)).is_none(),
             "restored onto a different run"
         );
+
         for invalid in [
             "",
             "2",

@@ -62,9 +62,11 @@ pub(super) fn write(world: &ScenarioWorld, to: Recipient) -> Vec<Action> {
 
 /// Returns the actions that read the key of the next write.
 pub(super) fn read(world: &ScenarioWorld, to: Recipient) -> Vec<Action> {
-    request(world, next_write(world).0, None, to)
+    let (key, _) = next_write(world);
+    request(world, key, None, to)
 }
 
+/// Returns the actions that write `value` to `key` or, without a value, read `key`.
 fn request(
     world: &ScenarioWorld,
     key: String,
@@ -84,6 +86,7 @@ fn request(
             _ => after_abandoning(world, client, single),
         };
     }
+
     vec![Action::Submit {
         client,
         key,
@@ -131,9 +134,11 @@ pub fn confine_user(world: &ScenarioWorld) -> Option<Action> {
     if world.has_script() {
         return None;
     }
+
     let [own_side, _] = sides(world)?;
     let user = &world.clients()[0];
     let request = user.blocking_operation()?;
+
     let may_retry = user
         .queued()
         .chain([request])
@@ -198,25 +203,30 @@ fn named_server(recipient: &Recipient) -> Option<&Selector> {
 /// The key is that of the user's last completed operation, or `x`. The value is one more than the
 /// highest number that any server stores under that key, or that the user has recently submitted.
 pub fn next_write(world: &ScenarioWorld) -> (String, String) {
-    let user = world.clients().first();
-    let last = user.and_then(|client| client.last_completed());
-    let key = last
+    let key = world
+        .clients()
+        .first()
+        .and_then(|user| user.last_completed())
         .map_or("x", |(invocation, _)| invocation.key())
         .to_owned();
+
     let stored = world
         .hosts()
         .iter()
         .filter_map(|host| host.store().get(&key));
-    let manual_clients = world
+    let submitted = world
         .clients()
         .iter()
-        .filter(|client| !client.is_generated());
-    let submitted = manual_clients.flat_map(|client| recent_requests(world, client));
+        .filter(|client| !client.is_generated())
+        .flat_map(|client| recent_requests(world, client))
+        .filter_map(|request| value_written(request, &key));
+    let highest = stored
+        .chain(submitted)
+        .filter_map(|value| value.parse::<u64>().ok())
+        .max()
+        .unwrap_or(0);
 
-    let values = stored.chain(submitted.filter_map(|request| value_written(request, &key)));
-    let highest = values.filter_map(|value| value.parse::<u64>().ok()).max();
-    let next = highest.unwrap_or(0).saturating_add(1);
-    (key, next.to_string())
+    (key, highest.saturating_add(1).to_string())
 }
 
 /// Returns the latest requests of `client`, whether they have been sent or are still queued.

@@ -14,8 +14,9 @@ use crate::{command_name, t};
 
 /// Returns the commands that are available regardless of the selection.
 pub fn global_commands() -> Vec<CommandItem> {
-    let playback_item = |label, key, to| {
-        CommandItem::new(label, key, CommandCategory::View, UiCommand::Playback(to))
+    let playback_item = |label, key, playback| {
+        let command = UiCommand::Playback(playback);
+        CommandItem::new(label, key, CommandCategory::View, command)
     };
     let ui_item = |label, key, change| {
         CommandItem::new(label, key, CommandCategory::View, UiCommand::Ui(change))
@@ -24,6 +25,7 @@ pub fn global_commands() -> Vec<CommandItem> {
         |label, key, command| CommandItem::new(label, key, CommandCategory::View, command);
     let action_item =
         |label, key, command| CommandItem::new(label, key, CommandCategory::Action, command);
+
     vec![
         action_item(&command_name!("command-write"), "W", UiCommand::Write),
         action_item(
@@ -216,10 +218,11 @@ pub fn global_commands() -> Vec<CommandItem> {
 /// Returns the global commands with these names, in the order of `names`.
 pub fn select_global_commands(names: &[CommandName]) -> Vec<CommandItem> {
     let all = global_commands();
-    let found = names
+    names
         .iter()
-        .filter_map(|label| all.iter().find(|item| item.name == label.name));
-    found.cloned().collect()
+        .filter_map(|label| all.iter().find(|item| item.name == label.name))
+        .cloned()
+        .collect()
 }
 
 /// Returns every keyboard shortcut with its effect, for the help dialog.
@@ -236,6 +239,7 @@ pub fn shortcuts(world: &ScenarioWorld) -> Vec<(&'static str, String)> {
         ("Enter", t!("keys-confirm")),
         ("Escape", t!("keys-close")),
     ];
+
     global_commands()
         .into_iter()
         .filter(|item| !item.shortcut.is_empty() && item.command.is_supported(world))

@@ -8,7 +8,7 @@
 //! - `global`: the commands that are always available.
 //! - `context_menu`: the commands for a selection.
 //! - `clients`: the commands that send writes and reads.
-//! - `palette`: the search over both.
+//! - `palette`: the search over all of them.
 
 mod clients;
 mod context_menu;
@@ -84,18 +84,24 @@ impl UiCommand {
                 UiChange::ShowPanel(_) | UiChange::SetMainView(_) | UiChange::AskWhy(_),
             ) => !has_own_page,
             UiCommand::Playback(_) if is_lab => false,
-            _ => !has_own_page || self.is_available(true),
+            // These tabs, like a recording, have no run that a command could change.
+            _ => !has_own_page || self.is_available_in_recording(),
         }
     }
 
     /// Returns whether the command is offered. A recording has no commands that change the run, and
     /// no views that depend on the core.
     pub fn is_available(&self, is_recording: bool) -> bool {
+        if is_recording {
+            self.is_available_in_recording()
+        } else {
+            !matches!(self, UiCommand::CloseRecording)
+        }
+    }
+
+    fn is_available_in_recording(&self) -> bool {
         match self {
-            UiCommand::CloseRecording => is_recording,
-            UiCommand::Ui(UiChange::ShowPanel(panel)) => {
-                !is_recording || RECORDING_PANELS.contains(panel)
-            }
+            UiCommand::Ui(UiChange::ShowPanel(panel)) => RECORDING_PANELS.contains(panel),
             UiCommand::Act(_)
             | UiCommand::OpenInExplore
             | UiCommand::Restart { .. }
@@ -106,7 +112,7 @@ impl UiCommand {
                 | UiChange::ShowControls(_)
                 | UiChange::TogglePresentation
                 | UiChange::OpenDialog(Dialog::Edit),
-            ) => !is_recording,
+            ) => false,
             _ => true,
         }
     }
@@ -114,16 +120,24 @@ impl UiCommand {
     /// Returns whether the servers of `world` support the command. A running external
     /// implementation has only some of the actions, and none of the views that depend on the core.
     pub fn is_supported(&self, world: &ScenarioWorld) -> bool {
-        let has_writes = || {
-            let (key, value, to) = (String::new(), String::new(), None);
-            world.supports(&Action::Write { key, value, to })
-        };
+        if world.scenario().is_challenge() {
+            return self.is_permitted_in_challenge(world);
+        }
+        if !world.is_live_external() {
+            return true;
+        }
+
         match self {
-            _ if world.scenario().is_challenge() => self.is_permitted_in_challenge(world),
-            _ if !world.is_live_external() => true,
             UiCommand::Act(actions) => actions.iter().all(|action| world.supports(action)),
             UiCommand::Write
-            | UiCommand::Ui(UiChange::ShowPanel(Panel::Values | Panel::Requests)) => has_writes(),
+            | UiCommand::Ui(UiChange::ShowPanel(Panel::Values | Panel::Requests)) => {
+                let any_write = Action::Write {
+                    key: String::new(),
+                    value: String::new(),
+                    to: None,
+                };
+                world.supports(&any_write)
+            }
             UiCommand::NewCluster(_)
             | UiCommand::Playback(PlaybackCommand::NextChange)
             | UiCommand::OpenInExplore

@@ -22,64 +22,96 @@ pub fn all_commands(
     labs: fn() -> Vec<CommandItem>,
 ) -> Vec<CommandItem> {
     let world = run.world();
+
     let mut items = possible_commands(world, selection_buttons(world, selection));
     for host in world.hosts() {
-        let buttons = selection_buttons(world, Selection::Server(host.id()));
-        let server_items = possible_commands(world, buttons).into_iter();
-        items.extend(server_items.map(|item| CommandItem {
-            name: label_with_server(&item.name, host.id()),
-            shortcut: "",
-            ..item
-        }));
+        items.extend(server_commands(world, host.id()));
     }
+
     items.extend(global_commands());
-    // Naming the new server lets a search for its number find the command.
+    name_new_server(&mut items, world);
+    insert_labs(&mut items, labs());
+
+    items.extend(
+        Rule::all()
+            .into_iter()
+            .map(|rule| rule_command(world, rule)),
+    );
+    items.extend(why::selected_event(run).map(why_command));
+    items.extend(scenarios::all().map(scenario_command));
+
+    items.extend(choice_commands(world, Selection::Cluster));
+    for host in world.hosts() {
+        items.extend(choice_commands(world, Selection::Server(host.id())));
+    }
+
+    items.retain(|item| item.command.is_available(world.is_recording()));
+    items.retain(|item| item.command.is_supported(world));
+    items
+}
+
+/// Returns the commands for `server`, with labels that name it, such as "Crash: S2".
+fn server_commands(world: &ScenarioWorld, server: ServerId) -> Vec<CommandItem> {
+    let mut items = possible_commands(world, selection_buttons(world, Selection::Server(server)));
+    for item in &mut items {
+        item.name = t!("command-to-server", command = item.name, server);
+        // A shortcut acts on the selection, which may be another server.
+        item.shortcut = "";
+    }
+    items
+}
+
+/// Puts the new server's number into the label of "Add server", so that a search for it succeeds.
+fn name_new_server(items: &mut [CommandItem], world: &ScenarioWorld) {
     let add_server = UiCommand::Act(vec![Action::AddServer]);
     if let Ok(server) = world.next_server_id()
         && let Some(item) = items.iter_mut().find(|item| item.command == add_server)
     {
         item.name = t!("command-add-numbered-server", server);
     }
-    // The commands that open a lab follow the one that opens the Labs tab.
+}
+
+/// Inserts the commands that open a lab after the one that opens the *Labs* tab.
+fn insert_labs(items: &mut Vec<CommandItem>, labs: Vec<CommandItem>) {
     let labs_tab = UiCommand::Ui(UiChange::SwitchTab(Tab::Labs));
-    let index = items.iter().position(|item| item.command == labs_tab);
-    let index = index.map_or(items.len(), |index| index + 1);
-    items.splice(index..index, labs());
-    items.extend(
-        Rule::all()
-            .into_iter()
-            .map(|rule| rule_command(world, rule)),
-    );
-    items.extend(why::selected_event(run).map(|event| CommandItem {
+    let index = items
+        .iter()
+        .position(|item| item.command == labs_tab)
+        .map_or(items.len(), |index| index + 1);
+    items.splice(index..index, labs);
+}
+
+/// Returns the command that shows the causes of `event`.
+fn why_command(event: u64) -> CommandItem {
+    CommandItem {
         name: why::question(event),
         keywords: "",
         shortcut: "",
         category: CommandCategory::View,
         command: UiCommand::Ui(UiChange::AskWhy(Some(event))),
-    }));
-    // Chapters and scenarios inherit the keywords of their rule, so that a search for a symptom
-    // finds them.
-    let rule_of =
-        |key| scenarios::chapter(key).map_or(scenarios::related_rule(key), scenarios::chapter_rule);
-    items.extend(scenarios::all().map(|file| CommandItem {
-        name: match file.category {
-            scenarios::ScenarioCategory::Challenges => {
-                t!("player-try-challenge", title = file.title())
-            }
-            _ => file.title().to_owned(),
-        },
-        keywords: rule_of(file.key).map_or("", |rule| describe::rule_text(rule).keywords),
+    }
+}
+
+/// Returns the command that opens a chapter, a challenge or an example scenario.
+fn scenario_command(file: &ScenarioFile) -> CommandItem {
+    let name = match file.category {
+        ScenarioCategory::Challenges => t!("player-try-challenge", title = file.title()),
+        _ => file.title().to_owned(),
+    };
+
+    // A scenario inherits the keywords of its rule, so that a search for a symptom finds it.
+    let rule = match scenarios::chapter(file.key) {
+        Some(chapter) => scenarios::chapter_rule(chapter),
+        None => scenarios::related_rule(file.key),
+    };
+
+    CommandItem {
+        name,
+        keywords: rule.map_or("", |rule| describe::rule_text(rule).keywords),
         shortcut: "",
         category: file.command_category(),
         command: UiCommand::OpenScenario(file.key),
-    }));
-    items.extend(choice_commands(world, Selection::Cluster));
-    for host in world.hosts() {
-        items.extend(choice_commands(world, Selection::Server(host.id())));
     }
-    items.retain(|item| item.command.is_available(world.is_recording()));
-    items.retain(|item| item.command.is_supported(world));
-    items
 }
 
 /// Returns a command for each choice that `selection` does not have now, such as "Disk of S2: Full".
@@ -87,11 +119,11 @@ fn choice_commands(world: &ScenarioWorld, selection: Selection) -> Vec<CommandIt
     let mut items = Vec::new();
     for setting in pickers(world, selection) {
         let picker = setting.name.name;
-        for option in setting
-            .choices
-            .into_iter()
-            .filter(|option| !option.is_current)
-        {
+        for option in setting.choices {
+            if option.is_current {
+                continue;
+            }
+
             let choice = option.label;
             items.push(CommandItem {
                 name: match selection {
@@ -154,18 +186,8 @@ pub fn search(world: &ScenarioWorld, commands: &[CommandItem], query: &str) -> S
     let problem = match line {
         Ok(actions) => {
             let problem = obstacle(world, &actions);
-            let actions = unblocked(world, actions);
             if problem.is_none() {
-                items.insert(
-                    0,
-                    CommandItem {
-                        name: query.trim().to_owned(),
-                        keywords: "",
-                        shortcut: "",
-                        category: CommandCategory::Action,
-                        command: UiCommand::Act(actions),
-                    },
-                );
+                items.insert(0, line_command(query, unblocked(world, actions)));
             }
             problem
         }
@@ -177,6 +199,7 @@ pub fn search(world: &ScenarioWorld, commands: &[CommandItem], query: &str) -> S
             Some(t!("line-needs-editor").to_owned())
         }
     };
+
     if is_line && problem.is_some() {
         return SearchResults {
             items: remedies,
@@ -186,6 +209,17 @@ pub fn search(world: &ScenarioWorld, commands: &[CommandItem], query: &str) -> S
     SearchResults {
         items,
         problem: None,
+    }
+}
+
+/// Returns the command that performs the `actions` of a typed `line`.
+fn line_command(line: &str, actions: Vec<Action>) -> CommandItem {
+    CommandItem {
+        name: line.trim().to_owned(),
+        keywords: "",
+        shortcut: "",
+        category: CommandCategory::Action,
+        command: UiCommand::Act(actions),
     }
 }
 
@@ -232,36 +266,47 @@ fn obstacle(world: &ScenarioWorld, actions: &[Action]) -> Option<String> {
 pub fn matching_commands(items: &[CommandItem], query: &str) -> Vec<CommandItem> {
     let needle = query.trim().to_ascii_lowercase();
     let words = search_words(&needle);
-    let is_match = |item: &CommandItem| {
-        let haystacks = [&*item.name, item.keywords].map(str::to_ascii_lowercase);
-        let is_found = |word: &&str| haystacks.iter().any(|text| text.contains(word));
-        words.iter().all(is_found)
-    };
+
     // Rules are too numerous to list for an empty query.
-    let listed = |item: &CommandItem| !needle.is_empty() || item.category != CommandCategory::Rule;
-    let matches = items.iter().filter(|item| listed(item) && is_match(item));
-    let mut results: Vec<CommandItem> = matches.cloned().collect();
+    let mut results: Vec<CommandItem> = items
+        .iter()
+        .filter(|item| !needle.is_empty() || item.category != CommandCategory::Rule)
+        .filter(|item| contains_words(item, &words))
+        .cloned()
+        .collect();
+
     // If the query looks like a symptom, rank explanations above actions, so that pressing Enter
     // does not inject the fault into the user's cluster.
-    let is_named = |item: &CommandItem| {
-        item.category == CommandCategory::Action && item.name.to_ascii_lowercase().contains(&needle)
-    };
+    let is_symptom = looks_like_symptom(&needle, &results);
+    results.sort_by_key(|item| {
+        let is_demoted = is_symptom && item.category == CommandCategory::Action;
+        // Within each category, labels that start with the query come first.
+        let is_prefix = item.name.to_ascii_lowercase().starts_with(&needle);
+        (is_demoted, item.category, !is_prefix)
+    });
+
+    results.truncate(MAX_RESULTS);
+    results
+}
+
+/// Returns whether each of the lowercase `words` is in the label or the keywords of `item`.
+fn contains_words(item: &CommandItem, words: &[&str]) -> bool {
+    let haystacks = [&*item.name, item.keywords].map(str::to_ascii_lowercase);
+    words
+        .iter()
+        .all(|word| haystacks.iter().any(|text| text.contains(word)))
+}
+
+/// Returns whether `needle` finds a scenario that explains it, and is in no action's label.
+fn looks_like_symptom(needle: &str, results: &[CommandItem]) -> bool {
     let is_explanation = |item: &CommandItem| match item.command {
         UiCommand::OpenScenario(key) => scenarios::challenges::position(key).is_none(),
         _ => false,
     };
-    let is_symptom = results.iter().any(is_explanation) && !results.iter().any(is_named);
-    // Within each category, labels that start with the query come first.
-    results.sort_by_key(|item| {
-        let is_prefix = item.name.to_ascii_lowercase().starts_with(&needle);
-        (
-            is_symptom && item.category == CommandCategory::Action,
-            item.category,
-            !is_prefix,
-        )
-    });
-    results.truncate(MAX_RESULTS);
-    results
+    let is_named_action = |item: &CommandItem| {
+        item.category == CommandCategory::Action && item.name.to_ascii_lowercase().contains(needle)
+    };
+    results.iter().any(is_explanation) && !results.iter().any(is_named_action)
 }
 
 /// Returns the words of `query` that a label must contain. Labels say "S2" for "server 2".
@@ -270,11 +315,6 @@ fn search_words(query: &str) -> Vec<&str> {
     let has_number = words.iter().any(|word| word.parse::<u64>().is_ok());
     words.retain(|word| !(has_number && *word == "server"));
     words
-}
-
-/// Appends the target server to a command's label, as in "Crash: S2".
-fn label_with_server(name: &str, id: ServerId) -> String {
-    t!("command-to-server", command = name, server = id)
 }
 
 impl ScenarioFile {

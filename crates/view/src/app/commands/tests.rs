@@ -3,20 +3,17 @@
 use raftworks_sim::ServerId;
 
 use super::*;
-use crate::{command_name, run_of, selection, t};
+use crate::selection::Selection;
+use crate::{command_name, run_of, t};
 
 fn palette_items(text: &str) -> Vec<CommandItem> {
-    all_commands(
-        &run_of(text, 1_000_000),
-        selection::Selection::Nothing,
-        Vec::new,
-    )
+    all_commands(&run_of(text, 1_000_000), Selection::Nothing, Vec::new)
 }
 
 #[test]
 fn search_finds_adding_a_server_by_its_number() {
     let run = run_of("servers 5\n", 1_000_000);
-    let all = all_commands(&run, selection::Selection::Nothing, Vec::new);
+    let all = all_commands(&run, Selection::Nothing, Vec::new);
     for query in ["add server", "add 6", "new node"] {
         let first = search(run.world(), &all, query).items.remove(0);
         assert_eq!(first.command, UiCommand::Act(vec![Action::AddServer]));
@@ -26,7 +23,7 @@ fn search_finds_adding_a_server_by_its_number() {
 #[test]
 fn a_query_is_a_line_a_search_or_an_explained_error() {
     let run = run_of("servers 10\nat 0s pause 1\n", 1_000_000);
-    let all = all_commands(&run, selection::Selection::Nothing, Vec::new);
+    let all = all_commands(&run, Selection::Nothing, Vec::new);
     for (query, first, problem) in [
         ("partition 1 | 2 3", Some("partition 1 | 2 3"), None),
         ("loss 50%", Some("loss 50%"), None),
@@ -85,9 +82,11 @@ fn search_matches_common_terms_and_symptoms() {
     }
     assert_eq!(first("slow disk 1").unwrap(), "Disk of S1: Slow");
     assert_eq!(first("slow disk server 3").unwrap(), "Disk of S3: Slow");
+
     let restart = matching_commands(&all, "restart 2");
     let is_restart = |item: &CommandItem| matches!(&item.command, UiCommand::Act(actions) if actions[0].to_string() == "restart 2");
     assert!(restart.iter().any(is_restart), "{restart:?}");
+
     for query in [
         "two leaders",
         "stale read",
@@ -105,6 +104,7 @@ fn search_matches_common_terms_and_symptoms() {
         assert!(rules.iter().any(opens_scenario), "{query}");
         assert_ne!(rules[0].category, CommandCategory::Action, "{query}");
     }
+
     let is_partition = |item: &CommandItem| item.name == t!("command-partition");
     assert!(
         matching_commands(&all, "split brain")
@@ -112,6 +112,7 @@ fn search_matches_common_terms_and_symptoms() {
             .any(is_partition)
     );
     assert!(first("why did").unwrap().starts_with("Why did event "));
+
     for query in [
         "kill",
         "crash",
@@ -158,28 +159,28 @@ fn shortcuts_are_unique_within_each_menu() {
     let leader = run.world().leader().unwrap();
     let message = run.world().in_flight_messages().next().unwrap().id;
     for selection in [
-        selection::Selection::Nothing,
-        selection::Selection::Server(leader),
-        selection::Selection::Link(ServerId(1), ServerId(2)),
-        selection::Selection::Message(message),
-        selection::Selection::Client(0),
+        Selection::Nothing,
+        Selection::Server(leader),
+        Selection::Link(ServerId(1), ServerId(2)),
+        Selection::Message(message),
+        Selection::Client(0),
     ] {
         let menu = context_commands(run.world(), selection);
         assert!(menu.len() <= 7, "{menu:?}");
-        let mut keys: Vec<&str> = menu.iter().map(|item| item.shortcut).collect();
-        keys.retain(|key| !key.is_empty());
-        let count = keys.len();
-        keys.sort_unstable();
-        keys.dedup();
-        assert_eq!(keys.len(), count, "{menu:?}");
+        assert_unique_shortcuts(&menu);
     }
-    let global = global_commands();
-    let mut keys: Vec<&str> = global.iter().map(|item| item.shortcut).collect();
+
+    assert_unique_shortcuts(&global_commands());
+}
+
+fn assert_unique_shortcuts(menu: &[CommandItem]) {
+    let mut keys: Vec<&str> = menu.iter().map(|item| item.shortcut).collect();
     keys.retain(|key| !key.is_empty());
     let count = keys.len();
+
     keys.sort_unstable();
     keys.dedup();
-    assert_eq!(keys.len(), count);
+    assert_eq!(keys.len(), count, "{menu:?}");
 }
 
 #[test]
@@ -187,7 +188,7 @@ fn offered_server_actions_are_not_skipped() {
     let text = "servers 3\nclient pause 20ms\nat 900ms crash 2\nat 900ms pause 3\n";
     let run = run_of(text, 1_000_000);
     for id in 1..=3 {
-        for item in context_commands(run.world(), selection::Selection::Server(ServerId(id))) {
+        for item in context_commands(run.world(), Selection::Server(ServerId(id))) {
             let UiCommand::Act(actions) = &item.command else {
                 continue;
             };
@@ -209,11 +210,11 @@ fn offered_server_actions_are_not_skipped() {
 fn server_menu_offers_only_what_is_possible() {
     let names = |text: &str, id| {
         let run = run_of(text, 1_000_000);
-        let mut buttons =
-            selection_buttons(run.world(), selection::Selection::Server(ServerId(id)));
+        let mut buttons = selection_buttons(run.world(), Selection::Server(ServerId(id)));
         buttons.retain(|button| crate::controls::refusal(run.world(), &button.actions).is_none());
         crate::i18n::join(buttons.iter().map(|button| button.key), " ")
     };
+
     let text = "servers 4\nmembers 1 2 3\nat 1ms campaign 1\n";
     let compacted = &format!("{text}at 900ms snapshot 1\n");
     let leaderless = &format!("{text}at 990ms crash 1\nat 990ms isolate 2\n");
@@ -239,8 +240,7 @@ fn server_menu_offers_only_what_is_possible() {
 #[test]
 fn delivered_message_has_no_commands() {
     let mut run = crate::run_of("servers 3\nat 1ms campaign 1\n", 6_000);
-    let message =
-        selection::Selection::Message(run.world().in_flight_messages().next().unwrap().id);
+    let message = Selection::Message(run.world().in_flight_messages().next().unwrap().id);
     assert_eq!(context_commands(run.world(), message).len(), 3);
     run.seek_time(raftworks_sim::Time(100_000));
     assert_eq!(context_commands(run.world(), message).len(), 0);
@@ -248,7 +248,7 @@ fn delivered_message_has_no_commands() {
 
 #[test]
 fn link_to_a_server_that_is_not_there_yet_has_no_commands() {
-    let link = selection::Selection::Link(ServerId(1), ServerId(4));
+    let link = Selection::Link(ServerId(1), ServerId(4));
     let commands = |time_us| {
         let run = run_of("servers 3\nat 1s add server\n", time_us);
         context_commands(run.world(), link)

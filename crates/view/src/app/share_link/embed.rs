@@ -7,8 +7,8 @@ use raftworks_scenario::{Run, Scenario, parse_time};
 use raftworks_sim::Time;
 
 use super::{
-    ExpectedValue, LinkError, Pairs, RECORDING_PARAMETER, ScenarioSource, ShareLink, decode,
-    number, pairs, shorten, source, value,
+    ExpectedValue, LinkError, Pairs, RECORDING_PARAMETER, ScenarioSource, ShareLink, bad_parameter,
+    decode, number, pairs, shorten, source, value,
 };
 use crate::app::embedding::{
     CONTROLS, EmbedControls, EmbedView, Embedding, VIEWS, find, seek_caption_with_pauses,
@@ -56,6 +56,21 @@ impl EmbedSettings {
     }
 }
 
+/// The part of the run that an embed plays.
+struct PlaybackRange {
+    start: Bound,
+    end: Option<Time>,
+    looping: bool,
+}
+
+/// The value of `start` or `end`.
+#[derive(Default)]
+struct Bound {
+    time: Time,
+    /// The event count, if the bound was given as a caption.
+    moment: Option<u64>,
+}
+
 /// Parses the URL of an embed. Scenario text and share links go in the fragment, which browsers
 /// do not send to the server.
 pub fn decode_embed(query: &str, fragment: &str) -> Result<EmbedSettings, LinkError> {
@@ -71,128 +86,164 @@ pub async fn decode_embed_with_pauses(
 ) -> Result<EmbedSettings, LinkError> {
     let mut pairs = pairs(query.trim_start_matches('?'))?;
     pairs.extend(super::pairs(fragment.trim_start_matches('#'))?);
+
+    // Only a share link has a version.
     let link = match value(&pairs, "v") {
         Some(_) => Some(decode(fragment)?),
         None => None,
     };
+
+    // A recording is loaded later, and brings its own scenario.
     let recording = value(&pairs, RECORDING_PARAMETER).map(shorten);
     let (source, scenario) = match recording {
         Some(_) => (ScenarioSource::Text(String::new()), Scenario::default()),
         None => source(&pairs)?,
     };
     let scenario = Arc::new(scenario);
-    let shows_crdt_view =
-        scenario.cluster.application.is_some() && value(&pairs, "views").is_none();
     let seed = number(&pairs, "seed", u64::MAX)?;
+
+    // `start` and `end` may name captions, whose times only a run can tell.
     let mut run = match &link {
         Some(link) => Run::replay(Arc::clone(&scenario), link.seed, link.actions.clone()),
         None => Run::new(Arc::clone(&scenario), seed.unwrap_or(scenario.seed)),
     };
-    let start = position(&pairs, "start", &mut run, &mut pause).await?;
-    let (start, start_moment) = start.unwrap_or((Time(0), None));
-    let looping = flag(&pairs, "loop").unwrap_or(false);
-    let end = position(&pairs, "end", &mut run, &mut pause).await?;
-    let end = end
-        .map(|(time, _)| time)
-        .or((looping && recording.is_none()).then_some(scenario.until));
-    let initial_us = match &link {
-        Some(link) if start == Time(0) => link.time_us,
-        _ => start.0,
-    };
-    if let Some(end) = end.filter(|end| end.0 <= initial_us) {
-        let found = value(&pairs, "end").map_or_else(|| i18n::time(end.0), str::to_owned);
-        return Err(bad_parameter(
-            "end",
-            &found,
-            ExpectedValue::TimeAfter(initial_us),
-        ));
-    }
-    let speed = match value(&pairs, "speed") {
-        None if shows_crdt_view => Speed::for_scenario(&scenario),
-        None => Speed::Normal,
-        Some(text) => match parse_thousandths(text) {
-            Some(speed) if speed > 0 => Speed::fixed(f64::from(speed) / 1000.0),
-            _ => {
-                return Err(bad_parameter(
-                    "speed",
-                    text,
-                    ExpectedValue::NumberLike("0.05"),
-                ));
-            }
-        },
-    };
-    let autoplay = flag(&pairs, "autoplay").unwrap_or(recording.is_none());
-    let is_theme = |found: &str| matches!(found, "light" | "dark" | "auto");
-    if let Some(found) = value(&pairs, "theme").filter(|found| !is_theme(found)) {
-        return Err(bad_parameter(
-            "theme",
-            found,
-            ExpectedValue::OneOf("light, dark, auto"),
-        ));
-    }
+    let range = range(&pairs, link.as_ref(), &mut run, &mut pause).await?;
+
     Ok(EmbedSettings {
         source,
-        link,
-        start,
-        start_moment,
-        end,
-        looping,
-        seed,
-        speed,
-        theme: value(&pairs, "theme")
-            .filter(|theme| *theme != "auto")
-            .map(str::to_owned),
-        embedding: Embedding {
-            views: if shows_crdt_view {
-                vec![EmbedView::Crdt]
-            } else if recording.is_some() && value(&pairs, "views").is_none() {
-                vec![EmbedView::Cluster, EmbedView::RecordingPanels]
-            } else {
-                views(&pairs)?
-            },
-            controls: controls(&pairs)?,
-            autoplay,
-        },
         recording,
+        link,
+        seed,
+        start: range.start.time,
+        start_moment: range.start.moment,
+        end: range.end,
+        looping: range.looping,
+        speed: speed(&pairs, &scenario)?,
+        theme: theme(&pairs)?,
+        embedding: embedding(&pairs, &scenario)?,
     })
 }
 
-/// Parses a time, or the first words of a caption. For a caption, also returns the event count.
-async fn position(
+/// Parses `start`, `end` and `loop`, and checks that there is something to play.
+async fn range(
+    pairs: &Pairs,
+    link: Option<&ShareLink>,
+    run: &mut Run,
+    pause: &mut impl AsyncFnMut(),
+) -> Result<PlaybackRange, LinkError> {
+    let start = bound(pairs, "start", run, pause).await?.unwrap_or_default();
+    let looping = flag(pairs, "loop").unwrap_or(false);
+    let end = match bound(pairs, "end", run, pause).await? {
+        Some(end) => Some(end.time),
+        // A loop needs an end, but the length of a recording is not known yet.
+        None if looping && !has_recording(pairs) => Some(run.scenario().until),
+        None => None,
+    };
+
+    let initial_us = match link {
+        Some(link) if start.time == Time(0) => link.time_us,
+        _ => start.time.0,
+    };
+    if let Some(end) = end
+        && end.0 <= initial_us
+    {
+        let found = value(pairs, "end").map_or_else(|| i18n::time(end.0), str::to_owned);
+        let expected = ExpectedValue::TimeAfter(initial_us);
+        return Err(bad_parameter("end", &found, expected));
+    }
+
+    Ok(PlaybackRange {
+        start,
+        end,
+        looping,
+    })
+}
+
+/// Parses a time, or the first words of a caption. For a caption, advances `run` to it.
+async fn bound(
     pairs: &Pairs,
     name: &str,
     run: &mut Run,
     pause: &mut impl AsyncFnMut(),
-) -> Result<Option<(Time, Option<u64>)>, LinkError> {
+) -> Result<Option<Bound>, LinkError> {
     let Some(text) = value(pairs, name) else {
         return Ok(None);
     };
     if let Some(time) = parse_time(text) {
-        return Ok(Some((time, None)));
+        return Ok(Some(Bound { time, moment: None }));
     }
-    let time = seek_caption_with_pauses(run, text, pause).await;
-    let time = time.ok_or_else(|| bad_parameter(name, text, ExpectedValue::TimeOrCaption))?;
-    Ok(Some((time, Some(run.moment()))))
+
+    let time = seek_caption_with_pauses(run, text, pause)
+        .await
+        .ok_or_else(|| bad_parameter(name, text, ExpectedValue::TimeOrCaption))?;
+    Ok(Some(Bound {
+        time,
+        moment: Some(run.moment()),
+    }))
+}
+
+/// Parses the speed, in virtual seconds per second.
+fn speed(pairs: &Pairs, scenario: &Scenario) -> Result<Speed, LinkError> {
+    match value(pairs, "speed") {
+        None if defaults_to_crdt_view(pairs, scenario) => Ok(Speed::for_scenario(scenario)),
+        None => Ok(Speed::Normal),
+        Some(text) => parse_thousandths(text)
+            .filter(|&thousandths| thousandths > 0)
+            .map(|thousandths| Speed::fixed(f64::from(thousandths) / 1000.0))
+            .ok_or_else(|| bad_parameter("speed", text, ExpectedValue::NumberLike("0.05"))),
+    }
+}
+
+/// Parses the theme. `None` follows the system.
+fn theme(pairs: &Pairs) -> Result<Option<String>, LinkError> {
+    let expected = ExpectedValue::OneOf("light, dark, auto");
+    match value(pairs, "theme") {
+        None | Some("auto") => Ok(None),
+        Some(name @ ("light" | "dark")) => Ok(Some(name.to_owned())),
+        Some(name) => Err(bad_parameter("theme", name, expected)),
+    }
+}
+
+/// Parses `views`, `controls` and `autoplay`.
+fn embedding(pairs: &Pairs, scenario: &Scenario) -> Result<Embedding, LinkError> {
+    let views = match value(pairs, "views") {
+        Some(text) => parse_views(text)?,
+        None if defaults_to_crdt_view(pairs, scenario) => vec![EmbedView::Crdt],
+        None if has_recording(pairs) => vec![EmbedView::Cluster, EmbedView::RecordingPanels],
+        None => Embedding::default().views,
+    };
+
+    Ok(Embedding {
+        views,
+        controls: controls(pairs)?,
+        autoplay: flag(pairs, "autoplay").unwrap_or(!has_recording(pairs)),
+    })
+}
+
+fn controls(pairs: &Pairs) -> Result<EmbedControls, LinkError> {
+    let Some(name) = value(pairs, "controls") else {
+        return Ok(EmbedControls::default());
+    };
+    let expected = ExpectedValue::OneOf("full, basic, button, none");
+    find(&CONTROLS, name).ok_or_else(|| bad_parameter("controls", name, expected))
 }
 
 fn flag(pairs: &Pairs, name: &str) -> Option<bool> {
     value(pairs, name).map(|text| !matches!(text, "0" | "false" | "no"))
 }
 
-fn bad_parameter(name: &str, found: &str, expected: ExpectedValue) -> LinkError {
-    LinkError::BadParameter {
-        name: name.to_owned(),
-        found: shorten(found),
-        expected,
-    }
+fn has_recording(pairs: &Pairs) -> bool {
+    value(pairs, RECORDING_PARAMETER).is_some()
+}
+
+fn defaults_to_crdt_view(pairs: &Pairs, scenario: &Scenario) -> bool {
+    scenario.cluster.application.is_some() && value(pairs, "views").is_none()
 }
 
 /// Parses a space-separated list of views.
-fn views(pairs: &Pairs) -> Result<Vec<EmbedView>, LinkError> {
-    let Some(text) = value(pairs, "views") else {
-        return Ok(Embedding::default().views);
-    };
+fn parse_views(text: &str) -> Result<Vec<EmbedView>, LinkError> {
     let expected = ExpectedValue::OneOf("cluster, logs, sequence, requests");
+
     let mut views = Vec::new();
     for name in text.split_whitespace() {
         let view = find(&VIEWS, name).ok_or_else(|| bad_parameter("views", name, expected))?;
@@ -200,36 +251,23 @@ fn views(pairs: &Pairs) -> Result<Vec<EmbedView>, LinkError> {
             views.push(view);
         }
     }
+
     if views.is_empty() {
         return Err(bad_parameter("views", text, expected));
     }
     Ok(views)
 }
 
-fn controls(pairs: &Pairs) -> Result<EmbedControls, LinkError> {
-    let Some(name) = value(pairs, "controls") else {
-        return Ok(EmbedControls::default());
-    };
-    let found = find(&CONTROLS, name);
-    found.ok_or_else(|| {
-        bad_parameter(
-            "controls",
-            name,
-            ExpectedValue::OneOf("full, basic, button, none"),
-        )
-    })
-}
-
 /// Parses a decimal number with at most three decimal places.
 fn parse_thousandths(text: &str) -> Option<u32> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let whole: u32 = whole.parse().ok()?;
-    let digits = fraction.chars().all(|c| c.is_ascii_digit());
-    if fraction.len() > 3 || !digits {
+    if fraction.len() > 3 || !fraction.chars().all(|digit| digit.is_ascii_digit()) {
         return None;
     }
-    let fraction: u32 = format!("{fraction:0<3}").parse().ok()?;
-    whole.checked_mul(1000)?.checked_add(fraction)
+
+    let thousandths: u32 = format!("{fraction:0<3}").parse().ok()?;
+    whole.checked_mul(1000)?.checked_add(thousandths)
 }
 
 #[cfg(test)]
@@ -245,6 +283,7 @@ mod tests {
         assert_eq!((embed.source, embed.seed), (source, Some(9)));
         assert_eq!(embed.start, Time(1_200_000));
         assert!(!embed.embedding.autoplay && embed.theme.as_deref() == Some("dark"));
+
         assert!(decode_embed("", "").is_err());
         let error = decode_embed("?scenario=x", "").unwrap_err().to_string();
         assert!(error.contains("figure-7"), "{error}");
@@ -262,6 +301,7 @@ mod tests {
             let query = format!("?scenario=leader-crash&{invalid}");
             assert!(decode_embed(&query, "").is_err(), "{invalid}");
         }
+
         let query = "?scenario=leader-crash&views=cluster+requests+logs&controls=none";
         let embedding = decode_embed(query, "").unwrap().embedding;
         assert_eq!(
@@ -269,16 +309,19 @@ mod tests {
             [EmbedView::Cluster, EmbedView::Panel(Panel::Requests)]
         );
         assert_eq!(embedding.controls, EmbedControls::None);
+
         // Scenario text goes in the fragment.
         let inline = decode_embed("?theme=dark", "#text=servers+3%0A").unwrap();
         assert_eq!(
             inline.source,
             ScenarioSource::Text("servers 3\n".to_owned())
         );
+
         // A share link also goes in the fragment.
         let fragment = "#v=2&scenario=leader-crash&seed=3&at=700&do=600+at+1s+crash+3";
         let link = decode_embed("?autoplay=0", fragment).unwrap().link.unwrap();
         assert_eq!((link.seed, link.moment, link.actions.len()), (3, 700, 1));
+
         let error = decode_embed("", "#text=srvers+3").unwrap_err();
         assert!(error.to_string().contains("line 1, column 1"), "{error}");
     }

@@ -43,7 +43,10 @@ pub const MAX_ACTIONS: usize = 1_000;
 const MAX_MOMENT: u64 = 2_000_000;
 /// Length of a digest in hexadecimal digits.
 const DIGEST_LEN: usize = 16;
+/// Maximum playhead time in a link: ten hours.
 const MAX_TIME_US: u64 = 36_000_000_000;
+/// Maximum number of characters of a link that an error message quotes.
+const MAX_QUOTED_CHARS: usize = 60;
 
 /// The origin of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -83,10 +86,10 @@ pub struct Provenance {
 impl ScenarioSource {
     /// Returns the built-in scenario whose source equals `text`, or otherwise wraps the text.
     pub fn from_text(text: String) -> ScenarioSource {
-        let built_in = scenarios::LIST.iter().find(|file| file.text() == text);
-        built_in.map_or(ScenarioSource::Text(text), |file| {
-            ScenarioSource::BuiltIn(file.key)
-        })
+        match scenarios::LIST.iter().find(|file| file.text() == text) {
+            Some(file) => ScenarioSource::BuiltIn(file.key),
+            None => ScenarioSource::Text(text),
+        }
     }
 }
 
@@ -111,11 +114,10 @@ impl ShareLink {
     /// of `run`, which must be at the linked position.
     pub fn mismatched_version(&self, run: &Run) -> Option<&str> {
         let digest = run.world().digest().to_string();
-        let provenance = self
-            .provenance
+        self.provenance
             .as_ref()
-            .filter(|provenance| provenance.digest != digest);
-        provenance.map(|provenance| provenance.engine.as_str())
+            .filter(|provenance| provenance.digest != digest)
+            .map(|provenance| provenance.engine.as_str())
     }
 
     /// Replays the run up to the linked event, which can take seconds.
@@ -214,6 +216,7 @@ pub fn encode(link: &ShareLink) -> String {
     if let Some(provenance) = &link.provenance {
         pairs.append_pair("engine", &provenance.engine);
     }
+
     match &link.source {
         ScenarioSource::BuiltIn(key) => pairs.append_pair("scenario", key),
         ScenarioSource::Text(text) => pairs.append_pair("text", text),
@@ -224,6 +227,7 @@ pub fn encode(link: &ShareLink) -> String {
     for action in &link.actions {
         pairs.append_pair("do", &action.to_string());
     }
+
     if let Some(provenance) = &link.provenance {
         pairs.append_pair("digest", &provenance.digest);
     }
@@ -246,47 +250,53 @@ pub fn decode(fragment: &str) -> Result<ShareLink, LinkError> {
         }
         None => return Err(LinkError::Missing { name: "v" }),
     }
+
     let (source, scenario) = source(&pairs)?;
-    let seed = number(&pairs, "seed", u64::MAX)?.unwrap_or(scenario.seed);
-    let moment = number(&pairs, "at", MAX_MOMENT)?.unwrap_or(0);
-    let time_us = number(&pairs, "time", MAX_TIME_US)?.unwrap_or(0);
-    let texts = pairs.iter().filter(|(name, _)| name == "do");
+    Ok(ShareLink {
+        source,
+        seed: number(&pairs, "seed", u64::MAX)?.unwrap_or(scenario.seed),
+        moment: number(&pairs, "at", MAX_MOMENT)?.unwrap_or(0),
+        time_us: number(&pairs, "time", MAX_TIME_US)?.unwrap_or(0),
+        actions: actions(&pairs)?,
+        provenance: provenance(&pairs)?,
+    })
+}
+
+/// Parses the `do` parameters, whose event numbers must increase.
+fn actions(pairs: &Pairs) -> Result<Vec<RunAction>, LinkError> {
     let mut actions: Vec<RunAction> = Vec::new();
-    for (index, (_, text)) in texts.enumerate() {
-        if index >= MAX_ACTIONS {
+    for (_, text) in pairs.iter().filter(|(name, _)| name == "do") {
+        if actions.len() >= MAX_ACTIONS {
             return Err(LinkError::TooManyActions);
         }
-        let number = index + 1;
-        let action = parse_run_action(text);
-        let action = action.map_err(|error| LinkError::BadAction { number, error })?;
-        if actions
-            .last()
-            .is_some_and(|last| last.number >= action.number)
+
+        let number = actions.len() + 1;
+        let action =
+            parse_run_action(text).map_err(|error| LinkError::BadAction { number, error })?;
+        if let Some(previous) = actions.last()
+            && previous.number >= action.number
         {
-            return Err(LinkError::BadParameter {
-                name: "do".to_owned(),
-                found: shorten(text),
-                expected: ExpectedValue::ActionsInOrder,
-            });
+            return Err(bad_parameter("do", text, ExpectedValue::ActionsInOrder));
         }
         actions.push(action);
     }
-    let digest = value(&pairs, "digest").filter(|digest| digest.len() == DIGEST_LEN);
-    let provenance = match (value(&pairs, "engine"), digest) {
-        (Some(_), None) => return Err(LinkError::Truncated),
-        (engine, digest) => engine.zip(digest).map(|(engine, digest)| Provenance {
+    Ok(actions)
+}
+
+/// Parses the engine version and the digest, which a link may omit.
+fn provenance(pairs: &Pairs) -> Result<Option<Provenance>, LinkError> {
+    let Some(engine) = value(pairs, "engine") else {
+        return Ok(None);
+    };
+
+    // `encode` writes the digest last, so a truncated link loses at least a part of it.
+    match value(pairs, "digest") {
+        Some(digest) if digest.len() == DIGEST_LEN => Ok(Some(Provenance {
             engine: shorten(engine),
             digest: digest.to_owned(),
-        }),
-    };
-    Ok(ShareLink {
-        source,
-        seed,
-        moment,
-        time_us,
-        actions,
-        provenance,
-    })
+        })),
+        _ => Err(LinkError::Truncated),
+    }
 }
 
 /// Returns the tab that the fragment's `tab` parameter names, if any. `labs` lists the known labs.
@@ -363,41 +373,52 @@ pub fn pairs(text: &str) -> Result<Pairs, LinkError> {
     if text.len() > MAX_BYTES {
         return Err(LinkError::TooLong { bytes: text.len() });
     }
-    let pairs = parse(text.as_bytes()).into_owned();
-    Ok(pairs.collect())
+    Ok(parse(text.as_bytes()).into_owned().collect())
 }
 
 /// Returns the value of the first parameter with this name.
 pub fn value<'a>(pairs: &'a Pairs, name: &str) -> Option<&'a str> {
-    let pair = pairs.iter().find(|(other, _)| other == name);
-    pair.map(|(_, value)| value.as_str())
+    pairs
+        .iter()
+        .find(|(other, _)| other == name)
+        .map(|(_, value)| value.as_str())
 }
 
+/// Parses the parameter `name`, if it is present, as a number of at most `max`.
 fn number(pairs: &Pairs, name: &str, max: u64) -> Result<Option<u64>, LinkError> {
     let Some(text) = value(pairs, name) else {
         return Ok(None);
     };
-    let number = text.parse().ok().filter(|&number: &u64| number <= max);
-    number.map(Some).ok_or_else(|| LinkError::BadParameter {
-        name: name.to_owned(),
-        found: shorten(text),
-        expected: ExpectedValue::NumberBetween(0, max),
-    })
+    match text.parse::<u64>() {
+        Ok(number) if number <= max => Ok(Some(number)),
+        _ => Err(bad_parameter(
+            name,
+            text,
+            ExpectedValue::NumberBetween(0, max),
+        )),
+    }
 }
 
+/// Parses the scenario in `text` or, without that parameter, the one that `scenario` names.
 fn source(pairs: &Pairs) -> Result<(ScenarioSource, Scenario), LinkError> {
     if let Some(text) = value(pairs, "text") {
         let scenario = Scenario::parse(text).map_err(LinkError::BadScenario)?;
         return Ok((ScenarioSource::Text(text.to_owned()), scenario));
     }
+
     let key = value(pairs, "scenario").ok_or(LinkError::Missing { name: "scenario" })?;
-    let file = scenarios::find(key).ok_or_else(|| LinkError::BadParameter {
-        name: "scenario".to_owned(),
-        found: shorten(key),
-        expected: ExpectedValue::Scenario,
-    })?;
+    let file = scenarios::find(key)
+        .ok_or_else(|| bad_parameter("scenario", key, ExpectedValue::Scenario))?;
     let scenario = Scenario::parse(file.text()).map_err(LinkError::BadScenario)?;
     Ok((ScenarioSource::BuiltIn(file.key), scenario))
+}
+
+fn bad_parameter(name: &str, found: &str, expected: ExpectedValue) -> LinkError {
+    LinkError::BadParameter {
+        name: name.to_owned(),
+        found: shorten(found),
+        expected,
+    }
 }
 
 /// Encodes parameters as a query string.
@@ -407,7 +428,7 @@ pub fn query(pairs: &[(&str, String)]) -> String {
 
 /// Truncates the part of a link that an error message quotes.
 pub fn shorten(text: &str) -> String {
-    text.chars().take(60).collect()
+    text.chars().take(MAX_QUOTED_CHARS).collect()
 }
 
 #[cfg(test)]
@@ -436,6 +457,7 @@ mod tests {
             }],
             provenance: None,
         };
+
         let text = encode(&link);
         assert_eq!(
             text,
@@ -455,11 +477,13 @@ mod tests {
             600_000,
         )))
         .unwrap();
+
         let replayed = link.run().unwrap();
         assert_eq!(
             (replayed.moment(), link.mismatched_version(&replayed)),
             (run.moment(), None)
         );
+
         let provenance = Provenance {
             engine: "0.0.1".to_owned(),
             digest: "0".repeat(16),
@@ -487,11 +511,15 @@ mod tests {
             error_message("v=2&scenario=leader-crash&do=1+at+5ms+crsh+3")
                 .contains("action 1, line 1")
         );
+
         let reversed = "v=2&scenario=leader-crash&do=5+at+5ms+heal&do=4+at+4ms+heal";
         assert!(error_message(reversed).contains("in chronological order"));
         assert!(error_message("v=2&text=servers+many").contains("line 1, column 9"));
-        let actions = (1..=MAX_ACTIONS + 1).map(|event| format!("do={event}+at+1s+heal"));
-        let actions = actions.collect::<Vec<_>>().join("&");
+
+        let actions = (1..=MAX_ACTIONS + 1)
+            .map(|event| format!("do={event}+at+1s+heal"))
+            .collect::<Vec<_>>()
+            .join("&");
         assert_eq!(
             error_message(&format!("v=2&scenario=leader-crash&{actions}")),
             LinkError::TooManyActions.to_string()

@@ -11,6 +11,14 @@ const MAX_FONT_SIZE: f64 = 22.0;
 /// Font size and line height of the rest of a caption.
 const SMALL_FONT_SIZE: f64 = 15.0;
 const SMALL_LINE_HEIGHT: f64 = 21.0;
+/// Line height of the first sentence, relative to its font size.
+const HEADLINE_SPACING: f64 = 1.25;
+/// Estimated width of a character, relative to the font size, in the first sentence and in the rest.
+const HEADLINE_CHAR_WIDTH: f64 = 0.54;
+const SMALL_CHAR_WIDTH: f64 = 0.5;
+/// Sum of the left and the right margin, of the first sentence and of the rest.
+const HEADLINE_MARGINS: f64 = 32.0;
+const SMALL_MARGINS: f64 = 48.0;
 
 /// Returns the height of a caption with this many `lines` of small print.
 pub(super) fn height(lines: usize) -> f64 {
@@ -26,20 +34,44 @@ pub(super) fn small_lines(text: &str, viewport: Viewport) -> usize {
 /// tiny font to fit on two lines is wrapped with the rest instead.
 fn split_headline(text: &str, viewport: Viewport) -> (&str, &str) {
     let (first, rest) = split_first_sentence(text);
-    let per_line = ((viewport.width - 32.0) / 0.54 / SMALL_FONT_SIZE) as usize;
-    if first.chars().count() / 2 + 4 > per_line {
+    let per_line = (headline_capacity(viewport) / SMALL_FONT_SIZE) as usize;
+    if longer_half(first.chars().count()) > per_line {
         return ("", text);
     }
     (first, rest)
 }
 
+/// Returns the product of font size and number of characters that fills a line of the first sentence.
+fn headline_capacity(viewport: Viewport) -> f64 {
+    (viewport.width - HEADLINE_MARGINS) / HEADLINE_CHAR_WIDTH
+}
+
+/// Estimates the length of the longer line when `chars` characters are split at a space.
+fn longer_half(chars: usize) -> usize {
+    chars / 2 + 4
+}
+
+/// Returns the one or two lines of a first sentence, and their font size.
+fn wrap_headline(text: &str, viewport: Viewport) -> (Vec<&str>, f64) {
+    let fitting_size = |chars: usize| headline_capacity(viewport) / chars.max(1) as f64;
+    let chars = text.chars().count();
+    let (lines, size) = match split_in_half(text) {
+        Some((first, second)) if fitting_size(chars) < MAX_FONT_SIZE => {
+            (vec![first, second], fitting_size(longer_half(chars)))
+        }
+        _ => (vec![text], fitting_size(chars)),
+    };
+    (lines, size.clamp(SMALL_FONT_SIZE, MAX_FONT_SIZE))
+}
+
 /// Word-wraps the small print that follows a caption's first sentence.
 fn wrap_small_print(text: &str, viewport: Viewport) -> Vec<String> {
-    let chars = ((viewport.width - 48.0) / 0.5 / SMALL_FONT_SIZE) as usize;
+    let per_line = ((viewport.width - SMALL_MARGINS) / SMALL_CHAR_WIDTH / SMALL_FONT_SIZE) as usize;
+
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + word.chars().count() <= chars => {
+            Some(line) if line.chars().count() + 1 + word.chars().count() <= per_line => {
                 line.push(' ');
                 line.push_str(word);
             }
@@ -50,35 +82,32 @@ fn wrap_small_print(text: &str, viewport: Viewport) -> Vec<String> {
 }
 
 /// Renders a caption as SVG text elements: the first sentence on one or two lines, and the rest in
-/// small print.
-pub(super) fn draw(text: &str, viewport: Viewport, lines: usize) -> Vec<String> {
-    let (text, rest) = split_headline(text, viewport);
-    // A character is about half as wide as the font size.
-    let fits = |chars: usize| (viewport.width - 32.0) / 0.54 / chars.max(1) as f64;
-    let chars = text.chars().count();
-    let (large, size) = match split_in_half(text).filter(|_| fits(chars) < MAX_FONT_SIZE) {
-        Some((one, other)) => (vec![one, other], fits(chars / 2 + 4)),
-        None => (vec![text], fits(chars)),
-    };
-    let size = size.clamp(SMALL_FONT_SIZE, MAX_FONT_SIZE);
-    let bottom = viewport.height - 24.0 - lines as f64 * SMALL_LINE_HEIGHT;
-    let first = bottom - (large.len() - 1) as f64 * size * 1.25;
-    let at = |y| Point {
-        x: viewport.width / 2.0,
-        y,
-    };
-    let draw = |class, y, size, line: &str| {
+/// small print, for which the image has `reserved_lines` lines.
+pub(super) fn draw(text: &str, viewport: Viewport, reserved_lines: usize) -> Vec<String> {
+    let (headline, rest) = split_headline(text, viewport);
+    let mut elements = Vec::new();
+    let mut add = |class, y, size, line: &str| {
+        let at = Point {
+            x: viewport.width / 2.0,
+            y,
+        };
         let mut drawing = Drawing::default();
-        drawing.text(class, at(y), size, Anchor::Middle, line);
-        drawing.into_markup()
+        drawing.text(class, at, size, Anchor::Middle, line);
+        elements.push(drawing.into_markup());
     };
-    let large = large.into_iter().enumerate();
-    let large =
-        large.map(|(index, line)| draw("caption", first + index as f64 * size * 1.25, size, line));
-    let small = wrap_small_print(rest, viewport).into_iter().enumerate();
-    let small = small.map(|(index, line)| {
+
+    // The first sentence ends at the same height in every caption, and grows upward from there.
+    let (lines, size) = wrap_headline(headline, viewport);
+    let bottom = viewport.height - 24.0 - reserved_lines as f64 * SMALL_LINE_HEIGHT;
+    let top = bottom - (lines.len() - 1) as f64 * size * HEADLINE_SPACING;
+    for (index, line) in lines.into_iter().enumerate() {
+        let y = top + index as f64 * size * HEADLINE_SPACING;
+        add("caption", y, size, line);
+    }
+
+    for (index, line) in wrap_small_print(rest, viewport).iter().enumerate() {
         let y = bottom + 4.0 + (index + 1) as f64 * SMALL_LINE_HEIGHT;
-        draw("caption more", y, SMALL_FONT_SIZE, &line)
-    });
-    large.chain(small).collect()
+        add("caption more", y, SMALL_FONT_SIZE, line);
+    }
+    elements
 }

@@ -103,6 +103,7 @@ impl std::error::Error for TooLong {}
 pub fn record(mut run: Run, options: &RecordOptions) -> Result<Animation, TooLong> {
     let mut recorder = Recorder::new(&run, options, max_small_lines(&run, options));
     let mut pacer = Pacer::at(&run, options.from);
+
     if !options.is_animated() {
         recorder.captions.extend(options.caption(run.world()));
         recorder.hold(&run, &pacer, DisplayOptions::default(), 0.0);

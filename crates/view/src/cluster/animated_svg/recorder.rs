@@ -13,6 +13,8 @@ use crate::timeline::{Pacer, Plan, Progress, Stop};
 
 /// The longest screen time for which a motion is taken to be straight and even.
 const MAX_INTERVAL_MS: f64 = 140.0;
+/// The time by which the still frame precedes the end of the animation, in milliseconds.
+const STILL_BEFORE_END_MS: f64 = 10.0;
 /// Identifies the selection outline, which exported images omit.
 const SELECTION_CLASS: &str = "class=\"mark\"";
 
@@ -21,7 +23,7 @@ pub(super) struct Recorder {
     /// The captions so far. The last one is on screen, unless it is empty.
     pub(super) captions: Vec<String>,
     /// Number of lines reserved for the small print of captions.
-    lines: usize,
+    small_lines: usize,
     scene: Scene,
     options: RecordOptions,
     sprites: Vec<Sprite>,
@@ -30,16 +32,17 @@ pub(super) struct Recorder {
 }
 
 impl Recorder {
-    /// Lays out the image, with room for `lines` lines of small print.
-    pub(super) fn new(run: &Run, options: &RecordOptions, lines: usize) -> Recorder {
+    /// Lays out the image, with room for `small_lines` lines of small print.
+    pub(super) fn new(run: &Run, options: &RecordOptions, small_lines: usize) -> Recorder {
         let mut viewport = options.viewport;
         viewport.is_playing = options.is_animated();
         if options.has_captions {
-            viewport.height -= captions::height(lines);
+            viewport.height -= captions::height(small_lines);
         }
+
         Recorder {
             captions: Vec::new(),
-            lines,
+            small_lines,
             scene: Scene::new(
                 options.subject,
                 viewport,
@@ -58,8 +61,8 @@ impl Recorder {
         self.duration_ms > MAX_MINUTES * 60_000.0 || self.frames + self.captions.len() > MAX_FRAMES
     }
 
-    /// Plays `run` until the caption changes or playback ends, and returns which it was. Runs out of
-    /// time once the animation is full.
+    /// Plays `run` until the caption changes or playback ends, and returns which it was. Returns
+    /// [`Progress::OutOfTime`] once the animation is full.
     pub(super) fn play(&mut self, run: &mut Run, pacer: &mut Pacer, stop: Stop) -> Progress {
         let plan = Plan::to(stop);
         let mut parts = Vec::new();
@@ -70,6 +73,7 @@ impl Recorder {
                 Progress::Moved | Progress::Changed | Progress::Event => continue,
                 progress => return progress,
             }
+
             if parts.is_empty() || !self.scene.is_current(run.world(), pacer) {
                 parts = self
                     .scene
@@ -94,21 +98,24 @@ impl Recorder {
         self.record(&parts, [&poses, &poses], length_ms);
     }
 
-    /// Appends an interval in which `parts` move evenly from the first `poses` to the second.
-    fn record(&mut self, parts: &[Rc<SvgPart>], poses: [&[Pose]; 2], length_ms: f64) {
-        let shown = (self.duration_ms, self.duration_ms + length_ms);
-        self.duration_ms = shown.1;
+    /// Appends an interval in which `parts` move evenly from the poses `before` to those `after`.
+    fn record(&mut self, parts: &[Rc<SvgPart>], [before, after]: [&[Pose]; 2], length_ms: f64) {
+        let from_ms = self.duration_ms;
+        let until_ms = from_ms + length_ms;
+        let shown = (from_ms, until_ms);
+        self.duration_ms = until_ms;
         self.frames += 1;
 
         let mut cursor = 0;
         for (index, part) in parts.iter().enumerate() {
             // CSS cannot change a text, so only a still image has a clock.
-            if self.options.is_animated() && matches!(poses[0][index], Pose::Clock(_)) {
+            if self.options.is_animated() && matches!(before[index], Pose::Clock(_)) {
                 continue;
             }
+
             let sprite = self.show(part, shown, &mut cursor);
-            for (at_ms, poses) in [shown.0, shown.1].into_iter().zip(poses) {
-                match poses[index] {
+            for (at_ms, pose) in [(from_ms, before[index]), (until_ms, after[index])] {
+                match pose {
                     Pose::At(at, opacity) => sprite.add_keyframe(at_ms, Keyframe::At(at, opacity)),
                     Pose::Stroke(visible) => {
                         sprite.add_keyframe(at_ms, Keyframe::DashOffset(1.0 - visible));
@@ -118,12 +125,11 @@ impl Recorder {
             }
         }
 
-        if let Some(caption) = self
-            .captions
-            .last()
-            .filter(|text| self.options.has_captions && !text.is_empty())
+        if self.options.has_captions
+            && let Some(caption) = self.captions.last()
+            && !caption.is_empty()
         {
-            for line in captions::draw(caption, self.options.viewport, self.lines) {
+            for line in captions::draw(caption, self.options.viewport, self.small_lines) {
                 Sprite::find_or_insert(&mut self.sprites, &mut cursor, &line, &line, |_| true)
                     .show(shown);
             }
@@ -144,16 +150,19 @@ impl Recorder {
             &part.key
         };
         let key = [&*opening, identity].concat();
+
+        // Another part may take a sprite over only after a gap in which it is hidden.
+        let (from_ms, _) = shown;
         let is_free =
-            |sprite: &Sprite| sprite.owner == part.key || sprite.visible_until_ms() < shown.0;
+            |sprite: &Sprite| sprite.owner == part.key || sprite.visible_until_ms() < from_ms;
         let sprite = Sprite::find_or_insert(&mut self.sprites, cursor, &key, &opening, is_free);
         sprite.owner.clone_from(&part.key);
         sprite.show(shown);
 
-        let mut cursor = 0;
+        let mut child_cursor = 0;
         for leaf in elements(&part.markup).filter(|leaf| !leaf.contains(SELECTION_CLASS)) {
-            Sprite::find_or_insert(&mut sprite.children, &mut cursor, leaf, leaf, |_| true)
-                .show(shown);
+            let children = &mut sprite.children;
+            Sprite::find_or_insert(children, &mut child_cursor, leaf, leaf, |_| true).show(shown);
         }
         sprite
     }
@@ -168,7 +177,7 @@ impl Recorder {
         let still_ms = if is_placeholder {
             0.0
         } else {
-            (duration_ms - 10.0).max(0.0)
+            (duration_ms - STILL_BEFORE_END_MS).max(0.0)
         };
 
         let mut sheet = AnimationSheet::new(self.options.css_prefix, duration_ms, still_ms);
@@ -196,6 +205,7 @@ fn elements(markup: &str) -> impl Iterator<Item = &str> {
             rest = group.split_once('>').map_or("", |(_, after)| after);
         }
         rest = rest.trim_start();
+
         let end = if rest.starts_with("<text") {
             "</text>"
         } else {

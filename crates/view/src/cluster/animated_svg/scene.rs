@@ -8,6 +8,7 @@ use raftworks_sim::Time;
 
 use crate::cluster::{DisplayOptions, Painter, Pose, SvgPart, Viewport};
 use crate::describe;
+use crate::markup::number::tenths;
 use crate::markup::svg::Point;
 use crate::sequence::display_list::{PAINTS, Paint};
 use crate::sequence::viewport::ViewWindow;
@@ -62,6 +63,7 @@ impl Scene {
         }
     }
 
+    /// Draws the scene, and returns its parts from back to front.
     pub(super) fn parts(
         &mut self,
         world: &ScenarioWorld,
@@ -114,14 +116,14 @@ impl Sequence {
         } else {
             window.reveal(until.0 as f64);
         }
+
         let actions = run.actions().to_vec();
         let mut replay =
             Run::replay(Arc::clone(run.scenario()), run.seed(), actions).with_event_index();
         replay.seek_time(Time(until.0 + LOOKAHEAD_US));
-        let (width, height) = (
-            viewport.width - LANE_NAMES_WIDTH,
-            viewport.height - TOP_MARGIN,
-        );
+
+        let width = viewport.width - LANE_NAMES_WIDTH;
+        let height = viewport.height - TOP_MARGIN;
         let mut sequence = Sequence {
             window,
             width,
@@ -133,17 +135,20 @@ impl Sequence {
     }
 
     fn draw(&self, run: &Run, height: f64) -> String {
-        let servers = run.server_lanes();
         let Some(plot) = Plot::new(run, self.window, (self.width, height)) else {
             return String::new();
         };
+
         // Put the diagram's own playhead out of view; the animated overlay replaces it.
         let now = Time((self.window.from + 2.0 * self.window.span) as u64);
         let mut list = draw(&plot, &mut Transcript::default(), Highlight::default(), now);
+
+        let servers = run.server_lanes();
         for (lane, y) in plot.lanes() {
             let text = describe::lane(lane, servers);
             list.label(Paint::Ink, 12.0 - LANE_NAMES_WIDTH, y + 4.0, text);
         }
+
         let color = |name: &str| match name {
             "--page" => "var(--stage)".to_owned(),
             name => format!("var({name})"),
@@ -172,9 +177,9 @@ fn part(name: &str, markup: String) -> SvgPart {
 
 /// Renders the playhead and the overlay that dims everything to its right.
 fn overlay_markup(width: f64, height: f64) -> String {
-    let height = crate::markup::number::tenths(height);
+    let height = tenths(height);
     format!(
         "<rect class=\"behind\" width=\"{}\" height=\"{height}\" opacity=\".7\"/><path class=\"needle\" d=\"M0 0V{height}\" stroke=\"var(--ink)\" stroke-width=\"2\"/>",
-        crate::markup::number::tenths(width)
+        tenths(width)
     )
 }

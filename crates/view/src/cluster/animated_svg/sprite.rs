@@ -9,6 +9,10 @@ use crate::markup::svg::Point;
 
 /// Tolerance for dropping a keyframe that interpolation would reproduce, in CSS pixels.
 const TOLERANCE_PX: f64 = 1.0;
+/// The same tolerance for an opacity and for a dash offset, which both range from 0 to 1.
+const OPACITY_TOLERANCE: f64 = 0.02;
+const DASH_TOLERANCE: f64 = 0.01;
+
 const VISIBLE: &str = "visibility:visible";
 const HIDDEN: &str = "visibility:hidden";
 
@@ -62,6 +66,7 @@ impl Sprite {
             sprites.insert(*cursor, new);
             *cursor
         });
+
         *cursor = (index + 1).max(*cursor);
         &mut sprites[index]
     }
@@ -71,6 +76,7 @@ impl Sprite {
         self.visible_ms.last().map_or(0.0, |(_, until)| *until)
     }
 
+    /// Makes the sprite visible during an interval, which extends the last one if they touch.
     pub(super) fn show(&mut self, (from, until): (f64, f64)) {
         match self.visible_ms.last_mut() {
             Some((_, end)) if *end >= from => *end = until,
@@ -96,12 +102,13 @@ impl Sprite {
                 self.keyframes.pop();
             }
         }
+
         if self.keyframes.last() != Some(&(at_ms, keyframe)) {
             self.keyframes.push((at_ms, keyframe));
         }
     }
 
-    /// Appends the sprite's SVG to `to` and its animation to `sheet`. A stationary sprite needs no
+    /// Appends the sprite's SVG to `out` and its animation to `sheet`. A stationary sprite needs no
     /// animation if it is visible exactly when its parent is.
     pub(super) fn write(
         &self,
@@ -109,49 +116,44 @@ impl Sprite {
         sheet: &mut AnimationSheet,
         out: &mut String,
     ) {
-        let (tag, rest) = self.markup.split_once(' ').unwrap_or((&self.markup, ""));
-        out.push_str(tag);
         let is_in_still = self
             .visible_ms
             .iter()
             .any(|&(from, until)| (from..until).contains(&sheet.still_ms));
-        let is_moving = self
-            .keyframes
-            .iter()
-            .any(|(_, keyframe)| *keyframe != self.keyframes[0].1);
+        let is_moving = self.is_moving();
+
+        let (tag, rest) = self.markup.split_once(' ').unwrap_or((&self.markup, ""));
+        out.push_str(tag);
         let rest = if is_moving || self.visible_ms != parent_visible_ms {
             if !is_in_still {
                 out.push_str(" visibility=\"hidden\"");
             }
-            let rule = sheet.rule(
-                self.frames(sheet.duration_ms, is_in_still, is_moving),
-                is_moving,
-            );
+            let frames = self.frames(sheet.duration_ms, is_in_still, is_moving);
+            let rule = sheet.rule(frames, is_moving);
             rest.replacen("class=\"", &format!("class=\"{}{rule} ", sheet.name), 1)
         } else {
             rest.to_owned()
         };
-        // Static attributes for renderers that do not animate, and for still images.
-        match self.keyframe_at(sheet.still_ms) {
-            Some(Keyframe::At(at, opacity)) => {
-                let _ = write!(out, " transform=\"{}\"", translate(at));
-                if is_moving && is_in_still && opacity < 1.0 {
-                    let _ = write!(out, " opacity=\"{}\"", Fixed(opacity, 2));
-                }
-            }
-            Some(Keyframe::DashOffset(offset)) => {
-                let offset = Fixed(offset, 3);
-                let _ = write!(out, " stroke-dashoffset=\"{offset}\"");
-            }
-            None => {}
+
+        // Still images, and renderers that do not animate, need the pose as attributes.
+        if let Some(keyframe) = self.keyframe_at(sheet.still_ms) {
+            let has_opacity = is_moving && is_in_still;
+            keyframe.write_attributes(out, has_opacity);
         }
         let _ = write!(out, " {rest}");
+
         for child in &self.children {
             child.write(&self.visible_ms, sheet, out);
         }
         for _ in self.markup.matches("<g ") {
             out.push_str("</g>");
         }
+    }
+
+    fn is_moving(&self) -> bool {
+        self.keyframes
+            .iter()
+            .any(|(_, keyframe)| *keyframe != self.keyframes[0].1)
     }
 
     /// Interpolates between the keyframes around `at_ms`.
@@ -172,45 +174,27 @@ impl Sprite {
             .keyframes
             .iter()
             .any(|(_, keyframe)| matches!(keyframe, Keyframe::At(_, ..1.0)));
-        let (mut frames, mut last) = (String::new(), -1.0);
-        let mut frame = |at_ms: f64, declaration: &[&str]| {
-            // Keyframe offsets must be distinct, so a jump takes 0.01% of the animation.
-            last = (at_ms / duration_ms * 100.0).max(last + 0.01).min(100.0);
-            let _ = write!(frames, "{}%{{{}}}", Fixed(last, 2), declaration.join(";"));
-        };
+        let mut frames = FrameWriter::new(duration_ms);
 
         // Without keyframes at its ends, the animation would take them from the still frame.
         if is_in_still && self.visible_ms[0].0 > 0.0 {
-            frame(0.0, &[HIDDEN]);
+            frames.push(0.0, &[HIDDEN]);
         }
+
         for &(from, until) in &self.visible_ms {
-            let final_visibility = if until < duration_ms { HIDDEN } else { VISIBLE };
-            let keyframes = self.keyframes.iter();
-            let keyframes =
-                keyframes.filter(|(at_ms, _)| is_moving && (from..=until).contains(at_ms));
-            let keyframes: Vec<(f64, String)> = keyframes
-                .map(|(at_ms, at)| (*at_ms, at.declaration(fades)))
+            let motion: Vec<(f64, String)> = self
+                .keyframes
+                .iter()
+                .filter(|(at_ms, _)| is_moving && (from..=until).contains(at_ms))
+                .map(|(at_ms, keyframe)| (*at_ms, keyframe.declaration(fades)))
                 .collect();
-            let [(_, first), between @ .., (_, end)] = keyframes.as_slice() else {
-                frame(from, &[VISIBLE]);
-                frame(until, &[final_visibility]);
-                continue;
-            };
-            // Moving sprites use linear timing, so an explicit keyframe must keep them hidden until
-            // now.
-            if from > 0.0 {
-                frame(from, &[HIDDEN]);
-            }
-            frame(from, &[VISIBLE, first]);
-            for (at_ms, declarations) in between {
-                frame(*at_ms, &[declarations]);
-            }
-            frame(until, &[final_visibility, end]);
+            frames.push_interval(from, until, &motion);
         }
+
         if is_in_still && self.visible_until_ms() < duration_ms {
-            frame(duration_ms, &[HIDDEN]);
+            frames.push(duration_ms, &[HIDDEN]);
         }
-        frames
+        frames.text
     }
 }
 
@@ -231,10 +215,25 @@ impl Keyframe {
     fn is_close_to(self, other: Keyframe) -> bool {
         match (self, other) {
             (Keyframe::At(a, opacity), Keyframe::At(b, other_opacity)) => {
-                a.distance(b) < TOLERANCE_PX && (opacity - other_opacity).abs() < 0.02
+                a.distance(b) < TOLERANCE_PX && (opacity - other_opacity).abs() < OPACITY_TOLERANCE
             }
-            (Keyframe::DashOffset(a), Keyframe::DashOffset(b)) => (a - b).abs() < 0.01,
+            (Keyframe::DashOffset(a), Keyframe::DashOffset(b)) => (a - b).abs() < DASH_TOLERANCE,
             _ => false,
+        }
+    }
+
+    /// Appends the keyframe to a start tag, as attributes.
+    fn write_attributes(self, out: &mut String, has_opacity: bool) {
+        match self {
+            Keyframe::At(at, opacity) => {
+                let _ = write!(out, " transform=\"{}\"", translate(at));
+                if has_opacity && opacity < 1.0 {
+                    let _ = write!(out, " opacity=\"{}\"", Fixed(opacity, 2));
+                }
+            }
+            Keyframe::DashOffset(offset) => {
+                let _ = write!(out, " stroke-dashoffset=\"{}\"", Fixed(offset, 3));
+            }
         }
     }
 
@@ -251,6 +250,64 @@ impl Keyframe {
             }
             Keyframe::DashOffset(offset) => format!("stroke-dashoffset:{}", Fixed(offset, 3)),
         }
+    }
+}
+
+/// A builder for the body of one `@keyframes` rule.
+struct FrameWriter {
+    text: String,
+    duration_ms: f64,
+    /// The offset of the last frame, in percent. Negative before the first.
+    last_percent: f64,
+}
+
+impl FrameWriter {
+    fn new(duration_ms: f64) -> FrameWriter {
+        FrameWriter {
+            text: String::new(),
+            duration_ms,
+            last_percent: -1.0,
+        }
+    }
+
+    fn push(&mut self, at_ms: f64, declarations: &[&str]) {
+        // Keyframe offsets must be distinct, so a jump takes 0.01% of the animation.
+        let percent = (at_ms / self.duration_ms * 100.0)
+            .max(self.last_percent + 0.01)
+            .min(100.0);
+        let _ = write!(
+            self.text,
+            "{}%{{{}}}",
+            Fixed(percent, 2),
+            declarations.join(";")
+        );
+        self.last_percent = percent;
+    }
+
+    /// Adds the frames for one visible interval. `motion` has the time and the declarations of each
+    /// keyframe in it.
+    fn push_interval(&mut self, from_ms: f64, until_ms: f64, motion: &[(f64, String)]) {
+        let final_visibility = if until_ms < self.duration_ms {
+            HIDDEN
+        } else {
+            VISIBLE
+        };
+        let [(_, first), between @ .., (_, last)] = motion else {
+            self.push(from_ms, &[VISIBLE]);
+            self.push(until_ms, &[final_visibility]);
+            return;
+        };
+
+        // Moving sprites use linear timing, so an explicit keyframe must keep them hidden until now.
+        if from_ms > 0.0 {
+            self.push(from_ms, &[HIDDEN]);
+        }
+
+        self.push(from_ms, &[VISIBLE, first]);
+        for (at_ms, declarations) in between {
+            self.push(*at_ms, &[declarations]);
+        }
+        self.push(until_ms, &[final_visibility, last]);
     }
 }
 
@@ -274,6 +331,7 @@ impl AnimationSheet {
         }
     }
 
+    /// Returns the number of the rule with these `frames`, and adds the rule if it is new.
     fn rule(&mut self, frames: String, is_interpolated: bool) -> usize {
         let timing = if is_interpolated {
             ";animation-timing-function:linear"
@@ -293,7 +351,9 @@ impl AnimationSheet {
         if self.rules.is_empty() {
             return String::new();
         }
-        let (name, seconds) = (self.name, Fixed(self.duration_ms / 1_000.0, 2));
+
+        let name = self.name;
+        let seconds = Fixed(self.duration_ms / 1_000.0, 2);
         let mut text = format!(":where(.animation *){{animation:{seconds}s step-end infinite}}\n");
         for (rule, (frames, timing)) in self.rules.iter().enumerate() {
             let _ = writeln!(
@@ -301,6 +361,7 @@ impl AnimationSheet {
                 "@keyframes {name}{rule}{{{frames}}}.{name}{rule}{{animation-name:{name}{rule}{timing}}}"
             );
         }
+
         let _ = writeln!(
             text,
             "@media (prefers-reduced-motion:reduce){{.animation *{{animation-play-state:paused;animation-delay:-{}s}}}}",

@@ -4,7 +4,7 @@ use raftworks_scenario::Run;
 use raftworks_sim::{ServerId, Time};
 
 use super::{Animation, RecordOptions, Recorder, captions};
-use crate::cluster::DisplayOptions;
+use crate::cluster::{CauseArrow, DisplayOptions};
 use crate::timeline::{Pacer, Progress, Stop, reading_ms};
 
 /// The simulated time that is animated before each step, in microseconds.
@@ -25,21 +25,23 @@ pub struct AnimationStep {
     /// Servers to mark as violators, each with its label.
     pub violators: Vec<(ServerId, String)>,
     /// Messages to draw, as in [`DisplayOptions::arrows`].
-    pub arrows: Vec<(ServerId, ServerId, String, bool)>,
+    pub arrows: Vec<CauseArrow>,
 }
 
 /// Records the last moments before each of `steps`, which must be in order and ahead of `run`, and
 /// pauses at each to show its caption.
 pub fn record_steps(mut run: Run, options: &RecordOptions, steps: &[AnimationStep]) -> Animation {
-    let lines = steps
+    let small_lines = steps
         .iter()
-        .map(|step| captions::small_lines(&step.caption, options.viewport));
+        .map(|step| captions::small_lines(&step.caption, options.viewport))
+        .max()
+        .unwrap_or(0);
     run.seek_time(options.from);
-    let mut recorder = Recorder::new(&run, options, lines.max().unwrap_or(0));
-    run.seek(
-        run.moment()
-            .min(steps.first().map_or(0, |step| step.moment)),
-    );
+    let mut recorder = Recorder::new(&run, options, small_lines);
+
+    // Seeking to the start of the range may have passed the first step.
+    let first_moment = steps.first().map_or(0, |step| step.moment);
+    run.seek(run.moment().min(first_moment));
 
     for (step, number) in steps.iter().zip(1..) {
         if options.is_animated() {
@@ -60,6 +62,8 @@ pub fn record_steps(mut run: Run, options: &RecordOptions, steps: &[AnimationSte
         recorder.captions.push(step.caption.clone());
         recorder.hold(&run, &Pacer::at(&run, run.world().now()), marks, pause_ms);
     }
+
+    // Each lead-in has added an empty caption.
     recorder.captions.retain(|caption| !caption.is_empty());
     recorder.finish()
 }

@@ -6,6 +6,7 @@ use std::fmt::{self, Display, Formatter};
 
 use crate::cluster::geometry::point;
 use crate::markup::number::Fixed;
+use crate::markup::svg::Point;
 
 /// The prefixes of the properties that become attributes. The others matter only in a page.
 const PRESENTATION_PROPERTIES: [&str; 7] = [
@@ -82,10 +83,7 @@ impl<'a> Element<'a> {
             };
             if property.starts_with("--") {
                 self.variables.insert(property, value);
-            } else if PRESENTATION_PROPERTIES
-                .iter()
-                .any(|prefix| property.starts_with(prefix))
-            {
+            } else if is_presentation_property(property) {
                 self.set(property, attribute_value(property, value));
             }
         }
@@ -118,17 +116,21 @@ impl<'a> Element<'a> {
         let mut result = String::new();
         while let Some((before, call)) = value.split_once("var(") {
             let (name, after) = call.split_once(')')?;
-            let inherited = || {
-                ancestors
-                    .iter()
-                    .rev()
-                    .find_map(|ancestor| ancestor.variables.get(name))
-            };
             result.push_str(before);
-            result.push_str(self.variables.get(name).or_else(inherited)?);
+            result.push_str(self.variable(name, ancestors)?);
             value = after;
         }
         Some(result + value)
+    }
+
+    /// Returns the value of a CSS variable, as declared for this element or the nearest ancestor.
+    fn variable<'e>(&'e self, name: &str, ancestors: &'e [Element<'_>]) -> Option<&'e String> {
+        self.variables.get(name).or_else(|| {
+            ancestors
+                .iter()
+                .rev()
+                .find_map(|ancestor| ancestor.variables.get(name))
+        })
     }
 
     /// Converts the dashes of a path with `pathLength="1"`, which only browsers support.
@@ -157,6 +159,12 @@ impl Display for Element<'_> {
     }
 }
 
+fn is_presentation_property(property: &str) -> bool {
+    PRESENTATION_PROPERTIES
+        .iter()
+        .any(|prefix| property.starts_with(prefix))
+}
+
 /// Rewrites a CSS value in the syntax of SVG 1.1.
 fn attribute_value(property: &str, value: String) -> String {
     match property {
@@ -179,10 +187,12 @@ fn mixed_color(value: &str) -> Option<String> {
         .strip_prefix("color-mix(in srgb, #")?
         .split_once(' ')?;
     let (percent, second) = rest.strip_suffix(')')?.split_once("%, #")?;
+
     let first = u32::from_str_radix(first, 16).ok()?.to_be_bytes();
     let second = u32::from_str_radix(second, 16).ok()?.to_be_bytes();
     let percent: u32 = percent.parse().ok()?;
 
+    // Six hex digits leave the first of the four bytes empty.
     let [red, green, blue] = [1, 2, 3].map(|channel| {
         (u32::from(first[channel]) * percent + u32::from(second[channel]) * (100 - percent)) / 100
     });
@@ -193,23 +203,23 @@ fn mixed_color(value: &str) -> Option<String> {
 fn path_length(path: &str) -> Option<f64> {
     match numbers(path)[..] {
         [_, _, radius, ..] if path.contains('A') => Some(TAU * radius),
-        [x0, y0, x1, y1, x2, y2] => {
-            let control = point(x1, y1);
-            let corner = |step| {
-                let position = f64::from(step) / f64::from(CURVE_SEGMENTS);
-                let near = point(x0, y0).lerp(control, position);
-                near.lerp(control.lerp(point(x2, y2), position), position)
-            };
-            Some(
-                (0..CURVE_SEGMENTS)
-                    .map(|step| corner(step).distance(corner(step + 1)))
-                    .sum(),
-            )
-        }
+        [x0, y0, x1, y1, x2, y2] => Some(curve_length(point(x0, y0), point(x1, y1), point(x2, y2))),
         _ => None,
     }
 }
 
+fn curve_length(from: Point, control: Point, to: Point) -> f64 {
+    let corner = |step| {
+        let position = f64::from(step) / f64::from(CURVE_SEGMENTS);
+        let near = from.lerp(control, position);
+        near.lerp(control.lerp(to, position), position)
+    };
+    (0..CURVE_SEGMENTS)
+        .map(|step| corner(step).distance(corner(step + 1)))
+        .sum()
+}
+
+/// Returns the numbers in path data or in a list of dashes.
 fn numbers(text: &str) -> Vec<f64> {
     text.split([' ', 'M', 'A', 'Q'])
         .filter_map(|number| number.parse().ok())

@@ -42,6 +42,7 @@ pub fn apply(svg: &str, css: &str, animation_css: &str) -> String {
         let declarations = sheet.cascade(&element, &ancestors);
         element.apply(&declarations, &ancestors);
         paint_rules.extend(element.resolve_paints(&ancestors));
+
         styled.extend([&element.to_string(), text]);
         if !element.is_empty {
             ancestors.push(element);
@@ -56,6 +57,7 @@ pub fn apply(svg: &str, css: &str, animation_css: &str) -> String {
     styled.replacen("</title>", &style, 1)
 }
 
+/// Returns the parts of `cluster.css` before and after [`CHARTS_MARKER`].
 fn split_sheet() -> (&'static str, &'static str) {
     let sheet = include_str!("../cluster.css");
     sheet.split_once(CHARTS_MARKER).unwrap_or((sheet, ""))
@@ -69,6 +71,7 @@ fn minify(mut rest: &str) -> String {
         rest = after.split_once("*/").map_or("", |(_, after)| after);
     }
     style.push_str(rest);
+
     let words: Vec<&str> = style.split_whitespace().collect();
     words.join(" ").replace("} ", "}\n")
 }
@@ -82,6 +85,8 @@ pub(crate) fn cluster_css() -> String {
 pub fn chart_css() -> String {
     let (before, charts) = split_sheet();
     let colors = before.split("@layer drawing {").next().unwrap_or_default();
+
+    // The split has removed the start of the comment with which `charts` begins.
     minify(&[colors, "/*", charts].concat())
 }
 

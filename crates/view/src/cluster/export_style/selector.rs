@@ -45,6 +45,7 @@ impl<'a> Selector<'a> {
             rest = &rest[..start];
         }
 
+        // Whatever is left ends with a combinator.
         if let Some(parent) = rest.strip_suffix("> ") {
             conditions.push(Condition::Parent(Selector::parse(parent)));
         } else if !rest.is_empty() {

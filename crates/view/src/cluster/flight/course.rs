@@ -8,20 +8,23 @@
 use raftworks_scenario::Details;
 use raftworks_sim::{Address, DeliveryOutcome, InFlightMessage, Tampering};
 
+use crate::cluster::Viewport;
 use crate::cluster::cells::{Cell, CellState, CellStyle};
 use crate::cluster::context::Context;
-use crate::cluster::geometry::{RoundedBox, Route, point};
+use crate::cluster::geometry::{RoundedBox, Route, Span, point};
 use crate::cluster::layout::{Layout, TWO_LINE_HEIGHT};
 use crate::cluster::links::{blocked_route, one_way_bar};
 use crate::cluster::message::{Contents, MessageShape};
 use crate::controls::is_cut;
-use crate::describe::WordsKind;
+use crate::describe::{MessageWords, WordsKind};
 use crate::markup::svg::Point;
 use crate::t;
 use crate::timeline::ShownMessage;
 
 /// The fractions of its free way that a message may leave out at each end.
 const TRIMS: [f64; 7] = [0.0, 0.1, 0.2, 0.3, 0.42, 0.55, 0.7];
+/// The bound that the trims at both ends must stay below together.
+const MAX_TOTAL_TRIM: f64 = 0.8;
 /// The number of steps in which a span is checked for overlaps.
 const SAMPLES: u32 = 8;
 /// The cost of leaving out the whole way, in pixels of overlap.
@@ -39,9 +42,9 @@ pub(in crate::cluster) struct Course {
     pub(in crate::cluster) shape: MessageShape,
     pub(super) route: Route,
     /// The positions on the route at which its arrow starts and ends.
-    pub(super) visible: (f64, f64),
+    pub(super) visible: Span,
     /// The positions on the route at which the message starts and ends.
-    span: (f64, f64),
+    span: Span,
     body: RoundedBox,
     /// The boxes of the sender and the receiver.
     ends: [RoundedBox; 2],
@@ -53,53 +56,49 @@ pub(in crate::cluster) struct Course {
     /// The row below the first wall on the way.
     wall: Option<usize>,
     /// The virtual times at which the message is sent and would arrive, in microseconds.
-    times_us: (f64, f64),
+    sent_us: f64,
+    arrives_us: f64,
 }
 
 impl Course {
     /// Routes a message as a dot. Returns `None` if one of its ends is not in the picture.
     pub(super) fn of_dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Option<Course> {
-        let (layout, message) = (cx.layout, shown.message);
+        let layout = cx.layout;
+        let message = shown.message;
         let (from, from_row) = origin(layout, message)?;
         let (to, to_row) = layout.endpoint(message.id.to)?;
         let wall = layout.seating.wall_between(from_row, to_row);
 
+        let servers = message.id.servers();
+        let is_blocked_one_way = servers
+            .is_some_and(|(from, to)| is_cut(cx.world, from, to) && !is_cut(cx.world, to, from));
+        let is_card_beside_server =
+            servers.is_none() && from_row == to_row && from.gap(to) < MIN_WAY * layout.font;
+
         let mut route = layout.route(from.center, to.center);
         let mut bar = 0.5;
-        if message
-            .id
-            .servers()
-            .is_some_and(|(from, to)| is_cut(cx.world, from, to) && !is_cut(cx.world, to, from))
-        {
+        if is_blocked_one_way {
             route = blocked_route(route, layout.font);
             bar = one_way_bar(route, [from, to]);
-        } else if message.id.servers().is_none()
-            && from_row == to_row
-            && from.gap(to) < MIN_WAY * layout.font
-        {
-            // Words would fill the gap between a card and the server beside it, and could not move.
-            let [one, other] = [0.5, -0.5].map(|side| route.bent(side * MIN_WAY * layout.font));
-            let offset = |route: Route| (route.at(0.5).y - layout.height / 2.0).abs();
-            route = if offset(one) < offset(other) {
-                one
-            } else {
-                other
-            };
+        } else if is_card_beside_server {
+            // Words would fill the gap between the two, and could not move.
+            route = bent_inward(layout, route);
         }
 
-        let receiver = message.id.servers().and_then(|(_, to)| cx.world.host(to));
+        let receiver = servers.and_then(|(_, to)| cx.world.host(to));
         let mut course = Course {
             is_futile: receiver.is_some_and(|host| !host.is_up()),
             bar,
             shape: dot(cx, shown),
             route,
-            visible: (0.0, 1.0),
-            span: (0.0, 1.0),
+            visible: Span::WHOLE,
+            span: Span::WHOLE,
             body: RoundedBox::default(),
             ends: [from, to],
             is_cut: message.outcome == DeliveryOutcome::Cut,
             wall,
-            times_us: (message.sent_at.0 as f64, message.arrives_at.0 as f64),
+            sent_us: message.sent_at.0 as f64,
+            arrives_us: message.arrives_at.0 as f64,
         };
         course.fit(cx, &[]);
         Some(course)
@@ -135,13 +134,14 @@ impl Course {
         if cost > MAX_COST && !self.is_cut && others.iter().any(|other| other.ends == self.ends) {
             for side in [1.4, -1.4] {
                 let mut detour = course.clone();
-                detour.route = self
-                    .route
-                    .bent(side * course.body.width.min(4.0 * cx.layout.font));
+                let bend = side * course.body.width.min(4.0 * cx.layout.font);
+                detour.route = self.route.bent(bend);
                 let detour_cost = detour.fit(cx, others);
+
                 let right = detour.route.at(0.5).x + detour.body.width / 2.0;
                 if detour_cost < cost && right <= cx.layout.status_left {
-                    (course, cost) = (detour, detour_cost);
+                    course = detour;
+                    cost = detour_cost;
                 }
             }
         }
@@ -154,7 +154,8 @@ impl Course {
 
     /// Returns the most explicit form of a message that has room to travel.
     fn fitting_shape(&self, cx: &Context<'_>, shown: &ShownMessage<'_>) -> Option<MessageShape> {
-        let (layout, route) = (cx.layout, self.route);
+        let layout = cx.layout;
+        let route = self.route;
 
         // Wide messages would cover each other where several meet at one server.
         let share = if cx.world.hosts().len() <= 3 {
@@ -162,12 +163,14 @@ impl Course {
         } else {
             0.34
         };
+
+        // If no wording fits, the last and narrowest one remains.
         let mut shape = self.shape.clone();
         let mut way = 0.0;
         for contents in wordings(cx, shown) {
             shape.contents = contents;
             let body = shape.body();
-            let (start, end) = route.free_span(body, self.ends);
+            let Span { start, end } = route.free_span(body, self.ends);
             way = (end - start) * route.length();
 
             let middle = body.at(route.at(start.midpoint(end)));
@@ -189,14 +192,14 @@ impl Course {
             return;
         };
         let body = self.shape.body();
-        if barrier(layout, self.route, body, self.wall, self.bar)
-            >= self.route.free_span(body, self.ends).0
-        {
+        let hits_wall_at = barrier(layout, self.route, body, self.wall, self.bar);
+        let leaves_sender_at = self.route.free_span(body, self.ends).start;
+        if hits_wall_at >= leaves_sender_at {
             return;
         }
 
+        // Head to the right, unless the logs leave too little room there.
         let from = self.ends[0].center;
-        let wall_y = layout.wall(row)[0].y;
         let reach = self.ends[0].width / 2.0 + body.width + layout.font;
         let right = (from.x + reach).min(layout.status_left - 2.0);
         let x = if right - from.x >= reach - 1.5 * layout.font {
@@ -204,8 +207,10 @@ impl Course {
         } else {
             from.x - reach
         };
-        let y =
-            wall_y - (wall_y - from.y).signum() * (body.height / 2.0 + 3.5).min(layout.pitch / 2.0);
+
+        let wall_y = layout.wall(row)[0].y;
+        let clearance = (body.height / 2.0 + 3.5).min(layout.pitch / 2.0);
+        let y = wall_y - (wall_y - from.y).signum() * clearance;
         let end = point(x - (x - from.x).signum() * body.width / 2.0, y);
         self.route = Route::straight(from, end);
     }
@@ -215,13 +220,14 @@ impl Course {
         self.body = self.shape.body();
         self.visible = self.route.free_span(RoundedBox::default(), self.ends);
 
-        let (start, end) = self.route.free_span(self.body.grown(2.0), self.ends);
+        let Span { start, end } = self.route.free_span(self.body.grown(2.0), self.ends);
         self.span = if self.is_cut {
             let end = barrier(cx.layout, self.route, self.body, self.wall, self.bar);
-            (start.min(end), end)
+            Span::new(start.min(end), end)
         } else {
+            // If the body does not fit between the ends, this leaves only the middle.
             let middle = start.midpoint(end);
-            (start.min(middle), end.max(middle))
+            Span::new(start.min(middle), end.max(middle))
         };
         self.shorten_span(cx, others)
     }
@@ -229,43 +235,53 @@ impl Course {
     /// Shortens the span as little as is needed to stay clear of the `others`. With reduced motion,
     /// shortens it to a single position. Returns the cost of the result.
     fn shorten_span(&mut self, cx: &Context<'_>, others: &[&Course]) -> f64 {
-        let (start, end) = self.span;
-        let at = |fraction: f64| start + (end - start) * fraction.clamp(0.0, 1.0);
+        let mut best = self.span;
+        let mut best_cost = f64::MAX;
+        for (span, trim) in self.candidate_spans(cx.viewport) {
+            // An overlap can only add to the cost, so such a candidate cannot win.
+            if TRIM_COST * trim >= best_cost {
+                continue;
+            }
+
+            self.span = span;
+            let cost = TRIM_COST * trim + self.overlap(cx.layout, others);
+            if cost < best_cost {
+                best = span;
+                best_cost = cost;
+            }
+        }
+
+        self.span = best;
+        best_cost
+    }
+
+    /// Returns the ways to shorten the span, each with how far it departs from the ideal one.
+    fn candidate_spans(&self, viewport: Viewport) -> Vec<(Span, f64)> {
+        let at = |fraction: f64| self.span.at(fraction.clamp(0.0, 1.0));
+        // A dot may overlap anything, so it is never trimmed.
         let trims = if self.shape.has_words() {
             &TRIMS[..]
         } else {
             &TRIMS[..1]
         };
 
-        // Each candidate is a span, and how far it departs from the ideal one.
         let mut candidates = Vec::new();
         for &first in trims {
-            if cx.viewport.reduced_motion {
+            if viewport.reduced_motion {
                 let ideal = if self.is_cut { 1.0 } else { 0.5 };
-                candidates.extend(
-                    [ideal - first, ideal + first].map(|rest| ((at(rest), at(rest)), first)),
-                );
+                for rest in [ideal - first, ideal + first] {
+                    candidates.push((Span::new(at(rest), at(rest)), first));
+                }
             } else if self.is_cut || self.is_futile {
-                candidates.push(((at(first), end), first));
+                // The message must reach the place where it is lost.
+                candidates.push((Span::new(at(first), self.span.end), first));
             } else {
-                let lasts = trims.iter().filter(|&last| first + last < 0.8);
-                candidates.extend(lasts.map(|last| ((at(first), at(1.0 - last)), first + last)));
+                for &last in trims.iter().filter(|&last| first + last < MAX_TOTAL_TRIM) {
+                    candidates.push((Span::new(at(first), at(1.0 - last)), first + last));
+                }
             }
         }
-
-        let mut best = (f64::MAX, self.span);
-        for (span, trim) in candidates {
-            if TRIM_COST * trim >= best.0 {
-                continue;
-            }
-            self.span = span;
-            let cost = TRIM_COST * trim + self.overlap(cx.layout, others);
-            if cost < best.0 {
-                best = (cost, span);
-            }
-        }
-        self.span = best.1;
-        best.0
+        candidates
     }
 
     /// Sums up by how many pixels the words of this message overlap something along its span.
@@ -273,10 +289,11 @@ impl Course {
         if !self.shape.has_words() {
             return 0.0;
         }
+
         let mut sum = 0.0;
         for step in 0..=SAMPLES {
             let progress = f64::from(step) / f64::from(SAMPLES);
-            let time_us = self.times_us.0 + progress * (self.times_us.1 - self.times_us.0);
+            let time_us = self.sent_us + progress * (self.arrives_us - self.sent_us);
             let area = self.area(progress).grown(1.5);
 
             // A decision slows the clock, so messages spend much of their time at the start.
@@ -291,10 +308,14 @@ impl Course {
 
     /// Returns the area that the message's words cover at a virtual time, if any.
     fn words_at(&self, time_us: f64) -> Option<RoundedBox> {
-        let (sent, arrives) = self.times_us;
         // A message that runs into a barrier stays there for a while.
-        let is_shown = sent <= time_us && (time_us <= arrives || self.is_cut);
-        is_shown.then(|| self.area((time_us - sent) / (arrives - sent).max(1.0)))
+        let is_shown = self.sent_us <= time_us && (time_us <= self.arrives_us || self.is_cut);
+        if !is_shown {
+            return None;
+        }
+
+        let progress = (time_us - self.sent_us) / (self.arrives_us - self.sent_us).max(1.0);
+        Some(self.area(progress))
     }
 
     /// Returns the position on the route at this `progress` through the network.
@@ -305,9 +326,10 @@ impl Course {
         } else {
             progress
         };
-        self.span.0 + (self.span.1 - self.span.0) * progress.min(1.0)
+        self.span.at(progress.min(1.0))
     }
 
+    /// Returns the box of the message at this `progress`, kept clear of the left edge of the picture.
     pub(in crate::cluster) fn area(&self, progress: f64) -> RoundedBox {
         let mut at = self.route.at(self.place(progress));
         at.x = at.x.max(self.body.width / 2.0 + 2.0);
@@ -315,6 +337,7 @@ impl Course {
     }
 }
 
+/// Returns whether the attacker has sent `message`, rather than only altered it.
 fn is_injected(message: &InFlightMessage) -> bool {
     message
         .tampering
@@ -329,27 +352,34 @@ fn origin(layout: &Layout, message: &InFlightMessage) -> Option<(RoundedBox, usi
     }
 }
 
+/// Bends `route` toward the middle row of the picture.
+fn bent_inward(layout: &Layout, route: Route) -> Route {
+    let [one, other] = [0.5, -0.5].map(|side| route.bent(side * MIN_WAY * layout.font));
+    let offset = |route: Route| (route.at(0.5).y - layout.height / 2.0).abs();
+    if offset(one) < offset(other) {
+        one
+    } else {
+        other
+    }
+}
+
 /// Returns the position at which `body` runs into the wall above a row, or else a cut's `bar`.
 fn barrier(layout: &Layout, route: Route, body: RoundedBox, wall: Option<usize>, bar: f64) -> f64 {
     let Some(row) = wall else {
         let cut = RoundedBox::disc(route.at(bar), 4.0);
-        return bar
-            * route
-                .section(0.0, bar)
-                .search(&|at| body.at(at).gap(cut) <= 0.0);
+        let to_bar = route.section(0.0, bar);
+        return bar * to_bar.search(&|at| body.at(at).gap(cut) <= 0.0);
     };
 
     // Messages cross the middle section of a wall.
     let corners = layout.wall(row);
-    let (left, right) = (corners[corners.len() / 2 - 1], corners[corners.len() / 2]);
+    let left = corners[corners.len() / 2 - 1];
+    let right = corners[corners.len() / 2];
     let depth = |at: Point| {
-        at.y - left
-            .lerp(
-                right,
-                ((at.x - left.x) / (right.x - left.x)).clamp(0.0, 1.0),
-            )
-            .y
+        let along = ((at.x - left.x) / (right.x - left.x)).clamp(0.0, 1.0);
+        at.y - left.lerp(right, along).y
     };
+
     let side = depth(route.at(0.0)).signum();
     route.search(&|at| side * depth(at) <= body.height / 2.0 + 3.0)
 }
@@ -372,28 +402,31 @@ fn dot(cx: &Context<'_>, shown: &ShownMessage<'_>) -> MessageShape {
 
 /// Returns the ways to show a message with words, from the widest to the narrowest.
 fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
-    let (layout, words) = (cx.layout, shown.words);
-    if words.entries.is_empty() {
-        let mut texts = vec![words.text.to_string(), words.short_text.to_string()];
-        if let Address::Server(server) = shown.message.id.from
-            && is_injected(shown.message)
-        {
-            texts.insert(0, t!("drawing-posing-as", words = words.text, server));
-        }
-        return texts.into_iter().map(Contents::Words).collect();
+    let words = shown.words;
+    if !words.entries.is_empty() {
+        return cell_wordings(cx, words);
     }
 
-    let details = cx.cell_details();
-    let lines = if cx.shows(Details::TERMS) && layout.cell_height >= TWO_LINE_HEIGHT {
-        2.4
-    } else {
-        1.7
-    };
+    let mut texts = vec![words.text.to_string(), words.short_text.to_string()];
+    if let Address::Server(server) = shown.message.id.from
+        && is_injected(shown.message)
+    {
+        texts.insert(0, t!("drawing-posing-as", words = words.text, server));
+    }
+    texts.into_iter().map(Contents::Words).collect()
+}
+
+/// Returns the ways to show the entries of a message, each with one cell fewer than the last.
+fn cell_wordings(cx: &Context<'_>, words: &MessageWords) -> Vec<Contents> {
+    let layout = cx.layout;
+    let has_two_lines = cx.shows(Details::TERMS) && layout.cell_height >= TWO_LINE_HEIGHT;
+    let height_ems = if has_two_lines { 2.4 } else { 1.7 };
     let style = CellStyle {
         width: 3.2 * layout.font,
-        height: lines * layout.font,
-        details,
+        height: height_ems * layout.font,
+        details: cx.cell_details(),
     };
+
     let mut entries: Vec<_> = words.entries.iter().collect();
     let mut wordings = Vec::new();
     while !entries.is_empty() {
@@ -408,7 +441,10 @@ fn wordings(cx: &Context<'_>, shown: &ShownMessage<'_>) -> Vec<Contents> {
             style,
             more: words.entry_count - entries.len() as u64,
         });
-        entries.remove(entries.iter().position(|entry| !entry.is_main).unwrap_or(0));
+
+        // The most interesting entries are the last to go.
+        let dropped = entries.iter().position(|entry| !entry.is_main).unwrap_or(0);
+        entries.remove(dropped);
     }
     wordings
 }

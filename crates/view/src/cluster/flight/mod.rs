@@ -9,6 +9,7 @@ use raftworks_sim::{DeliveryOutcome, InFlightMessage, MessageId};
 
 use self::course::Course;
 use super::context::{Context, tone_class};
+use super::geometry::Span;
 use super::{Pose, SvgPart, classes};
 use crate::describe::{self, MessageWords, WordsKind};
 use crate::markup::svg::Drawing;
@@ -50,19 +51,22 @@ pub(super) struct Flight {
 /// Returns the flights of the messages to draw, in the pacer's order. Those in `known` keep their way.
 pub(super) fn update(cx: &Context<'_>, mut known: Vec<Flight>) -> Vec<Flight> {
     let messages: Vec<ShownMessage<'_>> = cx.pacer.messages().collect();
+
+    // With powers of two, a dot that is drawn at one stride is also drawn at every smaller one.
     let stride = messages.len().div_ceil(MAX_DOTS).next_power_of_two() as u64;
+
     let mut flights = Vec::new();
     let mut unplanned: Vec<(usize, Course)> = Vec::new();
-
     for (position, shown) in messages.iter().enumerate() {
         let state = FlightState::new(cx, shown);
         if !is_drawn(cx, shown, state, stride) {
             continue;
         }
-        if let Some(index) = known
+
+        let continued = known
             .iter()
-            .position(|flight| flight.continues_as(shown, state))
-        {
+            .position(|flight| flight.continues_as(shown, state));
+        if let Some(index) = continued {
             let mut flight = known.swap_remove(index);
             flight.position = position;
             if std::mem::replace(&mut flight.state, state) != state {
@@ -77,12 +81,11 @@ pub(super) fn update(cx: &Context<'_>, mut known: Vec<Flight>) -> Vec<Flight> {
         }
     }
 
+    // New messages are planned last, so that they can avoid all that keep their way.
     for (position, dot) in unplanned {
         let flight = Flight::new(cx, &messages[position], position, dot, &flights);
-        flights.insert(
-            flights.partition_point(|other| other.position < position),
-            flight,
-        );
+        let rank = flights.partition_point(|other| other.position < position);
+        flights.insert(rank, flight);
     }
     flights
 }
@@ -100,12 +103,16 @@ fn is_drawn(cx: &Context<'_>, shown: &ShownMessage<'_>, state: FlightState, stri
     }
 
     let flickers = cx.viewport.is_playing && (cx.viewport.reduced_motion || cx.pacer.is_skipping());
+    if flickers && !shown.is_important && !state.is_held {
+        return false;
+    }
+
+    // Sampling by ID keeps the same dots from one repaint to the next.
     let id = shown.message.id;
     let link = id
         .servers()
         .map_or(0, |(from, to)| from.0.wrapping_add(to.0));
-    (shown.is_important || state.is_held || !flickers)
-        && link.wrapping_add(id.number.into()).is_multiple_of(stride)
+    link.wrapping_add(id.number.into()).is_multiple_of(stride)
 }
 
 impl FlightState {
@@ -128,8 +135,12 @@ impl Flight {
         dot: Course,
         others: &[Flight],
     ) -> Flight {
-        let others = others.iter().filter(|other| other.course.shape.has_words());
-        let worded: Vec<&Course> = others.map(|other| &other.course).collect();
+        let worded: Vec<&Course> = others
+            .iter()
+            .map(|other| &other.course)
+            .filter(|course| course.shape.has_words())
+            .collect();
+
         let mut flight = Flight {
             id: shown.message.id,
             position,
@@ -166,6 +177,7 @@ impl Flight {
         } else {
             1.0
         };
+
         // A lost message stays solid for two thirds of its time.
         let fade = shown
             .loss
@@ -175,23 +187,30 @@ impl Flight {
 
     /// Returns the pose of the arrow, which is colored as far as the message has come.
     pub(super) fn arrow_pose(&self, progress: f64) -> Pose {
-        let (start, end) = self.course.visible;
-        Pose::Stroke(
-            ((self.course.place(progress) - start) / (end - start).max(f64::EPSILON))
-                .clamp(0.0, 1.0),
-        )
+        let Span { start, end } = self.course.visible;
+        let covered = (self.course.place(progress) - start) / (end - start).max(f64::EPSILON);
+        Pose::Stroke(covered.clamp(0.0, 1.0))
     }
 
     fn draw(&mut self, cx: &Context<'_>, shown: &ShownMessage<'_>) {
-        let (state, message) = (self.state, shown.message);
+        self.part = Rc::new(self.draw_message(shown.message));
+
+        let has_arrow = self.course.shape.has_words()
+            || (self.state.has_words && cx.layout.ring.is_none())
+            || self.state.is_selected;
+        self.arrow = has_arrow.then(|| Rc::new(self.draw_arrow()));
+    }
+
+    fn draw_message(&self, message: &InFlightMessage) -> SvgPart {
+        let state = self.state;
+        let shape = &self.course.shape;
+
         let mut drawing = Drawing::default();
-        self.course.shape.draw(&mut drawing);
+        shape.draw(&mut drawing);
         if state.is_lost {
-            self.course.shape.draw_cross(&mut drawing);
-        } else if state.is_held && self.course.shape.has_words() {
-            self.course
-                .shape
-                .draw_note(&mut drawing, t!("drawing-held"));
+            shape.draw_cross(&mut drawing);
+        } else if state.is_held && shape.has_words() {
+            shape.draw_note(&mut drawing, t!("drawing-held"));
         }
 
         let states = [
@@ -200,48 +219,38 @@ impl Flight {
             (message.tampering.is_some(), "forged"),
             (state.is_selected, "chosen"),
         ];
-        let class = classes(&[&self.course.shape.class()], &states);
+        let class = classes(&[&shape.class()], &states);
+
         let mut part = if state.is_lost {
             SvgPart::decorative(self.key(), class, drawing)
         } else {
+            let target = Selection::Message(self.id);
             SvgPart::button(
                 self.key(),
                 class,
                 drawing,
-                Selection::Message(self.id),
+                target,
                 &accessible_name(message),
             )
         };
         part.is_transient = true;
-
-        self.part = Rc::new(part);
-        let has_arrow =
-            self.course.shape.has_words() || (state.has_words && cx.layout.ring.is_none());
-        self.arrow = (has_arrow || state.is_selected).then(|| Rc::new(self.draw_arrow()));
+        part
     }
 
     /// Draws the route, which shows where the message is going even in a still frame.
     fn draw_arrow(&self) -> SvgPart {
-        let route = self
-            .course
-            .route
-            .section(self.course.visible.0, self.course.visible.1);
+        let shape = &self.course.shape;
+        let Span { start, end } = self.course.visible;
+        let route = self.course.route.section(start, end);
+
         let mut drawing = Drawing::default();
         if !self.state.is_lost && !self.state.is_cut {
             drawing.path("line", &route.path(), None);
-            drawing.path(
-                "tip",
-                &route.arrowhead(0.3 * self.course.shape.font + 3.5),
-                None,
-            );
+            drawing.path("tip", &route.arrowhead(0.3 * shape.font + 3.5), None);
         }
-        drawing.unit_path("trail", &route.path(), 0.135 * self.course.shape.font);
+        drawing.unit_path("trail", &route.path(), 0.135 * shape.font);
 
-        let always = [
-            "route",
-            &term_class(self.course.shape.color),
-            tone_class(self.course.shape.tone),
-        ];
+        let always = ["route", &term_class(shape.color), tone_class(shape.tone)];
         let class = classes(&always, &[(self.state.is_lost, "is-broken-off")]);
         SvgPart {
             is_transient: true,

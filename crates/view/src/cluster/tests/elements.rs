@@ -50,6 +50,7 @@ fn the_status_line_states_the_role_the_faults_and_the_topic() {
         screen.play_until(|screen| screen.pacer.labels().next().is_none());
         assert_eq!(screen.text("status-2"), expected);
     }
+
     assert!(
         after("disk 2 stuck")
             .part("server-2")
@@ -137,6 +138,7 @@ fn a_violation_shows_both_values_in_a_red_column() {
     screen.pacer.reset(&screen.run, screen.run.world().now());
     screen.options.violation_labels = vec![(ServerId(2), "entry 4 differs".to_owned())];
     screen.paint();
+
     assert!(screen.text("log-1").ends_with("z=1") && screen.text("log-2").ends_with("z=2"));
     assert!(screen.part("columns").markup.contains("disputed"));
     assert_eq!(
@@ -185,6 +187,7 @@ fn each_link_fault_has_its_own_style_and_label() {
         assert_eq!(screen.text("faults"), label);
         assert!(screen.part("link-1-2").accessible_name.ends_with(name));
     }
+
     assert_eq!(
         Screen::new(LAPTOP, "servers 5; loss 30%", 0)
             .all("lossy")
@@ -201,9 +204,11 @@ fn a_ring_offers_the_links_of_the_selected_server() {
         100,
     );
     assert_eq!(screen.all("link").len(), 25);
+
     screen.options.selection = Selection::Server(ServerId(2));
     screen.paint();
     assert_eq!(screen.all("offered").len(), 24);
+
     assert_eq!(
         Screen::new(PHONE, "servers 100; at 1ms timeout 1", 1)
             .all("candidate")
@@ -245,6 +250,7 @@ fn initial_writes_are_not_attributed_to_the_user() {
     screen.options.setup_requests = 1;
     screen.seek(1_100);
     assert_eq!(screen.text("client-0"), "you");
+
     screen.act("write x=2");
     screen.seek(2_000);
     assert_eq!(screen.text("client-0"), "you: x=2 succeeded");
@@ -261,6 +267,7 @@ fn the_name_of_a_button_starts_with_its_visible_text() {
                 .accessible_name
                 .starts_with("S1 term 1, leader, last index")
         );
+
         for part in screen
             .parts
             .iter()
@@ -291,8 +298,12 @@ fn a_long_key_does_not_hide_the_value_of_a_request() {
     assert!(screen.text("client-0").ends_with("got a…=10"));
 
     screen.act("write accountbalance=25");
-    let mut messages = screen.pacer.messages();
-    assert!(messages.any(|shown| &*shown.words.text == "a…=25"));
+    assert!(
+        screen
+            .pacer
+            .messages()
+            .any(|shown| &*shown.words.text == "a…=25")
+    );
 }
 
 #[test]
@@ -421,8 +432,8 @@ fn a_new_leader_commits_its_no_op_and_sends_a_missed_write_on_top_of_the_stack()
 
     screen.play_until(|screen| {
         assert!(!screen.part("log-3").markup.contains("unsynced"));
-        let messages = screen.all("worded");
-        messages
+        screen
+            .all("worded")
             .iter()
             .any(|part| screen.text(&part.key) == "1 x=1 +1")
     });

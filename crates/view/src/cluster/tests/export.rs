@@ -32,6 +32,7 @@ fn assert_well_formed(svg: &str) {
         svg.matches("<text ").count(),
         svg.matches("</text>").count()
     );
+
     let used = svg.split("class=\"f").skip(1);
     for rule in used.filter_map(|rest| rest.split([' ', '"']).next()) {
         if rule.chars().all(|letter| letter.is_ascii_digit()) {
@@ -44,6 +45,7 @@ fn assert_well_formed(svg: &str) {
 fn still_image_has_no_animation() {
     let still = record_cluster("servers 5\nclient pause 20ms\n", 1_003_000, 1_003_000);
     assert_eq!((still.css.as_str(), still.duration_ms), ("", 0.0));
+
     let svg = still.to_svg(Some("dark"));
     assert_well_formed(&svg);
     assert!(svg.contains("stroke-dashoffset") && svg.contains("data-theme=\"dark\""));
@@ -59,6 +61,7 @@ fn animation_shows_captions_long_enough_to_read() {
         animation.alt_text(),
         "One asks for votes. So it begins. It leads."
     );
+
     let needed: f64 = animation
         .captions
         .iter()
@@ -69,9 +72,11 @@ fn animation_shows_captions_long_enough_to_read() {
         "{} ms",
         animation.duration_ms
     );
+
     let svg = animation.to_svg(None);
     assert_well_formed(&svg);
     assert!(svg.contains(">So it begins.</text>"));
+
     // Vote messages move, and are visible only while in flight.
     assert!(svg.contains("transform:translate(") && svg.contains("visibility=\"hidden\""));
     assert!(animation.css.contains("prefers-reduced-motion"));
@@ -81,7 +86,9 @@ fn animation_shows_captions_long_enough_to_read() {
 fn heartbeats_reuse_sprites() {
     let markup = |until_us| record_cluster("servers 3\n", 1_000_000, until_us).markup;
     let messages = |svg: &str| svg.matches("message t").count();
-    let (short, long) = (markup(1_200_000), markup(1_900_000));
+    let short = markup(1_200_000);
+    let long = markup(1_900_000);
+
     assert!(messages(&short) > 0);
     assert!(
         messages(&long) <= messages(&short) + 2,
@@ -120,6 +127,7 @@ fn sequence_animation_moves_only_the_playhead() {
         1,
         "only the playhead moves"
     );
+
     let still = record_subject(ImageSubject::Sequence, text, (500_000, 500_000)).to_svg(None);
     assert!(!still.contains("@keyframes") && still.contains("var(--t1)"));
 }

@@ -26,14 +26,13 @@ fn for_each_screen(check: impl Fn(&Screen, &Layout)) {
             "servers {count}; at 0s timeout 1; at 50ms write a-long-key=WWWWWWWW to 1; at 50ms clock 1 rate 50%"
         );
         let mut screen = Screen::new(PHONE, &scenario, 90);
-        for (size, is_presentation) in SIZES
-            .into_iter()
-            .flat_map(|size| [(size, false), (size, true)])
-        {
-            screen.viewport = size;
-            screen.options.is_presentation = is_presentation;
-            screen.paint();
-            check(&screen, &screen.painter.layout);
+        for size in SIZES {
+            for is_presentation in [false, true] {
+                screen.viewport = size;
+                screen.options.is_presentation = is_presentation;
+                screen.paint();
+                check(&screen, &screen.painter.layout);
+            }
         }
     }
 }
@@ -41,6 +40,12 @@ fn for_each_screen(check: impl Fn(&Screen, &Layout)) {
 fn pairs(layout: &Layout) -> impl Iterator<Item = (ServerId, ServerId)> {
     let count = layout.seating.order.len() as u64;
     (1..=count).flat_map(|b| (1..b).map(move |a| (ServerId(a), ServerId(b))))
+}
+
+/// Returns the value of a numeric attribute of an SVG element.
+fn number(element: &str, name: &str) -> Option<f64> {
+    let (_, rest) = element.split_once(&format!(" {name}=\""))?;
+    rest.split('"').next()?.parse().ok()
 }
 
 #[test]
@@ -59,6 +64,7 @@ fn servers_and_cards_are_apart_and_left_of_the_logs() {
                 "{layout:?}"
             );
         }
+
         if layout.ring.is_none() {
             assert_eq!(layout.cards.len(), 1, "{layout:?}");
             assert!(layout.label_height() + layout.cell_height < layout.lane_height);
@@ -95,30 +101,23 @@ fn text_is_legible_and_inside_the_picture() {
                 !part.markup.contains("width=\"-") && !part.markup.contains("height=\"-"),
                 "{part:?}"
             );
+
             for element in part
                 .markup
                 .split('<')
                 .filter(|element| element.starts_with("text"))
             {
-                let number = |name: &str| {
-                    element
-                        .split(&format!(" {name}=\""))
-                        .nth(1)?
-                        .split('"')
-                        .next()?
-                        .parse::<f64>()
-                        .ok()
-                };
-                let size = number("font-size").unwrap();
-                let width = number("textLength")
+                let size = number(element, "font-size").unwrap();
+                let width = number(element, "textLength")
                     .unwrap_or(text::width(element.split_once('>').unwrap().1, size));
                 let overhang = if element.contains("\"start\"") {
                     width
                 } else {
                     width / 2.0
                 };
+
                 assert!(
-                    size >= MIN_FONT && number("x").unwrap() + overhang <= layout.width,
+                    size >= MIN_FONT && number(element, "x").unwrap() + overhang <= layout.width,
                     "{element}"
                 );
                 if part.key == "log-1" {
@@ -155,12 +154,12 @@ fn a_tap_selects_any_lane_and_any_link() {
         let layout = &screen.painter.layout;
         let tap = |at| screen.painter.selection_at(&screen.pacer, at, 16.0);
         assert!(layout.ring.is_none());
+
         for (a, b) in pairs(layout) {
-            let mut along = (1..10).map(|tenth| tap(layout.link(a, b).at(f64::from(tenth) / 10.0)));
-            assert!(
-                along.any(|hit| hit == Selection::Link(a, b)),
-                "{a}-{b} of {count}"
-            );
+            let is_hit = (1..10)
+                .map(|tenth| tap(layout.link(a, b).at(f64::from(tenth) / 10.0)))
+                .any(|hit| hit == Selection::Link(a, b));
+            assert!(is_hit, "{a}-{b} of {count}");
             assert_eq!(
                 tap(Point {
                     x: 350.0,
@@ -210,6 +209,7 @@ fn a_partition_has_one_wall_for_each_boundary() {
             order(&screen) == seats && screen.all("partition").is_empty(),
             "healing moves nobody"
         );
+
         screen.seek(0);
         assert_eq!(order(&screen), [1, 2, 3, 4, 5]);
     }
@@ -226,6 +226,7 @@ fn each_client_is_on_the_side_of_its_server() {
         for client in 0..3 {
             screen.act(&format!("write x=1 to {} from client {client}", 3 - client));
         }
+
         let layout = &screen.painter.layout;
         for client in 0..3 {
             let (_, row) = layout.endpoint(Address::Client(ClientId(client))).unwrap();
@@ -250,6 +251,7 @@ fn the_window_follows_the_caption_or_the_end_until_it_is_moved() {
     screen.painter.scroll_logs(LogScroll::By(-2));
     screen.seek(900);
     assert_eq!(screen.painter.window.first, end - 2);
+
     screen.painter.scroll_logs(LogScroll::Pages(-99));
     screen.paint();
     assert_eq!(screen.text("log-head"), "1 2 3 4 follow ›");

@@ -102,6 +102,7 @@ fn check_labels(screen: &Screen) {
         if shown.label.tone != Tone::Refusal && screen.all("log").is_empty() {
             continue;
         }
+
         for &(id, index) in &shown.label.outlined {
             let host = world.host(id).unwrap();
             let title = &world.scenario().title;

@@ -70,6 +70,7 @@ impl Screen {
             .advance(&mut self.run, &mut screen_ms, Plan::default())
             .can_continue()
         {}
+
         if !self
             .painter
             .is_current(self.run.world(), &self.pacer, self.viewport)
@@ -115,19 +116,21 @@ impl Screen {
 
     /// Returns the parts that have a CSS class.
     fn all(&self, class: &str) -> Vec<&SvgPart> {
-        let parts = self.parts.iter().map(|part| &**part);
-        parts
+        self.parts
+            .iter()
+            .map(|part| &**part)
             .filter(|part| part.class.split(' ').any(|name| name == class))
             .collect()
     }
 
     /// Returns the visible text of a part.
     fn text(&self, key: &str) -> String {
-        let pieces = self
-            .part(key)
+        self.part(key)
             .markup
             .split('<')
-            .filter_map(|tag| Some(tag.split_once('>')?.1));
-        pieces.collect::<String>().trim().to_owned()
+            .filter_map(|tag| Some(tag.split_once('>')?.1))
+            .collect::<String>()
+            .trim()
+            .to_owned()
     }
 }

@@ -12,12 +12,11 @@ use crate::selection::Selection;
 /// Returns the areas of the messages with words.
 fn worded_areas(screen: &Screen) -> Vec<RoundedBox> {
     let shown: Vec<_> = screen.pacer.messages().collect();
-    let flights = screen
+    screen
         .painter
         .flights
         .iter()
-        .filter(|flight| flight.course.shape.has_words());
-    flights
+        .filter(|flight| flight.course.shape.has_words())
         .map(|flight| flight.course.area(shown[flight.position].progress))
         .collect()
 }
@@ -40,14 +39,11 @@ fn a_broadcast_covers_neither_itself_nor_a_server() {
                         .count()
                         == count - 1
                 });
+
                 let areas = worded_areas(&screen);
                 for (index, area) in areas.iter().enumerate() {
-                    for other in screen
-                        .painter
-                        .layout
-                        .obstacles()
-                        .chain(areas[..index].to_vec())
-                    {
+                    let obstacles = screen.painter.layout.obstacles();
+                    for other in obstacles.chain(areas[..index].to_vec()) {
                         assert!(
                             area.gap(other) > -2.0,
                             "{kind} of {candidate} in {count}: {area:?} {other:?}"
@@ -70,6 +66,7 @@ fn duplicates_travel_apart_and_can_be_selected() {
     screen.play(100.0);
     let after = worded_areas(&screen);
     assert!(after[0].gap(after[1]) > 0.0 && after[0].center.y > before[0].center.y);
+
     for (area, flight) in after.iter().zip(&screen.painter.flights) {
         assert_eq!(
             screen.painter.selection_at(&screen.pacer, area.center, 8.0),
@@ -86,6 +83,7 @@ fn a_message_dies_at_the_wall_and_fades() {
         0,
     );
     screen.play_until(|screen| screen.all("lost").len() == 3);
+
     let wall = screen.painter.layout.wall(2)[0].y;
     for part in screen.all("lost") {
         assert!(part.markup.contains("cross") && part.control.is_none());
@@ -93,6 +91,7 @@ fn a_message_dies_at_the_wall_and_fades() {
             matches!(screen.pose(&part.key), Pose::At(at, 1.0) if (10.0..20.0).contains(&(wall - at.y)))
         );
     }
+
     screen
         .play_until(|screen| matches!(screen.pose(&screen.all("lost")[0].key), Pose::At(_, ..0.7)));
 }
@@ -106,7 +105,9 @@ fn the_messages_of_an_isolated_server_stay_on_its_side() {
             0,
         );
         screen.play_until(|screen| !screen.all("lost").is_empty());
-        let (layout, areas) = (&screen.painter.layout, worded_areas(&screen));
+
+        let layout = &screen.painter.layout;
+        let areas = worded_areas(&screen);
         assert!(!areas.is_empty());
         for area in areas {
             assert!(area.center.y + area.height / 2.0 < layout.wall(1)[0].y);
@@ -138,6 +139,7 @@ fn with_reduced_motion_the_same_words_rest() {
     let [mut moving, mut resting] =
         [(); 2].map(|()| Screen::new(PHONE, "servers 5; at 1ms timeout 1", 0));
     resting.viewport.reduced_motion = true;
+
     let mut poses = std::collections::BTreeMap::new();
     for _ in 0..60 {
         moving.play(100.0);
@@ -165,6 +167,7 @@ fn a_forged_message_comes_from_the_attacker() {
             .messages()
             .any(|shown| shown.message.tampering == Some(Tampering::Forged))
     });
+
     let key = &screen.all("forged")[0].key;
     assert!(screen.text(key).ends_with("as S3") && screen.text("attacker") == "attacker");
     assert!(matches!(screen.pose(key), Pose::At(at, _) if at.y < LAPTOP.height / 2.0));
@@ -190,11 +193,13 @@ fn unchanged_parts_are_reused_and_match_a_fresh_drawing() {
         "servers 7; at 1ms timeout 1; at 50ms write x=1 to 1; at 80ms crash 1",
         0,
     );
-    let (mut kept, mut total) = (0, 0);
+    let mut kept = 0;
+    let mut total = 0;
     for _ in 0..80 {
         let before = screen.parts.clone();
         screen.play(200.0);
         screen.paint();
+
         let fresh = Painter::default().paint(
             screen.run.world(),
             &screen.pacer,
@@ -211,6 +216,7 @@ fn unchanged_parts_are_reused_and_match_a_fresh_drawing() {
             old_positions.is_sorted_by(|a, b| a < b),
             "keys are unique and keep their order"
         );
+
         kept += screen
             .parts
             .iter()
@@ -235,6 +241,7 @@ fn mixed_faults_keep_keys_unique_and_messages_in_the_picture() {
         "load on",
         "snapshot all",
     ];
+
     for (seed, count) in [3, 4, 5, 8, 12].into_iter().enumerate() {
         let mut screen = Screen::new(
             PHONE,
@@ -246,6 +253,7 @@ fn mixed_faults_keep_keys_unique_and_messages_in_the_picture() {
                 screen.act(faults[(seed + frame / 10) % faults.len()]);
             }
             screen.play(300.0);
+
             let poses = screen.painter.poses(screen.run.world(), &screen.pacer);
             for (index, (part, pose)) in screen.parts.iter().zip(poses).enumerate() {
                 assert_eq!(screen.position(&part.key), index, "{}", part.key);

@@ -17,6 +17,7 @@ pub(super) fn label(step: &Step<'_>, note: Note) -> Option<Label> {
     if let Some(refusal) = Refusal::of(step.world, step.host.id(), note) {
         return refusal.routine.is_none().then(|| refusal.label(step));
     }
+
     let (kind, text) = match note {
         Note::PreElectionStarted { .. } if is_forced_timeout(step) => (
             LabelKind::PreElection,
@@ -95,11 +96,13 @@ fn election_text(step: &Step<'_>, reason: ElectionReason) -> String {
 }
 
 fn win_text(step: &Step<'_>) -> Option<String> {
-    let counts = step.notes().filter_map(|note| match note {
-        Note::VoteCounted { votes, .. } => Some(votes),
-        _ => None,
-    });
-    let votes = counts.last()?;
+    let votes = step
+        .notes()
+        .filter_map(|note| match note {
+            Note::VoteCounted { votes, .. } => Some(votes),
+            _ => None,
+        })
+        .last()?;
 
     // Without these rules, the votes need not come from different servers of this configuration.
     let disabled = step.world.ever_disabled_rules();
@@ -116,11 +119,13 @@ fn win_text(step: &Step<'_>) -> Option<String> {
 }
 
 fn step_down_text(step: &Step<'_>, reason: StepDownReason) -> String {
+    // This label outranks that of a vote in the same event, so it has to mention the vote.
     for note in step.notes() {
         if let Note::VoteGranted { candidate, .. } = note {
             return t!("does-step-down.vote", candidate);
         }
     }
+
     match reason {
         StepDownReason::HigherTerm { term, .. } if step.shows(Details::TERMS) => fitting(
             t!("does-step-down.term", term),

@@ -2,7 +2,7 @@
 
 use raftworks_scenario::{Details, ScenarioWorld};
 use raftworks_sim::{
-    Command, CommandKind, Configuration, Entry, Index, LogView, Payload, ServerId, Term,
+    Command, CommandKind, Configuration, Entry, Host, Index, LogView, Payload, ServerId, Term,
 };
 
 use crate::markup::shorten;
@@ -136,9 +136,12 @@ pub(super) fn main_entry<'a>(
 
 /// Returns whether an earlier entry of `log` holds the same request, as it may after a retry.
 pub(super) fn is_duplicate(log: LogView<'_>, entry: &Entry<Command>) -> bool {
-    let earlier = log.range(Index(1), entry.index).rev().skip(1);
-    let mut commands = earlier.take(MAX_SEARCHED).filter_map(Entry::command);
-    commands.any(|command| Some(command) == entry.command())
+    log.range(Index(1), entry.index)
+        .rev()
+        .skip(1)
+        .take(MAX_SEARCHED)
+        .filter_map(Entry::command)
+        .any(|command| Some(command) == entry.command())
 }
 
 /// The difference between a configuration entry and the configuration before it.
@@ -172,12 +175,14 @@ impl Change {
         if old.is_joint() {
             return Change::LeaveJoint;
         }
+
         let mut changed = new.all();
         changed.retain(|&id| !old.contains(id) || old.is_voter(id) != new.is_voter(id));
         changed.extend(old.all().into_iter().filter(|&id| !new.contains(id)));
         let [server] = changed[..] else {
             return Change::Other;
         };
+
         match (old.contains(server), new.is_voter(server)) {
             _ if !new.contains(server) => Change::Remove(server),
             (false, false) => Change::AddLearner(server),
@@ -190,10 +195,14 @@ impl Change {
 
 /// Returns the configuration that `entry` replaces, if a log that contains the entry still tells.
 fn configuration_before(world: &ScenarioWorld, entry: &Entry<Command>) -> Option<Configuration> {
-    let mut nodes = world.hosts().iter().map(raftworks_sim::Host::node);
-    let node = nodes.find(|node| node.log().get(entry.index) == Some(entry))?;
-    let earlier = node.log().range(Index(1), entry.index).rev().skip(1);
-    for (searched, earlier) in earlier.enumerate() {
+    let node = world
+        .hosts()
+        .iter()
+        .map(Host::node)
+        .find(|node| node.log().get(entry.index) == Some(entry))?;
+
+    let newest_first = node.log().range(Index(1), entry.index).rev().skip(1);
+    for (searched, earlier) in newest_first.enumerate() {
         if let Some(configuration) = earlier.configuration() {
             return Some(Configuration::clone(configuration));
         }
@@ -202,6 +211,7 @@ fn configuration_before(world: &ScenarioWorld, entry: &Entry<Command>) -> Option
         }
     }
 
+    // No earlier entry is a configuration, so the one in effect at the log's base still applies.
     if node.log().base().index == Index::ZERO {
         return Some(world.scenario().cluster.initial_members().into());
     }

@@ -7,13 +7,13 @@ use raftworks_sim::{
 
 use super::LabelKind::{self, Reconnection, Recovery};
 use super::{Label, Step};
+use crate::describe::STEADY_PERMILLE;
 use crate::t;
 
-/// The rate of a clock that does not drift.
-const STEADY_PERMILLE: u32 = 1_000;
-
+/// The kind and the text of a label.
 type Words = (LabelKind, &'static str);
 
+/// Returns the label for a fault, a recovery or a rejected attack at the server.
 pub(super) fn label(step: &Step<'_>) -> Option<Label> {
     let (kind, text) = event_words(step).or_else(|| process_words(step))?;
     Some(step.label(kind, text))
@@ -51,7 +51,8 @@ fn event_words(step: &Step<'_>) -> Option<Words> {
     }
 }
 
-/// Compares the states, because many actions stop or start servers, and not all of their targets.
+/// Reports a crash, a restart, a pause or a resumption. It compares the server's states, because
+/// many actions stop or start servers, and an action need not affect all of its targets.
 fn process_words(step: &Step<'_>) -> Option<Words> {
     match (step.before.is_up, step.host.is_up()) {
         (true, false) => Some(fault(t!("does-crash"))),
@@ -136,8 +137,10 @@ pub(crate) fn cut_peers(world: &ScenarioWorld, id: ServerId) -> usize {
         let link = world.link(from, to);
         link.is_some_and(|link| link.cut || link.flaps.is_some())
     };
-    let peers = world.hosts().iter().map(Host::id);
-    peers
+    world
+        .hosts()
+        .iter()
+        .map(Host::id)
         .filter(|&peer| is_cut(id, peer) || is_cut(peer, id))
         .count()
 }
@@ -170,6 +173,7 @@ impl Cuts {
     pub(super) fn observe(&mut self, world: &ScenarioWorld) {
         self.healed.clear();
         self.reconnected.clear();
+
         if matches!(world.event().kind, EventKind::Acted { .. }) {
             let before = std::mem::replace(self, Cuts::new(world));
             self.healed = before.one_way;

@@ -1,4 +1,4 @@
-//! The kinds of messages and labels. Things of one kind repeat each other for a viewer.
+//! The kinds of messages and labels. To a viewer, two of the same kind are a repetition.
 
 use raftworks_scenario::Details;
 
@@ -184,7 +184,7 @@ impl LabelKind {
             | Self::StepDown => Details::ROLES,
             Self::Mismatch | Self::Overwrite | Self::CommitWithheld => Details::LOGS,
             Self::Commit => Details::LOGS | Details::ROLES,
-            _ => Details::NONE,
+            _ => Details::empty(),
         }
     }
 }

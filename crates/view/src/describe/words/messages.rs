@@ -43,12 +43,14 @@ pub struct MessageWords {
 }
 
 impl MessageWords {
+    /// Sets the text to use where space is short.
     fn or_short(mut self, text: impl Into<Cow<'static, str>>) -> MessageWords {
         self.short_text = text.into();
         self
     }
 }
 
+/// Returns the words on a message that the latest event has sent.
 pub(super) fn words(
     narrator: &Narrator,
     world: &ScenarioWorld,
@@ -118,17 +120,9 @@ fn refuse(kind: Kind, text: impl Into<Cow<'static, str>>) -> MessageWords {
 
 fn response_words(world: &ScenarioWorld, to: Address, body: &ResponseBody) -> MessageWords {
     if matches!(to, Address::Client(client) if !world.is_manual_client(client)) {
-        return match body {
-            ResponseBody::Done {
-                outcome: CommandResult::Mismatch { .. },
-                ..
-            } => refuse(Kind::LoadReply, t!("says-no")),
-            ResponseBody::Done { .. } | ResponseBody::Value { .. } => {
-                say(Kind::LoadReply, t!("says-reply"))
-            }
-            _ => refuse(Kind::LoadReply, t!("says-no")),
-        };
+        return load_response_words(body);
     }
+
     match body {
         ResponseBody::Done { outcome, .. } => match outcome {
             CommandResult::Mismatch { .. } => {
@@ -155,6 +149,20 @@ fn response_words(world: &ScenarioWorld, to: Address, body: &ResponseBody) -> Me
         ResponseBody::Overwritten => refuse(Kind::ClientRefusal, t!("says-overwritten")),
         ResponseBody::Busy => refuse(Kind::ClientRefusal, t!("says-busy")),
         ResponseBody::Failed => refuse(Kind::ClientRefusal, t!("says-failed")),
+    }
+}
+
+/// Returns the words on a response to generated load, which say only whether the request succeeded.
+fn load_response_words(body: &ResponseBody) -> MessageWords {
+    match body {
+        ResponseBody::Done {
+            outcome: CommandResult::Mismatch { .. },
+            ..
+        } => refuse(Kind::LoadReply, t!("says-no")),
+        ResponseBody::Done { .. } | ResponseBody::Value { .. } => {
+            say(Kind::LoadReply, t!("says-reply"))
+        }
+        _ => refuse(Kind::LoadReply, t!("says-no")),
     }
 }
 
@@ -283,22 +291,23 @@ impl<'a> Exchange<'a> {
         if !granted {
             return self.refusal(Kind::VoteReply);
         }
+
         let candidate = self.to.node();
         let is_deciding = (candidate.role(), candidate.term())
             == (Role::Candidate, self.message.id.term)
             && candidate
                 .configuration()
                 .is_quorum(|voter| self.has_voted_for_receiver(voter));
-        say(
-            if is_deciding {
-                Kind::DecidingVote
-            } else {
-                Kind::VoteReply
-            },
-            t!("says-yes"),
-        )
+        let kind = if is_deciding {
+            Kind::DecidingVote
+        } else {
+            Kind::VoteReply
+        };
+        say(kind, t!("says-yes"))
     }
 
+    /// Returns whether `voter` has voted for the receiver. A voter that has moved on to a later
+    /// term still counts if its vote has arrived.
     fn has_voted_for_receiver(&self, voter: ServerId) -> bool {
         let vote = (self.message.id.term, Some(self.to.id()));
         let node = self.world.host(voter).map(Host::node);
@@ -311,13 +320,16 @@ impl<'a> Exchange<'a> {
     }
 
     fn append(&self, entries: &[Entry<Command>], round: Round) -> MessageWords {
-        let interests = entries.iter().map(|entry| Interest::of(self.world, entry));
-        match interests.max() {
+        let interest = entries
+            .iter()
+            .map(|entry| Interest::of(self.world, entry))
+            .max();
+        match interest {
             Some(Interest::Noop | Interest::Content) => entry_words(self.world, entries),
             _ if self.confirms_read(self.from, round) => {
                 say(Kind::ReadCheck, t!("says-still-leader"))
             }
-            interest => self.routine_append(interest),
+            _ => self.routine_append(interest),
         }
     }
 
@@ -327,7 +339,9 @@ impl<'a> Exchange<'a> {
         let Some((first, last)) = self.message.packet.entry_range() else {
             return self.routine_append(None);
         };
-        let (first, last) = (Index(first), Index(last));
+        let first = Index(first);
+        let last = Index(last);
+
         match self.interest_in(first, last) {
             interest if interest.is_routine() => self.routine_append(Some(interest)),
             _ => say(Kind::Entries, range_text(self.world, first, last)),
@@ -355,10 +369,13 @@ impl<'a> Exchange<'a> {
             // Another implementation need not report its leader.
             None => receiver.is_external() && !is_new_leader,
         };
+
         let arrives = self.message.outcome == DeliveryOutcome::Arrives && self.to.is_running();
         arrives && (!follows || receiver.term() != self.message.id.term)
     }
 
+    /// Returns the words on an acknowledgment of the log up to `last`. One that tells the leader
+    /// nothing new reads like a reply to a heartbeat.
     fn acknowledgment(&self, last: Index) -> MessageWords {
         let leader = self.to.node();
         let is_new = match leader.follower(self.from.id()) {
@@ -368,6 +385,7 @@ impl<'a> Exchange<'a> {
         if !is_new {
             return say(Kind::HeartbeatReply, t!("says-ok"));
         }
+
         // An acknowledgment covers the whole log, but its news is what the leader still waits for.
         let known = leader
             .follower(self.from.id())
@@ -404,6 +422,7 @@ impl<'a> Exchange<'a> {
         None
     }
 
+    /// Returns the words on an acknowledgment whose news is the entries `first..=last`.
     fn acknowledgment_of(&self, first: Index, last: Index) -> MessageWords {
         let node = self.from.node();
         // With a rule disabled, a follower acknowledges entries before they are on its disk.
@@ -413,6 +432,7 @@ impl<'a> Exchange<'a> {
         } else {
             t!("says-accepted")
         };
+
         match self.interest_in(first, last) {
             Interest::Hidden => say(Kind::HeartbeatReply, t!("says-ok")),
             Interest::Load => say(Kind::LoadReply, text),
@@ -438,14 +458,15 @@ impl<'a> Exchange<'a> {
 
     /// Returns whether a manual client's read at `leader` is waiting for this heartbeat round.
     fn confirms_read(&self, leader: &Host, round: Round) -> bool {
-        let Some(&Some((term, awaited))) = self.narrator.read_rounds.get(host_index(leader.id()))
-        else {
+        let Some(Some(awaited)) = self.narrator.read_rounds.get(host_index(leader.id())) else {
             return false;
         };
+
         let node = leader.node();
-        let is_waiting =
-            node.term() == term && node.pending_reads() > 0 && node.confirmed_round() < awaited;
-        is_waiting && self.message.id.term == term && round >= awaited
+        let is_waiting = node.term() == awaited.term
+            && node.pending_reads() > 0
+            && node.confirmed_round() < awaited.round;
+        is_waiting && self.message.id.term == awaited.term && round >= awaited.round
     }
 
     fn forwarded_read_kind(&self) -> Kind {
@@ -475,14 +496,17 @@ fn entry_words(world: &ScenarioWorld, entries: &[Entry<Command>]) -> MessageWord
         shown.retain(|entry| is_main(entry));
         shown.drain(..shown.len().saturating_sub(MAX_CELLS));
     }
-    let cells = shown.iter().map(|entry| EntryCell {
-        index: entry.index,
-        term: entry.term,
-        text: cell_text(world, entry),
-        is_noop: matches!(entry.payload, Payload::Noop),
-        is_main: is_main(entry),
-    });
-    let cells: Vec<_> = cells.collect();
+
+    let cells: Vec<_> = shown
+        .iter()
+        .map(|entry| EntryCell {
+            index: entry.index,
+            term: entry.term,
+            text: cell_text(world, entry),
+            is_noop: matches!(entry.payload, Payload::Noop),
+            is_main: is_main(entry),
+        })
+        .collect();
 
     let names: Vec<&str> = cells.iter().map(|cell| cell.text.as_str()).collect();
     let text = match &cells[..] {

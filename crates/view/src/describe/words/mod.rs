@@ -92,8 +92,16 @@ pub struct Narrator {
     committed: Index,
     cuts: Cuts,
     refusals: Refusals,
-    /// The leader's term and the heartbeat round that each server's latest manual read waited for.
-    read_rounds: Vec<Option<(Term, Round)>>,
+    /// The round that each server's latest manual read waited for.
+    read_rounds: Vec<Option<ReadRound>>,
+}
+
+/// The heartbeat round that confirms a read.
+#[derive(Clone, Copy, Debug)]
+struct ReadRound {
+    /// The leader's term when the read arrived.
+    term: Term,
+    round: Round,
 }
 
 impl Narrator {
@@ -121,22 +129,34 @@ impl Narrator {
         if world.events() != self.events + 1 {
             *self = Narrator::new(world);
         }
+
         self.events = world.events();
         std::mem::swap(&mut self.before, &mut self.after);
         self.after.clear();
         self.after.extend(world.hosts().iter().map(ServerState::of));
 
-        let commits = self.before.iter().map(|server| server.commit);
-        self.committed = commits.fold(self.committed, Index::max);
+        self.committed = self
+            .before
+            .iter()
+            .map(|server| server.commit)
+            .fold(self.committed, Index::max);
+
         self.cuts.observe(world);
         self.refusals.observe(world);
+        self.observe_reads(world);
+    }
+
+    fn observe_reads(&mut self, world: &ScenarioWorld) {
         self.read_rounds.resize(self.after.len(), None);
         for &(server, note) in &world.event().notes {
             if let Note::ReadWaits { round, .. } = note
                 && requests::delivers_manual_read(world)
             {
                 let index = host_index(server);
-                self.read_rounds[index] = Some((self.after[index].term, round));
+                self.read_rounds[index] = Some(ReadRound {
+                    term: self.after[index].term,
+                    round,
+                });
             }
         }
     }
@@ -158,8 +178,10 @@ impl Narrator {
                 before: before.unwrap_or_else(|| ServerState::of(host)),
                 committed: self.committed,
             };
+
             let main = match before {
                 Some(_) => step.main_label().or_else(|| self.cuts.label(&step)),
+                // The event has added this server.
                 None => Some(step.label(LabelKind::Recovery, t!("does-start"))),
             };
             let steps_down = main
@@ -170,6 +192,7 @@ impl Narrator {
                 labels.extend(step.refusal_label());
             }
         }
+
         labels.extend(requests::client_label(world));
         labels
     }
@@ -223,15 +246,19 @@ impl Step<'_> {
     }
 
     fn refusal_label(&self) -> Option<Label> {
-        let mut notes = self.notes();
-        let refusal = notes.find_map(|note| Refusal::of(self.world, self.host.id(), note))?;
+        let refusal = self
+            .notes()
+            .find_map(|note| Refusal::of(self.world, self.host.id(), note))?;
         Some(refusal.label(self)).filter(|label| self.shows(label.kind.subject()))
     }
 
     fn notes(&self) -> impl Iterator<Item = Note> {
-        let notes = self.world.event().notes.iter();
-        let own = notes.filter(|(server, _)| *server == self.host.id());
-        own.map(|&(_, note)| note)
+        self.world
+            .event()
+            .notes
+            .iter()
+            .filter(|(server, _)| *server == self.host.id())
+            .map(|&(_, note)| note)
     }
 
     fn shows(&self, details: Details) -> bool {

@@ -7,9 +7,11 @@ use raftworks_sim::{MessageId, Note, Packet, Role};
 use super::{Label, LabelKind, Step, decisions, replication};
 use crate::t;
 
+/// Adds a label for each thing that the server was seen to do in the latest event.
 pub(super) fn add_labels(step: &Step<'_>, labels: &mut Vec<Label>) {
-    let sent = step.world.event().sent.iter();
-    labels.extend(sent.filter_map(|&id| reply_label(step, id)));
+    for &id in &step.world.event().sent {
+        labels.extend(reply_label(step, id));
+    }
     labels.extend(role_label(step));
 
     let commit = step.host.node().commit_index();
@@ -34,6 +36,7 @@ fn role_label(step: &Step<'_>) -> Option<Label> {
     if (node.role(), node.term()) == (step.before.role, step.before.term) {
         return None;
     }
+
     let (kind, text) = match node.role() {
         Role::Leader => (LabelKind::Win, t!("does-become-leader")),
         Role::Candidate => (LabelKind::Election, t!("does-become-candidate")),
@@ -51,6 +54,7 @@ fn reply_label(step: &Step<'_>, id: MessageId) -> Option<Label> {
     if sender != step.host.id() {
         return None;
     }
+
     let message = step.world.in_flight_message(id)?;
     // A copy is the work of the network or the attacker.
     let (Packet::External(reply), None, None) =
@@ -58,6 +62,7 @@ fn reply_label(step: &Step<'_>, id: MessageId) -> Option<Label> {
     else {
         return None;
     };
+
     let (kind, text) = match reply.info {
         MessageInfo::RequestVoteReply { granted: true, .. } => {
             (LabelKind::Vote, t!("does-vote", candidate = peer))

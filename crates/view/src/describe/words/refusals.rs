@@ -18,10 +18,10 @@ const MAX_UNSENT: usize = 256;
 pub(super) struct Refusal {
     server: ServerId,
     peer: ServerId,
-    /// The term and the kind of the reply.
-    reply: (Term, MessageKind),
+    reply_term: Term,
+    reply_kind: MessageKind,
     reason: Reason,
-    /// The kind of the reply, if the refusal is routine and needs no label.
+    /// The meaning of the reply, if the refusal is routine and needs no label.
     pub(super) routine: Option<WordsKind>,
 }
 
@@ -34,7 +34,7 @@ enum Reason {
 impl Refusal {
     /// Returns the refusal that a note of the latest event reports, if any.
     pub(super) fn of(world: &ScenarioWorld, server: ServerId, note: Note) -> Option<Refusal> {
-        let (peer, kind, reason) = match note {
+        let (peer, reply_kind, reason) = match note {
             Note::VoteRefused {
                 candidate, reason, ..
             } => (
@@ -56,6 +56,7 @@ impl Refusal {
             ),
             _ => return None,
         };
+
         let is_gap = matches!(reason, Reason::Append(AppendRefusal::TooShort { .. }));
         let routine = if is_gap && delivers_only_load(world) {
             // These entries have merely overtaken earlier ones.
@@ -65,10 +66,12 @@ impl Refusal {
         } else {
             None
         };
+
         Some(Refusal {
             server,
             peer,
-            reply: (world.host(server)?.node().term(), kind),
+            reply_term: world.host(server)?.node().term(),
+            reply_kind,
             reason,
             routine,
         })
@@ -127,11 +130,12 @@ impl Refusal {
             Reason::Append(AppendRefusal::TooShort { probed, .. }) => probed,
             Reason::Append(AppendRefusal::TermMismatch { leader, .. }) => leader.index,
         };
+
         let text = t!(
             "does-refuse",
             reason = self.reason_text(step.world.details())
         );
-        let plain = t!("does-refuse", reason = self.reason_text(Details::NONE));
+        let plain = t!("does-refuse", reason = self.reason_text(Details::empty()));
         Label {
             outlined: vec![(self.peer, index), (self.server, index)],
             ..step.label(LabelKind::Mismatch, &fitting(text, &plain))
@@ -184,7 +188,9 @@ impl Refusal {
     }
 
     fn is_sent_as(&self, id: MessageId) -> bool {
-        id.servers() == Some((self.server, self.peer)) && (id.term, id.kind) == self.reply
+        id.servers() == Some((self.server, self.peer))
+            && id.term == self.reply_term
+            && id.kind == self.reply_kind
     }
 }
 
@@ -217,7 +223,7 @@ impl Refusals {
         // A crash or a new term discards the replies that wait for the disk.
         self.unsent.retain(|refusal| {
             let host = world.host(refusal.server);
-            host.is_some_and(|host| host.is_up() && host.node().term() == refusal.reply.0)
+            host.is_some_and(|host| host.is_up() && host.node().term() == refusal.reply_term)
         });
         self.unsent.truncate(MAX_UNSENT);
     }
@@ -225,8 +231,10 @@ impl Refusals {
     /// Returns the decision behind a message of the latest event.
     pub(super) fn behind(&self, message: &InFlightMessage) -> Option<Refusal> {
         let original = message.original().unwrap_or(message.id);
-        let sent = self.sent.iter().find(|(id, _)| *id == original);
-        sent.map(|&(_, refusal)| refusal)
+        self.sent
+            .iter()
+            .find(|(id, _)| *id == original)
+            .map(|&(_, refusal)| refusal)
     }
 }
 

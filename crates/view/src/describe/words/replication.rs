@@ -17,6 +17,7 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
     if entry.is_some_and(|entry| Interest::of(step.world, entry).is_routine()) {
         return None;
     }
+
     if node.is_external() {
         let name = entry.and_then(|entry| write_name(step, entry));
         let what = name.unwrap_or_else(|| range_text(step.world, first, index));
@@ -30,16 +31,19 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
     {
         return None;
     }
+
     // Copies of an entry from an earlier term are not the reason for a commit (§5.4.2).
     let counted = node.log().get(index);
     let entry = entry.filter(|entry| entry.term == node.term()).or(counted);
     let name = entry.and_then(|entry| write_name(step, entry));
     let is_noop = entry.is_some_and(|entry| Interest::of(step.world, entry) == Interest::Noop);
+
     let outlined = match entry {
         Some(entry) if name.is_some() || is_noop => entry.index,
         _ => index,
     };
     let holders = holders(step, outlined);
+
     let text = match (entry, name) {
         // Otherwise it would look as if the client had written twice.
         (Some(entry), Some(what)) if is_duplicate(node.log(), entry) => {
@@ -53,6 +57,7 @@ pub(super) fn commit(step: &Step<'_>, index: Index) -> Option<Label> {
     })
 }
 
+/// Gives the reason for a commit. `name` is the text of the entry's cell, if that shows a command.
 fn commit_text(
     step: &Step<'_>,
     holders: &[ServerId],
@@ -60,14 +65,14 @@ fn commit_text(
     is_noop: bool,
 ) -> String {
     let configuration = step.host.node().configuration();
-    let mut groups = configuration
+    let has_majorities = configuration
         .members()
         .into_iter()
-        .chain(configuration.outgoing());
-    let has_majorities = groups.all(|members| {
-        let holding = members.voters().iter().filter(|id| holders.contains(id));
-        holding.count() > members.voters().len() / 2
-    });
+        .chain(configuration.outgoing())
+        .all(|members| {
+            let holding = members.voters().iter().filter(|id| holders.contains(id));
+            holding.count() > members.voters().len() / 2
+        });
 
     // A flexible quorum, a disabled rule or a forged acknowledgment lets a minority commit.
     if !has_majorities {
@@ -77,6 +82,7 @@ fn commit_text(
             voters = voters(step).len()
         );
     }
+
     match name {
         _ if configuration.is_joint() => t!("does-commit.joint").into(),
         _ if is_noop => t!("does-commit.noop").into(),
@@ -140,10 +146,11 @@ pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<La
         removed.retain(|entry| Interest::of(step.world, entry) != Interest::Hidden);
         count = removed.len();
     }
-    let first = match removed.first() {
+    let first_removed = match removed.first() {
         Some(entry) if removed.len() == count => entry.index,
         _ => first,
     };
+
     let mut names: Vec<_> = removed
         .iter()
         .filter_map(|entry| write_name(step, entry))
@@ -153,12 +160,12 @@ pub(super) fn overwrite(step: &Step<'_>, first: Index, last: Index) -> Option<La
     let what = match count {
         0 => return None,
         1 | 2 if names.len() == count => names.join(", "),
-        1 => range_text(step.world, first, first),
+        1 => range_text(step.world, first_removed, first_removed),
         _ => t!("says-entries", count),
     };
 
     // The leader's entries may end before those that were removed.
-    let is_replaced = log.get(first).is_some();
+    let is_replaced = log.get(first_removed).is_some();
     let mut text = if is_replaced {
         t!("does-overwrite", what)
     } else {

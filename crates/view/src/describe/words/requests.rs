@@ -1,5 +1,6 @@
 //! The labels for the requests of manual clients. Generated load has none.
 
+use raftworks_check::OperationRecord;
 use raftworks_check::history::OperationStatus;
 use raftworks_core::Rule as CoreRule;
 use raftworks_scenario::{RequestStage, ScenarioWorld, SignificantEvent};
@@ -42,20 +43,24 @@ pub(super) fn delivers_manual_read(world: &ScenarioWorld) -> bool {
 
 /// Returns whether a manual client is waiting for a read at `server`.
 pub(super) fn has_manual_read(world: &ScenarioWorld, server: Address) -> bool {
-    let manual = world
+    world
         .clients()
         .iter()
-        .filter(|client| world.is_manual_client(client.id()));
-    manual.flat_map(Client::in_flight).any(|operation| {
-        Address::Server(operation.target) == server
-            && matches!(operation.invocation, Invocation::Read { .. })
-    })
+        .filter(|client| world.is_manual_client(client.id()))
+        .flat_map(Client::in_flight)
+        .any(|operation| {
+            Address::Server(operation.target) == server
+                && matches!(operation.invocation, Invocation::Read { .. })
+        })
 }
 
 /// Returns the label of a server that answers a read, or refuses a request.
 pub(super) fn server_label(step: &Step<'_>) -> Option<Label> {
-    let mut effects = step.world.event().effects.iter();
-    effects.find_map(|effect| effect_label(step, effect))
+    step.world
+        .event()
+        .effects
+        .iter()
+        .find_map(|effect| effect_label(step, effect))
 }
 
 fn effect_label(step: &Step<'_>, effect: &Effect) -> Option<Label> {
@@ -68,6 +73,7 @@ fn effect_label(step: &Step<'_>, effect: &Effect) -> Option<Label> {
     if by != step.host.id() || !step.world.is_manual_client(client) {
         return None;
     }
+
     let text = match *effect {
         Effect::ReadAnswered { .. } => {
             return Some(step.label(LabelKind::Read, read_text(step, client)));
@@ -181,7 +187,7 @@ fn manual_request(
     world: &ScenarioWorld,
     client: ClientId,
     sequence: u64,
-) -> Option<&raftworks_check::OperationRecord> {
+) -> Option<&OperationRecord> {
     if !world.is_manual_client(client) {
         return None;
     }

@@ -55,6 +55,7 @@ impl BrokenAssumption {
         use BrokenAssumption::{
             Attack, ClockBeyondBound, DataErased, ForcedConfiguration, LyingDisks,
         };
+
         let (servers, more) = match (self, other) {
             (Attack, Attack) => return true,
             (DataErased(servers, ours), DataErased(more, theirs)) if ours == theirs => {
@@ -65,6 +66,7 @@ impl BrokenAssumption {
             | (ClockBeyondBound(servers), ClockBeyondBound(more)) => (servers, more),
             _ => return false,
         };
+
         for &server in more {
             if let Err(position) = servers.binary_search(&server) {
                 servers.insert(position, server);
@@ -79,20 +81,22 @@ impl BrokenAssumption {
 pub(super) fn broken_assumptions(run: &Run, failure: u64) -> Vec<BrokenAssumption> {
     let mut all: Vec<BrokenAssumption> = Vec::new();
     let mut cursor = run.cursor_at(0);
+
     // Only actions break an assumption, so the replay skips the stretches without any.
-    let actions = run.marks().filter(|mark| {
-        matches!(
-            mark.kind,
-            MarkKind::Crash | MarkKind::Restart | MarkKind::Other
-        )
-    });
-    let actions = actions.map(|mark| mark.number);
-    for number in actions
-        .take_while(|&number| number < failure)
-        .chain([failure])
-    {
+    let actions = run
+        .marks()
+        .filter(|mark| {
+            matches!(
+                mark.kind,
+                MarkKind::Crash | MarkKind::Restart | MarkKind::Other
+            )
+        })
+        .map(|mark| mark.number)
+        .take_while(|&number| number < failure);
+    for number in actions.chain([failure]) {
         cursor.skip_to_checkpoint(run, number);
         while cursor.moment() <= number && cursor.step(run).is_some() {}
+
         let mut found = broken_by_last_event(cursor.world());
         found.extend(drifting_clocks(cursor.world()));
         for broken in found {
@@ -101,6 +105,7 @@ pub(super) fn broken_assumptions(run: &Run, failure: u64) -> Vec<BrokenAssumptio
             }
         }
     }
+
     let rules = cursor.world().ever_disabled_rules();
     if !rules.is_empty() {
         all.push(BrokenAssumption::DisabledRules(rules));
@@ -119,6 +124,7 @@ fn broken_by_last_event(world: &ScenarioWorld) -> Vec<BrokenAssumption> {
     else {
         return Vec::new();
     };
+
     let targets = groups.first().cloned().unwrap_or_default();
     let mut broken = Vec::new();
     if let Some((servers, loss)) = DataLoss::in_last_event(world) {
@@ -144,14 +150,22 @@ fn broken_by_last_event(world: &ScenarioWorld) -> Vec<BrokenAssumption> {
 
 /// Returns the clocks that run at a wrong rate, if two rates differ by more than the bound.
 fn drifting_clocks(world: &ScenarioWorld) -> Option<BrokenAssumption> {
-    let hosts = world.hosts().iter();
-    let rates = hosts.clone().map(|host| host.clock().rate_permille());
-    let (slowest, fastest) = (rates.clone().min()?, rates.max()?);
+    let rates = world
+        .hosts()
+        .iter()
+        .map(|host| host.clock().rate_permille());
+    let slowest = rates.clone().min()?;
+    let fastest = rates.max()?;
     if !exceeds_drift_bound(world, (fastest - slowest).into(), slowest.into()) {
         return None;
     }
-    let wrong = hosts.filter(|host| host.clock().rate_permille() != 1_000);
-    let servers = wrong.map(Host::id).collect();
+
+    let servers = world
+        .hosts()
+        .iter()
+        .filter(|host| host.clock().rate_permille() != describe::STEADY_PERMILLE)
+        .map(Host::id)
+        .collect();
     Some(BrokenAssumption::ClockBeyondBound(servers))
 }
 

@@ -10,7 +10,7 @@
 //! difference between the replay and the original.
 
 use raftworks_check::Violation;
-use raftworks_scenario::{Run, Scenario, ScenarioWorld};
+use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::{Action, Rule, Setting};
 
 use crate::scenarios::rule_examples::example;
@@ -21,12 +21,13 @@ const GRACE_PERIOD_US: u64 = 500_000;
 
 /// Returns the disabled rule whose example `run` plays, if there is one.
 pub(super) fn demonstrated_rule(run: &Run) -> Option<Rule> {
-    let is_example = |rule: &Rule| {
-        let example = Scenario::parse(example(*rule));
-        example.is_ok_and(|example| example.title == run.scenario().title)
-    };
-    let disabled = run.latest().ever_disabled_rules();
-    disabled.into_iter().find(is_example)
+    run.latest()
+        .ever_disabled_rules()
+        .into_iter()
+        .find(|&rule| {
+            Scenario::parse(example(rule))
+                .is_ok_and(|example| example.title == run.scenario().title)
+        })
 }
 
 /// Returns the rule whose example `run` plays, and the event that breaks it. Returns `None` for any
@@ -45,7 +46,8 @@ pub(super) fn find_decisive_event(run: &Run, violation: &Violation) -> Option<(R
 /// Returns the last event index before `end` for which `is_early_enough` holds. The predicate must
 /// hold at 0, and must not hold again once it has failed.
 pub(super) fn bisect(end: u64, is_early_enough: impl Fn(u64) -> bool) -> u64 {
-    let (mut early_enough, mut too_late) = (0, end);
+    let mut early_enough = 0;
+    let mut too_late = end;
     while too_late - early_enough > 1 {
         let middle = u64::midpoint(early_enough, too_late);
         if is_early_enough(middle) {
@@ -67,20 +69,23 @@ fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
         .iter()
         .filter(|recorded| recorded.number >= moment)
         .peekable();
-    let is_violated = |world: &ScenarioWorld| {
-        let mut all = world.violations().iter();
-        all.any(|other| other.property == violation.property)
-    };
+
     loop {
+        // The scenario or a recorded action may disable the rule again.
         if !world.settings().options.rules.is_enabled(rule) {
             world.act(world.now(), Action::Switch(Setting::Rule(rule, true)));
         }
-        if is_violated(&world) {
+        if world
+            .violations()
+            .iter()
+            .any(|other| other.property == violation.property)
+        {
             return false;
         }
+
         let next = world.next_time();
-        let due = |time| next.is_none_or(|next| time < next);
-        if let Some(recorded) = actions.next_if(|recorded| due(recorded.time)) {
+        let is_due = |time| next.is_none_or(|next| time < next);
+        if let Some(recorded) = actions.next_if(|recorded| is_due(recorded.time)) {
             world.act(recorded.time, recorded.action.clone());
         } else if next.is_none_or(|next| next > until) || world.step().is_none() {
             return true;

@@ -69,9 +69,11 @@ pub fn worst_violation(world: &ScenarioWorld) -> Option<&Violation> {
 pub(crate) fn most_serious<'a>(
     violations: impl IntoIterator<Item = &'a Violation>,
 ) -> Option<&'a Violation> {
-    let all = violations.into_iter().enumerate();
-    let worst = all.max_by_key(|(index, violation)| (impact(violation.property), Reverse(*index)));
-    worst.map(|(_, violation)| violation)
+    violations
+        .into_iter()
+        .enumerate()
+        .max_by_key(|(index, violation)| (impact(violation.property), Reverse(*index)))
+        .map(|(_, violation)| violation)
 }
 
 /// Returns the first harmful violation, simulating ahead if necessary.
@@ -81,33 +83,40 @@ pub(crate) fn most_serious<'a>(
 pub(super) fn failing_violation(run: &Run) -> Option<Violation> {
     let known = run.latest().violations();
     let first = known.first()?;
-    let harmful = |all: &[Violation]| {
-        let mut all = all.iter();
-        all.find(|violation| impact(violation.property) == Impact::Harm)
-            .cloned()
-    };
-    if let Some(violation) = harmful(known) {
+    if let Some(violation) = first_with_impact(known, Impact::Harm) {
         return Some(violation);
     }
+
     let until = Time(first.time.0.saturating_add(LOOK_AHEAD_US));
+    if let Some(violation) = look_ahead_for_harm(run, until) {
+        return Some(violation);
+    }
+
+    let min_impact = if run.latest().ever_disabled_rules().is_empty() {
+        Impact::Precursor
+    } else {
+        Impact::Damage
+    };
+    first_with_impact(known, min_impact)
+}
+
+/// Simulates a fork of `run` up to `until`, and returns its first harmful violation.
+fn look_ahead_for_harm(run: &Run, until: Time) -> Option<Violation> {
     let mut ahead = run.fork();
     ahead.seek(run.frontier());
+
     for _ in 0..MAX_LOOK_AHEAD_EVENTS {
-        if ahead.next_event_by(until).is_none() {
-            break;
-        }
-        if let Some(violation) = harmful(ahead.world().violations()) {
+        ahead.next_event_by(until)?;
+        if let Some(violation) = first_with_impact(ahead.world().violations(), Impact::Harm) {
             return Some(violation);
         }
     }
-    let modified = !run.latest().ever_disabled_rules().is_empty();
-    let min_impact = if modified {
-        Impact::Damage
-    } else {
-        Impact::Precursor
-    };
-    let mut known = known.iter();
-    known
+    None
+}
+
+fn first_with_impact(violations: &[Violation], min_impact: Impact) -> Option<Violation> {
+    violations
+        .iter()
         .find(|violation| impact(violation.property) >= min_impact)
         .cloned()
 }

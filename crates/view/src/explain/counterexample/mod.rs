@@ -24,9 +24,10 @@ use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::{Event, EventKind, MessageKind, Note, Rule, ServerId, Term};
 pub(crate) use recorded::explain_reported;
 pub use recorded::{RecordedFailure, explain_recording};
-use steps::{KeyEvent, MAX_STEPS, MAX_STEPS_WITH_CULPRIT, Repair, ViolationFocus};
+use steps::{KeyEvent, LaterRepair, MAX_STEPS, MAX_STEPS_WITH_CULPRIT, Repair, ViolationFocus};
 use text::{disabled_rule_text, property_objection, rule_objection, to_sentence};
 
+use crate::cluster::CauseArrow;
 use crate::i18n::duration;
 use crate::markup::emphasis;
 use crate::{describe, t};
@@ -55,11 +56,8 @@ pub struct Highlights {
     /// Servers to highlight, each with its label.
     pub servers: Vec<(ServerId, String)>,
     /// Messages to draw.
-    pub arrows: Vec<Arrow>,
+    pub arrows: Vec<CauseArrow>,
 }
-
-/// A message to draw, as `(from, to, label, is_faulty)`.
-pub type Arrow = (ServerId, ServerId, String, bool);
 
 impl Counterexample {
     /// Returns the number of the failing event, at which playback stops.
@@ -69,8 +67,10 @@ impl Counterexample {
 
     /// Returns the sentences of the broken assumptions that the details do not state already.
     pub fn further_assumptions(&self) -> impl Iterator<Item = String> {
-        let texts = self.assumptions.iter().map(BrokenAssumption::text);
-        texts.filter(|text| !self.details.contains(text))
+        self.assumptions
+            .iter()
+            .map(BrokenAssumption::text)
+            .filter(|text| !self.details.contains(text))
     }
 
     /// Returns the index of the step whose result the first `moment` events show, if there is one.
@@ -81,8 +81,9 @@ impl Counterexample {
     /// Returns the marks to draw after the first `moment` events. Only the decisive step and the
     /// failure have any.
     pub fn highlights_at(&self, moment: u64) -> Option<&Highlights> {
-        let mut all = self.highlights.iter();
-        all.find_map(|(event, highlights)| (event + 1 == moment).then_some(highlights))
+        self.highlights
+            .iter()
+            .find_map(|(event, highlights)| (event + 1 == moment).then_some(highlights))
     }
 }
 
@@ -145,6 +146,7 @@ pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
     let Some(violation) = failure::failing_violation(run) else {
         return explain_stall(run);
     };
+
     let mut run = run.fork();
     run.seek(violation.event + 1);
     if run.world().capabilities().is_some() {
@@ -154,65 +156,43 @@ pub fn find_counterexample(run: &Run) -> Option<Counterexample> {
     Some(explain_violation(&run, &violation))
 }
 
+/// Builds the counterexample for `violation`, whose event `run` has just executed.
 fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
     let assumptions = broken_assumptions(run, violation.event);
-    // With two kinds of broken assumption, either may be to blame, so no step is called wrong.
-    let disabled_rule = match assumptions[..] {
-        [BrokenAssumption::DisabledRules(_)] => decisive::find_decisive_event(run, violation),
-        _ => None,
-    };
-    let lie = match assumptions[..] {
-        [BrokenAssumption::Attack] => steps::last_lie(run, violation.event),
-        _ => None,
-    };
     let first = run.latest().violations().first().unwrap_or(violation);
-    let decisive_event = disabled_rule.map_or(lie.unwrap_or(first.event), |(_, event)| event);
-    let max_steps = if disabled_rule.is_some() || lie.is_some() {
-        MAX_STEPS_WITH_CULPRIT
-    } else {
-        MAX_STEPS
+
+    let cause = find_cause(run, violation, &assumptions);
+    let (decisive_event, max_steps) = match cause {
+        Some(Cause::BrokenRule(_, event) | Cause::Lie(event)) => (event, MAX_STEPS_WITH_CULPRIT),
+        None => (first.event, MAX_STEPS),
     };
-    let events = steps::key_events(
-        run,
-        &ViolationFocus::new(&violation.detail),
-        decisive_event,
-        violation.event,
-        max_steps,
-    );
-    let headline = text::headline(&violation.detail);
-    let observation = observation::observation(run, violation);
-    let mut culprit = None;
-    let lie_event = events
-        .iter()
-        .find(|key_event| lie == Some(key_event.event.number));
-    let meaning = describe::property_meaning(violation.property);
-    let (explanation, fault, objection) = match (disabled_rule, lie_event) {
-        (Some((rule, _)), _) => {
-            let (server, fault, label) = fault(&events, decisive_event, rule);
-            culprit = Some((server, label));
-            (disabled_rule_text(rule), fault, rule_objection(rule))
-        }
-        (None, Some(lie_event)) => (
-            meaning.to_owned(),
-            lie_event.sentence.clone(),
-            t!("counterexample-believed").to_owned(),
-        ),
-        (None, None) => (
-            meaning.to_owned(),
-            to_sentence(&first.detail.to_string()),
-            property_objection(first.property),
-        ),
+    let focus = ViolationFocus::new(&violation.detail);
+    let events = steps::key_events(run, &focus, decisive_event, violation.event, max_steps);
+
+    let blame = match (cause, find_event(&events, decisive_event)) {
+        (Some(Cause::BrokenRule(rule, _)), _) => Blame::rule(&events, decisive_event, rule),
+        (Some(Cause::Lie(_)), Some(lie)) => Blame::lie(lie),
+        _ => Blame::first_violation(decisive_event, first),
     };
-    let mut steps = steps(&events, decisive_event, &fault, &objection);
+    let mut steps = steps(&events, Some(&blame));
     if let Some(last) = events.last() {
         describe_failure(&mut steps, &last.event, &violation.detail);
     }
+
+    let headline = text::headline(&violation.detail);
+    let observation = observation::observation(run, violation);
+    let explanation = match cause {
+        Some(Cause::BrokenRule(rule, _)) => disabled_rule_text(rule),
+        _ => describe::property_meaning(violation.property).to_owned(),
+    };
     // Only some violations have a short headline of their own.
     let details = if headline == observation {
         explanation
     } else {
         format!("{observation} {explanation}")
     };
+
+    let violators = servers_to_highlight(&violation.detail);
     Counterexample {
         headline,
         details,
@@ -222,12 +202,74 @@ fn explain_violation(run: &Run, violation: &Violation) -> Counterexample {
         ),
         assumptions,
         steps,
-        highlights: highlights(
-            &events,
-            decisive_event,
-            culprit.as_ref(),
-            &servers_to_highlight(&violation.detail),
-        ),
+        highlights: highlights(&events, &blame, &violators),
+    }
+}
+
+/// The event on which a violation can be blamed.
+#[derive(Clone, Copy)]
+enum Cause {
+    /// A server broke this disabled rule in this event.
+    BrokenRule(Rule, u64),
+    /// An attacker sent a false message in this event.
+    Lie(u64),
+}
+
+fn find_cause(run: &Run, violation: &Violation, assumptions: &[BrokenAssumption]) -> Option<Cause> {
+    // With two kinds of broken assumption, either may be to blame, so no step is called wrong.
+    match assumptions {
+        [BrokenAssumption::DisabledRules(_)] => {
+            let (rule, event) = decisive::find_decisive_event(run, violation)?;
+            Some(Cause::BrokenRule(rule, event))
+        }
+        [BrokenAssumption::Attack] => steps::last_lie(run, violation.event).map(Cause::Lie),
+        _ => None,
+    }
+}
+
+/// The decisive step of a counterexample, and what is wrong with it.
+struct Blame {
+    event: u64,
+    /// The text that replaces the event's usual sentence.
+    sentence: String,
+    /// See [`CounterexampleStep::objection`].
+    objection: String,
+    /// The server that broke a rule, with its label.
+    culprit: Option<(ServerId, String)>,
+}
+
+impl Blame {
+    /// Blames the server that broke `rule` in `event`.
+    fn rule(events: &[KeyEvent], event: u64, rule: Rule) -> Blame {
+        let server = find_event(events, event)
+            .and_then(KeyEvent::server)
+            .unwrap_or(ServerId(1));
+        let (sentence, label) = describe::fault_text(rule, server);
+        Blame {
+            event,
+            sentence,
+            objection: rule_objection(rule),
+            culprit: Some((server, label.to_owned())),
+        }
+    }
+
+    fn lie(lie: &KeyEvent) -> Blame {
+        Blame {
+            event: lie.event.number,
+            sentence: lie.sentence.clone(),
+            objection: t!("counterexample-believed").to_owned(),
+            culprit: None,
+        }
+    }
+
+    /// Marks the event after which a property first fails, for want of a known cause.
+    fn first_violation(event: u64, first: &Violation) -> Blame {
+        Blame {
+            event,
+            sentence: to_sentence(&first.detail.to_string()),
+            objection: property_objection(first.property),
+            culprit: None,
+        }
     }
 }
 
@@ -241,11 +283,13 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
         last_scenario_event(run)?,
         MAX_STEPS_WITH_CULPRIT,
     );
-    let (server, fault, label) = fault(&events, decisive_event, rule);
-    let mut steps = steps(&events, decisive_event, &fault, &rule_objection(rule));
+
+    let blame = Blame::rule(&events, decisive_event, rule);
+    let mut steps = steps(&events, Some(&blame));
     if let Some(last) = steps.last_mut().filter(|last| last.objection.is_none()) {
         t!("counterexample-stall-persists").clone_into(&mut last.sentence);
     }
+
     let (headline, details) = story(run.scenario(), rule);
     Some(Counterexample {
         headline,
@@ -253,7 +297,7 @@ fn explain_stall(run: &Run) -> Option<Counterexample> {
         property: t!("counterexample-no-progress").to_owned(),
         assumptions: broken_assumptions(run, last_scenario_event(run)?),
         steps,
-        highlights: highlights(&events, decisive_event, Some(&(server, label)), &[]),
+        highlights: highlights(&events, &blame, &[]),
     })
 }
 
@@ -273,38 +317,45 @@ fn last_scenario_event(run: &Run) -> Option<u64> {
     events.checked_sub(1)
 }
 
-/// Converts events to steps. The decisive step is described by `fault` and `objection` instead of
-/// its usual caption.
-fn steps(
-    events: &[KeyEvent],
-    decisive_event: u64,
-    fault: &str,
-    objection: &str,
-) -> Vec<CounterexampleStep> {
-    let all = events.iter().map(|key_event| {
-        let is_decisive = key_event.event.number == decisive_event;
-        let mut sentence = if is_decisive {
-            fault.to_owned()
-        } else {
-            key_event.sentence.clone()
-        };
-        // Later steps make no sense if a crash or a partition seems to persist.
-        for &(repair, _, time) in &key_event.repairs {
-            let delay = duration(time.0 - key_event.event.time.0);
-            sentence.push(' ');
-            sentence.push_str(&match repair {
-                Repair::Restart(server) => t!("counterexample-restarts-later", server, delay),
-                Repair::Heal => t!("counterexample-heals-later", delay),
-            });
+fn find_event(events: &[KeyEvent], number: u64) -> Option<&KeyEvent> {
+    events
+        .iter()
+        .find(|key_event| key_event.event.number == number)
+}
+
+/// Converts events to steps. `blame` describes the decisive step, if there is one.
+fn steps(events: &[KeyEvent], blame: Option<&Blame>) -> Vec<CounterexampleStep> {
+    events
+        .iter()
+        .map(|key_event| step(key_event, blame))
+        .collect()
+}
+
+fn step(key_event: &KeyEvent, blame: Option<&Blame>) -> CounterexampleStep {
+    let event = &key_event.event;
+    let (mut sentence, objection) = match blame {
+        Some(blame) if blame.event == event.number => {
+            (blame.sentence.clone(), Some(blame.objection.clone()))
         }
-        CounterexampleStep {
-            event: key_event.event.number,
-            time_us: key_event.event.time.0,
-            sentence,
-            objection: is_decisive.then(|| objection.to_owned()),
-        }
-    });
-    all.collect()
+        _ => (key_event.sentence.clone(), None),
+    };
+
+    // Later steps make no sense if a crash or a partition seems to persist.
+    for &LaterRepair { repair, time, .. } in &key_event.repairs {
+        let delay = duration(time.0 - event.time.0);
+        sentence.push(' ');
+        sentence.push_str(&match repair {
+            Repair::Restart(server) => t!("counterexample-restarts-later", server, delay),
+            Repair::Heal => t!("counterexample-heals-later", delay),
+        });
+    }
+
+    CounterexampleStep {
+        event: event.number,
+        time_us: event.time.0,
+        sentence,
+        objection,
+    }
 }
 
 /// Describes the failure in the last step, for failures that the event's own caption does not
@@ -322,6 +373,7 @@ fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: 
         ViolationDetail::AppliedTwice { index, .. } => t!("counterexample-applies-again", index),
         _ => return,
     };
+
     match steps.last_mut() {
         Some(last) if last.objection.is_none() => last.sentence = description,
         _ => steps.push(CounterexampleStep {
@@ -331,17 +383,6 @@ fn describe_failure(steps: &mut Vec<CounterexampleStep>, event: &Event, detail: 
             objection: None,
         }),
     }
-}
-
-/// Returns the server that broke `rule` in the decisive event, a description of what it did, and
-/// its label.
-fn fault(events: &[KeyEvent], decisive_event: u64, rule: Rule) -> (ServerId, String, String) {
-    let key_event = events
-        .iter()
-        .find(|key_event| key_event.event.number == decisive_event);
-    let server = key_event.and_then(KeyEvent::server).unwrap_or(ServerId(1));
-    let (sentence, label) = describe::fault_text(rule, server);
-    (server, sentence, label.to_owned())
 }
 
 /// Returns the servers on which the violation is visible, each with its label.
@@ -362,17 +403,17 @@ fn servers_to_highlight(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
 
 /// Returns the marks for the failure, which is the last of `events`, and for the decisive event.
 ///
-/// `violators` are marked at the failure. The `culprit` is marked at the decisive event, and at the
+/// `violators` are marked at the failure. The culprit is marked at the decisive event, and at the
 /// failure only if it still has the same term and role.
 fn highlights(
     events: &[KeyEvent],
-    decisive_event: u64,
-    culprit: Option<&(ServerId, String)>,
+    blame: &Blame,
     violators: &[(ServerId, String)],
 ) -> Vec<(u64, Highlights)> {
-    let decisive = events
-        .iter()
-        .find(|key_event| key_event.event.number == decisive_event);
+    let decisive = find_event(events, blame.event);
+    let culprit = blame.culprit.as_ref();
+    let faulty_event = culprit.map(|_| blame.event);
+
     let at = |shown: &KeyEvent, violators: &[(ServerId, String)]| {
         let still_applies = |(id, _): &&(ServerId, String)| {
             decisive.is_some_and(|decisive| decisive.server_state(*id) == shown.server_state(*id))
@@ -381,10 +422,11 @@ fn highlights(
         let servers = violators.iter().chain(culprit.filter(still_applies));
         let highlights = Highlights {
             servers: servers.cloned().collect(),
-            arrows: arrows(events, culprit.map(|_| decisive_event), shown),
+            arrows: arrows(events, faulty_event, shown),
         };
         (shown.event.number, highlights)
     };
+
     let failure = events.last().map(|last| at(last, violators));
     failure
         .into_iter()
@@ -394,33 +436,35 @@ fn highlights(
 
 /// Returns arrows for the votes granted in `events` and for the message delivered in the event
 /// that broke a rule, as far as they describe the state after the event `shown`.
-fn arrows(events: &[KeyEvent], faulty_event: Option<u64>, shown: &KeyEvent) -> Vec<Arrow> {
+fn arrows(events: &[KeyEvent], faulty_event: Option<u64>, shown: &KeyEvent) -> Vec<CauseArrow> {
     let mut votes: Vec<(ServerId, Term)> = Vec::new();
-    let mut arrows: Vec<Arrow> = Vec::new();
+    let mut arrows: Vec<CauseArrow> = Vec::new();
     for key_event in events
         .iter()
         .filter(|key_event| key_event.event.number <= shown.event.number)
     {
         let is_unchanged = |id| key_event.server_state(id) == shown.server_state(id);
         let is_faulty = Some(key_event.event.number) == faulty_event;
-        let mut notes = key_event.event.notes.iter();
-        let vote = notes.find_map(|(voter, note)| match *note {
-            Note::VoteGranted { candidate, term } => Some((*voter, candidate, term)),
-            _ => None,
-        });
-        if let Some((voter, candidate, term)) = vote {
-            let again = votes.contains(&(voter, term));
-            let label = if again {
+
+        if let Some((voter, candidate, term)) = granted_vote(&key_event.event) {
+            let is_second_vote = votes.contains(&(voter, term));
+            votes.push((voter, term));
+
+            let label = if is_second_vote {
                 t!("counterexample-second-vote")
             } else {
                 t!("counterexample-vote")
             };
-            votes.push((voter, term));
             if shown
                 .server_state(candidate)
-                .is_some_and(|(now, _)| now == term)
+                .is_some_and(|(shown_term, _)| shown_term == term)
             {
-                arrows.push((voter, candidate, label.to_owned(), is_faulty || again));
+                arrows.push(CauseArrow {
+                    from: voter,
+                    to: candidate,
+                    label: label.to_owned(),
+                    is_faulty: is_faulty || is_second_vote,
+                });
             }
         } else if is_faulty
             && let EventKind::Delivered { message, .. } = &key_event.event.kind
@@ -432,11 +476,24 @@ fn arrows(events: &[KeyEvent], faulty_event: Option<u64>, shown: &KeyEvent) -> V
                 MessageKind::RequestVoteReply => t!("counterexample-vote"),
                 other => describe::message_name(other),
             };
-            arrows.retain(|(other, other_to, ..)| (*other, *other_to) != (from, to));
-            arrows.push((from, to, label.to_owned(), true));
+            arrows.retain(|other| (other.from, other.to) != (from, to));
+            arrows.push(CauseArrow {
+                from,
+                to,
+                label: label.to_owned(),
+                is_faulty: true,
+            });
         }
     }
     arrows
+}
+
+/// Returns the voter, the candidate and the term of the vote that `event` granted, if any.
+fn granted_vote(event: &Event) -> Option<(ServerId, ServerId, Term)> {
+    event.notes.iter().find_map(|(voter, note)| match *note {
+        Note::VoteGranted { candidate, term } => Some((*voter, candidate, term)),
+        _ => None,
+    })
 }
 
 #[cfg(test)]

@@ -67,7 +67,7 @@ fn entry_text(world: &ScenarioWorld, server: ServerId, index: Index) -> Option<S
     Some(t!("counterexample-entry", value, term = entry.term))
 }
 
-/// Sets the read that has just returned against the client's previous write, if they contradict
+/// Describes the read that has just returned and the client's previous write, if they contradict
 /// each other.
 fn impossible_read(world: &ScenarioWorld, client: ClientId) -> Option<String> {
     let (request, _) = world.clients().get(client.0 as usize)?.last_completed()?;
@@ -91,6 +91,7 @@ fn impossible_read(world: &ScenarioWorld, client: ClientId) -> Option<String> {
     if previous.invocation.key() != request.key() || previous.ended()? > read.invoked {
         return None;
     }
+
     let write = command_text(previous)?;
     let client = describe::client_name(client.0);
     match previous.status {

@@ -12,6 +12,7 @@ use raftworks_sim::{Event, EventKind, Note, ServerId};
 use super::steps::{self, KeyEvent, MAX_LOOK_BACK_EVENTS, MAX_STEPS, ViolationFocus};
 use super::text::{headline, to_sentence};
 use super::{Counterexample, CounterexampleStep, Highlights, servers_to_highlight};
+use crate::cluster::CauseArrow;
 use crate::t;
 
 /// The failure that a run of an external implementation shows.
@@ -59,44 +60,40 @@ impl RecordedFailure {
 
 /// Builds the counterexample for `failure`. `run` must have been simulated up to it.
 pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample {
-    let (headline, details, focus, servers) = match failure {
-        RecordedFailure::Violation(violation) => {
-            let (detail, (headline, details)) = (&violation.detail, violation_text(run, violation));
-            (
-                headline,
-                details,
-                ViolationFocus::new(detail),
-                violators(detail),
-            )
-        }
+    let (headline, details) = match failure {
+        RecordedFailure::Violation(violation) => violation_text(run, violation),
         RecordedFailure::Liveness(..) => (
             t!("recording-no-recovery").to_owned(),
             failure.observation(),
-            ViolationFocus::default(),
-            Vec::new(),
         ),
     };
+    let (focus, servers) = match failure {
+        RecordedFailure::Violation(Violation { detail, .. }) => {
+            (ViolationFocus::new(detail), violators(detail))
+        }
+        RecordedFailure::Liveness(..) => (ViolationFocus::default(), Vec::new()),
+    };
+
+    // The first violation within reach is always among the steps, like a decisive event.
     let last = failure.event();
-    let mut earlier = run
+    let first = run
         .latest()
         .violations()
         .iter()
-        .map(|violation| violation.event);
-    let first = earlier.find(|event| event + MAX_LOOK_BACK_EVENTS >= last);
-    let events = steps::key_events(
-        run,
-        &focus,
-        first.unwrap_or(last).min(last),
-        last,
-        MAX_STEPS,
-    );
-    let mut steps = super::steps(&events, u64::MAX, "", "");
+        .map(|violation| violation.event)
+        .find(|event| event + MAX_LOOK_BACK_EVENTS >= last)
+        .unwrap_or(last)
+        .min(last);
+    let events = steps::key_events(run, &focus, first, last, MAX_STEPS);
+
+    let mut steps = super::steps(&events, None);
     for (step, key_event) in steps.iter_mut().zip(&events) {
         mark_violations(step, &key_event.event, run.latest().violations());
     }
     if let (RecordedFailure::Liveness(..), Some(step)) = (failure, steps.last_mut()) {
         mark_liveness_failure(step);
     }
+
     let arrows = votes(&events);
     Counterexample {
         headline,
@@ -111,13 +108,15 @@ pub fn explain_recording(run: &Run, failure: &RecordedFailure) -> Counterexample
 /// Builds the counterexample for a failure that a test reported, and that violates no property.
 /// `run` must have been simulated up to it.
 pub(crate) fn explain_reported(run: &Run, failure: &ReportedFailure) -> Counterexample {
-    let last = failure.events().checked_sub(1);
-    let events =
-        last.map(|last| steps::key_events(run, &ViolationFocus::default(), last, last, MAX_STEPS));
-    let mut steps = super::steps(&events.unwrap_or_default(), u64::MAX, "", "");
+    let events = match failure.events().checked_sub(1) {
+        Some(last) => steps::key_events(run, &ViolationFocus::default(), last, last, MAX_STEPS),
+        None => Vec::new(),
+    };
+    let mut steps = super::steps(&events, None);
     if let Some(step) = steps.last_mut() {
         step.objection = Some(t!("recording-reported-step").to_owned());
     }
+
     Counterexample {
         headline: failure.headline().to_owned(),
         details: failure.details().to_owned(),
@@ -151,14 +150,16 @@ fn violation_text(run: &Run, violation: &Violation) -> (String, String) {
 
 /// Adds a note to `step` that names each of the `violations` that its event caused.
 fn mark_violations(step: &mut CounterexampleStep, event: &Event, violations: &[Violation]) {
-    let own = violations
+    let mut own: Vec<&Violation> = violations
         .iter()
-        .filter(|violation| violation.event == event.number);
-    let mut own: Vec<&Violation> = own.collect();
+        .filter(|violation| violation.event == event.number)
+        .collect();
     own.dedup_by_key(|violation| violation.property);
+
     let mut notes = Vec::new();
     for violation in own {
-        let (property, detail) = (violation.property.name(), violation.detail.to_string());
+        let property = violation.property.name();
+        let detail = violation.detail.to_string();
         // A decision is checked once it is durable, and that disk write says nothing by itself.
         if notes.is_empty() && matches!(event.kind, EventKind::Written { .. }) {
             step.sentence = to_sentence(&detail);
@@ -203,19 +204,19 @@ fn violators(detail: &ViolationDetail) -> Vec<(ServerId, String)> {
 }
 
 /// Returns an arrow for a vote that was granted in the last event.
-fn votes(events: &[KeyEvent]) -> Vec<super::Arrow> {
-    let notes = events
+fn votes(events: &[KeyEvent]) -> Vec<CauseArrow> {
+    events
         .last()
         .into_iter()
-        .flat_map(|key_event| &key_event.event.notes);
-    let votes = notes.filter_map(|(voter, note)| match note {
-        Note::VoteGranted { candidate, .. } => Some((
-            *voter,
-            *candidate,
-            t!("counterexample-vote").to_owned(),
-            true,
-        )),
-        _ => None,
-    });
-    votes.collect()
+        .flat_map(|key_event| &key_event.event.notes)
+        .filter_map(|(voter, note)| match note {
+            Note::VoteGranted { candidate, .. } => Some(CauseArrow {
+                from: *voter,
+                to: *candidate,
+                label: t!("counterexample-vote").to_owned(),
+                is_faulty: true,
+            }),
+            _ => None,
+        })
+        .collect()
 }

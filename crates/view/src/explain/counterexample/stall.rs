@@ -24,11 +24,13 @@ pub(super) fn find_stall(run: &Run) -> Option<(Rule, u64)> {
     if !is_over || !run.latest().violations().is_empty() {
         return None;
     }
+
     let rule = demonstrated_rule(run)?;
     let end = run.event_index()?.moment_at(scenario.until);
     if makes_progress(run, rule, end) || !makes_progress(run, rule, 0) {
         return None;
     }
+
     let event = bisect(end, |moment| makes_progress(run, rule, moment));
     Some((rule, event))
 }
@@ -40,6 +42,7 @@ fn makes_progress(run: &Run, rule: Rule, moment: u64) -> bool {
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     let mut world = ScenarioWorld::new(Arc::clone(scenario), run.seed());
     checker.observe(&world);
+
     while world.next_time().is_some_and(|time| time <= scenario.until) {
         if world.events() == moment {
             world.act(world.now(), Action::Switch(Setting::Rule(rule, true)));
@@ -48,5 +51,6 @@ fn makes_progress(run: &Run, rule: Rule, moment: u64) -> bool {
         }
         checker.observe(&world);
     }
+
     checker.finish(&world).iter().all(|result| result.holds)
 }

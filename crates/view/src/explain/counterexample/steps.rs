@@ -4,8 +4,8 @@
 use raftworks_check::ViolationDetail;
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{
-    Action, Address, CommitReason, Effect, Event, EventKind, Index, Note, Role, ServerId, Term,
-    Time,
+    Action, Address, CommitReason, Effect, Event, EventKind, Host, Index, Note, Role, ServerId,
+    Term, Time,
 };
 
 use crate::describe;
@@ -30,8 +30,35 @@ pub(super) struct KeyEvent {
     servers: Vec<(Term, Role)>,
     /// Faults that the event injected and that have not been repaired.
     faults: Vec<Repair>,
-    /// Repairs of the event's faults that are not steps of their own, with event number and time.
-    pub repairs: Vec<(Repair, u64, Time)>,
+    /// Repairs of the event's faults that are not steps of their own.
+    pub repairs: Vec<LaterRepair>,
+}
+
+/// A repair, with the event that made it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LaterRepair {
+    pub repair: Repair,
+    event: u64,
+    pub time: Time,
+}
+
+/// An event's claim to be among the steps, from weakest to strongest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Relevance {
+    /// The event is never shown.
+    Irrelevant,
+    /// The event repeats the step before it.
+    Repetitive,
+    Marginal,
+    Low,
+    Medium,
+    High,
+    /// The event is a vote, a commit, a removal or a response that the violation may rest on.
+    Evidence,
+    /// The event is an action that may have caused the failure.
+    Suspect,
+    /// The event is the decisive one or the failure.
+    Required,
 }
 
 /// The end of a fault.
@@ -52,6 +79,7 @@ fn faults(world: &ScenarioWorld) -> Vec<Repair> {
 impl KeyEvent {
     /// Creates the key event for `event`, which led to `world`. `before` lists the earlier faults.
     fn new(event: &Event, world: &ScenarioWorld, before: &[Repair]) -> KeyEvent {
+        // A partition is a new fault even if links were cut before.
         let is_partition = matches!(
             event.kind,
             EventKind::Acted {
@@ -60,8 +88,9 @@ impl KeyEvent {
             }
         );
         let mut faults = faults(world);
-        faults.retain(|fault| !before.contains(fault) || is_partition && *fault == Repair::Heal);
-        let nodes = world.hosts().iter().map(raftworks_sim::Host::node);
+        faults.retain(|fault| !before.contains(fault) || (is_partition && *fault == Repair::Heal));
+
+        let nodes = world.hosts().iter().map(Host::node);
         KeyEvent {
             event: event.clone(),
             sentence: String::new(),
@@ -77,8 +106,11 @@ impl KeyEvent {
             .faults
             .iter()
             .filter(|fault| !remaining.contains(fault));
-        self.repairs
-            .extend(repaired.map(|&repair| (repair, event.number, event.time)));
+        self.repairs.extend(repaired.map(|&repair| LaterRepair {
+            repair,
+            event: event.number,
+            time: event.time,
+        }));
         self.faults.retain(|fault| remaining.contains(fault));
     }
 
@@ -89,8 +121,11 @@ impl KeyEvent {
 
     /// Returns the server on which the event happened.
     pub(super) fn server(&self) -> Option<ServerId> {
-        let noted = self.event.notes.first().map(|(server, _)| *server);
-        noted.or(match &self.event.kind {
+        if let Some(&(server, _)) = self.event.notes.first() {
+            return Some(server);
+        }
+
+        match &self.event.kind {
             EventKind::Delivered { message, .. } => match (message.to, message.from) {
                 (Address::Server(server), _) | (_, Address::Server(server)) => Some(server),
                 _ => None,
@@ -102,7 +137,7 @@ impl KeyEvent {
             | EventKind::WriteFailed { server, .. } => Some(*server),
             EventKind::Acted { groups, .. } => groups.iter().flatten().next().copied(),
             _ => None,
-        })
+        }
     }
 }
 
@@ -117,60 +152,73 @@ pub(super) fn key_events(
 ) -> Vec<KeyEvent> {
     let from = decisive_event.min(failure.saturating_sub(MAX_LOOK_BACK_EVENTS));
     let mut cursor = run.cursor_at(from);
-    let mut chosen: Vec<(u8, KeyEvent)> = Vec::new();
-    let mut before = faults(&run.world_at(from));
+    let mut chosen: Vec<(Relevance, KeyEvent)> = Vec::new();
+    let mut faults_before = faults(&run.world_at(from));
+
     while cursor.moment() <= failure
         && let Some(world) = cursor.step(run)
     {
         let Some(event) = world.last_event() else {
             break;
         };
-        let always = event.number == decisive_event || event.number == failure;
-        let mut weight = if always { u8::MAX } else { focus.weight(event) };
-        let now = faults(world);
-        // A wrong response is hard to follow without the cut that left its server behind.
-        if focus.client && now.contains(&Repair::Heal) && !before.contains(&Repair::Heal) {
-            weight = weight.max(5);
-        }
-        // Several followers that remove the same entry would crowd out the reason for it.
-        let follows_removal = chosen.last().is_some_and(|(_, last)| removes(&last.event));
-        if follows_removal && removes(event) && !always && !event.is_external {
-            weight = weight.min(1);
-        }
+        let faults_after = faults(world);
+
+        let relevance = if event.number == decisive_event || event.number == failure {
+            Relevance::Required
+        } else {
+            let starts_cut =
+                faults_after.contains(&Repair::Heal) && !faults_before.contains(&Repair::Heal);
+            let previous = chosen.last().map(|(_, key_event)| &key_event.event);
+            focus.relevance_in_context(event, previous, starts_cut)
+        };
+
         for (_, key_event) in &mut chosen {
-            key_event.note_repairs(event, &now);
+            key_event.note_repairs(event, &faults_after);
         }
-        if weight > 0 {
-            chosen.push((weight, KeyEvent::new(event, world, &before)));
+        if relevance != Relevance::Irrelevant {
+            chosen.push((relevance, KeyEvent::new(event, world, &faults_before)));
         }
-        before = now;
-        let max_steps = if event.is_external {
+        faults_before = faults_after;
+
+        let limit = if event.is_external {
             MAX_EXTERNAL_STEPS
         } else {
             max_steps
         };
-        if chosen.len() > max_steps {
+        if chosen.len() > limit {
             drop_least_relevant(&mut chosen);
         }
     }
-    let mut numbers: Vec<u64> = chosen
-        .iter()
-        .map(|(_, key_event)| key_event.event.number)
-        .collect();
-    // The decisive step describes the broken rule, so it does not mention a repair.
-    numbers.retain(|number| *number != decisive_event);
-    for (_, key_event) in &mut chosen {
-        key_event
-            .repairs
-            .retain(|(_, number, _)| !numbers.contains(number));
+
+    let mut events: Vec<KeyEvent> = chosen.into_iter().map(|(_, key_event)| key_event).collect();
+    drop_shown_repairs(&mut events, decisive_event);
+    for key_event in &mut events {
         key_event.sentence = sentence(run, &key_event.event);
     }
-    chosen.into_iter().map(|(_, key_event)| key_event).collect()
+    events
 }
 
-fn removes(event: &Event) -> bool {
-    let mut notes = event.notes.iter();
-    notes.any(|(_, note)| matches!(note, Note::EntriesRemoved { .. }))
+/// Forgets the repairs that are steps of their own, so that each is mentioned once.
+fn drop_shown_repairs(events: &mut [KeyEvent], decisive_event: u64) {
+    let mut shown: Vec<u64> = events
+        .iter()
+        .map(|key_event| key_event.event.number)
+        .collect();
+    // The decisive step describes the broken rule, so it does not mention a repair.
+    shown.retain(|number| *number != decisive_event);
+
+    for key_event in events {
+        key_event
+            .repairs
+            .retain(|repair| !shown.contains(&repair.event));
+    }
+}
+
+fn removes_entries(event: &Event) -> bool {
+    event
+        .notes
+        .iter()
+        .any(|(_, note)| matches!(note, Note::EntriesRemoved { .. }))
 }
 
 /// Describes `event`, which is replayed to find the terms of its entries.
@@ -190,10 +238,9 @@ pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
     if !run.latest().is_attacked() {
         return None;
     }
-    let (mut cursor, mut last) = (
-        run.cursor_at(failure.saturating_sub(MAX_LOOK_BACK_EVENTS)),
-        None,
-    );
+
+    let mut cursor = run.cursor_at(failure.saturating_sub(MAX_LOOK_BACK_EVENTS));
+    let mut last = None;
     while cursor.moment() <= failure
         && let Some(world) = cursor.step(run)
     {
@@ -211,10 +258,12 @@ pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
     last
 }
 
-/// Removes the earliest of the events with the lowest weight.
-fn drop_least_relevant(chosen: &mut Vec<(u8, KeyEvent)>) {
-    let least = chosen.iter().enumerate();
-    let least = least.min_by_key(|(position, (weight, _))| (*weight, *position));
+/// Removes the earliest of the least relevant events.
+fn drop_least_relevant(chosen: &mut Vec<(Relevance, KeyEvent)>) {
+    let least = chosen
+        .iter()
+        .enumerate()
+        .min_by_key(|(position, (relevance, _))| (*relevance, *position));
     if let Some((position, _)) = least {
         chosen.remove(position);
     }
@@ -230,7 +279,7 @@ pub(super) struct ViolationFocus {
     /// Index of the entry that was lost or that differs between servers.
     index: Option<Index>,
     /// Whether the violation concerns a response to a client.
-    client: bool,
+    concerns_client: bool,
 }
 
 impl ViolationFocus {
@@ -240,6 +289,7 @@ impl ViolationFocus {
             servers: vec![server],
             ..ViolationFocus::default()
         };
+
         match *detail {
             ViolationDetail::TwoLeaders {
                 term,
@@ -266,86 +316,115 @@ impl ViolationFocus {
             | ViolationDetail::NotLinearizable { .. }
             | ViolationDetail::AppliedTwice { .. }
             | ViolationDetail::ResponsesDiffer { .. } => ViolationFocus {
-                client: true,
+                concerns_client: true,
                 ..ViolationFocus::default()
             },
             _ => ViolationFocus::default(),
         }
     }
 
-    /// Returns the relevance of `event`, or 0 if it is irrelevant.
-    fn weight(&self, event: &Event) -> u8 {
+    /// Returns the relevance of `event`, given the `previous` step and whether the event cuts a
+    /// network that was whole.
+    fn relevance_in_context(
+        &self,
+        event: &Event,
+        previous: Option<&Event>,
+        starts_cut: bool,
+    ) -> Relevance {
+        let mut relevance = self.relevance(event);
+
+        // A wrong response is hard to follow without the cut that left its server behind.
+        if self.concerns_client && starts_cut {
+            relevance = relevance.max(Relevance::High);
+        }
+
+        // Several followers that remove the same entry would crowd out the reason for it.
+        if previous.is_some_and(removes_entries) && removes_entries(event) && !event.is_external {
+            relevance = relevance.min(Relevance::Repetitive);
+        }
+        relevance
+    }
+
+    /// Returns the highest relevance among the notes, the effects and the action of `event`.
+    fn relevance(&self, event: &Event) -> Relevance {
         let notes = event
             .notes
             .iter()
-            .map(|(server, note)| self.note_weight(*server, note));
+            .map(|(server, note)| self.note_relevance(*server, note));
         let effects = event
             .effects
             .iter()
-            .map(|effect| self.effect_weight(effect));
-        let acted = match &event.kind {
-            // A shrunk scenario contains only the actions that the failure needs.
+            .map(|effect| self.effect_relevance(effect));
+        let action = match &event.kind {
             EventKind::Acted {
                 action,
                 skipped: None,
                 ..
-            } if event.is_external => match action {
-                Action::Abandon(_) => 0,
-                _ if action.is_request() => 5,
-                _ => 7,
-            },
-            EventKind::Acted {
-                action,
-                skipped: None,
-                ..
-            } => action_weight(action),
-            _ => 0,
+            } => {
+                if event.is_external {
+                    external_action_relevance(action)
+                } else {
+                    action_relevance(action)
+                }
+            }
+            _ => Relevance::Irrelevant,
         };
-        notes.chain(effects).max().unwrap_or(0).max(acted)
+        notes.chain(effects).fold(action, Relevance::max)
     }
 
-    fn note_weight(&self, server: ServerId, note: &Note) -> u8 {
+    fn note_relevance(&self, server: ServerId, note: &Note) -> Relevance {
         let covers = |first: Index, last: Index| {
             self.index
                 .is_some_and(|index| first <= index && index <= last)
         };
+        let is_rival = |candidate: ServerId, term: Term| {
+            Some(term) == self.term && self.servers.contains(&candidate)
+        };
+
         match *note {
-            Note::VoteGranted { candidate, term } if Some(term) == self.term => {
-                6 * u8::from(self.servers.contains(&candidate))
+            Note::VoteGranted { candidate, term } if is_rival(candidate, term) => {
+                Relevance::Evidence
             }
-            Note::ElectionStarted { term, .. } if Some(term) == self.term => {
-                3 * u8::from(self.servers.contains(&server))
-            }
-            Note::LeaderElected { .. } => 5,
-            Note::EntriesRemoved { first, last } if covers(first, last) => 6,
-            Note::EntriesAppended { first, last } if covers(first, last) => 3,
+            Note::ElectionStarted { term, .. } if is_rival(server, term) => Relevance::Low,
+            Note::LeaderElected { .. } => Relevance::High,
+            Note::EntriesRemoved { first, last } if covers(first, last) => Relevance::Evidence,
+            Note::EntriesAppended { first, last } if covers(first, last) => Relevance::Low,
             Note::CommitAdvanced {
                 index,
                 reason: CommitReason::Majority,
-            } if Some(index) == self.index => 6,
-            Note::SnapshotInstalled { .. } if self.term.is_none() => 4,
-            _ => 0,
+            } if Some(index) == self.index => Relevance::Evidence,
+            Note::SnapshotInstalled { .. } if self.term.is_none() => Relevance::Medium,
+            _ => Relevance::Irrelevant,
         }
     }
 
-    fn effect_weight(&self, effect: &Effect) -> u8 {
+    fn effect_relevance(&self, effect: &Effect) -> Relevance {
         match effect {
-            Effect::Completed { .. } if self.client => 6,
-            _ => 0,
+            Effect::Completed { .. } if self.concerns_client => Relevance::Evidence,
+            _ => Relevance::Irrelevant,
         }
     }
 }
 
-fn action_weight(action: &Action) -> u8 {
+fn action_relevance(action: &Action) -> Relevance {
     match action {
-        Action::Wipe(_) | Action::ForceMembers { .. } => 7,
-        Action::Fault(fault) if fault.is_outside_fault_model() => 7,
-        Action::Crash(_) => 5,
+        Action::Wipe(_) | Action::ForceMembers { .. } => Relevance::Suspect,
+        Action::Fault(fault) if fault.is_outside_fault_model() => Relevance::Suspect,
+        Action::Crash(_) => Relevance::High,
         Action::Restart(_)
         | Action::Partition(..)
         | Action::Transfer { .. }
-        | Action::Change { .. } => 4,
-        Action::Heal => 2,
-        _ => 0,
+        | Action::Change { .. } => Relevance::Medium,
+        Action::Heal => Relevance::Marginal,
+        _ => Relevance::Irrelevant,
+    }
+}
+
+fn external_action_relevance(action: &Action) -> Relevance {
+    // A shrunk scenario contains only the actions that the failure needs.
+    match action {
+        Action::Abandon(_) => Relevance::Irrelevant,
+        _ if action.is_request() => Relevance::High,
+        _ => Relevance::Suspect,
     }
 }

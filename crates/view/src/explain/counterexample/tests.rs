@@ -22,12 +22,14 @@ fn every_rule_example_has_a_counterexample() {
         let counterexample =
             find_counterexample(&run).unwrap_or_else(|| panic!("{name}: no counterexample"));
         assert_eq!(counterexample.further_assumptions().next(), None, "{name}");
+
         let count = counterexample.steps.len();
         assert!((2..=7).contains(&count), "{name}: {count} steps");
         assert!(
             counterexample.steps.is_sorted_by_key(|step| step.event),
             "{name}"
         );
+
         let decisive_step = counterexample
             .steps
             .iter()
@@ -37,6 +39,7 @@ fn every_rule_example_has_a_counterexample() {
             counterexample.steps.last().map(|step| step.event),
             failure_event(&run)
         );
+
         let decisive = counterexample
             .steps
             .iter()
@@ -46,6 +49,7 @@ fn every_rule_example_has_a_counterexample() {
             !marks.unwrap().servers.is_empty(),
             "{name}: no server is marked"
         );
+
         let sentences = counterexample.steps.iter().map(|step| &step.sentence);
         for text in sentences.chain([&counterexample.headline, &counterexample.details]) {
             assert!(text.ends_with('.') && !text.contains(['{', '}']), "{text}");
@@ -67,17 +71,22 @@ fn decisive_step_is_the_last_chance_to_enable_the_rule() {
         let decisive_step = counterexample
             .steps
             .iter()
-            .find(|step| step.objection.is_some());
-        let decisive_step = decisive_step.unwrap().event;
+            .find(|step| step.objection.is_some())
+            .unwrap()
+            .event;
+
         let is_violated = |enable_at: u64| {
             let mut run = run.fork();
             run.seek(enable_at);
             let now = run.world().now();
             run.act(now, Action::Switch(Setting::Rule(rule, true)));
             run.seek_time(Time(failure.time.0 + 500_000));
-            let mut all = run.world().violations().iter();
-            all.any(|violation| violation.property == failure.property)
+            run.world()
+                .violations()
+                .iter()
+                .any(|violation| violation.property == failure.property)
         };
+
         assert!(
             !is_violated(decisive_step),
             "{}: {decisive_step} is too late",
@@ -100,6 +109,7 @@ fn failure_is_the_harmful_violation_not_the_first_one() {
     let first = run.world().violations()[0].event;
     let failure = failure_event(&run).unwrap();
     assert!(first < failure, "two votes come before two leaders");
+
     // The failure is found before the run has been simulated that far.
     let mut early = Run::new(Arc::clone(run.scenario()), run.seed()).with_event_index();
     early.seek(first + 1);
@@ -140,17 +150,19 @@ fn marks_describe_the_state_that_is_shown() {
         Some(&Highlights::default())
     );
     assert_eq!(counterexample.highlights_at(end + 1), None);
+
     let decisive = counterexample
         .steps
         .iter()
         .find(|step| step.objection.is_some());
     let moment = decisive.unwrap().event + 1;
-    let (marks, world) = (
-        counterexample.highlights_at(moment).unwrap(),
-        run.world_at(moment),
+    let marks = counterexample.highlights_at(moment).unwrap();
+    let world = run.world_at(moment);
+    let arrow = &marks.arrows[0];
+    assert_eq!(
+        (world.leader(), arrow.to),
+        (Some(arrow.from), marks.servers[0].0)
     );
-    let (from, to, ..) = marks.arrows[0];
-    assert_eq!((world.leader(), to), (Some(from), marks.servers[0].0));
 
     // Both leaders and both votes belong to one term, so they share a picture.
     let counterexample =
@@ -204,12 +216,16 @@ fn marks_are_drawn_only_at_their_step_and_match_its_state() {
             let append = describe::message_name(MessageKind::AppendEntries);
             // A message that arrives at this very step may be from a leader that is gone by now.
             let is_earlier = counterexample.steps[step].objection.is_none();
-            for (from, ..) in marks
+            for arrow in marks
                 .arrows
                 .iter()
-                .filter(|arrow| is_earlier && arrow.2 == append)
+                .filter(|arrow| is_earlier && arrow.label == append)
             {
-                assert!(world.host(*from).unwrap().is_leader(), "{}", rule.name());
+                assert!(
+                    world.host(arrow.from).unwrap().is_leader(),
+                    "{}",
+                    rule.name()
+                );
             }
         }
     }
@@ -241,6 +257,7 @@ fn two_disabled_rules_have_a_counterexample_that_blames_one_of_them() {
         let details = find_counterexample(&run)
             .unwrap_or_else(|| panic!("{pair:?}"))
             .details;
+
         // Enabling the rule that is blamed prevents the failure, although the other one stays off.
         let property = failure::failing_violation(&run).map(|violation| violation.property);
         for &rule in pair
@@ -268,6 +285,7 @@ fn outside_its_example_a_disabled_rule_is_named_but_no_step_is_blamed_on_it() {
     "My own scenario".clone_into(&mut scenario.title);
     let counterexample =
         find_counterexample(&run_of(&scenario.to_string(), scenario.until.0)).unwrap();
+
     let named = counterexample
         .assumptions
         .iter()
@@ -276,8 +294,12 @@ fn outside_its_example_a_disabled_rule_is_named_but_no_step_is_blamed_on_it() {
         named.collect::<Vec<_>>(),
         ["This rule is disabled: a server votes for at most one candidate per term."]
     );
-    let steps = counterexample.steps.into_iter();
-    let objections: Vec<String> = steps.filter_map(|step| step.objection).collect();
+
+    let objections: Vec<String> = counterexample
+        .steps
+        .into_iter()
+        .filter_map(|step| step.objection)
+        .collect();
     assert!(
         matches!(&objections[..], [text] if text.contains("no longer holds")),
         "{objections:?}"
@@ -299,17 +321,23 @@ fn lost_data_is_named_and_the_election_is_not_called_wrong() {
         (lying, "The disks of S1 and S2 ignored fsync."),
     ] {
         let counterexample = counterexample_of(&format!("servers 3; at 10ms timeout 1; {faults}"));
-        let texts = counterexample.assumptions.iter();
-        let texts: Vec<String> = texts.map(BrokenAssumption::text).collect();
+        let texts: Vec<String> = counterexample
+            .assumptions
+            .iter()
+            .map(BrokenAssumption::text)
+            .collect();
         assert_eq!(texts, [format!("Broken assumption: {expected}")]);
         for step in &counterexample.steps {
             let objection = step.objection.as_deref();
             let is_neutral = objection.is_none_or(|text| text.contains("no longer holds"));
             assert!(is_neutral, "{step:?}");
         }
-        let highlights = counterexample.highlights.iter();
-        let mut arrows = highlights.flat_map(|(_, marks)| &marks.arrows);
-        assert!(arrows.all(|(.., is_faulty)| !is_faulty), "{expected}");
+
+        let mut arrows = counterexample
+            .highlights
+            .iter()
+            .flat_map(|(_, marks)| &marks.arrows);
+        assert!(arrows.all(|arrow| !arrow.is_faulty), "{expected}");
     }
 }
 

@@ -42,7 +42,8 @@ pub(crate) fn fault_claim(world: &ScenarioWorld, fault: &ActiveFault) -> Claim {
     }
 }
 
-/// Describes `cut` as a partition, if it separates the members into fully connected groups.
+/// Describes the sorted links `cut` as a partition, if they separate the members into fully
+/// connected groups.
 fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
     let mut groups: Vec<Vec<ServerId>> = Vec::new();
     for &id in members {
@@ -54,15 +55,20 @@ fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
             None => groups.push(vec![id]),
         }
     }
+
+    // The grouping looked only at each group's first member. Check that the cut links are exactly
+    // those between the groups.
     let group_of = |id| groups.iter().position(|group| group.contains(&id));
-    let across = groups
+    let links_across: usize = groups
         .iter()
-        .map(|group| group.len() * (members.len() - group.len()));
-    let is_partition = cut.len() == across.sum::<usize>()
-        && cut.iter().all(|&(from, to)| group_of(from) != group_of(to));
+        .map(|group| group.len() * (members.len() - group.len()))
+        .sum();
+    let is_partition =
+        cut.len() == links_across && cut.iter().all(|&(from, to)| group_of(from) != group_of(to));
     if !is_partition || members.len() <= 2 {
         return None;
     }
+
     groups.sort_unstable_by_key(|group| (group.len(), group[0]));
     let singles = groups.iter().take_while(|group| group.len() == 1).count();
     Some(if singles + 1 >= groups.len() {
@@ -72,28 +78,34 @@ fn partition(members: &[ServerId], cut: &[DirectedLink]) -> Option<Claim> {
     })
 }
 
+/// Looks for a pattern in the sorted `links`. Without one, it only counts the pairs of servers.
 fn route(members: &[ServerId], links: &[DirectedLink]) -> Route {
     let has = |link| links.binary_search(&link).is_ok();
     let select = |keep: &dyn Fn(ServerId) -> bool| -> Vec<ServerId> {
         members.iter().copied().filter(|&id| keep(id)).collect()
     };
-    let senders = select(&|id| links.iter().any(|link| link.0 == id));
-    let receivers = select(&|id| links.iter().any(|link| link.1 == id));
+
+    let senders = select(&|id| links.iter().any(|&(from, _)| from == id));
+    let receivers = select(&|id| links.iter().any(|&(_, to)| to == id));
     if links.len() == senders.len() * receivers.len() {
         return Route::From(senders, receivers);
     }
+
     let star = |&hub: &ServerId| {
         let others = select(&|id| has((hub, id)) && has((id, hub)));
         (2 * others.len() == links.len()).then_some(Route::Between(hub, others))
     };
     if let Some(route) = members.iter().find_map(star) {
-        route
-    } else if links.len() == members.len() * (members.len() - 1) {
-        Route::All
-    } else {
-        let is_first = |&&(from, to): &&DirectedLink| from < to || !has((to, from));
-        Route::Pairs(links.iter().filter(is_first).count())
+        return route;
     }
+
+    if links.len() == members.len() * (members.len() - 1) {
+        return Route::All;
+    }
+
+    // A pair with both directions in `links` counts once.
+    let is_first = |&&(from, to): &&DirectedLink| from < to || !has((to, from));
+    Route::Pairs(links.iter().filter(is_first).count())
 }
 
 pub(super) fn link_fault_text(fault: LinkFault, route: &Route) -> String {
@@ -120,6 +132,7 @@ pub(super) fn link_fault_text(fault: LinkFault, route: &Route) -> String {
         (_, Route::All) => t!("status-route-all").to_owned(),
         (_, Route::Pairs(pairs)) => t!("status-route-pairs", pairs = number_word(*pairs)),
     };
+
     match fault {
         LinkFault::Cut => t!("status-links-cut", route),
         LinkFault::Clogged => t!("status-links-clogged", route),

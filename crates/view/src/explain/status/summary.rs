@@ -48,6 +48,7 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
     let reason = reason(&cluster, &fault_claims, arithmetic.as_ref());
 
     claims.extend(fault_claims);
+    // `active_faults` lists disabled rules last.
     if let Some(ActiveFault::RulesDisabled(rules)) = faults.last() {
         claims.extend(rules.first().copied().map(Claim::RuleNotEnforced));
     }
@@ -62,6 +63,7 @@ pub fn cluster_status(world: &ScenarioWorld) -> ClusterStatus {
     if cluster.has_working_leader() {
         claims.extend(cluster.learners());
     }
+
     ClusterStatus {
         headline,
         reason,
@@ -76,6 +78,7 @@ fn reason(cluster: &Cluster<'_>, faults: &[Claim], arithmetic: Option<&Claim>) -
     {
         return arithmetic.text();
     }
+
     if faults.len() <= 2 {
         let mut rivals = cluster.other_leaders();
         rivals.retain(|claim| matches!(claim, Claim::OtherLeader(..)));
@@ -126,6 +129,7 @@ fn is_obstacle(claim: &Claim) -> bool {
     }
 }
 
+/// The state from which the claims are derived.
 struct Cluster<'a> {
     world: &'a ScenarioWorld,
     faults: &'a [ActiveFault],
@@ -212,6 +216,7 @@ impl<'a> Cluster<'a> {
         if !self.world.settings().options.rules.never_disabled() {
             return None;
         }
+
         let members = self.configuration.members()?;
         let voters = members.voters();
         if let Some(old) = self.configuration.outgoing() {
@@ -220,28 +225,46 @@ impl<'a> Cluster<'a> {
         if voters.len() == 1 {
             return None;
         }
-        let Some(leader) = self.leader else {
-            let is_running = |id: &&ServerId| self.world.host(**id).is_some_and(Host::is_running);
-            let running = voters.iter().filter(is_running).count();
-            let needed = members.quorums().election;
-            // Across a partition, the count would suggest a quorum that may not exist.
-            let is_misleading = running >= needed && self.world.sides().len() > 1;
-            return (!is_misleading).then_some(Claim::Running {
-                running,
-                voters: voters.len(),
-                needed,
-            });
-        };
+
+        match self.leader {
+            Some(leader) => self.available_voters(leader, voters, members.quorums().commit),
+            None => self.running_voters(voters, members.quorums().election),
+        }
+    }
+
+    /// Counts the voters that are running, unless the count would mislead.
+    fn running_voters(&self, voters: &[ServerId], needed: usize) -> Option<Claim> {
+        let running = voters
+            .iter()
+            .filter(|&&id| self.world.host(id).is_some_and(Host::is_running))
+            .count();
+
+        // Across a partition, the count would suggest a quorum that may not exist.
+        if running >= needed && self.world.sides().len() > 1 {
+            return None;
+        }
+        Some(Claim::Running {
+            running,
+            voters: voters.len(),
+            needed,
+        })
+    }
+
+    /// Counts the voters that are available to `leader`, unless the count would mislead.
+    fn available_voters(&self, leader: &Host, voters: &[ServerId], needed: usize) -> Option<Claim> {
         if !self.faults.iter().all(is_all_or_nothing) {
             return None;
         }
         let available = voters
             .iter()
-            .filter(|&&id| is_available(self.world, leader, id));
-        let (available, needed) = (available.count(), members.quorums().commit);
+            .filter(|&&id| is_available(self.world, leader, id))
+            .count();
+
         // A quorum of followers does not help a leader whose own disk takes no entries.
-        let is_misleading = available >= needed && !is_available(self.world, leader, leader.id());
-        (!is_misleading).then_some(Claim::Available {
+        if available >= needed && !is_available(self.world, leader, leader.id()) {
+            return None;
+        }
+        Some(Claim::Available {
             leader: leader.id(),
             available,
             voters: voters.len(),
@@ -251,7 +274,9 @@ impl<'a> Cluster<'a> {
 
     fn uncommitted_change(&self) -> Option<Claim> {
         let leader = self.leader?;
-        let (node, index) = (leader.node(), leader.node().configuration_index());
+        let node = leader.node();
+        let index = node.configuration_index();
+
         // A configuration from an earlier term may have been committed by another leader.
         let is_own = node.log().term_at(index) == Some(node.term());
         (is_own && index > node.commit_index())
@@ -265,8 +290,11 @@ impl<'a> Cluster<'a> {
         for host in running(self.world).filter(|host| host.is_leader()) {
             let id = host.id();
             let locks_out = |other: &&Host| {
-                let mut locked_out = other.node().configuration().locked_out();
-                locked_out.any(|excluded| excluded == id)
+                other
+                    .node()
+                    .configuration()
+                    .locked_out()
+                    .any(|excluded| excluded == id)
             };
             if let Some(other) = running(self.world).find(locks_out) {
                 claims.push(Claim::LockedOutLeader(id, other.id()));
@@ -277,6 +305,7 @@ impl<'a> Cluster<'a> {
         claims
     }
 
+    /// Names a leader that has stopped, if every running member still follows it.
     fn unnoticed_failure(&self) -> Option<Claim> {
         let mut believed = running(self.world)
             .filter(|host| self.configuration.contains(host.id()))

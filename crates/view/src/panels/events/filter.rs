@@ -33,6 +33,7 @@ impl EventFilter {
         {
             return false;
         }
+
         let Some(server) = self.server else {
             return true;
         };
@@ -40,8 +41,9 @@ impl EventFilter {
         if !(1..=servers as u64).contains(&server.0) {
             return false;
         }
+
         let lane = server.0 as usize - 1;
-        let is_target = lane < 32 && summary.target_mask() & (1 << lane) != 0;
+        let is_target = lane < u32::BITS as usize && summary.target_mask() & (1 << lane) != 0;
         summary.lane() == Some(lane) || is_target
     }
 }
@@ -106,6 +108,7 @@ impl EventCategory {
         if EventCategory::of_message(summary) == Some(self) {
             return true;
         }
+
         let has = |flags| summary.flags.intersects(flags);
         match self {
             EventCategory::Elections => {

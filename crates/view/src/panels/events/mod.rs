@@ -65,13 +65,16 @@ impl CaptionCache {
             self.by_event.clear();
             self.generation = generation;
         }
-        let missing = numbers
+
+        let missing: Vec<u64> = numbers
             .iter()
-            .filter(|number| !self.by_event.contains_key(number));
-        let missing: Vec<u64> = missing.copied().collect();
+            .filter(|number| !self.by_event.contains_key(number))
+            .copied()
+            .collect();
         let Some(&first) = missing.first() else {
             return;
         };
+
         let mut cursor = run.cursor_at(first);
         for number in missing {
             cursor.skip_to_checkpoint(run, number);
@@ -98,26 +101,31 @@ pub fn events(
     let Some(index) = run.event_index() else {
         return EventsView::default();
     };
+
     let total = matches.map_or(run.frontier(), |matches| matches.len() as u64);
-    let before = match matches {
+    let rows_before_playhead = match matches {
         None => run.moment(),
         Some(all) => all.partition_point(|&number| u64::from(number) < run.moment()) as u64,
     };
-    let current = before.checked_sub(1);
-    let rows = VirtualList {
+    let current = rows_before_playhead.checked_sub(1);
+
+    let list = VirtualList {
         total,
         visible: count,
         row_px,
     };
-    let first = first.unwrap_or_else(|| rows.center_on(current.unwrap_or(0)));
-    let first = first.min(rows.max_first_row());
+    let first = first
+        .unwrap_or_else(|| list.center_on(current.unwrap_or(0)))
+        .min(list.max_first_row());
     let row_range = first..(first + count).min(total);
+
     let number_of = |row: u64| match matches {
         None => row,
         Some(all) => all.get(row as usize).map_or(0, |&number| number.into()),
     };
     let numbers: Vec<u64> = row_range.clone().map(number_of).collect();
     captions.fill(run, generation, &numbers);
+
     let servers = run.server_lanes();
     let rows = row_range.zip(numbers).filter_map(|(row, number)| {
         let summary = index.summaries().get(number as usize)?;
@@ -204,6 +212,7 @@ mod tests {
             .collect();
         assert_eq!(numbers, expected);
         assert!(view.rows.iter().all(|row| row.text.contains("ommit")));
+
         // With another seed, the same numbers refer to different events.
         run = Run::new(std::sync::Arc::clone(run.scenario()), 99).with_event_index();
         run.seek(3_000);

@@ -59,18 +59,21 @@ impl EventSearch {
         let Some(index) = run.event_index() else {
             return true;
         };
+
         let servers = run.server_lanes();
         while let Some(summary) = index.summaries().get(self.next_event as usize) {
             if budget == 0 {
                 return false;
             }
             budget -= 1;
+
             let mut is_match = self.filter.matches_summary(summary, servers);
             if is_match && !self.needle.is_empty() {
                 let (caption, replayed) = self.replay_next(run);
                 is_match = caption.to_ascii_lowercase().contains(&self.needle);
                 budget = budget.saturating_sub(replayed * REPLAY_COST);
             }
+
             if is_match {
                 self.matches.push(self.next_event as u32);
             }
@@ -85,6 +88,7 @@ impl EventSearch {
         cursor.skip_to_checkpoint(run, self.next_event);
         let replayed = self.next_event + 1 - cursor.moment();
         while cursor.moment() < self.next_event && cursor.step(run).is_some() {}
+
         let event = cursor.step(run).and_then(|world| world.last_event());
         let caption = event.map(|event| describe::event_sentence(event).text);
         (caption.unwrap_or_default(), replayed)
@@ -163,16 +167,21 @@ mod tests {
         let run = run_of(SCENARIO, 2_000_000);
         let lost = replay_and_find(&run, |event| matches!(event.kind, EventKind::Lost { .. }));
         assert_eq!(find(&run, of_kind(EventCategory::Losses)), lost);
+
         let written = replay_and_find(&run, |event| {
             matches!(event.kind, EventKind::Written { .. })
         });
         assert_eq!(find(&run, of_kind(EventCategory::Disk)), written);
+
         let elected = replay_and_find(&run, |event| {
-            let mut notes = event.notes.iter();
-            notes.any(|(_, note)| matches!(note, Note::LeaderElected { .. }))
+            event
+                .notes
+                .iter()
+                .any(|(_, note)| matches!(note, Note::LeaderElected { .. }))
         });
         let elections = find(&run, of_kind(EventCategory::Elections));
         assert!(elected.iter().all(|number| elections.contains(number)));
+
         let replication = find(&run, of_kind(EventCategory::Replication));
         let heartbeats = find(&run, of_kind(EventCategory::Heartbeats));
         assert!(!replication.is_empty() && !heartbeats.is_empty());
@@ -217,6 +226,7 @@ mod tests {
         run.seek(6_000);
         let mut whole = EventSearch::new(with_text("commit"));
         assert!(whole.advance(&run, u64::MAX));
+
         let mut sliced = EventSearch::new(with_text("commit"));
         let mut slices = 0;
         while !sliced.advance(&run, 20_000) {
@@ -226,10 +236,12 @@ mod tests {
         assert!(slices > 5, "{slices}");
         assert_eq!(sliced.matches(), whole.matches());
         assert!(sliced.matches().len() > 50);
+
         // The search continues as the run grows.
         let before = sliced.matches().len();
         run.seek(run.frontier() + 500);
         assert!(sliced.advance(&run, u64::MAX) && sliced.matches().len() > before);
+
         // Searching does not move the playhead.
         run.seek(10);
         sliced.restart();

@@ -11,10 +11,11 @@ use raftworks_sim::{CommandResult, Index, Invocation, ResponseBody, Time};
 
 use crate::describe::{client_name, outcome};
 use crate::i18n::time;
+use crate::markup::svg::Point;
 use crate::selection::Selection;
 use crate::sequence::Highlight;
 use crate::sequence::axis::{AXIS_HEIGHT, draw_axis, draw_playhead};
-use crate::sequence::display_list::{DisplayList, Paint, ShapeStyle};
+use crate::sequence::display_list::{DisplayList, Layer, Paint, Rect, ShapeStyle};
 use crate::sequence::viewport::ViewWindow;
 use crate::{describe, t};
 
@@ -28,6 +29,26 @@ const LANE_PADDING: f64 = 5.0;
 const MAX_LINES: usize = 8;
 /// Approximate width of a character, in pixels.
 const CHAR_WIDTH: f64 = 6.6;
+
+/// Offset of a label from the left edge of its lane or bar, in pixels.
+const LABEL_INDENT: f64 = 6.0;
+/// Space that a bar needs beside its label, in pixels.
+const LABEL_PADDING: f64 = 14.0;
+/// Distance to a label's baseline from the top of a lane, and from the middle of a bar, in pixels.
+const LANE_LABEL_BASELINE: f64 = 13.0;
+const BAR_LABEL_BASELINE: f64 = 4.0;
+
+/// Minimum width of a bar, in pixels.
+const MIN_BAR_WIDTH: f64 = 2.0;
+/// Distance beyond the diagram's edges at which bars are cut off, in pixels.
+const OVERHANG: f64 = 20.0;
+/// Length of the dashes after an abandoned operation, in pixels.
+const TRAIL_LENGTH: f64 = 60.0;
+/// Radius of a linearization point, and the distance by which its tick exceeds the bar, in pixels.
+const POINT_RADIUS: f64 = 4.2;
+const TICK_OVERHANG: f64 = 3.0;
+/// Weight of vertical distance relative to horizontal distance in hit testing.
+const VERTICAL_WEIGHT: f64 = 4.0;
 
 /// The status of an operation, which determines how its bar is drawn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -76,6 +97,45 @@ pub struct HistoryDiagram {
     lines: Vec<usize>,
 }
 
+/// The vertical extent of a client's lane, in pixels.
+struct Lane {
+    client: u32,
+    top: f64,
+    height: f64,
+}
+
+/// A line of a lane, while the bars are laid out.
+#[derive(Clone, Copy)]
+struct Line {
+    /// The time until which an operation occupies the line.
+    busy_until_us: u64,
+    /// The pixel column in which the line's last bar ends, or -1 if it has none.
+    last_column: i64,
+}
+
+/// The log index of a command that took effect, and the time at which it did.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Applied {
+    index: Index,
+    time_us: u64,
+}
+
+/// Occupies the first of `lines` that is free at `from_us`, adding one if necessary, and returns
+/// its index. An operation without an end occupies its line permanently.
+fn occupy_line(lines: &mut Vec<Line>, from_us: u64, to_us: Option<u64>) -> usize {
+    let free = lines.iter().position(|line| line.busy_until_us <= from_us);
+    let index = free.unwrap_or(lines.len()).min(MAX_LINES - 1);
+    if index == lines.len() {
+        lines.push(Line {
+            busy_until_us: 0,
+            last_column: -1,
+        });
+    }
+
+    lines[index].busy_until_us = to_us.unwrap_or(u64::MAX);
+    index
+}
+
 fn status(record: &OperationRecord) -> BarStatus {
     match &record.status {
         OperationStatus::Pending => BarStatus::Pending,
@@ -89,10 +149,13 @@ fn status(record: &OperationRecord) -> BarStatus {
 }
 
 /// Returns the log index and time of each command that took effect, in log order.
-fn effects<'a>(records: impl Iterator<Item = &'a OperationRecord>) -> Vec<(Index, u64)> {
-    let effects = records.filter_map(|record| record.effect.as_ref());
-    let mut effects: Vec<_> = effects
-        .map(|effect| (effect.index, effect.at.time.0))
+fn effects<'a>(records: impl Iterator<Item = &'a OperationRecord>) -> Vec<Applied> {
+    let mut effects: Vec<_> = records
+        .filter_map(|record| record.effect.as_ref())
+        .map(|effect| Applied {
+            index: effect.index,
+            time_us: effect.at.time.0,
+        })
         .collect();
     effects.sort_unstable();
     effects
@@ -102,22 +165,24 @@ fn effects<'a>(records: impl Iterator<Item = &'a OperationRecord>) -> Vec<(Index
 ///
 /// For a command, this is when its entry was first applied. For a read that bypasses the log, it is
 /// the earliest time during the read at which the returned value was current.
-fn linearization_point(effects: &[(Index, u64)], record: &OperationRecord) -> Option<u64> {
+fn linearization_point(effects: &[Applied], record: &OperationRecord) -> Option<u64> {
     if let Some(effect) = &record.effect {
         return Some(effect.at.time.0);
     }
+
     let OperationStatus::Completed { at, index, .. } = &record.status else {
         return None;
     };
     if !matches!(record.invocation, Invocation::Read { .. }) {
         return None;
     }
+
     // Find the last command that the server had applied when it served the read.
-    let before = effects.partition_point(|(applied, _)| applied <= index);
-    let applied = before
+    let before = effects.partition_point(|effect| effect.index <= *index);
+    let applied_us = before
         .checked_sub(1)
-        .map_or(0, |position| effects[position].1);
-    Some(applied.max(record.invoked.time.0).min(at.time.0))
+        .map_or(0, |position| effects[position].time_us);
+    Some(applied_us.max(record.invoked.time.0).min(at.time.0))
 }
 
 impl HistoryDiagram {
@@ -133,11 +198,10 @@ impl HistoryDiagram {
             bars: Vec::new(),
             lines: vec![1; clients],
         };
-        // For each line of each lane: the time until which it is occupied, and the last pixel
-        // column drawn.
-        let mut taken: Vec<Vec<(u64, i64)>> = vec![Vec::new(); clients];
-        let us_per_px = (to_us.saturating_sub(from_us)).max(1) as f64 / width.max(1.0);
+        let mut lanes: Vec<Vec<Line>> = vec![Vec::new(); clients];
+        let us_per_px = to_us.saturating_sub(from_us).max(1) as f64 / width.max(1.0);
         let violating = violating(world);
+
         for record in world.history().records() {
             let invoked_us = record.invoked.time.0;
             if invoked_us > to_us {
@@ -149,19 +213,16 @@ impl HistoryDiagram {
             if ended_us.is_some_and(|at| at < from_us) || client >= clients {
                 continue;
             }
-            let lines = &mut taken[client];
-            let free = lines.iter().position(|(until, _)| *until <= invoked_us);
-            let line = free.unwrap_or(lines.len()).min(MAX_LINES - 1);
-            if line == lines.len() {
-                lines.push((0, -1));
-            }
-            lines[line].0 = ended_us.unwrap_or(u64::MAX);
+
+            let lines = &mut lanes[client];
+            let line = occupy_line(lines, invoked_us, ended_us);
             let column = (ended_us.unwrap_or(to_us) as f64 / us_per_px) as i64;
             let is_violating = violating.contains(&record.number);
-            if column <= lines[line].1 && !is_violating {
+            if column <= lines[line].last_column && !is_violating {
                 continue;
             }
-            lines[line].1 = column;
+            lines[line].last_column = column;
+
             diagram.lines[client] = diagram.lines[client].max(line + 1);
             diagram.bars.push(OperationBar {
                 number: record.number,
@@ -176,6 +237,7 @@ impl HistoryDiagram {
                 label: record.invocation.to_string(),
             });
         }
+
         // Skip linearization points if the bars are too dense to show them.
         if (diagram.bars.len() as f64) < width {
             diagram.find_linearization_points(world, to_us);
@@ -195,29 +257,30 @@ impl HistoryDiagram {
 
     /// Returns the height of the diagram in pixels.
     pub fn height(&self) -> f64 {
-        AXIS_HEIGHT
-            + self
-                .lines
-                .iter()
-                .map(|&lines| lane_height(lines))
-                .sum::<f64>()
+        let lanes_height: f64 = self.lines.iter().map(|&lines| lane_height(lines)).sum();
+        AXIS_HEIGHT + lanes_height
     }
 
-    /// Returns `(client, top, height)` for each lane.
-    pub fn lanes(&self) -> impl Iterator<Item = (u32, f64, f64)> + '_ {
-        let mut top = AXIS_HEIGHT;
+    /// Returns the lanes from top to bottom.
+    fn lanes(&self) -> impl Iterator<Item = Lane> + '_ {
+        let mut bottom = AXIS_HEIGHT;
         self.lines.iter().zip(0_u32..).map(move |(lines, client)| {
             let height = lane_height(*lines);
-            top += height;
-            (client, top - height, height)
+            bottom += height;
+            Lane {
+                client,
+                top: bottom - height,
+                height,
+            }
         })
     }
 
+    /// Returns the y coordinate of the middle of a bar.
     fn y_of(&self, bar: &OperationBar) -> f64 {
-        let lane = self.lanes().find(|(client, ..)| *client == bar.client);
-        lane.map_or(0.0, |(_, top, _)| {
-            top + LANE_HEADER_HEIGHT + (bar.line as f64 + 0.5) * LINE_HEIGHT
-        })
+        let Some(lane) = self.lanes().find(|lane| lane.client == bar.client) else {
+            return 0.0;
+        };
+        lane.top + LANE_HEADER_HEIGHT + (bar.line as f64 + 0.5) * LINE_HEIGHT
     }
 
     /// Returns the bar nearest to `(x, y)`, if one is within `tolerance` pixels.
@@ -229,7 +292,7 @@ impl HistoryDiagram {
         tolerance: f64,
     ) -> Option<&OperationBar> {
         let x_of = |us: u64| window.x_of(us, width);
-        let near = |bar: &&OperationBar| {
+        let is_near = |bar: &&OperationBar| {
             let right = bar.to_us.map_or(width, x_of);
             let inside = x_of(bar.from_us) - tolerance <= x && x <= right + tolerance;
             inside && (self.y_of(bar) - y).abs() <= LINE_HEIGHT / 2.0 + tolerance / 2.0
@@ -237,9 +300,10 @@ impl HistoryDiagram {
         let distance = |bar: &&OperationBar| {
             let right = bar.to_us.map_or(width, x_of);
             let outside = (x_of(bar.from_us) - x).max(x - right).max(0.0);
-            (outside + (self.y_of(bar) - y).abs() * 4.0) as u64
+            (outside + (self.y_of(bar) - y).abs() * VERTICAL_WEIGHT) as u64
         };
-        self.bars.iter().filter(near).min_by_key(distance)
+
+        self.bars.iter().filter(is_near).min_by_key(distance)
     }
 
     /// Draws the diagram with the playhead at `now`.
@@ -251,26 +315,16 @@ impl HistoryDiagram {
         now: Time,
     ) -> DisplayList {
         let mut list = DisplayList::new(width, height);
-        let x_of = |us: u64| window.x_of(us, width);
         draw_axis(&mut list, window);
-        for (client, top, lane_height) in self.lanes() {
-            if highlight.selection == Selection::Client(client) {
-                list.rect(
-                    ShapeStyle::fill(0, Paint::Soft, 100),
-                    [0.0, top, width, lane_height],
-                );
-            }
-            list.line(
-                ShapeStyle::stroke(1, Paint::Line, 10, 100),
-                [0.0, top, width, top],
-            );
-
-            let text = describe::lane(client as usize, 0);
-            list.label(Paint::Muted, 6.0, top + 13.0, text).has_halo = true;
+        for lane in self.lanes() {
+            draw_lane(&mut list, &lane, highlight.selection);
         }
+
+        let x_of = |us: u64| window.x_of(us, width);
         for bar in &self.bars {
             self.draw_bar(&mut list, bar, &x_of, highlight.hover == Some(bar.number));
         }
+
         draw_playhead(&mut list, window, now);
         list.finish();
         list
@@ -285,69 +339,116 @@ impl HistoryDiagram {
         x_of: &impl Fn(u64) -> f64,
         is_highlighted: bool,
     ) {
-        let y = self.y_of(bar) - BAR_HEIGHT / 2.0;
-        let left = x_of(bar.from_us).max(-20.0);
-        let right = bar.to_us.map_or(list.width + 20.0, x_of);
-        let right = right.clamp(left + 2.0, list.width + 20.0);
-        let paint = if bar.violating {
-            Paint::Bad
-        } else {
-            Paint::Ink
+        let top = self.y_of(bar) - BAR_HEIGHT / 2.0;
+        let max_right = list.width + OVERHANG;
+        let left = x_of(bar.from_us).max(-OVERHANG);
+        let right = bar
+            .to_us
+            .map_or(max_right, x_of)
+            .clamp(left + MIN_BAR_WIDTH, max_right);
+        let rect = Rect {
+            left,
+            top,
+            width: right - left,
+            height: BAR_HEIGHT,
         };
-        let stroke_width = if is_highlighted || bar.violating {
-            26
-        } else {
-            13
-        };
-        let mut stroke =
-            ShapeStyle::stroke(if is_highlighted { 5 } else { 3 }, paint, stroke_width, 100);
-        if bar.status == BarStatus::NoEffect {
-            stroke = stroke.dashed();
-        }
+
+        let outline = outline_style(bar, is_highlighted);
         if !bar.is_read {
-            list.rect(
-                ShapeStyle::fill(2, paint, 16),
-                [left, y, right - left, BAR_HEIGHT],
-            );
+            let fill = ShapeStyle::fill(Layer::Spans, outline.paint).opacity_percent(16);
+            list.rect(fill, rect);
         }
         match bar.status {
-            BarStatus::Succeeded | BarStatus::NoEffect => {
-                list.rect(stroke, [left, y, right - left, BAR_HEIGHT]);
-            }
+            BarStatus::Succeeded | BarStatus::NoEffect => list.rect(outline, rect),
             BarStatus::Pending | BarStatus::Unknown => {
                 // An abandoned operation may still take effect, so extend its bar with dashes.
-                let open = if bar.status == BarStatus::Unknown {
-                    list.line(stroke, [right, y, right, y + BAR_HEIGHT]);
-                    list.width + 20.0
+                let bottom = top + BAR_HEIGHT;
+                let trail_end = if bar.status == BarStatus::Unknown {
+                    list.vertical_line(outline, right, top..bottom);
+                    max_right.min(right + TRAIL_LENGTH)
                 } else {
                     right
                 };
-                list.line(stroke, [left, y, left, y + BAR_HEIGHT]);
-                for edge in [y, y + BAR_HEIGHT] {
-                    list.line(stroke, [left, edge, right, edge]);
-                    list.line(stroke.dashed(), [right, edge, open.min(right + 60.0), edge]);
+                list.vertical_line(outline, left, top..bottom);
+                for y in [top, bottom] {
+                    list.horizontal_line(outline, y, left..right);
+                    list.horizontal_line(outline.dashed(), y, right..trail_end);
                 }
             }
         }
-        if let Some(linearization_point) = bar.linearized_at_us {
-            let x = x_of(linearization_point);
-            list.line(
-                ShapeStyle::stroke(4, Paint::Muted, 16, 100),
-                [x, y - 3.0, x, y + BAR_HEIGHT + 3.0],
-            );
-            list.dot(
-                ShapeStyle::fill(5, Paint::Muted, 100),
-                x,
-                y + BAR_HEIGHT / 2.0,
-                4.2,
-            );
+
+        if let Some(time_us) = bar.linearized_at_us {
+            draw_linearization_point(list, x_of(time_us), top);
         }
-        if (right - left) > bar.label.chars().count() as f64 * CHAR_WIDTH + 14.0 {
-            let text = bar.label.clone();
-            list.label(paint, left.max(0.0) + 6.0, y + BAR_HEIGHT / 2.0 + 4.0, text)
-                .has_halo = true;
+
+        if rect.width > bar.label.chars().count() as f64 * CHAR_WIDTH + LABEL_PADDING {
+            let x = left.max(0.0) + LABEL_INDENT;
+            let y = top + BAR_HEIGHT / 2.0 + BAR_LABEL_BASELINE;
+            list.label(outline.paint, x, y, bar.label.clone()).has_halo = true;
         }
     }
+}
+
+/// Draws a lane's top edge and name, and its background if its client is selected.
+fn draw_lane(list: &mut DisplayList, lane: &Lane, selection: Selection) {
+    let Lane {
+        client,
+        top,
+        height,
+    } = *lane;
+    let width = list.width;
+    if selection == Selection::Client(client) {
+        let background = Rect {
+            left: 0.0,
+            top,
+            width,
+            height,
+        };
+        list.rect(ShapeStyle::fill(Layer::Background, Paint::Soft), background);
+    }
+
+    let edge = ShapeStyle::stroke(Layer::Lanes, Paint::Line);
+    list.horizontal_line(edge, top, 0.0..width);
+
+    let name = describe::lane(client as usize, 0);
+    let label = list.label(Paint::Muted, LABEL_INDENT, top + LANE_LABEL_BASELINE, name);
+    label.has_halo = true;
+}
+
+fn outline_style(bar: &OperationBar, is_highlighted: bool) -> ShapeStyle {
+    let layer = if is_highlighted {
+        Layer::Markers
+    } else {
+        Layer::Activity
+    };
+    let paint = if bar.violating {
+        Paint::Bad
+    } else {
+        Paint::Ink
+    };
+    let width_px = if is_highlighted || bar.violating {
+        2.6
+    } else {
+        1.3
+    };
+
+    let style = ShapeStyle::stroke(layer, paint).width_px(width_px);
+    if bar.status == BarStatus::NoEffect {
+        style.dashed()
+    } else {
+        style
+    }
+}
+
+/// Draws a tick with a dot at `x`, across the bar whose top edge is at `top`.
+fn draw_linearization_point(list: &mut DisplayList, x: f64, top: f64) {
+    let tick = ShapeStyle::stroke(Layer::Dividers, Paint::Muted).width_px(1.6);
+    let bottom = top + BAR_HEIGHT;
+    list.vertical_line(tick, x, top - TICK_OVERHANG..bottom + TICK_OVERHANG);
+
+    let dot = ShapeStyle::fill(Layer::Markers, Paint::Muted);
+    let y = top + BAR_HEIGHT / 2.0;
+    list.dot(dot, Point { x, y }, POINT_RADIUS);
 }
 
 fn is_read(invocation: &Invocation) -> bool {
@@ -359,11 +460,13 @@ fn is_read(invocation: &Invocation) -> bool {
 
 /// Returns the numbers of the operations implicated in a linearizability violation.
 fn violating(world: &ScenarioWorld) -> Vec<u64> {
-    let suspicions = world.suspicions().iter();
-    let proven = suspicions
-        .filter(|suspicion| suspicion.analysis.result == LinearizabilityResult::NotLinearizable);
-    let both = proven.flat_map(|suspicion| [suspicion.analysis.stuck, suspicion.analysis.conflict]);
-    both.flatten().collect()
+    world
+        .suspicions()
+        .iter()
+        .filter(|suspicion| suspicion.analysis.result == LinearizabilityResult::NotLinearizable)
+        .flat_map(|suspicion| [suspicion.analysis.stuck, suspicion.analysis.conflict])
+        .flatten()
+        .collect()
 }
 
 /// Returns the time that the diagram keeps in view while it follows the playhead at `now_us`.
@@ -390,6 +493,7 @@ pub fn seek_target(run: &Run, number: u64, near_us: u64) -> Option<u64> {
     let mut moments = vec![record.invoked];
     moments.extend(record.effect.as_ref().map(|effect| effect.at));
     moments.extend(record.ended());
+
     let nearest = moments
         .into_iter()
         .min_by_key(|moment| moment.time.0.abs_diff(near_us))?;
@@ -406,7 +510,20 @@ pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
         (Some(at), None) => t!("panel-saw", time = time(at)),
         (None, _) => String::new(),
     };
-    let end = match &record.status {
+
+    Some(t!(
+        "panel-operation",
+        client = client_name(record.client.0),
+        invocation = record.invocation,
+        asked = time(record.invoked.time.0),
+        effect,
+        end = describe_end(record)
+    ))
+}
+
+/// Describes how an operation ended, or that it has not.
+fn describe_end(record: &OperationRecord) -> String {
+    match &record.status {
         OperationStatus::Pending => t!("panel-no-answer").to_owned(),
         OperationStatus::Abandoned { at } => t!("panel-abandoned", time = time(at.time.0)),
         OperationStatus::Failed { at, by } => {
@@ -429,17 +546,7 @@ pub fn describe_operation(run: &Run, number: u64) -> Option<String> {
             time = time(at.time.0),
             outcome = outcome(result)
         ),
-    };
-    let name = client_name(record.client.0);
-    let asked = time(record.invoked.time.0);
-    Some(t!(
-        "panel-operation",
-        client = name,
-        invocation = record.invocation,
-        asked,
-        effect,
-        end
-    ))
+    }
 }
 
 /// Returns the height of a lane with `lines` lines, in pixels.

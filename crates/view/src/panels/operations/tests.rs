@@ -15,7 +15,9 @@ fn bars_match_the_history_and_contain_their_linearization_points() {
     let diagram = HistoryDiagram::new(&run, 0, 3_000_000, 1e7);
     let history = run.world().history();
     assert_eq!(diagram.bars.len() as u64, history.len());
-    let (mut points, mut kinds) = (0, std::collections::BTreeSet::new());
+
+    let mut points = 0;
+    let mut kinds = std::collections::BTreeSet::new();
     for bar in &diagram.bars {
         let record = history.get(bar.number).unwrap();
         assert_eq!(bar.from_us, record.invoked.time.0);
@@ -46,6 +48,7 @@ fn linearization_order_reproduces_every_read() {
     let run = run_of(text, 2_000_000);
     let diagram = HistoryDiagram::new(&run, 0, 2_000_000, 1e7);
     let history = run.world().history();
+
     let mut order: Vec<_> = diagram
         .bars
         .iter()
@@ -57,10 +60,12 @@ fn linearization_order_reproduces_every_read() {
         (
             bar.linearized_at_us,
             record.effect.is_none(),
-            record.effect.as_ref().map(|e| e.index),
+            record.effect.as_ref().map(|effect| effect.index),
         )
     });
-    let (mut value, mut reads) = (None, 0);
+
+    let mut value = None;
+    let mut reads = 0;
     for bar in order {
         let record = history.get(bar.number).unwrap();
         match (&record.invocation, &record.status) {
@@ -115,6 +120,7 @@ fn bars_can_be_hit_and_seek_to_their_events() {
     };
     let diagram = HistoryDiagram::new(&run, 0, 3_000_000, 900.0);
     assert!(diagram.bars.len() <= 900 * diagram.lines.iter().sum::<usize>());
+
     let bar = diagram
         .bars
         .iter()
@@ -127,6 +133,7 @@ fn bars_can_be_hit_and_seek_to_their_events() {
         .unwrap();
     assert_eq!((found.client, found.line), (bar.client, bar.line));
     assert_eq!(diagram.hit_test(window, 900.0, (x, 2.0), 4.0), None);
+
     let record = run.world().history().get(bar.number).unwrap().clone();
     assert_eq!(
         seek_target(&run, bar.number, 0),
@@ -134,6 +141,7 @@ fn bars_can_be_hit_and_seek_to_their_events() {
     );
     let end = record.returned().unwrap();
     assert_eq!(seek_target(&run, bar.number, u64::MAX), Some(end.event + 1));
+
     // The diagram does not depend on the playhead.
     let list = diagram.draw(
         window,

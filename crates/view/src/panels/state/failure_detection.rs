@@ -1,6 +1,6 @@
 //! Measures how quickly and how accurately followers detect that the leader has failed.
 
-use raftworks_scenario::{EventTag, RoleChange, Run};
+use raftworks_scenario::{EventTag, Run};
 use raftworks_sim::{Host, Role, ServerId, Time};
 
 use super::StateColumn;
@@ -19,34 +19,43 @@ struct Suspicion {
 /// Returns all suspicions up to the playhead, and for each server whether it is still campaigning.
 fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
     let hosts = run.world().hosts().len();
-    let mut latest: Vec<Option<RoleChange>> = vec![None; hosts];
-    let (mut all, mut last_leader, mut failed_at) = (Vec::new(), None, None);
     let Some(index) = run.event_index() else {
-        return (all, vec![false; hosts]);
+        return (Vec::new(), vec![false; hosts]);
     };
-    let is_campaigning = |role| matches!(role, Some(Role::Candidate | Role::PreCandidate));
+
     // The first record for each server holds its initial role and belongs to no event.
-    let changes = index.role_changes().iter().enumerate();
-    let past =
-        changes.take_while(|(position, change)| *position < hosts || change.number < run.moment());
+    let past = index
+        .role_changes()
+        .iter()
+        .enumerate()
+        .take_while(|(position, change)| *position < hosts || change.number < run.moment());
+
+    let mut all = Vec::new();
+    let mut roles: Vec<Option<Role>> = vec![None; hosts];
+    let mut last_leader = None;
+    let mut failed_at = None;
     for (_, change) in past {
-        let Some(latest) = latest.get_mut(change.server.0 as usize - 1) else {
+        let Some(role) = roles.get_mut(change.server.0 as usize - 1) else {
             continue;
         };
-        let before = latest.replace(*change).and_then(|change| change.role);
-        let is_leader = change.role == Some(Role::Leader) && !change.paused;
-        if is_leader {
-            (last_leader, failed_at) = (Some(change.server), None);
+        let was_follower = *role == Some(Role::Follower);
+        *role = change.role;
+
+        // A leader counts as failed once it crashes, pauses or steps down.
+        if change.role == Some(Role::Leader) && !change.paused {
+            last_leader = Some(change.server);
+            failed_at = None;
         } else if last_leader == Some(change.server) && failed_at.is_none() {
             failed_at = Some(change.time);
         }
+
         // An election started by an action or a leadership transfer is not a suspicion.
         let summary = index.summaries().get(change.number as usize);
         let timed_out = summary.is_some_and(|summary| summary.tag == EventTag::Deadline);
-        let starts_election =
-            is_campaigning(change.role) && before == Some(Role::Follower) && timed_out;
-        if let Some(leader) =
-            last_leader.filter(|leader| starts_election && *leader != change.server)
+        let starts_election = was_follower && is_campaigning(change.role) && timed_out;
+        if starts_election
+            && let Some(leader) = last_leader
+            && leader != change.server
         {
             all.push(Suspicion {
                 by: change.server,
@@ -56,10 +65,13 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
             });
         }
     }
-    let campaigning = latest
-        .iter()
-        .map(|change| is_campaigning(change.and_then(|change| change.role)));
-    (all, campaigning.collect())
+
+    let campaigning = roles.iter().map(|role| is_campaigning(*role)).collect();
+    (all, campaigning)
+}
+
+fn is_campaigning(role: Option<Role>) -> bool {
+    matches!(role, Some(Role::Candidate | Role::PreCandidate))
 }
 
 /// Returns columns for each server's current suspicion, false alarms and latest detection time.
@@ -69,30 +81,38 @@ pub(super) fn columns(run: &Run) -> Vec<StateColumn> {
     if all.is_empty() {
         return Vec::new();
     }
+
     let ids = || run.world().hosts().iter().map(Host::id);
     let suspicions_by = |id: ServerId| all.iter().filter(move |suspicion| suspicion.by == id);
-    let now = ids().zip(&campaigning).map(|(id, campaigning)| {
-        let last = suspicions_by(id).next_back().filter(|_| *campaigning)?;
+
+    let suspects = ids().zip(&campaigning).map(|(id, campaigning)| {
+        if !*campaigning {
+            return None;
+        }
+        let last = suspicions_by(id).next_back()?;
         let leader = format!("S{}", last.leader);
         Some(t!("panel-suspect", leader, time = i18n::time(last.since.0)))
     });
-    let wrong = ids().map(|id| {
+
+    let false_alarms = ids().map(|id| {
         let count = suspicions_by(id).count();
         let wrong = suspicions_by(id)
             .filter(|suspicion| suspicion.detection_delay_us.is_none())
             .count();
         (count > 0).then(|| t!("panel-of-them", wrong, count))
     });
-    let delay = ids().map(|id| {
-        let last = suspicions_by(id)
+
+    let detection_times = ids().map(|id| {
+        suspicions_by(id)
             .filter_map(|suspicion| suspicion.detection_delay_us)
-            .next_back();
-        last.map(i18n::duration)
+            .next_back()
+            .map(i18n::duration)
     });
+
     vec![
-        StateColumn::plain(t!("panel-suspects"), now),
-        StateColumn::plain(t!("panel-false-alarms"), wrong),
-        StateColumn::plain(t!("panel-detection-time"), delay),
+        StateColumn::plain(t!("panel-suspects"), suspects),
+        StateColumn::plain(t!("panel-false-alarms"), false_alarms),
+        StateColumn::plain(t!("panel-detection-time"), detection_times),
     ]
 }
 
@@ -114,11 +134,13 @@ mod tests {
             [],
             "there is no leader before the first election"
         );
+
         let crash = "servers 3\nat 1s crash leader\n";
         let (all, campaigning) = suspicions(&run_of(crash, 3_000_000));
         assert!(!all.is_empty() && !campaigning.contains(&true), "{all:?}");
         let delay = all[0].detection_delay_us.unwrap();
         assert!((90_000..310_000).contains(&delay), "{all:?}");
+
         // An isolated follower keeps suspecting a healthy leader.
         let cut = "servers 3\nserver 1 election-timeout 100ms..120ms\nat 1s partition 2 | rest\n";
         let run = run_of(cut, 1_900_000);

@@ -10,14 +10,18 @@ use crate::t;
 /// Returns the columns, and a sentence that names the leader which the last two come from: the
 /// selected one, or else the one with the highest term.
 pub(super) fn indexes(world: &ScenarioWorld, selection: Selection) -> (Vec<StateColumn>, String) {
-    let leader = match selection {
+    let leader_id = match selection {
         Selection::Server(id) if world.host(id).is_some_and(Host::is_leader) => Some(id),
         _ => world.leader(),
     };
-    let leader = leader.and_then(|id| world.host(id));
+    let leader = leader_id.and_then(|id| world.host(id));
+
     let column = |name, index: &dyn Fn(&Host) -> Option<Index>| {
-        let hosts = world.hosts().iter();
-        StateColumn::plain(name, hosts.map(|host| Some(index(host)?.to_string())))
+        let values = world
+            .hosts()
+            .iter()
+            .map(|host| Some(index(host)?.to_string()));
+        StateColumn::plain(name, values)
     };
     let columns = vec![
         // Volatile state is lost in a crash.
@@ -45,9 +49,13 @@ fn note(world: &ScenarioWorld, leader: Option<&Host>) -> String {
     let Some(leader) = leader else {
         return t!("panel-no-leader").to_owned();
     };
+
     let server = leader.id();
-    let mut others = world.hosts().iter().filter(|host| host.id() != server);
-    match others.find(|host| host.is_leader()) {
+    let other_leader = world
+        .hosts()
+        .iter()
+        .find(|host| host.id() != server && host.is_leader());
+    match other_leader {
         Some(other) => t!(
             "panel-one-of-several-leaders",
             server,

@@ -78,18 +78,14 @@ pub struct StateView {
 
 /// Returns the state of all servers at the playhead.
 pub fn state(run: &Run, selection: Selection) -> StateView {
-    let (world, hosts) = (run.world(), run.world().hosts());
+    let world = run.world();
+    let hosts = world.hosts();
     let reference = hosts
         .iter()
         .filter(|host| host.is_up())
         .max_by_key(|host| (host.node().last_applied(), std::cmp::Reverse(host.id())));
-    let mut names: BTreeSet<&str> = BTreeSet::new();
-    for host in hosts {
-        names.extend(host.store().values().map(|(key, _)| key));
-    }
-    let mut names: Vec<&str> = names.into_iter().collect();
-    // Sort by length first, so that `x2` comes before `x10`.
-    names.sort_by_key(|name| (name.len(), *name));
+
+    let names = key_names(hosts);
     let omitted_keys = names.len().saturating_sub(MAX_KEYS);
     let keys = names.iter().take(MAX_KEYS).map(|name| StateColumn {
         name: (*name).to_owned(),
@@ -98,6 +94,7 @@ pub fn state(run: &Run, selection: Selection) -> StateView {
             .map(|host| cell(host, reference, name))
             .collect(),
     });
+
     let (indexes, leader_note) = indexes::indexes(world, selection);
     StateView {
         servers: hosts.iter().map(server).collect(),
@@ -107,6 +104,19 @@ pub fn state(run: &Run, selection: Selection) -> StateView {
         leader_note,
         failure_detection: failure_detection::columns(run),
     }
+}
+
+/// Returns the keys that any of `hosts` stores, in the order of their columns.
+fn key_names(hosts: &[Host]) -> Vec<&str> {
+    let mut unique: BTreeSet<&str> = BTreeSet::new();
+    for host in hosts {
+        unique.extend(host.store().values().map(|(key, _)| key));
+    }
+
+    // Sort by length first, so that `x2` comes before `x10`.
+    let mut names: Vec<&str> = unique.into_iter().collect();
+    names.sort_by_key(|name| (name.len(), *name));
+    names
 }
 
 fn server(host: &Host) -> ServerHeading {
@@ -131,7 +141,6 @@ fn cell(host: &Host, reference: Option<&Host>, key: &str) -> StateCell {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use crate::run_of;
 

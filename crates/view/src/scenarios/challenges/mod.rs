@@ -3,7 +3,7 @@
 mod solution;
 mod status;
 
-use raftworks_scenario::{Run, ScenarioWorld};
+use raftworks_scenario::{ChallengeProgress, Run, Scenario, ScenarioWorld};
 use raftworks_sim::Time;
 
 pub use self::solution::{check_solution, demonstration};
@@ -11,10 +11,9 @@ use super::{ScenarioCategory, ScenarioFile};
 use crate::t;
 
 const fn challenge(key: &'static str, file: &'static str) -> ScenarioFile {
-    let category = ScenarioCategory::Challenges;
     ScenarioFile {
         key,
-        category,
+        category: ScenarioCategory::Challenges,
         file,
     }
 }
@@ -103,48 +102,67 @@ impl Outcome {
 
 /// Returns the state of the challenge in `run`, whose playhead is at `now`, or `None` if it is not one.
 pub fn view(run: &Run, now: Time) -> Option<ChallengeView> {
-    let (scenario, progress) = (run.scenario(), run.world().challenge_progress()?);
-    let (challenge, count) = (&scenario.challenge, progress.moves);
+    let progress = run.world().challenge_progress()?;
     let outcome = Outcome::of(run.world())?;
-    let headline = match challenge.par {
-        _ if outcome == Outcome::Watched => t!("challenge-watched").to_owned(),
-        _ if outcome != Outcome::Solved => scenario.title.clone(),
-        Some(par) if count == par => t!("challenge-solved-at-par", count),
-        Some(par) if count < par => t!("challenge-solved-below-par", count),
-        Some(par) => t!("challenge-solved-above-par", count, par),
-        None => t!("challenge-solved", count),
-    };
-    let status = match outcome {
-        Outcome::Solved | Outcome::Watched => challenge.explanation.clone(),
-        _ if run.world().has_script() => String::new(),
-        _ if progress.is_void => t!("challenge-void").to_owned(),
-        Outcome::Watching if count == 0 => t!("challenge-watching").to_owned(),
-        Outcome::Missed(_) | Outcome::Lost(_) if count == 0 => String::new(),
-        _ => status::latest_change(run).unwrap_or_else(|| status::introduction(scenario)),
-    };
-    let setback = match outcome {
-        Outcome::Lost(_) | Outcome::Missed(_) => {
-            let (position, _) = progress.loss.or(progress.miss)?;
-            Some(challenge.setbacks[position].text.clone())
-        }
-        _ if run.world().has_script() => solution::check_prepared(run).err(),
-        Outcome::Open if count > 0 && !progress.is_void && run.is_settled(now) => {
-            Some(status::standstill(run.world()))
-        }
-        _ => None,
-    };
-    let goals = challenge.goals.iter().enumerate();
-    let goals = goals.map(|(number, goal)| (goal.text.clone(), number < progress.goals_met));
+    let challenge = &run.scenario().challenge;
+
+    let goals = challenge
+        .goals
+        .iter()
+        .enumerate()
+        .map(|(index, goal)| (goal.text.clone(), index < progress.goals_met))
+        .collect();
     Some(ChallengeView {
-        headline,
-        goals: goals.collect(),
-        status,
-        moves: t!("challenge-moves", count),
+        headline: headline(run.scenario(), outcome, progress.moves),
+        goals,
+        status: status_text(run, progress, outcome),
+        moves: t!("challenge-moves", count = progress.moves),
         par: challenge
             .par
             .map_or(String::new(), |par| t!("challenge-par", par)),
         hint: challenge.hint.clone(),
-        setback,
+        setback: setback(run, progress, outcome, now),
         outcome,
     })
+}
+
+/// Returns the task or, once the challenge is solved, how `count` moves compare with the par.
+fn headline(scenario: &Scenario, outcome: Outcome, count: u32) -> String {
+    match outcome {
+        Outcome::Watched => t!("challenge-watched").to_owned(),
+        Outcome::Solved => match scenario.challenge.par {
+            Some(par) if count == par => t!("challenge-solved-at-par", count),
+            Some(par) if count < par => t!("challenge-solved-below-par", count),
+            Some(par) => t!("challenge-solved-above-par", count, par),
+            None => t!("challenge-solved", count),
+        },
+        _ => scenario.title.clone(),
+    }
+}
+
+fn status_text(run: &Run, progress: &ChallengeProgress, outcome: Outcome) -> String {
+    let scenario = run.scenario();
+    match outcome {
+        Outcome::Solved | Outcome::Watched => scenario.challenge.explanation.clone(),
+        _ if run.world().has_script() => String::new(),
+        _ if progress.is_void => t!("challenge-void").to_owned(),
+        Outcome::Watching if progress.moves == 0 => t!("challenge-watching").to_owned(),
+        Outcome::Missed(_) | Outcome::Lost(_) if progress.moves == 0 => String::new(),
+        _ => status::latest_change(run).unwrap_or_else(|| status::introduction(scenario)),
+    }
+}
+
+/// Returns the reason why the attempt has failed or is stuck at `now`, if it has.
+fn setback(run: &Run, progress: &ChallengeProgress, outcome: Outcome, now: Time) -> Option<String> {
+    match outcome {
+        Outcome::Lost(_) | Outcome::Missed(_) => {
+            let (position, _) = progress.loss.or(progress.miss)?;
+            Some(run.scenario().challenge.setbacks[position].text.clone())
+        }
+        _ if run.world().has_script() => solution::check_prepared(run).err(),
+        Outcome::Open if progress.moves > 0 && !progress.is_void && run.is_settled(now) => {
+            Some(status::standstill(run.world()))
+        }
+        _ => None,
+    }
 }

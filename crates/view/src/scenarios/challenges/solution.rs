@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use raftworks_scenario::{Run, SolutionStep};
-use raftworks_sim::Action;
+use raftworks_scenario::{Run, ScenarioWorld, SolutionStep};
+use raftworks_sim::{Action, Time};
 
 use super::Outcome;
 use crate::t;
@@ -18,6 +18,8 @@ fn start(run: &Run) -> Result<Run, String> {
     let mut run = Run::new(Arc::clone(run.scenario()), run.seed()).with_event_index();
     run.seek_challenge_start();
     check_prepared(&run)?;
+
+    // A take-over after the start marks the moves that follow as the author's.
     run.act(run.world().now(), Action::TakeOver);
 
     let world = run.world();
@@ -53,11 +55,14 @@ pub fn demonstration(run: &Run) -> Result<Run, String> {
 
     let final_runs = std::iter::repeat_n(&SolutionStep::Run, MAX_FINAL_RUNS);
     for step in challenge.solution.iter().chain(final_runs) {
+        if Outcome::of(run.world()) == Some(Outcome::Watched) {
+            break;
+        }
+        if run.moment() > first + MAX_EVENTS {
+            return Err(t!("challenge-solution-too-long", count = MAX_EVENTS));
+        }
+
         match step {
-            _ if Outcome::of(run.world()) == Some(Outcome::Watched) => break,
-            _ if run.moment() > first + MAX_EVENTS => {
-                return Err(t!("challenge-solution-too-long", count = MAX_EVENTS));
-            }
             SolutionStep::Run => {
                 now = run.next_change(now);
                 run.seek_time(now);
@@ -65,22 +70,29 @@ pub fn demonstration(run: &Run) -> Result<Run, String> {
             SolutionStep::Move(action) if !challenge.permits(action) => {
                 return Err(t!("challenge-solution-forbidden", action));
             }
-            SolutionStep::Move(action) => {
-                let mut action = action.clone();
-                run.act(now, action.clone());
-                if let Action::Cut { from, to, .. } | Action::Restore { from, to } = &mut action {
-                    std::mem::swap(from, to);
-                    run.act(now, action);
-                }
-            }
+            SolutionStep::Move(action) => make_move(&mut run, now, action.clone()),
         }
     }
 
-    let progress = run
-        .world()
-        .challenge_progress()
-        .cloned()
-        .unwrap_or_default();
+    check_won(run.world())?;
+    run.seek(first);
+    Ok(run)
+}
+
+/// Performs a move of the solution. It cuts or restores a link in both directions.
+fn make_move(run: &mut Run, now: Time, mut action: Action) {
+    run.act(now, action.clone());
+    if let Action::Cut { from, to, .. } | Action::Restore { from, to } = &mut action {
+        std::mem::swap(from, to);
+        run.act(now, action);
+    }
+}
+
+/// Names the loss, or else the first goal that has not been met.
+fn check_won(world: &ScenarioWorld) -> Result<(), String> {
+    let challenge = &world.scenario().challenge;
+    let progress = world.challenge_progress().cloned().unwrap_or_default();
+
     if let Some((position, _)) = progress.loss {
         let text = &challenge.setbacks[position].text;
         return Err(t!("challenge-solution-lost", text));
@@ -88,8 +100,7 @@ pub fn demonstration(run: &Run) -> Result<Run, String> {
     if let Some(goal) = challenge.goals.get(progress.goals_met) {
         return Err(t!("challenge-solution-fails", goal = goal.text));
     }
-    run.seek(first);
-    Ok(run)
+    Ok(())
 }
 
 /// Checks the challenge in `run`, and returns the number of moves in its solution, if it has one.
@@ -102,9 +113,12 @@ pub fn check_solution(run: &Run) -> Result<Option<u32>, String> {
     if challenge.solution.is_empty() {
         return start(run).map(|_| None);
     }
+
     let solved = demonstration(run)?;
-    let progress = solved.latest().challenge_progress();
-    let count = progress.map_or(0, |progress| progress.moves);
+    let count = solved
+        .latest()
+        .challenge_progress()
+        .map_or(0, |progress| progress.moves);
     match challenge.par {
         Some(par) if par != count => Err(t!("challenge-solution-off-par", count, par)),
         _ => Ok(Some(count)),

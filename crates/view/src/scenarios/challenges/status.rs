@@ -1,6 +1,6 @@
 //! The generated sentences of a challenge: what has just happened, and why nothing happens.
 
-use raftworks_core::{Role, ServerId};
+use raftworks_core::{Position, Role, ServerId};
 use raftworks_scenario::{
     Details, EventFlags, MoveKind, Run, Scenario, ScenarioWorld, SetbackKind,
 };
@@ -29,35 +29,39 @@ pub(super) fn latest_change(run: &Run) -> Option<String> {
     let others = roles | EventFlags::VOTE_REFUSED | EventFlags::ACTION | EventFlags::REPLY;
     let shows_logs = run.world().details().contains(Details::LOGS);
     let notable = if shows_logs { others | logs } else { others };
+
     let summaries = run.event_index()?.summaries();
     let number = (run.actions().first()?.number..run.moment()).rfind(|&number| {
         let summary = summaries.get(number as usize);
         summary.is_some_and(|summary| summary.flags.intersects(notable))
     })?;
-    let sentence = || describe::last_event_sentence(&run.world_at(number + 1)).text;
-    let replication = latest_replication(run, number + 1).filter(|_| shows_logs);
-    Some(replication.unwrap_or_else(sentence))
+
+    if shows_logs && let Some(sentence) = latest_replication(run, number + 1) {
+        return Some(sentence);
+    }
+    Some(describe::last_event_sentence(&run.world_at(number + 1)).text)
 }
 
-/// Describes how far the last entry or commit index to spread after `moment` has got. These events
-/// have no flag in the event index.
+/// Describes the latest spread of an entry or a commit index after `moment`. These events have no
+/// flag in the event index, so it replays the run to find them.
 fn latest_replication(run: &Run, moment: u64) -> Option<String> {
     let state = |host: &Host| (host.node().log().last(), host.committed());
     let mut cursor = run.cursor_at(moment.max(run.moment().saturating_sub(MAX_RECENT_EVENTS)));
     let mut states: Vec<_> = cursor.world().hosts().iter().map(state).collect();
+
     let mut sentence = None;
     while cursor.moment() < run.moment() {
         let hosts = cursor.step(run)?.hosts();
         for (host, before) in hosts.iter().zip(&mut states) {
             let (last, index) = state(host);
-            if last != before.0 {
+            let (last_before, index_before) = std::mem::replace(before, (last, index));
+            if last != last_before {
                 sentence = Some(copies_of_last_entry(hosts, host));
-            } else if index > before.1 {
+            } else if index > index_before {
                 let informed = hosts.iter().filter(|host| host.committed() >= index);
                 let servers = names(informed.map(Host::id));
                 sentence = Some(t!("challenge-commit-known", index, servers));
             }
-            *before = (last, index);
         }
     }
     sentence
@@ -65,8 +69,7 @@ fn latest_replication(run: &Run, moment: u64) -> Option<String> {
 
 /// Names the servers that store the last entry of `owner`.
 fn copies_of_last_entry(hosts: &[Host], owner: &Host) -> String {
-    let last = owner.node().log().last();
-    let (index, term) = (last.index, last.term);
+    let Position { index, term } = owner.node().log().last();
     let holders = hosts.iter().filter(|host| {
         let entry = host.node().log().get(index);
         entry.is_some_and(|entry| entry.term == term)
@@ -80,32 +83,38 @@ pub(super) fn standstill(world: &ScenarioWorld) -> String {
     if let Some(reason) = failed_election(world) {
         return reason;
     }
-    let holds = world
-        .challenge_progress()
-        .into_iter()
-        .flat_map(|progress| &progress.setbacks);
-    let mut setbacks = world.scenario().challenge.setbacks.iter().zip(holds);
-    match setbacks.find(|(setback, holds)| **holds && setback.kind == SetbackKind::Stuck) {
-        Some((setback, _)) => setback.text.clone(),
-        None => t!("challenge-settled").to_owned(),
+
+    if let Some(progress) = world.challenge_progress() {
+        let setbacks = &world.scenario().challenge.setbacks;
+        for (setback, &holds) in setbacks.iter().zip(&progress.setbacks) {
+            if holds && setback.kind == SetbackKind::Stuck {
+                return setback.text.clone();
+            }
+        }
     }
+    t!("challenge-settled").to_owned()
 }
 
 /// Explains which votes the latest candidate cannot get, unless a later leader has superseded it.
 fn failed_election(world: &ScenarioWorld) -> Option<String> {
-    let contends = |host: &&Host| host.is_up() && host.node().role() != Role::Follower;
-    let contenders = world.hosts().iter().filter(contends);
-    let candidate = contenders.max_by_key(|host| (host.node().term(), host.is_leader()))?;
-    let (server, own) = (candidate.id(), candidate.node());
+    let candidate = world
+        .hosts()
+        .iter()
+        .filter(|host| host.is_up() && host.node().role() != Role::Follower)
+        .max_by_key(|host| (host.node().term(), host.is_leader()))?;
+    let server = candidate.id();
+    let own = candidate.node();
     if own.role() != Role::Candidate {
         return None;
     }
 
     let network = QuorumAnalysis::new(world);
-    let mut sentence = t!("challenge-short-of-votes", server);
-    let [mut absent, mut ahead, mut taken] = [const { Vec::new() }; 3];
+    let mut absent = Vec::new();
+    let mut ahead = Vec::new();
+    let mut taken = Vec::new();
     for voter in world.hosts().iter().filter(|host| host.id() != server) {
-        let (id, node) = (voter.id(), voter.node());
+        let id = voter.id();
+        let node = voter.node();
         let has_other_vote = node.voted_for().is_some_and(|choice| choice != server);
         if !voter.is_up() || !network.can_reach(server, id) || !network.can_reach(id, server) {
             absent.push(id);
@@ -115,6 +124,8 @@ fn failed_election(world: &ScenarioWorld) -> Option<String> {
             taken.push(id);
         }
     }
+
+    let mut sentence = t!("challenge-short-of-votes", server);
     if !absent.is_empty() {
         sentence = t!("challenge-voters-absent", sentence, servers = names(absent));
     }

@@ -202,8 +202,9 @@ impl Flights {
     }
 
     fn find_visible(&mut self, id: MessageId) -> Option<&mut Flight> {
-        let mut flights = self.flying.iter_mut();
-        flights.find(|flight| flight.message.id == id && flight.is_visible())
+        self.flying
+            .iter_mut()
+            .find(|flight| flight.message.id == id && flight.is_visible())
     }
 
     /// Copies the messages again, because an action may have held, delayed or dropped any of them.
@@ -252,8 +253,9 @@ impl Flights {
     }
 
     fn moving(&self, now: Instant) -> impl Iterator<Item = &Flight> {
-        let flights = self.flying.iter();
-        flights.filter(move |flight| flight.is_moving(now) && flight.is_visible())
+        self.flying
+            .iter()
+            .filter(move |flight| flight.is_moving(now) && flight.is_visible())
     }
 
     pub(super) fn has_unread(&self, screen_ms: f64) -> bool {

@@ -121,14 +121,16 @@ fn search(run: &Run, actions: Option<&ScriptedActions>) -> Forecast {
 
 /// Like [`search`], but without simulating. It misses the steps that wait for a trigger.
 fn read_schedule(world: &ScenarioWorld, actions: Option<&ScriptedActions>) -> Forecast {
-    let mut steps = world.upcoming_steps().into_iter();
-    let found = steps.find(|upcoming| match &upcoming.step.directive {
-        Directive::Act(action) | Directive::Invite(action) => {
-            actions.is_some_and(|actions| actions.is_news(action))
-        }
-        Directive::Say { .. } | Directive::Ask(_) | Directive::Takeaway(_) => true,
-        Directive::Name { .. } => false,
-    });
+    let steps = world.upcoming_steps();
+    let found = steps
+        .iter()
+        .find(|upcoming| match &upcoming.step.directive {
+            Directive::Act(action) | Directive::Invite(action) => {
+                actions.is_some_and(|actions| actions.is_news(action))
+            }
+            Directive::Say { .. } | Directive::Ask(_) | Directive::Takeaway(_) => true,
+            Directive::Name { .. } => false,
+        });
     let time = found.and_then(|upcoming| upcoming.at);
     Forecast {
         time_us: time.map_or(f64::INFINITY, |time| time.0 as f64),

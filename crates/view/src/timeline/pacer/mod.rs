@@ -293,7 +293,8 @@ impl Pacer {
 
     /// Finds out when the next event is due, and how long it has to wait for the viewer (rule 3).
     fn next_event(&mut self, run: &Run) -> NextEvent {
-        let (world, screen_ms) = (run.world(), self.screen_ms());
+        let world = run.world();
+        let screen_ms = self.screen_ms();
         let mut next = NextEvent {
             time_us: run.next_time().map_or(f64::INFINITY, |time| time.0 as f64),
             earliest_ms: screen_ms,

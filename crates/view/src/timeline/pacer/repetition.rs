@@ -87,8 +87,9 @@ impl Waves {
 
     /// Returns whether a further wave of `topic` would be routine.
     pub(super) fn is_exhausted(&self, topic: Topic) -> bool {
-        let mut waves = self.0.iter();
-        waves.any(|wave| wave.topic == topic && wave.number >= WAVES)
+        self.0
+            .iter()
+            .any(|wave| wave.topic == topic && wave.number >= WAVES)
     }
 
     /// Returns whether nothing has happened, except perhaps `topic`.
