@@ -40,34 +40,33 @@ use app::{App, AppProps, url_sync};
 use player::{Playback, Player};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::figure::Figure;
-use raftworks_view::app::share_link;
+use raftworks_view::app::share_link::{self, EmbedSettings};
 use raftworks_view::app::state::{AppState, Tab, UiChange};
 
 /// Starts the application in the document's `#app` element. Does nothing if there is none.
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(platform::report_panic));
+
     let Some(root) = platform::document().and_then(|document| document.get_element_by_id("app"))
     else {
         return;
     };
     let is_embed = root.get_attribute("data-mode").as_deref() == Some("embed");
     let player = Player::new();
+
     wasm_bindgen_futures::spawn_local(async move {
-        let state = match open_initial(is_embed, &player).await {
-            Ok(state) => state,
-            Err(reason) => return platform::show_error(&root, &reason),
-        };
-        // Resume from the point that the placeholder animation has reached.
-        if let Some(elapsed_ms) = platform::placeholder_elapsed_ms()
-            && player.shows_introduction()
-        {
-            player.catch_up(elapsed_ms);
-        }
-        if player.shows_introduction() {
-            for server in platform::placeholder_taps() {
-                tabs::introduction::tap(&player, raftworks_sim::ServerId(server));
+        let state = if is_embed {
+            match open_embed(&player).await {
+                Ok(state) => state,
+                Err(reason) => return platform::show_error(&root, &reason),
             }
+        } else {
+            open_playground(&player)
+        };
+        if player.shows_introduction() {
+            continue_placeholder(&player);
         }
+
         root.set_inner_html("");
         mount(root, player.clone(), state);
         player.start();
@@ -82,63 +81,97 @@ pub fn mount(root: web_sys::Element, player: Player, state: AppState) -> yew::Ap
 }
 
 /// Opens the run in the URL, or else the first screen, and returns the initial UI state.
+fn open_playground(player: &Player) -> AppState {
+    let fragment = platform::fragment();
+    url_sync::restore_explore_run(player, &fragment);
+
+    if fragment.is_empty() {
+        tabs::enter(player, Tab::Learn);
+        return initial_state(Tab::Learn);
+    }
+
+    match url_sync::open(player, &fragment) {
+        Ok((tab, lab_query)) => {
+            url_sync::restore_explore_history(player);
+            let mut state = initial_state(tab).with_change(&lab_query);
+            state.is_presenting = share_link::is_presentation(&fragment);
+            state
+        }
+        Err(notice) => {
+            // Each tab has its own notice, so the tab must be entered first.
+            tabs::enter(player, Tab::Learn);
+            player.notify(notice);
+            initial_state(Tab::Learn)
+        }
+    }
+}
+
+/// Opens the run that an embed's URL describes, and returns the initial UI state.
 ///
-/// An embed with invalid settings returns an error message instead of falling back to other
-/// content.
-async fn open_initial(is_embed: bool, player: &Player) -> Result<AppState, String> {
-    let with_tab = |tab| AppState {
+/// Invalid settings return an error message instead of falling back to other content.
+async fn open_embed(player: &Player) -> Result<AppState, String> {
+    let embed = decode_embed_settings().await?;
+    if let Some(name) = embed.recording.clone() {
+        tabs::lazy::open_recording(player, name).await?;
+    }
+    player.open_embed(&embed);
+
+    let clip = embed.clip();
+    let mut embedding = embed.embedding;
+    embedding.autoplay &= !platform::prefers_reduced_motion();
+    let autoplay = embedding.autoplay;
+    player.after_replay(move |player| {
+        if autoplay && !player.read(Playback::awaits_answer) {
+            player.play();
+        }
+    });
+
+    if embedding.controls == EmbedControls::Button {
+        let figure = player.with(|run, _| Figure::new(run, clip))?;
+        let idles = !platform::prefers_reduced_motion();
+        player.after_replay(move |player| {
+            player.update(|playback| playback.open_figure(figure, idles));
+        });
+    }
+
+    let state = AppState {
+        embedding: Some(embedding),
+        ..initial_state(Tab::Explore)
+    };
+    Ok(state.with_change(&UiChange::ShowRecording(player.shows_recording())))
+}
+
+/// Decodes the settings in an embed's URL. Finding a caption that they name means simulating the
+/// run, so this yields to the browser between time slices.
+async fn decode_embed_settings() -> Result<EmbedSettings, String> {
+    let fragment = platform::fragment();
+    let mut slice_start_ms = platform::now_ms();
+    let pause = async || {
+        if platform::now_ms() - slice_start_ms > player::SLICE_MS {
+            gloo_timers::future::TimeoutFuture::new(0).await;
+            slice_start_ms = platform::now_ms();
+        }
+    };
+
+    share_link::decode_embed_with_pauses(&platform::query(), &fragment, pause)
+        .await
+        .map_err(|error| share_link::errors::invalid_embed_notice(&error))
+}
+
+/// Brings the first screen to where its placeholder is: the animation that played, and took the
+/// user's taps, while the application loaded.
+fn continue_placeholder(player: &Player) {
+    if let Some(elapsed_ms) = platform::placeholder_elapsed_ms() {
+        player.catch_up(elapsed_ms);
+    }
+    for server in platform::placeholder_taps() {
+        tabs::introduction::tap(player, raftworks_sim::ServerId(server));
+    }
+}
+
+fn initial_state(tab: Tab) -> AppState {
+    AppState {
         tab,
         ..AppState::default()
-    };
-    let fragment = platform::fragment();
-    if is_embed {
-        let mut slice_start_ms = platform::now_ms();
-        let pause = async || {
-            if platform::now_ms() - slice_start_ms > player::SLICE_MS {
-                gloo_timers::future::TimeoutFuture::new(0).await;
-                slice_start_ms = platform::now_ms();
-            }
-        };
-        let embed = share_link::decode_embed_with_pauses(&platform::query(), &fragment, pause)
-            .await
-            .map_err(|error| share_link::errors::invalid_embed_notice(&error))?;
-        if let Some(name) = embed.recording.clone() {
-            tabs::lazy::open_recording(player, name).await?;
-        }
-        player.open_embed(&embed);
-        let clip = embed.clip();
-        let mut embedding = embed.embedding;
-        embedding.autoplay &= !platform::prefers_reduced_motion();
-        let autoplay = embedding.autoplay;
-        player.after_replay(move |player| {
-            if autoplay && !player.read(Playback::awaits_answer) {
-                player.play();
-            }
-        });
-        if embedding.controls == EmbedControls::Button {
-            let figure = player.with(|run, _| Figure::new(run, clip))?;
-            let idles = !platform::prefers_reduced_motion();
-            player.after_replay(move |player| {
-                player.update(|playback| playback.open_figure(figure, idles));
-            });
-        }
-        let state = AppState {
-            embedding: Some(embedding),
-            ..with_tab(Tab::Explore)
-        };
-        return Ok(state.with_change(&UiChange::ShowRecording(player.shows_recording())));
     }
-    url_sync::restore_explore_run(player, &fragment);
-    let opened = (!fragment.is_empty()).then(|| url_sync::open(player, &fragment));
-    if let Some(Ok((tab, lab_query))) = opened {
-        url_sync::restore_explore_history(player);
-        let mut state = with_tab(tab).with_change(&lab_query);
-        state.is_presenting = share_link::is_presentation(&fragment);
-        return Ok(state);
-    }
-    tabs::enter(player, Tab::Learn);
-    if let Some(Err(notice)) = opened {
-        player.notify(notice);
-    }
-    Ok(with_tab(Tab::Learn))
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use raftworks_view::app::embedding::{EmbedControls, EmbedView, Embedding};
 use raftworks_view::app::header;
-use raftworks_view::app::state::{MainView, Panel, UiChange};
+use raftworks_view::app::state::{AppState, MainView, Panel, UiChange};
 use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
@@ -19,6 +19,7 @@ use crate::components::icons::{Icon, icon};
 use crate::components::playback_controls::PlaybackControls;
 use crate::components::toolbar::Toolbar;
 use crate::components::{UiContext, action_bar, use_player};
+use crate::player::Player;
 use crate::recording::Part;
 use crate::tabs::challenge;
 use crate::tabs::counterexample::{FailureDisplay, use_failure};
@@ -37,32 +38,18 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
     let EmbeddedPlayerProps { ui, embedding } = props;
     let player = &ui.player;
     let is_challenge = player.is_challenge();
-    let is_lazy = |view: &EmbedView| match view {
-        EmbedView::Cluster => ui.state.is_recording && ui.state.main_view != MainView::Cluster,
-        EmbedView::Crdt => false,
-        EmbedView::RecordingPanels => {
-            !matches!(
-                ui.state.panel,
-                None | Some(Panel::Properties | Panel::Steps)
-            ) || ui.state.selection != Selection::Nothing
-        }
-        EmbedView::Sequence | EmbedView::Panel(_) => true,
-    };
-    let lazy = use_lazy::<Panels>(ui, embedding.views.iter().any(is_lazy));
     let is_crdt = embedding.views == [EmbedView::Crdt];
+
+    let is_lazy = |view: &EmbedView| needs_panels(&ui.state, *view);
+    let lazy = use_lazy::<Panels>(ui, embedding.views.iter().any(is_lazy));
     let labs = use_lazy::<Labs>(ui, is_crdt);
-    let recording = use_lazy::<Failures>(ui, ui.state.is_recording);
-    let recording = recording.filter(|_| ui.state.is_recording);
+    let failures = use_lazy::<Failures>(ui, ui.state.is_recording);
+    let recording = failures.filter(|_| ui.state.is_recording);
+
     use_menu_shortcuts(ui);
     let failure = use_failure(ui, recording.map(|module| module.analyzer));
     let link = use_player(player, |player, _, _| player.link());
-    // Without a hosted playground, the link is only a fragment.
-    let has_playground = !link.starts_with('#');
-    // The playground has no copy of a recording that the element has sent.
-    let has_playground = has_playground
-        && player
-            .recording()
-            .is_none_or(|recording| recording.example.is_some());
+
     let has_controls = matches!(
         embedding.controls,
         EmbedControls::Full | EmbedControls::Basic
@@ -77,6 +64,7 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
         ui.state.is_figure().then_some("figure"),
         is_challenge.then_some("challenge"),
     );
+
     html! {
         <div class="viewport">
             // The page around the embed has the `main` landmark.
@@ -112,21 +100,47 @@ pub(super) fn EmbeddedPlayer(props: &EmbeddedPlayerProps) -> Html {
                 }
                 if has_controls && !is_challenge {
                     <PlaybackControls ui={ui.clone()} steps={failure.steps.clone()} />
-                    if has_playground {
-                        <a
-                            class="out"
-                            data-part="open-page"
-                            href={(*link).clone()}
-                            target="_blank"
-                            rel="noopener"
-                        >
-                            { header::NAME }
-                            { icon(Icon::ExternalLink) }
-                        </a>
+                    if can_open_in_playground(player, &link) {
+                        { playground_link((*link).clone()) }
                     }
                 }
             </div>
         </div>
+    }
+}
+
+/// Returns whether `view` needs the lazily loaded [`Panels`] in this state.
+fn needs_panels(state: &AppState, view: EmbedView) -> bool {
+    match view {
+        EmbedView::Cluster => state.is_recording && state.main_view != MainView::Cluster,
+        EmbedView::Crdt => false,
+        EmbedView::RecordingPanels => {
+            !matches!(state.panel, None | Some(Panel::Properties | Panel::Steps))
+                || state.selection != Selection::Nothing
+        }
+        EmbedView::Sequence | EmbedView::Panel(_) => true,
+    }
+}
+
+/// Returns whether `link` leads to a playground that can show the current run.
+fn can_open_in_playground(player: &Player, link: &str) -> bool {
+    // Without a hosted playground, the link is only a fragment.
+    if link.starts_with('#') {
+        return false;
+    }
+
+    // The playground has no copy of a recording that the element has sent.
+    player
+        .recording()
+        .is_none_or(|recording| recording.example.is_some())
+}
+
+fn playground_link(href: String) -> Html {
+    html! {
+        <a class="out" data-part="open-page" {href} target="_blank" rel="noopener">
+            { header::NAME }
+            { icon(Icon::ExternalLink) }
+        </a>
     }
 }
 

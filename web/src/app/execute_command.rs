@@ -11,7 +11,7 @@ use crate::platform;
 use crate::player::{Playback, Player, Position};
 use crate::tabs::{self, lazy, lazy_build, learn};
 
-/// Executes a command.
+/// Executes a command, unless the current tab or its run does not offer it.
 pub(super) fn execute_command(
     player: &Player,
     state: &AppState,
@@ -24,24 +24,9 @@ pub(super) fn execute_command(
     if !is_offered {
         return;
     }
-    match command {
-        UiCommand::Act(actions) => {
-            // Acting never resumes what the user has paused. The action that a chapter waits for is
-            // its Next button, though.
-            let continues_chapter = player.read(|playback| playback.waits_for(&actions));
-            let drops_selection = matches!(actions[..], [Action::Drop(id)] if state.selection == Selection::Message(id));
-            player.act_all(actions);
-            if continues_chapter {
-                player.play();
-            }
-            dispatcher.dispatch(UiChange::ActionApplied);
 
-            // The panel has nothing left to show, unless a challenge has refused the move.
-            if drops_selection && !player.with(|run, _| state.selection.exists_in(run.world())) {
-                dispatcher.dispatch(UiChange::Select(Selection::Nothing));
-                player.update(Playback::resume_after_selection);
-            }
-        }
+    match command {
+        UiCommand::Act(actions) => act(player, state, dispatcher, actions),
         UiCommand::Playback(PlaybackCommand::Forward | PlaybackCommand::NextStep)
             if state.tab == Tab::Learn =>
         {
@@ -58,22 +43,7 @@ pub(super) fn execute_command(
         UiCommand::Playback(command) => {
             player.update(|playback| execute_playback_command(playback, state, command));
         }
-        UiCommand::Ui(change) => {
-            // A message would arrive before the user could read its fields.
-            if let UiChange::Select(Selection::Message(_))
-            | UiChange::ShowControls(Selection::Message(_)) = change
-            {
-                player.update(Playback::pause_for_selection);
-            }
-            let next = state.with_change(&change);
-            if state.dialog.is_some() && next.dialog.is_none() {
-                player.update(Playback::resume);
-            }
-            if next.tab != state.tab || matches!(change, UiChange::SwitchTab(_)) {
-                tabs::enter(player, next.tab);
-            }
-            dispatcher.dispatch(change);
-        }
+        UiCommand::Ui(change) => change_ui(player, state, dispatcher, change),
         UiCommand::OpenScenario(key) => {
             learn::open(player, key);
             dispatcher.dispatch(UiChange::SwitchTab(player.tab()));
@@ -86,17 +56,7 @@ pub(super) fn execute_command(
             dispatcher.dispatch(UiChange::EndPartition);
             dispatcher.dispatch(UiChange::Select(Selection::Nothing));
         }
-        UiCommand::OpenInExplore => {
-            let (handle, from) = (player.clone(), player.tab());
-            let open = move |panels: lazy::Panels| {
-                // The user may have switched tabs during the download.
-                if handle.tab() == from {
-                    (panels.open_in_explore)(&handle);
-                    handle.autoplay();
-                }
-            };
-            lazy::when_loaded(player, open);
-        }
+        UiCommand::OpenInExplore => open_in_explore(player),
         UiCommand::DisableRule(rule) => {
             tabs::enter(player, Tab::BreakIt);
             tabs::disable_rule(player, rule);
@@ -128,6 +88,72 @@ pub(super) fn execute_command(
     }
 }
 
+/// Performs the user's actions, and updates the playback and the selection to match.
+fn act(
+    player: &Player,
+    state: &AppState,
+    dispatcher: &UseReducerDispatcher<StateStore>,
+    actions: Vec<Action>,
+) {
+    let drops_selection =
+        matches!(actions[..], [Action::Drop(id)] if state.selection == Selection::Message(id));
+
+    // Acting never resumes what the user has paused. The action that a chapter waits for is its
+    // Next button, though.
+    let continues_chapter = player.read(|playback| playback.waits_for(&actions));
+    player.act_all(actions);
+    if continues_chapter {
+        player.play();
+    }
+    dispatcher.dispatch(UiChange::ActionApplied);
+
+    // The panel has nothing left to show, unless a challenge has refused the move.
+    if drops_selection && !player.with(|run, _| state.selection.exists_in(run.world())) {
+        dispatcher.dispatch(UiChange::Select(Selection::Nothing));
+        player.update(Playback::resume_after_selection);
+    }
+}
+
+/// Applies `change` to the UI state, and makes the player follow.
+fn change_ui(
+    player: &Player,
+    state: &AppState,
+    dispatcher: &UseReducerDispatcher<StateStore>,
+    change: UiChange,
+) {
+    // A message would arrive before the user could read its fields.
+    if let UiChange::Select(Selection::Message(_)) | UiChange::ShowControls(Selection::Message(_)) =
+        change
+    {
+        player.update(Playback::pause_for_selection);
+    }
+
+    let next = state.with_change(&change);
+    if state.dialog.is_some() && next.dialog.is_none() {
+        player.update(Playback::resume);
+    }
+    if next.tab != state.tab || matches!(change, UiChange::SwitchTab(_)) {
+        tabs::enter(player, next.tab);
+    }
+
+    dispatcher.dispatch(change);
+}
+
+/// Opens a copy of the current run in Explore, once the code for that has been downloaded.
+fn open_in_explore(player: &Player) {
+    let handle = player.clone();
+    let from = player.tab();
+    lazy::when_loaded(player, move |panels: lazy::Panels| {
+        // The user may have switched tabs during the download.
+        if handle.tab() == from {
+            (panels.open_in_explore)(&handle);
+            handle.autoplay();
+        }
+    });
+}
+
+/// Moves the playhead or changes the speed. In a presentation, Forward and Back prefer captions
+/// to single events.
 fn execute_playback_command(playback: &mut Playback, state: &AppState, command: PlaybackCommand) {
     match command {
         PlaybackCommand::Toggle => playback.toggle(),

@@ -4,8 +4,10 @@
 
 use js_sys::{Array, Error, Object, Reflect};
 use raftworks_scenario::analysis::report::{ServerReport, ViolationReport};
-use raftworks_scenario::{ParseError, parse_action};
-use raftworks_sim::{AbortReason, Action, EventKind, FailedPrecondition, SkipReason, Time};
+use raftworks_scenario::{ParseError, Run, ScenarioWorld, parse_action};
+use raftworks_sim::{
+    AbortReason, Action, DeliveryOutcome, EventKind, FailedPrecondition, ServerId, SkipReason, Time,
+};
 use raftworks_view::markup::emphasis;
 use raftworks_view::scenarios::challenges::Outcome;
 use raftworks_view::timeline::Speed;
@@ -17,6 +19,13 @@ use wasm_bindgen::{JsCast, JsValue};
 use crate::platform;
 use crate::player::{Origin, Playback, Player};
 use crate::tabs::lazy::{Build, Labs, LazyModule as _};
+
+/// Version of the format that `raftworks.state()` returns.
+const STATE_VERSION: u32 = 1;
+/// The limit up to which a JavaScript number can represent every integer.
+const MAX_EXACT_INTEGER: f64 = (1_u64 << 53) as f64;
+/// The most events that one call of `raftworks.step()` moves by.
+const MAX_STEP_EVENTS: f64 = 1e6;
 
 /// The entry point of a Web Worker (`static/worker.js`): performs a request, and passes each
 /// response to `post_message`. The protocols are in the lazily loaded modules, and only the Build
@@ -31,6 +40,7 @@ pub fn work(request: JsValue, post_message: js_sys::Function) {
         } else if let Some(labs) = Labs::fetch().await {
             return (labs.serve_request)(request, &post_message);
         }
+
         // The page treats a message that it cannot decode as a failure.
         let _ = post_message.call1(&JsValue::NULL, &JsValue::NULL);
     });
@@ -95,6 +105,18 @@ struct ApiError {
     message: String,
 }
 
+impl ApiError {
+    /// Creates the error for an action that parses but cannot be performed. It points to the start
+    /// of the action.
+    fn refusal(message: String) -> ApiError {
+        ApiError {
+            line: 1,
+            column: 1,
+            message,
+        }
+    }
+}
+
 impl From<ParseError> for ApiError {
     fn from(error: ParseError) -> ApiError {
         ApiError {
@@ -107,49 +129,40 @@ impl From<ParseError> for ApiError {
 
 fn to_js(value: &impl Serialize) -> Result<JsValue, JsValue> {
     let serializer = serde_wasm_bindgen::Serializer::json_compatible();
-    let value = value.serialize(&serializer);
-    value.map_err(|error| Error::new(&error.to_string()).into())
+    value
+        .serialize(&serializer)
+        .map_err(|error| js_error(&error.to_string()))
 }
 
-fn parse_result_to_js(result: Result<(), ParseError>) -> Result<JsValue, JsValue> {
-    match result {
-        Ok(()) => Ok(JsValue::NULL),
-        Err(error) => to_js(&ApiError::from(error)),
-    }
+/// Returns an `Error` for a method to throw.
+fn js_error(message: &str) -> JsValue {
+    Error::new(message).into()
 }
 
 /// Converts the argument `name` to a non-negative integer, or returns a JavaScript error that names
 /// it.
 fn u64_argument(value: &JsValue, name: &str) -> Result<u64, JsValue> {
-    let number = value
-        .as_f64()
-        .filter(|n| *n >= 0.0 && n.fract() == 0.0 && *n <= 2_f64.powi(53));
-    let number = number.map(|number| number as u64);
-    number.ok_or_else(|| Error::new(&format!("{name} must be a non-negative integer")).into())
+    match value.as_f64() {
+        Some(number) if (0.0..=MAX_EXACT_INTEGER).contains(&number) && number.fract() == 0.0 => {
+            Ok(number as u64)
+        }
+        _ => Err(js_error(&format!("{name} must be a non-negative integer"))),
+    }
 }
 
 fn string_argument(value: &JsValue, name: &str) -> Result<String, JsValue> {
-    let text = value.as_string();
-    text.ok_or_else(|| Error::new(&format!("{name} must be a string")).into())
+    value
+        .as_string()
+        .ok_or_else(|| js_error(&format!("{name} must be a string")))
 }
 
 fn state(player: &Player) -> ApiState {
     let scenario = player.scenario_key().unwrap_or_default().to_owned();
     player.with(|run, playhead| {
         let world = run.world();
-        let n = world.hosts().len() as u64;
-        let ids = || (1..=n).map(raftworks_sim::ServerId);
-        let pairs = ids().flat_map(|from| ids().map(move |to| (from, to)));
-        let cut = pairs.filter(|&(from, to)| world.link(from, to).is_some_and(|l| l.cut));
         ApiState {
-            version: 1,
-            challenge: world.challenge_progress().map(|progress| ChallengeState {
-                goals: run.scenario().challenge.goals.len(),
-                goals_met: progress.goals_met,
-                moves: progress.moves,
-                solved: Outcome::of(world) == Some(Outcome::Solved),
-                lost: matches!(Outcome::of(world), Some(Outcome::Lost(_))),
-            }),
+            version: STATE_VERSION,
+            challenge: challenge_state(run),
             playing: playhead.playing,
             ended: player.read(Playback::has_ended),
             speed: player.read(|playback| playback.speed).fixed_rate(),
@@ -160,29 +173,9 @@ fn state(player: &Player) -> ApiState {
             seed: run.seed().to_string(),
             scenario,
             servers: world.hosts().iter().map(ServerReport::from).collect(),
-            messages: world
-                .in_flight_messages()
-                .map(|message| MessageState {
-                    id: message.id.to_string(),
-                    kind: raftworks_view::describe::message_name(message.id.kind),
-                    term: message.id.term.0,
-                    held: message.held_at.is_some(),
-                    arrives: message.outcome == raftworks_sim::DeliveryOutcome::Arrives,
-                })
-                .collect(),
-            cut: cut.map(|(from, to)| (from.0, to.0)).collect(),
-            clients: world
-                .clients()
-                .iter()
-                .map(|client| ClientState {
-                    id: client.id().0,
-                    waiting_for: client
-                        .current()
-                        .map(|operation| operation.invocation.to_string()),
-                    asked: client.current().map(|operation| operation.target.0),
-                    completed: client.completed(),
-                })
-                .collect(),
+            messages: message_states(world),
+            cut: cut_links(world),
+            clients: client_states(world),
             violations: world
                 .violations()
                 .iter()
@@ -201,153 +194,184 @@ fn state(player: &Player) -> ApiState {
     })
 }
 
-/// Performs an action. It is tried on a copy first, so that an impossible action neither enters
-/// the run nor stops the scenario's script.
-fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
+fn challenge_state(run: &Run) -> Option<ChallengeState> {
+    let world = run.world();
+    let progress = world.challenge_progress()?;
+    Some(ChallengeState {
+        goals: run.scenario().challenge.goals.len(),
+        goals_met: progress.goals_met,
+        moves: progress.moves,
+        solved: Outcome::of(world) == Some(Outcome::Solved),
+        lost: matches!(Outcome::of(world), Some(Outcome::Lost(_))),
+    })
+}
+
+fn message_states(world: &ScenarioWorld) -> Vec<MessageState> {
+    world
+        .in_flight_messages()
+        .map(|message| MessageState {
+            id: message.id.to_string(),
+            kind: raftworks_view::describe::message_name(message.id.kind),
+            term: message.id.term.0,
+            held: message.held_at.is_some(),
+            arrives: message.outcome == DeliveryOutcome::Arrives,
+        })
+        .collect()
+}
+
+/// Returns the sender and the receiver of each link that is cut.
+fn cut_links(world: &ScenarioWorld) -> Vec<(u64, u64)> {
+    let servers = world.hosts().len() as u64;
+    let ids = || (1..=servers).map(ServerId);
+    ids()
+        .flat_map(|from| ids().map(move |to| (from, to)))
+        .filter(|&(from, to)| world.link(from, to).is_some_and(|link| link.cut))
+        .map(|(from, to)| (from.0, to.0))
+        .collect()
+}
+
+fn client_states(world: &ScenarioWorld) -> Vec<ClientState> {
+    world
+        .clients()
+        .iter()
+        .map(|client| ClientState {
+            id: client.id().0,
+            waiting_for: client
+                .current()
+                .map(|operation| operation.invocation.to_string()),
+            asked: client.current().map(|operation| operation.target.0),
+            completed: client.completed(),
+        })
+        .collect()
+}
+
+/// A method of `window.raftworks`. It takes at most one argument, and an `Err` is thrown.
+type Method = fn(&Player, &JsValue) -> Result<JsValue, JsValue>;
+
+const METHODS: &[(&str, Method)] = &[
+    ("state", |player, _| to_js(&state(player))),
+    ("play", |player, _| {
+        player.play();
+        Ok(JsValue::UNDEFINED)
+    }),
+    ("pause", |player, _| {
+        player.pause();
+        Ok(JsValue::UNDEFINED)
+    }),
+    ("toggle", |player, _| {
+        player.update(Playback::toggle);
+        Ok(JsValue::UNDEFINED)
+    }),
+    ("act", act),
+    ("seek", |player, moment| {
+        player.seek(u64_argument(moment, "the number of events")?);
+        Ok(JsValue::UNDEFINED)
+    }),
+    ("seekTime", |player, time_us| {
+        player.seek_time(u64_argument(time_us, "the time in microseconds")?);
+        Ok(JsValue::UNDEFINED)
+    }),
+    ("step", |player, count| {
+        let count = count.as_f64().unwrap_or(1.0);
+        let events = count.clamp(-MAX_STEP_EVENTS, MAX_STEP_EVENTS) as i64;
+        player.update(|playback| playback.step_by(events));
+        Ok(JsValue::UNDEFINED)
+    }),
+    ("speed", set_speed),
+    ("restart", restart),
+    ("digest", |player, _| {
+        let digest = player.with(|run, _| run.world().digest());
+        Ok(digest.to_string().into())
+    }),
+    ("link", |player, _| Ok(player.link().into())),
+    ("open", open),
+    ("frames", |player, _| {
+        let frames = player.frame_times_ms().into_iter().map(JsValue::from_f64);
+        Ok(frames.collect::<Array>().into())
+    }),
+    ("panic", |_, _| force_panic()),
+];
+
+/// Parses and performs an action. Returns `null`, or an [`ApiError`].
+fn act(player: &Player, source: &JsValue) -> Result<JsValue, JsValue> {
+    let action = match parse_action(&string_argument(source, "the action")?) {
+        Ok(action) => action,
+        Err(error) => return to_js(&ApiError::from(error)),
+    };
+
     if player.read(|playback| playback.origin) == Origin::Finished {
-        return to_js(&ApiError {
-            line: 1,
-            column: 1,
-            message: raftworks_view::t!("recording-note").to_owned(),
-        });
+        let message = raftworks_view::t!("recording-note").to_owned();
+        return to_js(&ApiError::refusal(message));
     }
-    let skipped = player.with(|run, playhead| {
+    if let Some(reason) = skip_reason(player, &action) {
+        return to_js(&ApiError::refusal(reason.to_string()));
+    }
+
+    player.act(action);
+    Ok(JsValue::NULL)
+}
+
+/// Returns why `action` would be skipped, if it would. It is tried on a copy, so that an impossible
+/// action neither enters the run nor stops the scenario's script.
+fn skip_reason(player: &Player, action: &Action) -> Option<SkipReason> {
+    player.with(|run, playhead| {
         // The servers of a live cluster cannot be tried on a copy.
         if player.live().is_some() {
             let unsupported = SkipReason::NotPossible(FailedPrecondition::Unsupported);
-            return (!run.world().supports(&action)).then_some(unsupported);
+            return (!run.world().supports(action)).then_some(unsupported);
         }
+
         let mut world = run.world().clone();
         match &world.act(Time(playhead.time_us), action.clone()).kind {
             EventKind::Acted { skipped, .. } => skipped.clone(),
             _ => None,
         }
-    });
-    if let Some(reason) = skipped {
-        return to_js(&ApiError {
-            line: 1,
-            column: 1,
-            message: reason.to_string(),
-        });
+    })
+}
+
+fn set_speed(player: &Player, speed: &JsValue) -> Result<JsValue, JsValue> {
+    let speed = match speed.as_f64() {
+        Some(rate) if rate > 0.0 => Speed::fixed(rate),
+        None if speed.is_null() => Speed::Normal,
+        _ => return Err(js_error("the speed must be a positive number or null")),
+    };
+    player.update(|playback| playback.speed = speed);
+    Ok(JsValue::UNDEFINED)
+}
+
+fn restart(player: &Player, seed: &JsValue) -> Result<JsValue, JsValue> {
+    let seed = if seed.is_undefined() || seed.is_null() {
+        None
+    } else {
+        Some(u64_argument(seed, "the seed")?)
+    };
+    player.restart(seed);
+    Ok(JsValue::UNDEFINED)
+}
+
+/// Opens a share link or the text of a scenario. Returns `null`, or an [`ApiError`] for a syntax
+/// error in the text. An invalid link throws.
+fn open(player: &Player, source: &JsValue) -> Result<JsValue, JsValue> {
+    let source = string_argument(source, "the scenario")?;
+
+    if let Some(fragment) = link_fragment(&source) {
+        player
+            .open_link(fragment)
+            .map_err(|error| js_error(&error.to_string()))?;
+    } else if let Err(error) = player.open_text(&source) {
+        return to_js(&ApiError::from(error));
     }
-    player.act(action);
     Ok(JsValue::NULL)
 }
 
-type Method = Box<dyn Fn(&Player, &JsValue) -> Result<JsValue, JsValue>>;
-
-fn methods() -> Vec<(&'static str, Method)> {
-    let done = || Ok(JsValue::UNDEFINED);
-    let method = |f: fn(&Player, &JsValue) -> Result<JsValue, JsValue>| Box::new(f) as Method;
-    let simple = move |f: fn(&Player)| -> Method {
-        Box::new(move |player, _| {
-            f(player);
-            done()
-        })
-    };
-    vec![
-        ("state", method(|player, _| to_js(&state(player)))),
-        ("play", simple(Player::play)),
-        ("pause", simple(Player::pause)),
-        ("toggle", simple(|player| player.update(Playback::toggle))),
-        (
-            "act",
-            method(
-                |player, source| match parse_action(&string_argument(source, "the action")?) {
-                    Ok(action) => act(player, action),
-                    Err(error) => parse_result_to_js(Err(error)),
-                },
-            ),
-        ),
-        (
-            "seek",
-            method(|player, moment| {
-                player.seek(u64_argument(moment, "the number of events")?);
-                Ok(JsValue::UNDEFINED)
-            }),
-        ),
-        (
-            "seekTime",
-            method(|player, time_us| {
-                player.seek_time(u64_argument(time_us, "the time in microseconds")?);
-                Ok(JsValue::UNDEFINED)
-            }),
-        ),
-        (
-            "step",
-            method(|player, count| {
-                let count = count.as_f64().unwrap_or(1.0).clamp(-1e6, 1e6) as i64;
-                player.update(|playback| playback.step_by(count));
-                Ok(JsValue::UNDEFINED)
-            }),
-        ),
-        (
-            "speed",
-            method(|player, speed| {
-                let speed = match speed.as_f64() {
-                    Some(rate) if rate > 0.0 => Speed::fixed(rate),
-                    None if speed.is_null() => Speed::Normal,
-                    _ => {
-                        return Err(
-                            Error::new("the speed must be a positive number or null").into()
-                        );
-                    }
-                };
-                player.update(|playback| playback.speed = speed);
-                Ok(JsValue::UNDEFINED)
-            }),
-        ),
-        (
-            "restart",
-            method(|player, seed| {
-                let seed = if seed.is_undefined() || seed.is_null() {
-                    None
-                } else {
-                    Some(u64_argument(seed, "the seed")?)
-                };
-                player.restart(seed);
-                Ok(JsValue::UNDEFINED)
-            }),
-        ),
-        (
-            "digest",
-            method(|player, _| {
-                Ok(player
-                    .with(|run, _| run.world().digest())
-                    .to_string()
-                    .into())
-            }),
-        ),
-        ("link", method(|player, _| Ok(player.link().into()))),
-        (
-            "open",
-            method(|player, source| {
-                let source = string_argument(source, "the scenario")?;
-                let is_link = |(base_url, fragment): &(&str, &str)| {
-                    let has_version = fragment
-                        .split('&')
-                        .any(|parameter| parameter.starts_with("v="));
-                    has_version && !base_url.contains('\n')
-                };
-                match source.split_once('#').filter(is_link) {
-                    Some((_, fragment)) => {
-                        let opened = player.open_link(fragment);
-                        opened.map_err(|error| Error::new(&error.to_string()))?;
-                        Ok(JsValue::NULL)
-                    }
-                    None => parse_result_to_js(player.open_text(&source)),
-                }
-            }),
-        ),
-        (
-            "frames",
-            method(|player, _| {
-                let frames = player.frame_times_ms().into_iter().map(JsValue::from_f64);
-                Ok(frames.collect::<Array>().into())
-            }),
-        ),
-        ("panic", method(|_, _| force_panic())),
-    ]
+/// Returns the fragment of `source` if it is a share link. A `#` alone does not make it one, because
+/// that also starts a comment in a scenario.
+fn link_fragment(source: &str) -> Option<&str> {
+    let (base_url, fragment) = source.split_once('#')?;
+    let has_version = fragment
+        .split('&')
+        .any(|parameter| parameter.starts_with("v="));
+    (has_version && !base_url.contains('\n')).then_some(fragment)
 }
 
 /// Panics, so that tests can exercise the crash guard.
@@ -366,14 +390,16 @@ pub fn install(player: &Player) {
     if Reflect::has(&window, &"raftworks".into()) == Ok(true) {
         return;
     }
+
     let object = Object::new();
-    for (name, method) in methods() {
+    for &(name, method) in METHODS {
         let player = player.clone();
         let function: Closure<dyn Fn(JsValue) -> Result<JsValue, JsValue>> =
             Closure::new(move |argument: JsValue| method(&player, &argument));
         // Leak the closure: the API lives as long as the page.
         let _ = Reflect::set(&object, &name.into(), &function.into_js_value());
     }
+
     let _ = Reflect::set(&window, &"raftworks".into(), &object);
     platform::dispatch_event("raftworks:ready");
 }

@@ -56,6 +56,7 @@ impl Reducible for StateStore {
 #[component]
 pub fn App(props: &AppProps) -> Html {
     let store = use_reducer_eq(|| StateStore(Rc::new(props.state.clone())));
+
     // A live cluster offers other commands. A new callback makes every component render again.
     let is_live = use_view_model(
         &props.player,
@@ -64,15 +65,14 @@ pub fn App(props: &AppProps) -> Html {
         |player, _, _| player.live().is_some(),
     );
     let run = {
-        let (player, dispatcher, state) = (
-            props.player.clone(),
-            store.dispatcher(),
-            Rc::clone(&store.0),
-        );
+        let player = props.player.clone();
+        let dispatcher = store.dispatcher();
+        let state = Rc::clone(&store.0);
         use_callback((state, *is_live), move |command: UiCommand, (state, _)| {
             execute_command(&player, state, &dispatcher, command);
         })
     };
+
     let ui = UiContext {
         player: props.player.clone(),
         state: Rc::clone(&store.0),

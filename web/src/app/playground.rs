@@ -5,6 +5,7 @@ use std::rc::Rc;
 use raftworks_scenario::{Details, Run};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::state::{MainView, Tab, UiChange};
+use raftworks_view::recording::RecordedRun;
 use raftworks_view::selection::Selection;
 use yew::prelude::*;
 
@@ -28,7 +29,8 @@ use crate::tabs::{challenge, lazy_build};
 /// Layout of the full playground.
 #[component]
 pub(super) fn Playground(ui: &UiContext) -> Html {
-    let (state, player) = (&ui.state, &ui.player);
+    let UiContext { state, player, .. } = ui;
+
     use_shortcuts(ui);
     use_menu_dismissal();
     use_players_tab(ui);
@@ -36,6 +38,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
     let is_recording = use_recording(ui);
     let dropped = use_dropped_file();
     use_url_sync(ui);
+
     let kind = *use_view_model(
         player,
         UpdateRate::EveryFrame,
@@ -70,6 +73,7 @@ pub(super) fn Playground(ui: &UiContext) -> Html {
         is_introduction.then_some("is-introduction"),
         failure.is_displayed(state.tab).then_some("is-broken"),
     );
+
     let layout = RunLayout {
         ui,
         kind,
@@ -145,8 +149,10 @@ impl RunLayout<'_> {
     }
 
     fn text(&self) -> Html {
-        let (ui, player) = (self.ui, &self.ui.player);
+        let ui = self.ui;
+        let player = &ui.player;
         let replacement = self.failure.caption_override(player, self.failures);
+
         // A panel that is opened on the first screen needs the usual layout.
         let is_course = ui.state.tab == Tab::Learn
             && (self.is_introduction || self.kind != RunKind::Introduction);
@@ -174,6 +180,7 @@ impl RunLayout<'_> {
         if ui.player.shows_recording() {
             return self.recording(recording_panels(ui, self.panels));
         }
+
         let is_open =
             ui.state.panel.is_some() && !ui.state.is_presenting && self.kind != RunKind::Challenge;
         match self.panels {
@@ -211,6 +218,7 @@ fn use_failures_module(ui: &UiContext, is_recording: bool, is_challenge: bool) -
         let world = run.latest();
         !world.violations().is_empty() || !world.ever_disabled_rules().is_empty()
     });
+
     let applies = ui.state.tab != Tab::Build && !is_challenge;
     let is_needed = *may_fail || is_recording || ui.state.tab == Tab::BreakIt;
     let failures = use_lazy::<Failures>(ui, applies && is_needed);
@@ -252,6 +260,7 @@ fn use_players_tab(ui: &UiContext) {
         player.clone(),
         |player, _, _| player.tab(),
     );
+
     let ui = ui.clone();
     use_effect_with(*tab, move |&tab| {
         if !ui.state.tab.belongs_to(tab) {
@@ -278,6 +287,15 @@ fn use_message_deselection(ui: &UiContext) {
     });
 }
 
+/// A recording that equals only itself, so that opening the same file again counts as a change.
+struct ShownRecording(Rc<RecordedRun>);
+
+impl PartialEq for ShownRecording {
+    fn eq(&self, other: &ShownRecording) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
 /// Returns whether the player shows a recording, and resets the UI state when that changes or
 /// another recording opens.
 #[hook]
@@ -286,14 +304,16 @@ fn use_recording(ui: &UiContext) -> bool {
         &ui.player,
         UpdateRate::EveryFrame,
         ui.player.clone(),
-        |player, _, _| player.recording().as_ref().map(Rc::as_ptr),
+        |player, _, _| player.recording().map(ShownRecording),
     );
+
     let ui = ui.clone();
-    use_effect_with(*shown, move |shown| {
+    use_effect_with(Rc::clone(&shown), move |shown| {
         if shown.is_some() || ui.state.is_recording {
             let change = UiChange::ShowRecording(shown.is_some());
             ui.run.emit(UiCommand::Ui(change));
         }
     });
+
     shown.is_some()
 }

@@ -42,8 +42,10 @@ pub(crate) fn use_menu_shortcuts(ui: &UiContext) {
 
 #[hook]
 fn use_key_listener(ui: &UiContext, handle: fn(&UiContext, &KeyboardEvent) -> bool) {
+    // The listener is installed only once, so it reads the current context from here.
     let latest = use_mut_ref(|| ui.clone());
     *latest.borrow_mut() = ui.clone();
+
     use_effect_with((), move |()| {
         let listener = platform::document().map(|document| {
             let latest = Rc::clone(&latest);
@@ -85,22 +87,21 @@ fn handle_menu_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
 fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
     let control = event.ctrl_key() || event.meta_key();
     let key = event.key();
-    let run = |command: UiCommand| {
-        ui.run.emit(command);
-        true
-    };
-    let change = |change: UiChange| run(UiCommand::Ui(change));
-    let open_palette = || {
-        platform::start_type_ahead("");
-        change(UiChange::OpenDialog(Dialog::Palette))
-    };
+
+    // These two shortcuts also work while the user types in a field.
     if control && matches!(key.as_str(), "k" | "K") {
-        return open_palette();
+        open_palette(ui);
+        return true;
     }
     if control && key == "Enter" && ui.state.tab == Tab::Build && ui.state.dialog.is_none() {
-        // The editor has the same shortcut.
-        return !event.default_prevented() && run(UiCommand::Build(BuildCommand::RunTests));
+        // The editor has the same shortcut, and may have handled it already.
+        if event.default_prevented() {
+            return false;
+        }
+        ui.run.emit(UiCommand::Build(BuildCommand::RunTests));
+        return true;
     }
+
     if target_handles_key(event) {
         return false;
     }
@@ -108,6 +109,8 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
         // The dialog is still loading. Buffer the key for its input field.
         return !control && platform::push_type_ahead(&key);
     }
+
+    // Ctrl+Z is an alias of U, the shortcut of Undo. Other combinations belong to the browser.
     let name = if control && matches!(key.as_str(), "z" | "Z") {
         if event.shift_key() { "Shift+U" } else { "U" }.to_owned()
     } else if control || event.alt_key() {
@@ -115,62 +118,90 @@ fn handle_key(ui: &UiContext, event: &KeyboardEvent) -> bool {
     } else {
         shortcut_name(&key, event.shift_key())
     };
-    let selection = ui.state.selection;
+
     let mut commands = ui
         .player
-        .with(|run, _| context_commands(run.world(), selection));
+        .with(|run, _| context_commands(run.world(), ui.state.selection));
     commands.extend(global_commands());
-    if let Some(item) = commands.into_iter().find(|item| item.shortcut == name) {
-        return run(item.command);
-    }
-    match name.as_str() {
-        "/" => open_palette(),
-        "Escape" => {
-            platform::take_type_ahead();
-            platform::close_menus(None);
-            ui.player.dismiss_notice();
-            ui.player.cancel_replay();
-            change(UiChange::Back)
+    let Some(item) = commands.into_iter().find(|item| item.shortcut == name) else {
+        return handle_unlisted_key(ui, &name, event);
+    };
+    ui.run.emit(item.command);
+    true
+}
+
+/// Handles a shortcut that is not in the command table. Returns `false` to leave it to the browser.
+fn handle_unlisted_key(ui: &UiContext, name: &str, event: &KeyboardEvent) -> bool {
+    let selection = ui.state.selection;
+    let run = |command: UiCommand| ui.run.emit(command);
+
+    match name {
+        "/" => open_palette(ui),
+        "Escape" => escape(ui),
+        "Enter" if ui.state.partition_side.is_some() => return apply_partition(ui),
+        "Enter" if selection != Selection::Nothing => {
+            run(UiCommand::Ui(UiChange::ShowControls(selection)));
         }
-        "Enter" if ui.state.partition_side.is_some() => apply_partition(ui),
-        "Enter" if selection != Selection::Nothing => change(UiChange::ShowControls(selection)),
-        "Enter" => perform_invited_action(ui),
+        "Enter" => return perform_invited_action(ui),
         "Shift+→" => run(UiCommand::Build(BuildCommand::NextStep)),
         "Shift+←" => run(UiCommand::Build(BuildCommand::PreviousStep)),
         "PageDown" => run(UiCommand::Playback(PlaybackCommand::Forward)),
         "PageUp" => run(UiCommand::Playback(PlaybackCommand::Back)),
-        "M" | "Shift+M" => {
-            platform::cycle_focus(MESSAGE_SELECTOR, event.shift_key());
-            true
-        }
-        "L" | "Shift+L" => {
-            platform::cycle_focus(LINK_SELECTOR, event.shift_key());
-            true
-        }
-        digit => {
-            let id = digit.parse::<u64>().ok().filter(|id| *id > 0).map(ServerId);
-            let exists = |id: &ServerId| ui.player.with(|run, _| run.world().host(*id).is_some());
-            id.filter(exists)
-                .is_some_and(|id| change(UiChange::Select(Selection::Server(id))))
-        }
+        "M" | "Shift+M" => platform::cycle_focus(MESSAGE_SELECTOR, event.shift_key()),
+        "L" | "Shift+L" => platform::cycle_focus(LINK_SELECTOR, event.shift_key()),
+        _ => return select_server(ui, name),
     }
+    true
+}
+
+/// Opens the command palette, and keeps what the user types until its field appears.
+fn open_palette(ui: &UiContext) {
+    platform::start_type_ahead("");
+    ui.run
+        .emit(UiCommand::Ui(UiChange::OpenDialog(Dialog::Palette)));
+}
+
+/// Cancels whatever is pending, and goes back one level in the UI.
+fn escape(ui: &UiContext) {
+    platform::take_type_ahead();
+    platform::close_menus(None);
+    ui.player.dismiss_notice();
+    ui.player.cancel_replay();
+    ui.run.emit(UiCommand::Ui(UiChange::Back));
+}
+
+/// Selects the server whose ID is `key`. Returns `false` if there is none.
+fn select_server(ui: &UiContext, key: &str) -> bool {
+    let Ok(number @ 1..) = key.parse::<u64>() else {
+        return false;
+    };
+    let id = ServerId(number);
+    if ui.player.with(|run, _| run.world().host(id).is_none()) {
+        return false;
+    }
+
+    let select = UiChange::Select(Selection::Server(id));
+    ui.run.emit(UiCommand::Ui(select));
+    true
 }
 
 /// Performs the action that the current chapter asks for, unless there are several possible
 /// targets. Returns whether it did.
 fn perform_invited_action(ui: &UiContext) -> bool {
-    let invitation = ui.player.with(|run, _| run.world().invitation());
-    let invitation = invitation
-        .filter(|_| ui.state.tab == Tab::Learn && !ui.player.read(Playback::is_within_step));
-    let action = invitation.and_then(|invitation| match invitation.servers[..] {
-        [] => Some(invitation.action),
-        [server] => Some(invitation.action.with_target(server)),
-        _ => None,
-    });
-    action.is_some_and(|action| {
-        ui.run.emit(UiCommand::Act(vec![action]));
-        true
-    })
+    let Some(invitation) = ui.player.with(|run, _| run.world().invitation()) else {
+        return false;
+    };
+    if ui.state.tab != Tab::Learn || ui.player.read(Playback::is_within_step) {
+        return false;
+    }
+
+    let action = match invitation.servers[..] {
+        [] => invitation.action,
+        [server] => invitation.action.with_target(server),
+        _ => return false,
+    };
+    ui.run.emit(UiCommand::Act(vec![action]));
+    true
 }
 
 /// Converts a `KeyboardEvent.key` value to the shortcut name used in the command table.
@@ -187,6 +218,8 @@ fn shortcut_name(key: &str, shift: bool) -> String {
     } else {
         name.to_owned()
     };
+
+    // Shift already shows in other keys, such as `?`, or makes no difference to them.
     let has_shift_variant = is_letter || name == "←" || name == "→";
     if shift && has_shift_variant {
         ["Shift+", &name].concat()
@@ -203,14 +236,17 @@ fn target_handles_key(event: &KeyboardEvent) -> bool {
     let Some(element) = target else {
         return false;
     };
+
     // The code editor is in a shadow tree, for which the target is only the host.
     if event.composed_path().get(0) != JsValue::from(&element) {
         return true;
     }
+
     // An open dialog handles all keys. Some browsers briefly leave the focus in a closed one.
     if let Some(dialog) = element.closest("dialog").ok().flatten() {
         return dialog.has_attribute("open");
     }
+
     let key = event.key();
     match element.tag_name().to_ascii_lowercase().as_str() {
         "input" if element.get_attribute("type").as_deref() == Some("range") => {

@@ -28,9 +28,15 @@ const UPDATE_DELAY_MS: u32 = 700;
 /// The extra parameter only makes Back a navigation.
 const LIVE_FRAGMENT: &str = "tab=build&view=cluster";
 
-/// The state whose change creates a history entry: run generation, number of actions, tab, and
-/// selected attack and protection.
-type HistoryKey = (u64, usize, Tab, AttackCase);
+/// The state whose change creates a history entry. Other changes, such as a move of the playhead,
+/// replace the current entry.
+#[derive(Clone, Copy, PartialEq)]
+struct HistoryKey {
+    generation: u64,
+    action_count: usize,
+    tab: Tab,
+    attack_case: AttackCase,
+}
 
 /// The history key and fragment most recently written to the URL.
 #[derive(Default)]
@@ -52,12 +58,15 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
         open_recording(player, name);
         return Ok((Tab::Explore, UiChange::SetPendingLabQuery(None)));
     }
+
     let named = share_link::tab(fragment, &LAB_TABS).unwrap_or(Tab::Explore);
     let tab = if share_link::names_only_a_tab(fragment, &LAB_TABS) {
         named
     } else {
-        let opened = player.open_link(fragment);
-        opened.map_err(|error| share_link::errors::invalid_link_notice(&error))?;
+        player
+            .open_link(fragment)
+            .map_err(|error| share_link::errors::invalid_link_notice(&error))?;
+        // The player opens a run in Explore if the named tab cannot show it.
         if named.belongs_to(player.tab()) {
             named
         } else {
@@ -65,7 +74,10 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
         }
     };
     tabs::enter(player, tab);
-    if let Some(rule) = share_link::rule(fragment).filter(|_| tab == Tab::BreakIt) {
+
+    if tab == Tab::BreakIt
+        && let Some(rule) = share_link::rule(fragment)
+    {
         tabs::disable_rule(player, rule);
     }
     if let Some(step) = share_link::step(fragment) {
@@ -78,6 +90,7 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
             player.after_replay(Player::autoplay);
         }
     }
+
     let lab_query = matches!(tab.in_header(), Tab::Labs | Tab::Build).then(|| fragment.into());
     Ok((tab, UiChange::SetPendingLabQuery(lab_query)))
 }
@@ -85,13 +98,16 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(Tab, UiChange), S
 /// Switches to Explore and opens the recording with this name, unless it is open already.
 fn open_recording(player: &Player, name: String) {
     tabs::enter(player, Tab::Explore);
+
     let shown = player
         .recording()
         .map(|recording| recording.example.unwrap_or(RECORDING_FILE));
     if shown == Some(name.as_str()) {
         return;
     }
-    let (opening, player) = (lazy::open_recording(player, name), player.clone());
+
+    let opening = lazy::open_recording(player, name);
+    let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
         if let Err(message) = opening.await {
             player.notify(message);
@@ -118,8 +134,8 @@ fn save_session(player: &Player) {
 pub(crate) fn restore_explore_run(player: &Player, fragment: &str) {
     let saved = platform::load_for_session(EXPLORE_KEY).unwrap_or_default();
     // The old page keeps updating its URL until the reloaded one arrives, so the two may differ.
-    if let Some((at, run)) = saved.split_once('\n')
-        && (at == fragment || platform::is_reload())
+    if let Some((unloaded_at, run)) = saved.split_once('\n')
+        && (unloaded_at == fragment || platform::is_reload())
     {
         player.in_explore(|explore| explore.restore_run(run));
     }
@@ -144,70 +160,107 @@ pub(crate) fn restore_explore_history(player: &Player) {
 /// forward.
 #[hook]
 pub(crate) fn use_url_sync(ui: &UiContext) {
-    let last_url = use_mut_ref(LastUrl::default);
-    let timer = use_mut_ref(TaskTimer::default);
-    let url_state = use_mut_ref(|| Rc::clone(&ui.state));
-    let lab_query = ui.state.lab_query().to_owned();
-    *url_state.borrow_mut() = Rc::clone(&ui.state);
-    {
-        let (last_url, run) = (Rc::clone(&last_url), ui.run.clone());
-        let (timer, url_state) = (Rc::clone(&timer), Rc::clone(&url_state));
-        use_effect_with(ui.player.clone(), move |player| {
-            let (player, to_save) = (player.clone(), player.clone());
-            let follow = move |event: &web_sys::Event| {
-                // Not the current URL: a pending write may have replaced it since the navigation.
-                let url = event.unchecked_ref::<HashChangeEvent>().new_url();
-                let fragment = url
-                    .split_once('#')
-                    .map_or("", |(_, fragment)| fragment)
-                    .to_owned();
-                if fragment == last_url.borrow().fragment {
-                    return;
-                }
-                // Make the next update replace this history entry. Pushing one would break Forward.
-                *last_url.borrow_mut() = LastUrl::default();
-                timer.borrow().cancel();
-                match open(&player, &fragment) {
-                    Ok((tab, lab_query)) => {
-                        let was_presenting = url_state.borrow().is_presenting;
-                        if share_link::is_presentation(&fragment) != was_presenting {
-                            run.emit(UiCommand::Ui(UiChange::TogglePresentation));
-                        }
-                        run.emit(UiCommand::Ui(UiChange::SwitchTab(tab)));
-                        run.emit(UiCommand::Ui(lab_query));
-                    }
-                    Err(notice) => player.notify(notice),
-                }
-            };
-            let on_page_hide = move |_: &web_sys::Event| save_session(&to_save);
-            let listeners = platform::window().map(|window| {
-                let follow = Listener::new(&window, "hashchange", follow);
-                (follow, Listener::new(&window, "pagehide", on_page_hide))
-            });
+    let sync = UrlSync {
+        last_url: use_mut_ref(LastUrl::default),
+        timer: use_mut_ref(TaskTimer::default),
+        state: use_mut_ref(|| Rc::clone(&ui.state)),
+    };
+    *sync.state.borrow_mut() = Rc::clone(&ui.state);
+
+    use_effect_with(ui.player.clone(), {
+        let sync = sync.clone();
+        let run = ui.run.clone();
+        move |player| {
+            let listeners = sync.listen(player, run);
             move || drop(listeners)
-        });
-    }
-    let is_parsed = ui.state.pending_lab_query.is_none();
+        }
+    });
+
+    // The player reports its own changes. Those of the UI state make the effect run again.
     let shown = (ui.state.tab, ui.state.is_presenting);
+    let lab_query = ui.state.lab_query().to_owned();
+    let is_parsed = ui.state.pending_lab_query.is_none();
     let key = (ui.player.clone(), shown, lab_query, is_parsed);
     use_effect_with(key, move |(player, ..)| {
-        let shown = player.clone();
-        let follow = move || {
-            let (player, url_state) = (shown.clone(), Rc::clone(&url_state));
-            let last_url = Rc::clone(&last_url);
-            let is_first = last_url.borrow().history_key.is_none();
-            let write = move || write_url(&player, &url_state.borrow(), &last_url);
-            timer
-                .borrow()
-                .schedule(if is_first { 0 } else { UPDATE_DELAY_MS }, write);
-        };
-        follow();
-        let subscription =
-            player.on_change(UpdateRate::Throttled, Callback::from(move |()| follow()));
+        sync.schedule_write(player);
+
+        let handle = player.clone();
+        let on_change = Callback::from(move |()| sync.schedule_write(&handle));
+        let subscription = player.on_change(UpdateRate::Throttled, on_change);
         move || drop(subscription)
     });
 }
 
+/// The state that the listeners of [`use_url_sync`] share.
+#[derive(Clone)]
+struct UrlSync {
+    last_url: Rc<RefCell<LastUrl>>,
+    /// The pending write of the URL, if any.
+    timer: Rc<RefCell<TaskTimer>>,
+    /// The UI state of the latest render.
+    state: Rc<RefCell<Rc<AppState>>>,
+}
+
+impl UrlSync {
+    /// Follows navigations, and saves the session when the user leaves the page.
+    fn listen(self, player: &Player, run: Callback<UiCommand>) -> Option<[Listener; 2]> {
+        let window = platform::window()?;
+
+        let handle = player.clone();
+        let navigation = Listener::new(&window, "hashchange", move |event| {
+            self.follow_navigation(&handle, &run, event.unchecked_ref());
+        });
+
+        let handle = player.clone();
+        let page_hide = Listener::new(&window, "pagehide", move |_| save_session(&handle));
+        Some([navigation, page_hide])
+    }
+
+    fn follow_navigation(
+        &self,
+        player: &Player,
+        run: &Callback<UiCommand>,
+        event: &HashChangeEvent,
+    ) {
+        // Not the current URL: a pending write may have replaced it since the navigation.
+        let url = event.new_url();
+        let fragment = url.split_once('#').map_or("", |(_, fragment)| fragment);
+        if fragment == self.last_url.borrow().fragment {
+            return;
+        }
+
+        // Make the next update replace this history entry. Pushing one would break Forward.
+        *self.last_url.borrow_mut() = LastUrl::default();
+        self.timer.borrow().cancel();
+
+        match open(player, fragment) {
+            Ok((tab, lab_query)) => {
+                let was_presenting = self.state.borrow().is_presenting;
+                if share_link::is_presentation(fragment) != was_presenting {
+                    run.emit(UiCommand::Ui(UiChange::TogglePresentation));
+                }
+                run.emit(UiCommand::Ui(UiChange::SwitchTab(tab)));
+                run.emit(UiCommand::Ui(lab_query));
+            }
+            Err(notice) => player.notify(notice),
+        }
+    }
+
+    /// Schedules a write of the URL, unless one is pending.
+    fn schedule_write(&self, player: &Player) {
+        let is_first = self.last_url.borrow().history_key.is_none();
+        let delay_ms = if is_first { 0 } else { UPDATE_DELAY_MS };
+
+        // A clone of `self` would make the timer own itself, and so outlive the component.
+        let player = player.clone();
+        let state = Rc::clone(&self.state);
+        let last_url = Rc::clone(&self.last_url);
+        let write = move || write_url(&player, &state.borrow(), &last_url);
+        self.timer.borrow().schedule(delay_ms, write);
+    }
+}
+
+/// Writes the current state to the URL, as a new history entry if its [`HistoryKey`] has changed.
 fn write_url(player: &Player, state: &AppState, last_url: &Rc<RefCell<LastUrl>>) {
     // Do not overwrite the URL before the lab has parsed its query, before the UI has followed the
     // player to another tab, or while a replay is still heading for the position that it names.
@@ -217,11 +270,41 @@ fn write_url(player: &Player, state: &AppState, last_url: &Rc<RefCell<LastUrl>>)
     {
         return;
     }
+
+    let fragment = current_fragment(player, state);
+    let mut last_url = last_url.borrow_mut();
+    let is_written = last_url.history_key.is_some() && fragment == last_url.fragment;
+    if is_written || fragment.len() > share_link::MAX_BYTES {
+        return;
+    }
+
+    let key = HistoryKey {
+        generation: player.generation(),
+        action_count: player.with(|run, _| run.actions().len()),
+        tab: state.tab,
+        attack_case: AttackCase::of(state),
+    };
+    let is_new = last_url.history_key.is_some_and(|last| last != key);
+
+    // Writing an empty fragment would add a `#` to the plain URL.
+    if !(fragment.is_empty() && platform::fragment().is_empty()) {
+        platform::set_fragment(&fragment, is_new);
+    }
+    *last_url = LastUrl {
+        history_key: Some(key),
+        fragment,
+    };
+}
+
+/// Returns the fragment that describes what is on screen.
+fn current_fragment(player: &Player, state: &AppState) -> String {
     let link = player.link();
-    let run_fragment = link
-        .split_once('#')
-        .filter(|_| !matches!(state.tab.in_header(), Tab::Build | Tab::Labs))
-        .map_or("", |(_, run_fragment)| run_fragment);
+    let links_to_run = !matches!(state.tab.in_header(), Tab::Build | Tab::Labs);
+    let run_fragment = match link.split_once('#') {
+        Some((_, run_fragment)) if links_to_run => run_fragment,
+        _ => "",
+    };
+
     let mut fragment = match player.live() {
         Some(_) => LIVE_FRAGMENT.to_owned(),
         None => share_link::with_tab(state.tab, state.lab_query(), run_fragment),
@@ -232,24 +315,5 @@ fn write_url(player: &Player, state: &AppState, last_url: &Rc<RefCell<LastUrl>>)
         // The first screen has the playground's plain URL.
         fragment.clear();
     }
-    let mut last_url = last_url.borrow_mut();
-    let is_written = last_url.history_key.is_some() && fragment == last_url.fragment;
-    if is_written || fragment.len() > share_link::MAX_BYTES {
-        return;
-    }
-    let actions = player.with(|run, _| run.actions().len());
-    let key = (
-        player.generation(),
-        actions,
-        state.tab,
-        AttackCase::of(state),
-    );
-    let is_new = last_url.history_key.is_some_and(|last| last != key);
-    if !(fragment.is_empty() && platform::fragment().is_empty()) {
-        platform::set_fragment(&fragment, is_new);
-    }
-    *last_url = LastUrl {
-        history_key: Some(key),
-        fragment,
-    };
+    fragment
 }

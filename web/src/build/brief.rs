@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use super::bundles::Unavailable;
 use super::controller::{self, change};
+use super::scenario_list::Tests;
 use super::state::{Brief, HINTS, Outcome, State, Test, TestResult};
 use super::tested_run::LANGUAGE;
 use super::text::{quote, rich};
@@ -43,11 +44,13 @@ pub(super) fn render(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -
             outcome => ("notice", result.id, render_notice(outcome)),
         },
     };
+
     // The key makes new text start at the top.
     let text = html! {
         <div key={format!("{name}-{id}")} class="brief-text" tabindex="0" role="group"
             aria-labelledby="brief-headline">{ content }{ scenario_results(frame) }</div>
     };
+
     html! {
         <section class="brief" data-part="brief" data-brief={name}>
             { notices(&frame.ui.player, frame.notice, None) }
@@ -64,10 +67,11 @@ fn scenario_results(frame: &Frame<'_>) -> Html {
         .state
         .result()
         .filter(|result| result.outcome.run().is_some());
+
     match (frame.state.brief(), result) {
-        (Brief::Progress(test), _) => scenario_list::render(stage, &test.scenarios, true),
-        (_, Some(result)) => scenario_list::render(stage, &result.scenarios, false),
-        (Brief::Task, None) => scenario_list::render(stage, &[], false),
+        (Brief::Progress(test), _) => scenario_list::render(stage, &test.scenarios, Tests::Running),
+        (_, Some(result)) => scenario_list::render(stage, &result.scenarios, Tests::Idle),
+        (Brief::Task, None) => scenario_list::render(stage, &[], Tests::Idle),
         (Brief::Result(_), None) => Html::default(),
     }
 }
@@ -82,6 +86,7 @@ pub(super) fn announcement(state: &State) -> Option<(u64, String)> {
         };
         return Some((test.id, text.to_owned()));
     }
+
     let result = state.result().filter(|result| state.is_latest(result))?;
     let text = match &*result.outcome {
         Outcome::Passed(pass, _) => PassSummary::new(pass, LANGUAGE).headline,
@@ -126,19 +131,10 @@ fn headline(class: Option<&'static str>, text: &Text) -> Html {
 fn task(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -> Html {
     let stage = frame.code.stage;
     let task = Task::of(stage);
-    let rule = |rule: &TaskRule| {
-        let function = rule.function;
-        let is_new = stage != Stage::Election && HANDLERS.contains(&(function, stage));
-        html! {
-            <div>
-                <dt><button type="button" data-function={function} onclick={jump.reform(move |_| Some(function))}><code>{ function }</code></button>{ scenario_list::new_tag(is_new) }</dt>
-                <dd>{ rich(&Text::new(rule.text, LANGUAGE)) }{ " " }<span class="muted">{ rule.section }</span></dd>
-            </div>
-        }
-    };
     let open_chapter = frame
         .ui
         .run_on_click(UiCommand::OpenScenario(task.chapter.key));
+
     html! {
         <>
             { headline(None, &Text::new(task.headline, LANGUAGE)) }
@@ -147,13 +143,46 @@ fn task(frame: &Frame<'_>, jump: &Callback<Option<&'static str>>) -> Html {
                 <h2>{ task.rules_heading }</h2>
                 <p>
                     if let Some(chapter) = scenarios::chapter(task.chapter.key) {
-                        <button type="button" data-command="open-chapter" title={task.chapter.title()} onclick={open_chapter}>{ raftworks_view::t!("recap-chapter", chapter) }</button>
+                        <button
+                            type="button"
+                            data-command="open-chapter"
+                            title={task.chapter.title()}
+                            onclick={open_chapter}
+                        >
+                            { raftworks_view::t!("recap-chapter", chapter) }
+                        </button>
                     }
-                    <a href={task.book_url.clone()} target="_blank" rel="noopener">{ t!("tab-tutorial") }</a>
+                    <a href={task.book_url.clone()} target="_blank" rel="noopener">
+                        { t!("tab-tutorial") }
+                    </a>
                 </p>
             </div>
-            <dl class="task-rules">{ for task.rules.iter().map(rule) }</dl>
+            <dl class="task-rules">
+                { for task.rules.iter().map(|rule| task_rule(rule, stage, jump)) }
+            </dl>
         </>
+    }
+}
+
+/// Renders a rule of the task, under a button that moves the editor to its function.
+fn task_rule(rule: &TaskRule, stage: Stage, jump: &Callback<Option<&'static str>>) -> Html {
+    let function = rule.function;
+    let is_new = stage != Stage::Election && HANDLERS.contains(&(function, stage));
+    let onclick = jump.reform(move |_: MouseEvent| Some(function));
+
+    html! {
+        <div>
+            <dt>
+                <button type="button" data-function={function} {onclick}>
+                    <code>{ function }</code>
+                </button>
+                { scenario_list::new_tag(is_new) }
+            </dt>
+            <dd>
+                { rich(&Text::new(rule.text, LANGUAGE)) }{ " " }
+                <span class="muted">{ rule.section }</span>
+            </dd>
+        </div>
     }
 }
 
@@ -164,10 +193,17 @@ fn progress(test: &Test) -> Html {
         Some(_) => (1, 1),
     };
     let text = test.progress.as_ref().map(progress_text);
+
     html! {
         <>
-            <h1 id="brief-headline" class="headline is-long">{ text.as_deref().unwrap_or(t!("tab-testing")) }</h1>
-            <progress aria-label={t!("tab-testing")} max={total.to_string()} value={done.to_string()} />
+            <h1 id="brief-headline" class="headline is-long">
+                { text.as_deref().unwrap_or(t!("tab-testing")) }
+            </h1>
+            <progress
+                aria-label={t!("tab-testing")}
+                max={total.to_string()}
+                value={done.to_string()}
+            />
             if test.is_disconnected {
                 <p class="more" data-part="engine-disconnected">{ t!("tab-disconnected") }</p>
             }
@@ -182,11 +218,16 @@ fn passed(pass: &Totals, steps: Option<&Html>) -> Html {
         <>
             <h1 id="brief-headline" class="headline">{ icon(Icon::Check) }{ &summary.headline }</h1>
             <p class="more">{ rich(&summary.details) }</p>
-            <ul class="counts" data-digest={format!("{:016x}", pass.digest)}>{ for summary.counts.iter().map(|(count, label)| html! {
-                <li><b>{ count }</b>{ " " }{ label }</li>
-            }) }</ul>
+            <ul class="counts" data-digest={format!("{:016x}", pass.digest)}>
+                { for summary.counts.iter().map(|(count, label)| html! {
+                    <li><b>{ count }</b>{ " " }{ label }</li>
+                }) }
+            </ul>
             { for summary.notes.iter().enumerate().map(|(index, note)| html! {
-                <><p class="aside" data-part="note">{ rich(note) }</p>{ steps.filter(|_| index == 0).cloned() }</>
+                <>
+                    <p class="aside" data-part="note">{ rich(note) }</p>
+                    { steps.filter(|_| index == 0).cloned() }
+                </>
             }) }
             <p class="more outlook">{ rich(&summary.outlook) }</p>
         </>
@@ -217,6 +258,7 @@ fn failure(
         .hint
         .checked_sub(1)
         .and_then(|index| hints.get(index));
+
     html! {
         <>
             { headline(Some("is-failure"), &explanation.headline) }
@@ -224,7 +266,10 @@ fn failure(
             <p class="more">{ rich(&explanation.details) }</p>
             <div aria-live="polite">
                 if let Some(hint) = hint {
-                    <p class="aside" data-part="hint"><b>{ t!("tab-hint", number = result.hint, hints = HINTS) }</b>{ " " }{ rich(hint) }</p>
+                    <p class="aside" data-part="hint">
+                        <b>{ t!("tab-hint", number = result.hint, hints = HINTS) }</b>{ " " }
+                        { rich(hint) }
+                    </p>
                 }
             </div>
             { steps(frame, result, explanation, jump) }
@@ -239,6 +284,7 @@ fn steps(
     jump: &Callback<Option<&'static str>>,
 ) -> Html {
     let current = frame.moment.and_then(|moment| explanation.step_at(moment));
+
     // A folded step is listed as soon as the playhead is at it.
     let folded = if result.is_unfolded {
         0
@@ -247,28 +293,46 @@ fn steps(
             .folded_steps()
             .min(current.unwrap_or(usize::MAX))
     };
+
     let item = |(index, step): (usize, &Step)| {
-        let (player, moment) = (frame.ui.player.clone(), step.moment);
+        let player = frame.ui.player.clone();
+        let moment = step.moment;
         let onclick = jump.reform(move |_: MouseEvent| {
             player.pause_at(moment);
             None
         });
+
         let is_last = index + 1 == explanation.steps.len();
         html! {
             <li key={index} class={is_last.then_some("decisive")}>
-                <button type="button" data-step={(index + 1).to_string()} aria-current={(current == Some(index)).then_some("step")} {onclick}>
+                <button
+                    type="button"
+                    data-step={(index + 1).to_string()}
+                    aria-current={(current == Some(index)).then_some("step")}
+                    {onclick}
+                >
                     <span class="number">{ index + 1 }</span><span>{ rich(&step.text) }</span>
                 </button>
             </li>
         }
     };
+
     let unfold = |_: MouseEvent| change(State::unfold_steps);
     html! {
         <>
             if folded > 0 {
-                <button type="button" class="plain unfold" data-command="unfold-steps" onclick={unfold}>{ t!("tab-earlier-steps", count = folded) }</button>
+                <button
+                    type="button"
+                    class="plain unfold"
+                    data-command="unfold-steps"
+                    onclick={unfold}
+                >
+                    { t!("tab-earlier-steps", count = folded) }
+                </button>
             }
-            <ol class="cause-steps" start={(folded + 1).to_string()}>{ for explanation.steps.iter().enumerate().skip(folded).map(item) }</ol>
+            <ol class="cause-steps" start={(folded + 1).to_string()}>
+                { for explanation.steps.iter().enumerate().skip(folded).map(item) }
+            </ol>
         </>
     }
 }
@@ -282,12 +346,13 @@ fn buttons(frame: &Frame<'_>) -> Vec<Html> {
         }
         _ => return Vec::new(),
     };
+
     let mut buttons = match &*result.outcome {
         Outcome::Failed(_) => vec![hint_button(result.hint)],
         Outcome::Passed(..) if result.code.stage.next().is_none() => {
             let source = result.code.source.clone();
             vec![
-                html! { <a key="next-steps" class="pill is-line" data-command="next-steps" href={NEXT_STEPS_URL} target="_blank" rel="noopener">{ t!("tab-next-steps") }</a> },
+                next_steps_link(),
                 link("play-with-cluster", t!("tab-play"), frame.play()),
                 link("download-code", t!("tab-download"), move || {
                     file::download(&source);
@@ -302,6 +367,21 @@ fn buttons(frame: &Frame<'_>) -> Vec<Html> {
     };
     buttons.push(toggle(t!("tab-show-task")));
     buttons
+}
+
+fn next_steps_link() -> Html {
+    html! {
+        <a
+            key="next-steps"
+            class="pill is-line"
+            data-command="next-steps"
+            href={NEXT_STEPS_URL}
+            target="_blank"
+            rel="noopener"
+        >
+            { t!("tab-next-steps") }
+        </a>
+    }
 }
 
 fn hint_button(shown: usize) -> Html {
@@ -327,5 +407,9 @@ fn next_stage_button(frame: &Frame<'_>) -> Option<Html> {
 /// Renders a link-like button. It keeps the focus while its label changes.
 fn link(name: &'static str, label: &str, act: impl Fn() + 'static) -> Html {
     let onclick = move |_: MouseEvent| act();
-    html! { <button type="button" key={name} class="plain" data-command={name} {onclick}>{ label }</button> }
+    html! {
+        <button type="button" key={name} class="plain" data-command={name} {onclick}>
+            { label }
+        </button>
+    }
 }

@@ -37,6 +37,7 @@ pub(crate) async fn import(name: &str) -> Result<JsValue, Unavailable> {
     if let Ok(exports) = JsFuture::from(import_url(&format!("./{name}"))).await {
         return Ok(exports);
     }
+
     // A failed import does not tell why, and browsers never retry its URL.
     download(name).await?;
     let retry = import_url(&format!("./{name}?{}", platform::random_seed()));

@@ -24,14 +24,17 @@ pub(super) fn render(frame: &Frame<'_>, run: &TestedRun, call: Option<&ShownCall
         None => event(frame, run),
     };
     html! {
-        <section class="call" data-part="call" tabindex="0" aria-label={t!("tab-call")}>{ content }</section>
+        <section class="call" data-part="call" tabindex="0" aria-label={t!("tab-call")}>
+            { content }
+        </section>
     }
 }
 
 fn event(frame: &Frame<'_>, run: &TestedRun) -> Html {
     let explanation = run.explanation();
-    let index = explanation.and_then(|explanation| explanation.step_at(frame.moment?));
-    let step = index.map(|index| index + 1);
+    let step = explanation
+        .and_then(|explanation| explanation.step_at(frame.moment?))
+        .map(|index| index + 1);
     let is_failure = step == explanation.map(|explanation| explanation.steps.len());
     html! {
         <div class="call-values">
@@ -46,7 +49,10 @@ fn details(player: &Player, run: &TestedRun, call: &ShownCall) -> Html {
     html! {
         <>
             <div class="call-values">
-                <h2>{ step_number(call.step, call.is_failure) }<span>{ rich(&panel.title) }</span></h2>
+                <h2>
+                    { step_number(call.step, call.is_failure) }
+                    <span>{ rich(&panel.title) }</span>
+                </h2>
                 <dl>
                     { for panel.rows.iter().map(row) }
                     if !panel.console.is_empty() {
@@ -82,12 +88,14 @@ fn row(row: &PanelRow) -> Html {
             </>
         }
     };
+
     html! { <><dt>{ row.label }</dt><dd>{ for row.fields.iter().zip(1..).map(field) }</dd></> }
 }
 
 fn console(player: &Player, lines: &[ConsoleLine]) -> Html {
     let line = |(index, line): (usize, &ConsoleLine)| {
-        let (player, moment) = (player.clone(), line.moment);
+        let player = player.clone();
+        let moment = line.moment;
         let onclick = move |_: MouseEvent| player.pause_at(moment);
         let tabindex = (index + FOCUSABLE_LINES < lines.len()).then_some("-1");
         html! {
@@ -97,26 +105,38 @@ fn console(player: &Player, lines: &[ConsoleLine]) -> Html {
             </li>
         }
     };
-    html! { <dd class="console" data-part="console"><ol>{ for lines.iter().enumerate().map(line) }</ol></dd> }
+
+    html! {
+        <dd class="console" data-part="console">
+            <ol>{ for lines.iter().enumerate().map(line) }</ol>
+        </dd>
+    }
 }
 
+/// Renders the server's variables before and after `call`.
 fn state_table(rows: &[StateRow], call: &Call) -> Html {
     let committed_before = call.before.commit_index;
     let committed_after = call.after.as_ref().map_or(0, |state| state.commit_index);
+
     let row = |row: &StateRow| {
         let class = classes!((row.has_changed() || row.is_wrong).then_some("is-changed"));
         html! {
             <tr {class} data-variable={row.name.clone()}>
                 <th scope="row"><code>{ &row.name }</code></th>
                 <td>{ row.before.as_ref().map(|before| value(before, committed_before)) }</td>
-                <td class={row.is_wrong.then_some("is-wrong")}>{ row.after.as_ref().map(|after| value(after, committed_after)) }</td>
+                <td class={row.is_wrong.then_some("is-wrong")}>
+                    { row.after.as_ref().map(|after| value(after, committed_after)) }
+                </td>
             </tr>
         }
     };
+
     let headings = [t!("tab-state"), t!("tab-before"), t!("tab-after")];
     html! {
         <table>
-            <thead><tr>{ for headings.map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr></thead>
+            <thead>
+                <tr>{ for headings.map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr>
+            </thead>
             <tbody>{ for rows.iter().map(row) }</tbody>
         </table>
     }
@@ -128,11 +148,17 @@ fn value(value: &StateValue, commit_index: u64) -> Html {
         StateValue::Log(terms) if !terms.is_empty() => terms,
         _ => return html! { <code>{ value.to_string() }</code> },
     };
+
     let omitted = terms.len().saturating_sub(MAX_ENTRIES);
     let entry = |(&term, index): (&u64, u64)| {
         let is_committed = (index <= commit_index).then_some("is-committed");
-        html! { <span class={classes!("log-entry", term_class(Term(term)), is_committed)}>{ term }</span> }
+        html! {
+            <span class={classes!("log-entry", term_class(Term(term)), is_committed)}>
+                { term }
+            </span>
+        }
     };
+
     let label = t!("tab-log", count = terms.len(), terms = value);
     html! {
         <span class="log-tail" role="img" title={label.clone()} aria-label={label}>

@@ -16,18 +16,21 @@ pub(crate) fn commands() -> Vec<CommandItem> {
         category: CommandCategory::View,
         command,
     };
+
     let open = UiCommand::Ui(UiChange::SwitchTab(Tab::Build));
-    let [run, download] = [BuildCommand::RunTests, BuildCommand::Download].map(UiCommand::Build);
-    let stages = Stage::ALL.map(|stage| {
-        let name = t!("tab-open-stage", stage, title = Task::of(stage).title);
-        let command = UiCommand::Build(BuildCommand::OpenStage(stage.number()));
-        item(&name, "", "", command)
-    });
+    let run = UiCommand::Build(BuildCommand::RunTests);
+    let download = UiCommand::Build(BuildCommand::Download);
     let commands = [
         item(t!("tab-open"), t!("tab-open.also"), "", open),
         item(t!("tab-run"), "", run_key(), run),
         item(t!("tab-download"), "", "", download),
     ];
+
+    let stages = Stage::ALL.map(|stage| {
+        let name = t!("tab-open-stage", stage, title = Task::of(stage).title);
+        let command = UiCommand::Build(BuildCommand::OpenStage(stage.number()));
+        item(&name, "", "", command)
+    });
     commands.into_iter().chain(stages).collect()
 }
 

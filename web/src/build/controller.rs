@@ -52,6 +52,7 @@ pub(super) fn change<R>(act: impl FnOnce(&mut State) -> R) -> R {
     result
 }
 
+/// Runs `act` on the state, and drops the test run if no test is running afterward.
 fn access<R>(act: impl FnOnce(&mut State) -> R) -> R {
     let (result, is_testing) = STATE.with_borrow_mut(|state| {
         // Another browser tab or a restored backup may have changed the stage.
@@ -66,26 +67,32 @@ fn access<R>(act: impl FnOnce(&mut State) -> R) -> R {
 
 /// Returns the code in the editor.
 pub(super) fn code(state: &State) -> Code {
+    if let Some(read_only) = state.read_only() {
+        return read_only.code();
+    }
+
     let file = SavedFile::get();
-    let own = || Code {
+    Code {
         stage: file.stage(),
         source: file.source(),
-    };
-    state.read_only().map_or_else(own, ReadOnly::code)
+    }
 }
 
 /// Tests the code in the editor.
 pub(super) fn run_tests(player: &Player) {
     player.pause();
     player.dismiss_notice();
+
     let state = state();
     let last_failure = match state.read_only() {
         Some(_) => known_failure(&state),
         None => SavedFile::get().last_failure(),
     };
     let code = code(&state);
-    // The old test's idle workers can serve the new one.
+
+    // Drop the old test first, so that its idle workers can serve the new one.
     TEST.take();
+
     let id = change(|state| state.start_test(code.clone()));
     let on_event = Callback::from(move |event| on_event(id, event));
     let run = TestRun::start(&code.source, code.stage, last_failure, on_event);
@@ -94,11 +101,13 @@ pub(super) fn run_tests(player: &Player) {
 }
 
 fn on_event(id: u64, event: TestEvent) {
+    // Only the results of the user's own file count as their progress.
     let own_result = change(|state| {
         let result = state.on_event(id, event);
         result.filter(|_| state.read_only().is_none())
     });
     let Some(result) = own_result else { return };
+
     if let Some(trial) = result.outcome.failed_trial() {
         SavedFile::get().record_failure(trial);
     } else if let Outcome::Passed(..) = *result.outcome {
@@ -145,20 +154,26 @@ pub(super) fn reset_file() {
 /// Opens the code or the stage that a link names, or explains why it is invalid.
 pub(super) fn open_link(player: &Player, fragment: &str) {
     player.dismiss_notice();
-    let stage = match SharedCode::decode(fragment) {
+
+    let linked = match SharedCode::decode(fragment) {
         Ok(Some(shared)) => return change(|state| state.show(Some(ReadOnly::Shared(shared)))),
         Ok(None) => linked_stage(fragment),
         Err(error) => Err(error),
     };
-    let stage = stage.unwrap_or_else(|error| {
-        player.notify(error.notice());
-        None
-    });
+
     let file = SavedFile::get();
-    let stage = stage.unwrap_or(file.stage());
+    let stage = match linked {
+        Ok(Some(stage)) => stage,
+        Ok(None) => file.stage(),
+        Err(error) => {
+            player.notify(error.notice());
+            file.stage()
+        }
+    };
     if stage == file.stage() || !file.has_own_code() {
         return open_stage(stage);
     }
+
     // Another stage can add stubs to the user's code, which a link must not do without asking.
     change(|state| {
         state.show(None);
@@ -169,10 +184,10 @@ pub(super) fn open_link(player: &Player, fragment: &str) {
 
 /// Identifies the run to show: the ID of its test, or 0 for the idle cluster.
 pub(super) fn run_id(state: &State) -> u64 {
-    let result = state
+    state
         .result()
-        .filter(|result| result.outcome.run().is_some());
-    result.map_or(0, |result| result.id)
+        .filter(|result| result.outcome.run().is_some())
+        .map_or(0, |result| result.id)
 }
 
 /// Returns whether the player has the run of `state`.
@@ -186,6 +201,7 @@ pub(super) fn open_run(player: &Player) {
     if is_run_open(&state) {
         return;
     }
+
     match state.result().and_then(|result| result.outcome.run()) {
         Some(run) => run.open(player),
         None => open_idle_cluster(player),
@@ -193,19 +209,26 @@ pub(super) fn open_run(player: &Player) {
     change(|_| OPEN_RUN.set(Some(run_id(&state))));
 }
 
+/// The direction in which [`seek_step`] moves.
+#[derive(Clone, Copy)]
+pub(super) enum Direction {
+    Forward,
+    Backward,
+}
+
 /// Seeks to the next or previous numbered step of a failed run.
-pub(super) fn seek_step(player: &Player, is_forward: bool) {
+pub(super) fn seek_step(player: &Player, direction: Direction) {
     let state = state();
     let run = state.result().and_then(|result| result.outcome.run());
     let Some(explanation) = run.and_then(|run| run.explanation()) else {
         return;
     };
+
     let now = player.with(|run, _| run.moment());
     let mut moments = explanation.steps.iter().map(|step| step.moment);
-    let target = if is_forward {
-        moments.find(|&moment| moment > now)
-    } else {
-        moments.rfind(|&moment| moment < now)
+    let target = match direction {
+        Direction::Forward => moments.find(|&moment| moment > now),
+        Direction::Backward => moments.rfind(|&moment| moment < now),
     };
     if let Some(moment) = target {
         player.pause_at(moment);

@@ -66,6 +66,7 @@ pub(super) fn CodeEditor(props: &CodeEditorProps) -> Html {
     let bundle = use_bundle();
     let container = use_node_ref();
     use_editor(&container, bundle.clone().and_then(Result::ok), props);
+
     html! {
         <div class="code-editor">
             <div ref={container} class="code-text" data-part="editor" role="group" tabindex="-1"
@@ -92,6 +93,7 @@ fn unavailable(reason: Unavailable, read_only: Option<Rc<str>>) -> Html {
         Some(source) => file::download(source),
         None => SavedFile::get().download(),
     };
+
     html! {
         <>
             <p data-part="editor-unavailable">{ text }</p>
@@ -130,7 +132,10 @@ thread_local! {
 fn use_bundle() -> Option<Result<Bundle, Unavailable>> {
     let bundle = use_state(|| BUNDLE.with_borrow(Clone::clone).map(Ok));
     let failures = use_state(|| 0_u32);
-    let (set_bundle, set_failures) = (bundle.setter(), failures.setter());
+
+    // A failed download increments `failures`, which runs the effect again for the next attempt.
+    let set_bundle = bundle.setter();
+    let set_failures = failures.setter();
     use_effect_with(*failures, move |&failures| {
         let attempt = async move {
             let exports = bundles::import("build-editor.js").await;
@@ -141,11 +146,13 @@ fn use_bundle() -> Option<Result<Bundle, Unavailable>> {
             }
             set_bundle.set(Some(result));
         };
+
         let delay_ms = if failures == 0 { 0 } else { RETRY_DELAY_MS };
         let start = || Timeout::new(delay_ms, || wasm_bindgen_futures::spawn_local(attempt));
         let timeout = BUNDLE.with_borrow(Option::is_none).then(start);
         move || drop(timeout)
     });
+
     (*bundle).clone()
 }
 
@@ -163,13 +170,10 @@ impl Mounted {
             let on_run = on_run.borrow().clone();
             on_run.emit(());
         });
+
+        let texts = to_js(&Texts::new());
         Mounted {
-            editor: bundle.create_editor(
-                container,
-                to_js(&Texts::new()),
-                on_edit.as_ref(),
-                on_run.as_ref(),
-            ),
+            editor: bundle.create_editor(container, texts, on_edit.as_ref(), on_run.as_ref()),
             _on_edit: on_edit,
             _on_run: on_run,
         }
@@ -186,9 +190,13 @@ impl Drop for Mounted {
 #[hook]
 fn use_editor(container: &NodeRef, bundle: Option<Bundle>, props: &CodeEditorProps) {
     let mounted = use_mut_ref(|| None::<Mounted>);
+
+    // The editor outlives this render, so it looks up the latest callback in a shared cell.
     let on_run = use_mut_ref(Callback::noop);
     on_run.replace(props.on_run.clone());
-    let (container, shown) = (container.clone(), Shown::new(props));
+
+    let container = container.clone();
+    let shown = Shown::new(props);
     use_effect(move || {
         let Some((bundle, container)) = bundle.zip(container.cast::<Element>()) else {
             return;
@@ -229,7 +237,6 @@ struct ShownMark {
 
 impl Shown {
     fn new(props: &CodeEditorProps) -> Shown {
-        let jump = props.jump.as_ref();
         Shown {
             text: props.read_only.as_deref().map(str::to_owned),
             read_only: props.read_only.is_some(),
@@ -241,7 +248,7 @@ impl Shown {
                 is_failure: mark.is_failure,
             }),
             error: props.syntax_error,
-            jump: jump.map(|jump| (jump.function, jump.serial)),
+            jump: props.jump.as_ref().map(|jump| (jump.function, jump.serial)),
         }
     }
 

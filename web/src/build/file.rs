@@ -142,6 +142,7 @@ pub(super) fn backup_items(file: SavedFile) -> Html {
         let onclick = on_choice(Callback::from(move |()| restore()));
         html! { <button type="button" data-action="restore-file" {onclick}>{ label }</button> }
     };
+
     let items: Vec<Html> = STORE.with_borrow(|store| {
         let others = store.backups().filter(|backup| backup.source != *source);
         others.rev().map(item).collect()
@@ -178,11 +179,19 @@ fn displaced_notice(file: SavedFile, displaced: &Displaced) -> Html {
         <div class="code-notice" data-part="displaced">
             <p>{ text }</p>
             { link_button(label, "undo-replace", restorer(file, backup)) }
-            <button type="button" class="dismiss" aria-label={raftworks_view::t!("page-close")} onclick={dismiss}>{ icon(Icon::Cross) }</button>
+            <button
+                type="button"
+                class="dismiss"
+                aria-label={raftworks_view::t!("page-close")}
+                onclick={dismiss}
+            >
+                { icon(Icon::Cross) }
+            </button>
         </div>
     }
 }
 
+/// Returns an action that replaces the file with `backup`.
 fn restorer(file: SavedFile, backup: &Backup) -> impl Fn() + use<> {
     let backup = backup.clone();
     move || file.replace(&backup.source, backup.stage)
@@ -191,8 +200,8 @@ fn restorer(file: SavedFile, backup: &Backup) -> impl Fn() + use<> {
 fn local_time(time_ms: f64) -> String {
     let options = js_sys::JSON::parse(r#"{"dateStyle":"short","timeStyle":"short"}"#);
     let date = js_sys::Date::new(&time_ms.into());
-    let text = date.to_locale_string("en", &options.unwrap_or(JsValue::UNDEFINED));
-    text.into()
+    date.to_locale_string("en", &options.unwrap_or(JsValue::UNDEFINED))
+        .into()
 }
 
 struct LocalStorage;
@@ -212,35 +221,41 @@ fn open() -> Store<LocalStorage> {
     if let Some(window) = platform::window() {
         let on_storage = |event: &Event| {
             // The key is null if the storage was cleared.
-            let key = js_sys::Reflect::get(event, &"key".into()).ok();
-            let key = key.and_then(|key| key.as_string());
+            let key = js_sys::Reflect::get(event, &"key".into())
+                .ok()
+                .and_then(|key| key.as_string());
             if key.is_none_or(|key| key.starts_with(KEY_PREFIX)) {
                 change(Store::refresh);
             }
         };
         Listener::new(&window, "storage", on_storage).forget();
+
         // A page that the browser has suspended receives no storage events.
         for name in ["pageshow", "focus"] {
             Listener::new(&window, name, |_| change(Store::refresh)).forget();
         }
     }
+
     Store::open(LocalStorage, js_sys::Date::now)
 }
 
+/// Changes the store, and then notifies the components that show the file.
 fn change(act: impl FnOnce(&mut Store<LocalStorage>)) {
     STORE.with_borrow_mut(act);
-    protect_unsaved(STORE.with_borrow(|store| (!store.is_saved()).then(|| store.source())));
+
+    let unsaved = STORE.with_borrow(|store| (!store.is_saved()).then(|| store.source()));
+    protect_unsaved(unsaved.as_deref());
+
     for subscriber in SUBSCRIBERS.with_borrow(Vec::clone) {
         subscriber.emit(());
     }
 }
 
 /// Guards code that exists only in memory against a reload and a crash.
-fn protect_unsaved(source: Option<Rc<str>>) {
-    let file = source
-        .as_deref()
-        .map(|source| (t!("file-download"), source));
+fn protect_unsaved(source: Option<&str>) {
+    let file = source.map(|source| (t!("file-download"), source));
     platform::set_unsaved_file(FILE_NAME, file);
+
     let window = platform::window().filter(|_| source.is_some());
     UNLOAD_WARNING.set(window.map(|window| {
         let options = gloo_events::EventListenerOptions::enable_prevent_default();

@@ -34,6 +34,7 @@ mod worker;
 use std::rc::Rc;
 
 pub(crate) use commands::{commands, keys};
+use controller::Direction;
 use raftworks_stages::Stage;
 use raftworks_view::app::commands::{BuildCommand, UiCommand};
 use raftworks_view::app::state::{LabState, Tab, UiChange};
@@ -58,7 +59,8 @@ pub(crate) fn render(ui: &UiContext) -> Html {
 /// Renders the contents of the Share dialog.
 pub(crate) fn share_dialog() -> Html {
     let state = controller::state();
-    let (code, trial) = (controller::code(&state), controller::known_failure(&state));
+    let code = controller::code(&state);
+    let trial = controller::known_failure(&state);
     share::dialog(&SharedCode::new(code.stage, code.source, trial))
 }
 
@@ -72,8 +74,8 @@ pub(crate) fn execute(player: &Player, command: BuildCommand) {
         }
         BuildCommand::RunTests => controller::run_tests(player),
         BuildCommand::Download => file::download(&controller::code(&controller::state()).source),
-        BuildCommand::NextStep => controller::seek_step(player, true),
-        BuildCommand::PreviousStep => controller::seek_step(player, false),
+        BuildCommand::NextStep => controller::seek_step(player, Direction::Forward),
+        BuildCommand::PreviousStep => controller::seek_step(player, Direction::Backward),
     }
 }
 
@@ -88,24 +90,27 @@ fn use_run_and_url(ui: &UiContext, state: &State) {
         if ui.player.tab() != Tab::Build {
             return;
         }
-        let emit = |change| ui.run.emit(UiCommand::Ui(change));
-        // Opening a run clears the player's notice, which an invalid link sets.
+
+        // This comes first, because opening a run clears the notice that an invalid link sets.
         controller::open_run(&ui.player);
-        let publish = |query| {
-            emit(UiChange::SetLabState(LabState {
-                tab: Tab::Build,
-                query,
-                parameters: Rc::new(()),
-            }));
-        };
+
         if let Some(link) = &ui.state.pending_lab_query {
             controller::open_link(&ui.player, link);
             // This replaces the pending link in one step, so the URL never lacks the shared code.
-            publish(url_query(controller::state().shared()));
+            publish_query(&ui, url_query(controller::state().shared()));
         } else if ui.state.lab_query() != *query {
-            publish((*query).clone());
+            publish_query(&ui, (*query).clone());
         }
     });
+}
+
+fn publish_query(ui: &UiContext, query: String) {
+    let state = LabState {
+        tab: Tab::Build,
+        query,
+        parameters: Rc::new(()),
+    };
+    ui.run.emit(UiCommand::Ui(UiChange::SetLabState(state)));
 }
 
 /// Returns the URL's parameters. They never name the user's own stage, because a bookmark or a
@@ -118,7 +123,9 @@ fn url_query(shared: Option<&SharedCode>) -> String {
 #[hook]
 fn use_style_sheet(player: &Player) -> bool {
     let is_loaded = use_state(|| false);
-    let (player, set_loaded) = (player.clone(), is_loaded.setter());
+
+    let player = player.clone();
+    let set_loaded = is_loaded.setter();
     use_effect_with((), move |()| {
         wasm_bindgen_futures::spawn_local(async move {
             let load = async || platform::load_style_sheet(STYLE_SHEET).await;

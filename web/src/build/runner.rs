@@ -63,6 +63,7 @@ impl TestRun {
                 retries: BTreeMap::new(),
             })),
         });
+
         let started = Rc::clone(&runner);
         platform::queue_microtask(move || started.update(|state| started.advance(state)));
         TestRun(runner)
@@ -104,6 +105,7 @@ impl Runner {
         let Some((event, scenarios)) = self.state.borrow_mut().as_mut().map(change) else {
             return;
         };
+
         if event.is_last() {
             self.stop();
         }
@@ -124,6 +126,7 @@ impl Runner {
         if let Some(report) = state.session.report() {
             return TestEvent::Report(report.clone());
         }
+
         let progress = state.session.progress();
         for index in state.pool.idle_slots() {
             // An additional worker loads the code before it gets a job, so that one that starts
@@ -148,6 +151,7 @@ impl Runner {
             return;
         };
         state.loaded.insert(index);
+
         let runner = Rc::downgrade(self);
         worker.send(&Request::Load(self.source.clone()), move |response| {
             if let (Some(runner), Ok(())) = (runner.upgrade(), response) {
@@ -159,6 +163,7 @@ impl Runner {
         });
     }
 
+    /// Sends `job` to the slot's worker, together with the code if the worker must load it first.
     fn send_job(
         self: &Rc<Self>,
         state: &mut State,
@@ -167,10 +172,12 @@ impl Runner {
     ) -> Result<(), Unavailable> {
         let worker = state
             .pool
-            .assign(index, Work::Test(job.clone()), Worker::start);
-        let worker = worker.ok_or(Unavailable::Unsupported)?;
+            .assign(index, Work::Test(job.clone()), Worker::start)
+            .ok_or(Unavailable::Unsupported)?;
+
         let is_first_job = state.loaded.insert(index);
         let source = (is_first_job || job.needs_fresh_program()).then(|| self.source.clone());
+
         let runner = Rc::downgrade(self);
         worker.send(&Request::Test { source, job }, move |response| {
             if let Some(runner) = runner.upgrade() {
@@ -203,6 +210,7 @@ impl Runner {
         if result.is_err() {
             state.terminate(index);
         }
+
         // A worker can also crash between two jobs.
         if let Some(Work::Test(job)) = state.pool.finish(index) {
             // The session decides whether an error counts, because an earlier trial may yet fail.

@@ -48,7 +48,8 @@ thread_local! {
 pub(super) async fn load(source: &str) -> Result<Rc<dyn Program>, WorkerError> {
     let bundle = bundle().await.map_err(WorkerError::Unavailable)?;
     let wasm = compiled_engine().await.map_err(WorkerError::Unavailable)?;
-    let engine = bundle.start(
+
+    let starting = bundle.start(
         &wasm,
         RUNTIME,
         MAX_MEMORY_BYTES,
@@ -56,8 +57,11 @@ pub(super) async fn load(source: &str) -> Result<Rc<dyn Program>, WorkerError> {
         MAX_INTERRUPTS,
         MAX_REPLY_BYTES,
     );
-    let engine = JsFuture::from(engine).await;
-    let engine: QuickJs = engine.map_err(|_| WorkerError::Crashed)?.unchecked_into();
+    let engine: QuickJs = JsFuture::from(starting)
+        .await
+        .map_err(|_| WorkerError::Crashed)?
+        .unchecked_into();
+
     let script = Script::load(engine, source).map_err(WorkerError::Load)?;
     Ok(Rc::new(script))
 }
@@ -66,6 +70,7 @@ async fn bundle() -> Result<Bundle, Unavailable> {
     if let Some(bundle) = BUNDLE.with_borrow(Clone::clone) {
         return Ok(bundle);
     }
+
     let bundle: Bundle = bundles::import("build-engine.js").await?.unchecked_into();
     BUNDLE.set(Some(bundle.clone()));
     Ok(bundle)
@@ -75,9 +80,11 @@ async fn compiled_engine() -> Result<JsValue, Unavailable> {
     if let Some(engine) = worker::engine() {
         return Ok(engine);
     }
+
     let bytes = bundles::download("quickjs.wasm").await?;
-    let engine = JsFuture::from(WebAssembly::compile(&bytes)).await;
-    let engine = engine.map_err(|_| Unavailable::Unsupported)?;
+    let engine = JsFuture::from(WebAssembly::compile(&bytes))
+        .await
+        .map_err(|_| Unavailable::Unsupported)?;
     worker::share_engine(&engine);
     Ok(engine)
 }
@@ -86,14 +93,23 @@ impl Engine for QuickJs {
     fn invoke(&self, function: &str, argument: &str) -> Result<String, EngineError> {
         worker::heartbeat();
         let reply = self.call(function, argument);
-        // `engine.js` defines the numbers.
-        let error = || match reply.as_f64().map(|number| number as u8) {
-            Some(0) => EngineError::Interrupted,
-            Some(1) => EngineError::StackOverflow,
-            Some(3) => EngineError::ReplyTooLong,
-            Some(4) => EngineError::Crashed,
-            _ => EngineError::OutOfMemory,
-        };
-        reply.as_string().ok_or_else(error)
+        reply.as_string().ok_or_else(|| engine_error(&reply))
+    }
+}
+
+/// Decodes the number that `engine.js` returns in place of a reply.
+fn engine_error(code: &JsValue) -> EngineError {
+    // `engine.js` has the same constants.
+    const INTERRUPTED: u8 = 0;
+    const STACK_OVERFLOW: u8 = 1;
+    const REPLY_TOO_LONG: u8 = 3;
+    const CRASHED: u8 = 4;
+
+    match code.as_f64().map(|number| number as u8) {
+        Some(INTERRUPTED) => EngineError::Interrupted,
+        Some(STACK_OVERFLOW) => EngineError::StackOverflow,
+        Some(REPLY_TOO_LONG) => EngineError::ReplyTooLong,
+        Some(CRASHED) => EngineError::Crashed,
+        _ => EngineError::OutOfMemory,
     }
 }

@@ -5,53 +5,77 @@ use raftworks_stages::trial::{SCENARIOS, StageScenario};
 use raftworks_stages::{ScenarioResult, Stage, Verdict, t};
 use yew::prelude::*;
 
+/// Whether the results belong to a running test, during which the list is open.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Tests {
+    Running,
+    Idle,
+}
+
 /// Renders the scenarios of `stage`. `results` is empty before the first test.
-pub(super) fn render(stage: Stage, results: &[ScenarioResult], is_open: bool) -> Html {
-    let scenarios = SCENARIOS
+pub(super) fn render(stage: Stage, results: &[ScenarioResult], tests: Tests) -> Html {
+    html! {
+        <details class="scenario-list" data-part="scenarios" open={tests == Tests::Running}>
+            <summary>{ summary(stage, results, tests) }</summary>
+            <ul>{ for scenarios(stage).map(|scenario| item(scenario, stage, results)) }</ul>
+        </details>
+    }
+}
+
+/// Returns the scenarios of `stage`, which include those of all earlier stages.
+fn scenarios(stage: Stage) -> impl Iterator<Item = &'static StageScenario> {
+    SCENARIOS
         .iter()
-        .filter(|scenario| scenario.first_stage <= stage);
-    let is_new =
-        |scenario: &StageScenario| scenario.first_stage == stage && stage != Stage::Election;
-    let count = scenarios.clone().count();
-    let new = scenarios
-        .clone()
-        .filter(|scenario| is_new(scenario))
+        .filter(move |scenario| scenario.first_stage <= stage)
+}
+
+/// Returns whether `stage` adds the scenario. In the first stage, none counts as new.
+fn is_new_in(stage: Stage, scenario: &StageScenario) -> bool {
+    scenario.first_stage == stage && stage != Stage::Election
+}
+
+fn summary(stage: Stage, results: &[ScenarioResult], tests: Tests) -> String {
+    let count = scenarios(stage).count();
+    let new = scenarios(stage)
+        .filter(|scenario| is_new_in(stage, scenario))
         .count();
-    let [passed, failed, skipped] =
-        [Some(Verdict::Passed), Some(Verdict::Failed), None].map(|verdict| {
-            results
-                .iter()
-                .filter(|result| result.verdict == verdict)
-                .count()
-        });
-    let summary = match (results, new) {
+
+    let count_of = |verdict: Option<Verdict>| {
+        results
+            .iter()
+            .filter(|result| result.verdict == verdict)
+            .count()
+    };
+    let passed = count_of(Some(Verdict::Passed));
+    let failed = count_of(Some(Verdict::Failed));
+    let skipped = count_of(None);
+
+    match (results, new) {
         ([], 0) => t!("tab-scenarios", count),
         ([], _) => t!("tab-scenarios.with-new", count, new),
         // The last failure runs first and stops the test, so a score would fall for the same code.
-        _ if skipped > 0 && !is_open => t!("tab-scenarios.stopped", passed, failed, skipped),
-        _ => t!("tab-scenarios.tested", count, passed),
-    };
-    let item = |scenario: &StageScenario| {
-        let result = results.iter().find(|result| result.key == scenario.key);
-        let (status, label) = match result.map(|result| result.verdict) {
-            None => ("untested", ""),
-            Some(None) => ("not-run", t!("tab-scenario.not-run")),
-            Some(Some(Verdict::Passed)) => ("passed", t!("tab-scenario.passed")),
-            Some(Some(Verdict::Failed)) => ("failed", t!("tab-scenario.failed")),
-            Some(Some(Verdict::Inconclusive)) => ("inconclusive", t!("tab-scenario.inconclusive")),
-        };
-        html! {
-            <li data-status={status}>
-                <span>{ scenario_title(scenario.key) }{ new_tag(is_new(scenario)) }</span>
-                { " " }<span class="status">{ label }</span>
-            </li>
+        _ if skipped > 0 && tests == Tests::Idle => {
+            t!("tab-scenarios.stopped", passed, failed, skipped)
         }
+        _ => t!("tab-scenarios.tested", count, passed),
+    }
+}
+
+fn item(scenario: &StageScenario, stage: Stage, results: &[ScenarioResult]) -> Html {
+    let result = results.iter().find(|result| result.key == scenario.key);
+    let (status, label) = match result.map(|result| result.verdict) {
+        None => ("untested", ""),
+        Some(None) => ("not-run", t!("tab-scenario.not-run")),
+        Some(Some(Verdict::Passed)) => ("passed", t!("tab-scenario.passed")),
+        Some(Some(Verdict::Failed)) => ("failed", t!("tab-scenario.failed")),
+        Some(Some(Verdict::Inconclusive)) => ("inconclusive", t!("tab-scenario.inconclusive")),
     };
+
     html! {
-        <details class="scenario-list" data-part="scenarios" open={is_open}>
-            <summary>{ summary }</summary>
-            <ul>{ for scenarios.map(item) }</ul>
-        </details>
+        <li data-status={status}>
+            <span>{ scenario_title(scenario.key) }{ new_tag(is_new_in(stage, scenario)) }</span>
+            { " " }<span class="status">{ label }</span>
+        </li>
     }
 }
 

@@ -16,6 +16,7 @@ pub(super) fn dialog(code: &SharedCode) -> Html {
     let Some(fragment) = code.fragment() else {
         return html! { <p data-part="no-link">{ t!("share-code-too-large") }</p> };
     };
+
     let contents = match code.trial {
         Some(_) => t!("share-code-with-failure", stage = code.stage),
         None => t!("share-code-only", stage = code.stage),
@@ -42,30 +43,37 @@ pub(super) struct SharedNoticeProps {
 #[component]
 pub(super) fn SharedNotice(props: &SharedNoticeProps) -> Html {
     let node = use_node_ref();
+
     // `None` until the user has first asked to replace their code.
     let is_confirming = use_state(|| None::<bool>);
     use_effect_with((*is_confirming, node.clone()), |(is_confirming, node)| {
         // The button that had the focus is gone.
-        if let Some(element) = is_confirming.and(node.cast::<Element>()) {
+        if is_confirming.is_some()
+            && let Some(element) = node.cast::<Element>()
+        {
             platform::focus(&element);
         }
     });
+
     let show_confirmation = |is_shown| {
         let is_confirming = is_confirming.setter();
         move || is_confirming.set(Some(is_shown))
     };
-    let (shared, on_close) = (props.shared.clone(), props.on_close.clone());
+    let shared = props.shared.clone();
+    let on_close = props.on_close.clone();
     let contents = if *is_confirming == Some(true) {
         confirmation(shared, on_close, show_confirmation(false))
     } else {
         origin(&shared, on_close, show_confirmation(true))
     };
+
     html! {
         <div ref={node} class="code-notice is-top" data-part="shared" role="group" tabindex="-1"
             aria-labelledby="shared-code-text">{ contents }</div>
     }
 }
 
+/// Renders the notice that the code came from a link. Its Replace button calls `confirm`.
 fn origin(shared: &SharedCode, on_close: Callback<()>, confirm: impl Fn() + 'static) -> Html {
     html! {
         <>
@@ -83,6 +91,7 @@ fn origin(shared: &SharedCode, on_close: Callback<()>, confirm: impl Fn() + 'sta
     }
 }
 
+/// Renders the question whether to replace the user's code with the shared code.
 fn confirmation(shared: SharedCode, on_close: Callback<()>, cancel: impl Fn() + 'static) -> Html {
     let file = SavedFile::get();
     let replace = move || {

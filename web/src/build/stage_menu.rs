@@ -13,8 +13,8 @@ use crate::components::menu::{menu_with, on_choice};
 
 /// Renders the name of the stage, which opens the menu, and its number.
 pub(super) fn render(frame: &Frame<'_>) -> Html {
-    let (stage, read_only) = (frame.code.stage, frame.state.read_only());
-    let title = Task::of(stage).title;
+    let stage = frame.code.stage;
+    let read_only = frame.state.read_only();
     let source = frame.code.source.clone();
     let items = html! {
         <>
@@ -33,6 +33,8 @@ pub(super) fn render(frame: &Frame<'_>) -> Html {
             }
         </>
     };
+
+    let title = Task::of(stage).title;
     let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
     html! {
         <div class="breadcrumb" data-part="where">
@@ -45,7 +47,12 @@ pub(super) fn render(frame: &Frame<'_>) -> Html {
 fn stage_item(stage: Stage, is_current: bool) -> Html {
     let onclick = on_choice(Callback::from(move |()| controller::open_stage(stage)));
     html! {
-        <button type="button" data-stage={stage.to_string()} aria-current={is_current.then_some("step")} {onclick}>
+        <button
+            type="button"
+            data-stage={stage.to_string()}
+            aria-current={is_current.then_some("step")}
+            {onclick}
+        >
             <span><span class="muted">{ stage.number() }</span>{ " " }{ Task::of(stage).title }</span>
             if SavedFile::get().has_passed(stage) {
                 { icon(Icon::Check) }<span class="hidden">{ t!("tab-stage-passed") }</span>

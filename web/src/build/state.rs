@@ -228,6 +228,7 @@ impl State {
     pub(super) fn on_event(&mut self, id: u64, event: TestEvent) -> Option<TestResult> {
         let test = self.test.as_mut().filter(|test| test.id == id)?;
         test.is_disconnected = event == TestEvent::Unavailable(Unavailable::Disconnected);
+
         let outcome = match event {
             TestEvent::Progress(progress) => {
                 test.progress = Some(progress);
@@ -244,10 +245,12 @@ impl State {
                 Outcome::new(report, &test.code.source).unwrap_or_else(Outcome::Error)
             }
         };
+
         self.pane = match outcome {
             Outcome::NotLoaded(_) => Pane::Code,
             _ => Pane::Cluster,
         };
+
         let Test {
             code, scenarios, ..
         } = self.test.take()?;
@@ -315,6 +318,7 @@ impl Outcome {
             let (trial, transcript) = &mut totals.example;
             replay(trial.clone(), std::mem::take(transcript))
         };
+
         Ok(match report {
             Report::Passed(mut totals) => {
                 let run = example(&mut totals)?;
@@ -399,8 +403,10 @@ mod tests {
         let id = state.start_test(code());
         state.on_event(id, TestEvent::Progress(Progress::Shrinking));
         assert_eq!(shown_result(&state), Some(1));
+
         state.show_progress(id);
         assert!(matches!(state.brief(), Brief::Progress(test) if test.progress.is_some()));
+
         state.stop_test();
         assert_eq!(shown_result(&state), Some(1));
         assert!(!state.is_latest(state.result().unwrap()));
@@ -412,6 +418,7 @@ mod tests {
         let stopped = state.start_test(code());
         state.stop_test();
         assert!(state.on_event(stopped, failure()).is_none());
+
         let running = state.start_test(code());
         state.show_progress(stopped);
         assert!(state.on_event(stopped, failure()).is_none());
@@ -425,8 +432,10 @@ mod tests {
         let id = state.start_test(code());
         state.on_event(id, TestEvent::Unavailable(Unavailable::Disconnected));
         assert!(state.test().unwrap().is_disconnected);
+
         state.on_event(id, TestEvent::Progress(Progress::Finishing));
         assert!(!state.test().unwrap().is_disconnected);
+
         state.on_event(id, TestEvent::Unavailable(Unavailable::NotBundled));
         assert!(state.test().is_none() && shown_result(&state) == Some(id));
     }
@@ -437,6 +446,7 @@ mod tests {
         let interrupted = state.start_test(code());
         state.show(Some(ReadOnly::Solution(code())));
         assert!(state.on_event(interrupted, failure()).is_none() && state.result().is_none());
+
         let id = state.start_test(code());
         state.on_event(
             id,
@@ -444,6 +454,7 @@ mod tests {
         );
         state.show(Some(ReadOnly::Solution(code())));
         assert_eq!(shown_result(&state), Some(id));
+
         state.show(None);
         assert_eq!(shown_result(&state), Some(1));
     }
@@ -466,6 +477,7 @@ mod tests {
             state.result().unwrap().hint
         });
         assert_eq!(hints, [1, 2, 0, 1]);
+
         state.toggle_task();
         assert!(matches!(state.brief(), Brief::Task));
         let id = state.start_test(code());

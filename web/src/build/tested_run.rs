@@ -64,10 +64,10 @@ impl TestedRun {
 
     /// Returns the name of the run.
     pub(super) fn label(&self) -> RunLabel {
-        let own = self
-            .explanation()
-            .map(|explanation| explanation.label.clone());
-        own.unwrap_or_else(|| RunLabel::new(&self.replay))
+        match self.explanation() {
+            Some(explanation) => explanation.label.clone(),
+            None => RunLabel::new(&self.replay),
+        }
     }
 
     /// Opens the run in `player`. A failure pauses at its failing step, and most other runs play.
@@ -81,9 +81,11 @@ impl TestedRun {
             });
             return player.seek(explanation.moment());
         }
+
         // The extra microsecond distinguishes playing to the end from stepping to the last event.
         player.update(|playback| playback.load_finished(self.run.fork(), last_us + 1));
         player.seek_time(last_us + 1);
+
         // A run of the first stage ends with the learner's first leader, which is the thing to see.
         if self.replay.trial.stage != Stage::Election {
             player.autoplay();
@@ -104,11 +106,12 @@ impl TestedRun {
             }
             _ => current?,
         };
+
         let steps = explanation.map_or(&[][..], |explanation| &explanation.steps);
-        let index = steps
+        let step = steps
             .iter()
-            .rposition(|step| step.call == Some(panel.position));
-        let step = index.map(|index| index + 1);
+            .rposition(|step| step.call == Some(panel.position))
+            .map(|index| index + 1);
         Some(ShownCall {
             panel,
             step,
@@ -136,17 +139,21 @@ impl TestedRun {
         let steps = self
             .explanation()
             .map_or(&[][..], |explanation| &explanation.steps);
-        let markers = steps.iter().zip(1..).map(|(step, number)| StepMarker {
-            time_us: step.time.0,
-            breaks_rule: number == steps.len(),
-        });
-        markers.collect()
+        steps
+            .iter()
+            .zip(1..)
+            .map(|(step, number)| StepMarker {
+                time_us: step.time.0,
+                breaks_rule: number == steps.len(),
+            })
+            .collect()
     }
 }
 
 /// Opens a cluster of three followers in which nothing ever happens.
 pub(super) fn open_idle_cluster(player: &Player) {
-    let cluster = Cluster::new(Rc::new(Idle), FILE_NAME, Stage::Election, false);
+    let is_traced = false;
+    let cluster = Cluster::new(Rc::new(Idle), FILE_NAME, Stage::Election, is_traced);
     let scenario = Scenario {
         cluster: ClusterSettings {
             servers: 3,
@@ -155,11 +162,13 @@ pub(super) fn open_idle_cluster(player: &Player) {
         implementation: Some(cluster.implementation()),
         ..Scenario::default()
     };
+
     if let Some(recording) = Recording::from_world(&ScenarioWorld::new(Arc::new(scenario), 0)) {
         player.update(|playback| playback.load_finished(play(&recording), 0));
     }
 }
 
+/// Plays `recording` to its last event.
 fn play(recording: &Recording) -> Run {
     let scenario = recording.scenario();
     let seed = scenario.seed;
@@ -244,6 +253,7 @@ pub(super) mod tests {
         let moment = player.with(|run, _| run.moment());
         let failing = run.call(moment, None).unwrap().panel.server;
         assert!(run.call(moment, Some(failing)).unwrap().is_failure);
+
         let other = ServerId(failing.0 % 3 + 1);
         let call = run.call(moment, Some(other)).unwrap();
         let mark = run.mark(&call).unwrap();

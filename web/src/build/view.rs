@@ -61,6 +61,7 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
     let position = use_player(player, Position::new);
     let frame = Frame::new(ui, &state, &position);
     use_selection_reset(ui, (controller::run_id(&state), position.moment));
+
     // The failing step is always in view, and scrolling to it could hide the headline.
     use_effect_with(
         (position.moment, position.is_playing),
@@ -70,13 +71,16 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
             }
         },
     );
+
     let (jump, on_jump) = use_jump();
     let on_run = use_callback(player.clone(), |(), player| controller::run_tests(player));
     use_focus_rescue(".work", &[".brief-text", ".code-text", "[data-pane=code]"]);
+
     let is_styled = super::use_style_sheet(player);
     if !is_styled {
         return Html::default();
     }
+
     let class = classes!(
         "work",
         (state.pane == Pane::Code).then_some("shows-code"),
@@ -94,7 +98,9 @@ pub(super) fn Workspace(ui: &UiContext) -> Html {
             </div>
             { transport(&frame) }
             <div class="hidden" role="status" data-part="announcement">
-                { for brief::announcement(&state).map(|(id, text)| html! { <p key={id}>{ text }</p> }) }
+                { for brief::announcement(&state).map(|(id, text)| html! {
+                    <p key={id}>{ text }</p>
+                }) }
             </div>
         </>
     }
@@ -136,13 +142,16 @@ impl<'a> Frame<'a> {
     pub(super) fn next_stage(&self) -> Option<Stage> {
         let result = self.state.result()?;
         let has_passed = matches!(*result.outcome, Outcome::Passed(..));
-        let next = result.code.stage.next();
-        next.filter(|_| has_passed && self.state.read_only().is_none())
+        if !has_passed || self.state.read_only().is_some() {
+            return None;
+        }
+        result.code.stage.next()
     }
 
     /// Returns the action that opens Explore on the code in the editor.
     pub(super) fn play(&self) -> impl Fn() + use<> {
-        let (ui, code) = (self.ui.clone(), self.code.clone());
+        let ui = self.ui.clone();
+        let code = self.code.clone();
         move || play::open(&ui, &code.source, code.stage)
     }
 
@@ -171,24 +180,35 @@ impl<'a> Frame<'a> {
 }
 
 fn code_pane(frame: &Frame<'_>, jump: Option<Jump>, on_run: &Callback<()>) -> Html {
-    let (state, run, call) = (frame.state, frame.inspected_run(), frame.call());
+    let state = frame.state;
+    let run = frame.inspected_run();
+    let call = frame.call();
+
     // During playback, the editor would scroll with every event.
-    let marked = run
-        .zip(call.as_ref())
-        .filter(|_| !frame.position.is_playing);
-    let mark = marked.and_then(|(run, call)| run.mark(call));
+    let mark = match (run, &call) {
+        (Some(run), Some(call)) if !frame.position.is_playing => run.mark(call),
+        _ => None,
+    };
+
     // Withdrawing the error during a test makes the cursor move to it again afterward.
-    let outcome = state.result().filter(|_| state.test().is_none());
-    let outcome = outcome.map(|result| &*result.outcome);
+    let outcome = match state.test() {
+        Some(_) => None,
+        None => state.result().map(|result| &*result.outcome),
+    };
+
     // Yew matches children by position, so an absent one would make it create the editor again.
     html! {
         <div class="code">
             <h1 class="hidden">{ t!("tab-code") }</h1>
             { top_notice(frame) }
-            <CodeEditor {mark} {jump} on_run={on_run.clone()}
+            <CodeEditor
+                {mark}
+                {jump}
+                on_run={on_run.clone()}
                 read_only={state.read_only().map(|read_only| read_only.code().source)}
                 tested={state.result().map(|result| Rc::clone(&result.code.source))}
-                syntax_error={outcome.and_then(Outcome::error_position)} />
+                syntax_error={outcome.and_then(Outcome::error_position)}
+            />
             { outcome.filter(|_| !frame.is_edited).map(load_error).unwrap_or_default() }
             { run.map(|run| call_panel::render(frame, run, call.as_ref())).unwrap_or_default() }
         </div>
@@ -205,7 +225,10 @@ fn top_notice(frame: &Frame<'_>) -> Html {
         },
         Some(ReadOnly::Solution(code)) => html! {
             <div class="code-notice is-top" data-part="solution">
-                <p><span class="tag">{ t!("tab-solution") }</span>{ " " }{ t!("tab-solution-note", stage = code.stage) }</p>
+                <p>
+                    <span class="tag">{ t!("tab-solution") }</span>{ " " }
+                    { t!("tab-solution-note", stage = code.stage) }
+                </p>
                 { link_button(t!("shared-back"), "back-to-my-code", close) }
             </div>
         },
@@ -217,6 +240,7 @@ fn stage_offer(frame: &Frame<'_>) -> Html {
     let Some(stage) = frame.state.offered_stage else {
         return Html::default();
     };
+
     let accept = move || controller::open_stage(stage);
     let decline = || change(|state| state.offered_stage = None);
     html! {
@@ -230,11 +254,18 @@ fn stage_offer(frame: &Frame<'_>) -> Html {
 
 /// Repeats a syntax error below the editor, for screens that cannot show the brief next to it.
 fn load_error(outcome: &Outcome) -> Html {
-    let notice = brief::notice(outcome).filter(|_| matches!(outcome, Outcome::NotLoaded(_)));
+    let notice = match outcome {
+        Outcome::NotLoaded(_) => brief::notice(outcome),
+        _ => None,
+    };
     html! {
         if let Some(notice) = notice {
             <div class="code-notice load-error">
-                <p><b>{ rich(&notice.headline) }</b>{ " " }<code>{ notice.quote }</code>{ rich(&notice.details) }</p>
+                <p>
+                    <b>{ rich(&notice.headline) }</b>{ " " }
+                    <code>{ notice.quote }</code>
+                    { rich(&notice.details) }
+                </p>
             </div>
         }
     }
@@ -243,7 +274,16 @@ fn load_error(outcome: &Outcome) -> Html {
 fn pane_switch(shown: Pane) -> Html {
     let button = |pane: Pane, name: &'static str, label: &'static str| {
         let onclick = move |_: MouseEvent| change(|state| state.pane = pane);
-        html! { <button type="button" data-pane={name} aria-pressed={(pane == shown).to_string()} {onclick}>{ label }</button> }
+        html! {
+            <button
+                type="button"
+                data-pane={name}
+                aria-pressed={(pane == shown).to_string()}
+                {onclick}
+            >
+                { label }
+            </button>
+        }
     };
     html! {
         <div class="two pane-switch" role="group" aria-label={raftworks_view::t!("player-view")}>
@@ -262,26 +302,40 @@ fn run_button(frame: &Frame<'_>, on_run: &Callback<()>) -> Html {
     } else {
         ("run-tests", t!("tab-run"), on_run.reform(|_| ()))
     };
+
+    // After a pass, the brief's button for the next stage is filled, so this one is only outlined.
     let shows_result = matches!(frame.state.brief(), Brief::Result(_));
     let has_filled_button = shows_result && !frame.is_edited && frame.next_stage().is_some();
     let class = classes!(
         "pill",
         (is_testing || has_filled_button).then_some("is-line")
     );
+
     html! {
         <div class="run-tests">
             <kbd aria-hidden="true" hidden={is_testing}>{ run_key() }</kbd>
-            <button type="button" {class} data-command={name} {onclick}
-                aria-keyshortcuts={(!is_testing).then_some("Control+Enter Meta+Enter")}>{ label }</button>
+            <button
+                type="button"
+                {class}
+                data-command={name}
+                {onclick}
+                aria-keyshortcuts={(!is_testing).then_some("Control+Enter Meta+Enter")}
+            >
+                { label }
+            </button>
         </div>
     }
 }
 
 fn cluster(frame: &Frame<'_>) -> Html {
-    let explanation = frame.run().and_then(TestedRun::explanation);
-    let step = explanation
-        .and_then(|explanation| explanation.steps.get(explanation.step_at(frame.moment?)?));
-    let step = step.filter(|_| !frame.position.is_playing);
+    let step = if frame.position.is_playing {
+        None
+    } else {
+        frame
+            .run()
+            .and_then(TestedRun::explanation)
+            .and_then(|explanation| explanation.steps.get(explanation.step_at(frame.moment?)?))
+    };
     let highlights = step.map(|step| step.highlights.clone()).unwrap_or_default();
     let options = Rc::new(DisplayOptions {
         selection: frame.ui.state.selection,
@@ -289,11 +343,13 @@ fn cluster(frame: &Frame<'_>) -> Html {
         arrows: highlights.arrows,
         ..DisplayOptions::default()
     });
+
     let idle = || RunLabel {
         title: t!("tab-idle").to_owned(),
         status: t!("tab-idle.status").to_owned(),
     };
     let label = frame.run().map_or_else(idle, TestedRun::label);
+
     html! {
         <ClusterSvg player={frame.ui.player.clone()} {options} select={frame.ui.select_callback()}>
             <p class="run-label" data-part="run-label">
@@ -306,6 +362,7 @@ fn cluster(frame: &Frame<'_>) -> Html {
     }
 }
 
+/// Renders the playback controls, with the position among the run's events.
 fn transport(frame: &Frame<'_>) -> Html {
     let Position { moment, events, .. } = *frame.position;
     let position = match (moment, events) {
@@ -315,7 +372,11 @@ fn transport(frame: &Frame<'_>) -> Html {
     };
     let steps = frame.run().map(|run| Rc::new(run.step_markers()));
     html! {
-        <PlaybackControls ui={frame.ui.clone()} steps={steps.unwrap_or_default()} is_disabled={events == 0}>
+        <PlaybackControls
+            ui={frame.ui.clone()}
+            steps={steps.unwrap_or_default()}
+            is_disabled={events == 0}
+        >
             <p class="position" data-part="position">{ position }</p>
         </PlaybackControls>
     }
@@ -325,10 +386,9 @@ fn transport(frame: &Frame<'_>) -> Html {
 #[hook]
 fn use_jump() -> (Option<Jump>, Callback<Option<&'static str>>) {
     let jump = use_state(|| None::<Jump>);
-    let (serial, set_jump) = (
-        jump.as_ref().map_or(0, |jump| jump.serial + 1),
-        jump.setter(),
-    );
+    let serial = jump.as_ref().map_or(0, |jump| jump.serial + 1);
+
+    let set_jump = jump.setter();
     let on_jump = Callback::from(move |function: Option<&'static str>| {
         set_jump.set(Some(Jump { function, serial }));
         if function.is_some() {

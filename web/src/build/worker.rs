@@ -91,13 +91,16 @@ impl Worker {
     /// Starts a worker, unless the browser has none. Requests can be sent at once.
     pub(super) fn start() -> Option<Worker> {
         platform::announce_build();
+
         let connection = Rc::new(Connection::default());
         let receiver = Rc::clone(&connection);
         let worker = WebWorker::start(move |message| receiver.receive(message))?;
+
         if let Some(engine) = engine() {
             // If this fails, the worker compiles its own.
             worker.post(&engine);
         }
+
         connection.worker.replace(Some(worker));
         Some(Worker(connection))
     }
@@ -112,6 +115,7 @@ impl Worker {
             |json: String| serde_json::from_str(&json).map_err(|_| WorkerError::Crashed)?;
         let callback = move |json: Result<String, WorkerError>| on_response(json.and_then(decode));
         self.0.on_response.replace(callback.into());
+
         if let Some(worker) = &*self.0.worker.borrow() {
             worker.post(&to_message(request));
         }
@@ -144,8 +148,10 @@ impl Connection {
         }
     }
 
-    /// Counts ticks instead of reading a clock, which would advance while the device sleeps. Ticks in
-    /// a background tab do not count, because browsers may suspend its workers.
+    /// Starts a timer that terminates the worker unless another message arrives.
+    ///
+    /// It counts ticks instead of reading a clock, which would advance while the device sleeps.
+    /// Ticks in a background tab do not count, because browsers may suspend its workers.
     fn restart_watchdog(self: &Rc<Self>) {
         let connection = Rc::clone(self);
         let mut ticks = 0;
@@ -184,9 +190,11 @@ thread_local! {
 
 /// Performs a request inside a worker, and passes each message for the page to `post_message`.
 pub(crate) fn serve_request(message: JsValue, post_message: Function) {
+    // The only message that is not text is the compiled engine.
     let Some(request) = message.as_string() else {
         return ENGINE.set(Some(message));
     };
+
     POST_MESSAGE.set(Some(post_message));
     wasm_bindgen_futures::spawn_local(async move {
         match serde_json::from_str(&request) {
@@ -219,6 +227,7 @@ async fn simulate(
     if let Some((source, stage)) = code {
         SIMULATOR.set(Some(Simulator::new(sandbox::load(&source).await?, stage)));
     }
+
     let deadline_ms = Date::now() + PLAY_SLICE_MS;
     SIMULATOR.with_borrow_mut(|simulator| {
         let simulator = simulator.as_mut().ok_or(WorkerError::Crashed)?;

@@ -43,20 +43,11 @@ fn SelectionBar(ui: &UiContext) -> Html {
     if commands.is_empty() {
         return Html::default();
     }
+
     html! {
         <div class="action-bar" data-part="verbs" role="group" aria-label={t!("player-actions")}>
             <p>{ labels::panel(Panel::Controls, selection) }</p>
-            { for commands.iter().map(|(note, item)| html! {
-                <button
-                    type="button"
-                    class="tool"
-                    key={item.name.clone()}
-                    data-command={item.name.clone()}
-                    onclick={ui.run_on_click(item.command.clone())}
-                >
-                    <span>{ &item.name }</span>{ health_note(note.as_deref()) }
-                </button>
-            }) }
+            { for commands.iter().map(|(note, item)| command_button(ui, item, note.as_deref())) }
             <button
                 type="button"
                 class="close"
@@ -69,10 +60,24 @@ fn SelectionBar(ui: &UiContext) -> Html {
     }
 }
 
+fn command_button(ui: &UiContext, item: &CommandItem, note: Option<&str>) -> Html {
+    html! {
+        <button
+            type="button"
+            class="tool"
+            key={item.name.clone()}
+            data-command={item.name.clone()}
+            onclick={ui.run_on_click(item.command.clone())}
+        >
+            <span>{ &item.name }</span>{ health_note(note) }
+        </button>
+    }
+}
+
 /// Returns the commands for `selection`, each with the health check's note, if any.
 fn noted_commands(run: &Run, selection: Selection) -> Vec<(Option<String>, CommandItem)> {
-    let items = context_commands(run.world(), selection).into_iter();
-    items
+    context_commands(run.world(), selection)
+        .into_iter()
         .map(|item| (item.command.health_note(run.world()), item))
         .collect()
 }
@@ -96,49 +101,68 @@ pub fn apply_partition(ui: &UiContext) -> bool {
     let Some(action) = ui.player.with(|run, _| partition(run, side)) else {
         return false;
     };
+
     ui.run.emit(UiCommand::Ui(UiChange::EndPartition));
     ui.run.emit(UiCommand::Act(vec![action]));
     true
 }
 
+/// The partition that the user is defining.
+#[derive(PartialEq)]
+struct PartitionView {
+    /// The names of the servers on the chosen side.
+    names: Vec<String>,
+    /// Whether both sides have a server.
+    is_complete: bool,
+    /// The health check's note, if any.
+    note: Option<String>,
+}
+
+fn partition_view(run: &Run, side: &[ServerId]) -> PartitionView {
+    let command = partition(run, side).map(|action| UiCommand::Act(vec![action]));
+    PartitionView {
+        names: existing_servers(run, side)
+            .map(|id| format!("S{id}"))
+            .collect(),
+        is_complete: command.is_some(),
+        note: command.and_then(|command| command.health_note(run.world())),
+    }
+}
+
 /// The bar for defining a partition: the servers on one side, and buttons to apply or cancel.
 #[component]
 fn PartitionBar(ui: &UiContext) -> Html {
+    // The bar hides the button that had the focus.
     let bar = use_node_ref();
-    {
-        // The bar hides the button that had the focus.
+    use_effect_with((), {
         let bar = bar.clone();
-        use_effect_with((), move |()| {
+        move |()| {
             if let Some(bar) = bar.cast::<web_sys::Element>() {
                 platform::focus(&bar);
             }
-        });
-    }
+        }
+    });
+
     let view = use_view_model(
         &ui.player,
         UpdateRate::Throttled,
         ui.state.partition_side.clone().unwrap_or_default(),
-        |side, run, _| {
-            let names = existing_servers(run, side).map(|id| format!("S{id}"));
-            let command = partition(run, side).map(|action| UiCommand::Act(vec![action]));
-            let note = command
-                .as_ref()
-                .and_then(|command| command.health_note(run.world()));
-            (names.collect::<Vec<_>>(), command.is_none(), note)
-        },
+        |side, run, _| partition_view(run, side),
     );
-    let (names, disabled, note) = (&view.0, view.1, view.2.as_deref());
-    let description = if names.is_empty() {
+    let description = if view.names.is_empty() {
         t!("player-choose-sides").to_owned()
     } else {
-        t!("player-one-side", servers = names.join(", "))
+        t!("player-one-side", servers = view.names.join(", "))
     };
+
+    let disabled = !view.is_complete;
     let onclick = {
         let ui = ui.clone();
         Callback::from(move |_: MouseEvent| {
             apply_partition(&ui);
         })
     };
+
     html! {
         <div
             ref={bar}
@@ -148,7 +172,7 @@ fn PartitionBar(ui: &UiContext) -> Html {
             role="group"
             aria-label={t!("player-choose-sides")}
         >
-            <p aria-live="polite">{ description }{ health_note(note) }</p>
+            <p aria-live="polite">{ description }{ health_note(view.note.as_deref()) }</p>
             <button type="button" class="tool is-filled" data-command="cut-sides" {disabled} {onclick}>
                 { t!("player-cut") }
             </button>

@@ -15,30 +15,25 @@ use crate::player::{Playback, Player};
 
 /// Returns the pending invitation, unless the caption has a question that must be answered first.
 pub fn pending_invitation(player: &Player, world: &ScenarioWorld) -> Option<Invitation> {
-    let question = world
-        .caption()
-        .and_then(|caption| caption.question.as_ref());
-    let is_answered = question.is_none_or(|question| {
-        player
-            .read(|playback| playback.prompts.answer(question))
-            .is_some()
-    });
-    world
-        .invitation()
-        .filter(|_| is_answered && !player.read(Playback::is_within_step))
+    if player.read(Playback::is_within_step) {
+        return None;
+    }
+    if let Some(caption) = world.caption()
+        && let Some(question) = &caption.question
+        && player.read(|playback| playback.prompts.answer(question).is_none())
+    {
+        return None;
+    }
+    world.invitation()
 }
 
 /// Returns whether the current caption asks for a bet that has not been placed.
 pub fn is_bet_open(player: &Player, world: &ScenarioWorld) -> bool {
-    let caption = world
-        .caption()
-        .filter(|_| !player.read(Playback::is_within_step));
-    caption.is_some_and(|caption| {
-        caption.bet.is_some()
-            && player
-                .read(|playback| playback.prompts.bet(caption.number))
-                .is_none()
-    })
+    let Some(caption) = world.caption() else {
+        return false;
+    };
+    let is_placed = player.read(|playback| playback.prompts.bet(caption.number).is_some());
+    caption.bet.is_some() && !is_placed && !player.read(Playback::is_within_step)
 }
 
 /// The result of the user's bet, shown with the caption that decides it.
@@ -63,9 +58,10 @@ pub fn BetOutcome(UiContext { player, .. }: &UiContext) -> Html {
 #[component]
 pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
     let view = use_player(player, |player, run, _| offer(player, run.world()));
-    let Some((action, servers)) = &*view else {
+    let Some(Offer { action, servers }) = &*view else {
         return Html::default();
     };
+
     let buttons = match (action, &servers[..]) {
         (Some(action), []) => action_button(player, action.clone(), invitation_label(action, None)),
         (Some(action), &[server]) => {
@@ -78,9 +74,15 @@ pub fn Prompt(UiContext { player, .. }: &UiContext) -> Html {
             </span>
         },
     };
+    let prompt = if action.is_some() {
+        t!("player-your-turn")
+    } else {
+        t!("player-place-your-bet")
+    };
+
     html! {
         <div class="your-turn">
-            <p class="more prompt">{ if action.is_some() { t!("player-your-turn") } else { t!("player-place-your-bet") } }</p>
+            <p class="more prompt">{ prompt }</p>
             { buttons }
         </div>
     }
@@ -102,11 +104,14 @@ fn accept(player: &Player, action: Action) {
 
 /// Bets on `server`, or performs the invited action on it. Returns `false` if it is not on offer.
 pub fn choose_server(player: &Player, server: ServerId) -> bool {
-    let offer = player.with(|run, _| offer(player, run.world()));
-    let Some((action, _)) = offer.filter(|(_, servers)| servers.contains(&server)) else {
+    let Some(offer) = player.with(|run, _| offer(player, run.world())) else {
         return false;
     };
-    if let Some(action) = action {
+    if !offer.servers.contains(&server) {
+        return false;
+    }
+
+    if let Some(action) = offer.action {
         accept(player, action.with_target(server));
     } else {
         player.update(|playback| playback.set_bet(server));
@@ -115,13 +120,28 @@ pub fn choose_server(player: &Player, server: ServerId) -> bool {
     true
 }
 
-/// Returns the invited action, or `None` for a bet, and the servers that the user can choose from.
-fn offer(player: &Player, world: &ScenarioWorld) -> Option<(Option<Action>, Vec<ServerId>)> {
+/// A bet or an invitation that is open to the user.
+#[derive(PartialEq)]
+struct Offer {
+    /// The invited action, or `None` for a bet.
+    action: Option<Action>,
+    /// The servers that the user can choose from.
+    servers: Vec<ServerId>,
+}
+
+fn offer(player: &Player, world: &ScenarioWorld) -> Option<Offer> {
     if is_bet_open(player, world) {
-        return Some((None, world.caption()?.bet_choices.clone()));
+        return Some(Offer {
+            action: None,
+            servers: world.caption()?.bet_choices.clone(),
+        });
     }
-    pending_invitation(player, world)
-        .map(|invitation| (Some(invitation.action), invitation.servers))
+
+    let invitation = pending_invitation(player, world)?;
+    Some(Offer {
+        action: Some(invitation.action),
+        servers: invitation.servers,
+    })
 }
 
 /// Renders the button that bets on `server`, or that performs the invited action on it.
@@ -134,6 +154,7 @@ fn server_button(player: &Player, action: Option<&Action>, server: ServerId) -> 
     let onclick = Callback::from(move |_: MouseEvent| {
         choose_server(&player, server);
     });
+
     html! {
         <button
             type="button"

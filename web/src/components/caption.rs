@@ -6,7 +6,7 @@ use raftworks_view::app::commands::{CommandItem, select_global_commands};
 use raftworks_view::app::embedding::EmbedControls;
 use raftworks_view::app::header;
 use raftworks_view::app::header::HeaderView;
-use raftworks_view::app::state::Tab;
+use raftworks_view::app::state::{AppState, Tab};
 use raftworks_view::explain::narration::{
     Audience, CaptionIcon, CaptionPiece, CaptionSource, Narration, narration, split_at_cells,
 };
@@ -49,95 +49,47 @@ pub struct CaptionPaneProps {
 /// The caption pane.
 #[component]
 pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
-    let (ui, player) = (&props.ui, &props.ui.player);
-    let audience = match ui.state.tab {
-        _ if ui.state.is_embed() => Audience::Guest,
-        Tab::Learn => Audience::Learner,
-        _ => Audience::Explorer,
-    };
-    let key = (player.clone(), audience);
+    let ui = &props.ui;
+    let player = &ui.player;
+    let audience = audience_of(&ui.state);
     let view = use_view_model(
         player,
         UpdateRate::Throttled,
-        key,
-        |(player, audience), run, playhead| {
-            let messages = (
-                player.notice(),
-                run.world().abort_reason().map(ToString::to_string),
-            );
-            let header = header::header(run);
-            let replayed = player.read(Playback::replayed_run);
-            let run = replayed.as_deref().unwrap_or(run);
-            // A link to a caption shows that caption, not the last event of the same instant.
-            let audience = match audience {
-                Audience::Explorer
-                    if player.read(Playback::is_at_linked_caption)
-                        || player.read(Playback::is_within_step) =>
-                {
-                    Audience::Guest
-                }
-                _ => *audience,
-            };
-            (
-                narration(run, playhead, audience),
-                header,
-                player.scenario_key(),
-                messages,
-                caption_timing(player, run, playhead),
-            )
-        },
+        (player.clone(), audience),
+        |(player, audience), run, playhead| caption_view(player, *audience, run, playhead),
     );
     let question = use_question(player);
     let has_history = use_free_play(ui);
-    let (narration, header, key, (notice, abort_reason), timing) = &*view;
+
     let is_self_paced = ui.state.is_self_paced() && props.replacement.is_none();
-    use_effect_with(
-        (player.clone(), is_self_paced),
-        |(player, is_self_paced)| {
-            player.set_self_paced(*is_self_paced);
-            let player = player.clone();
-            move || player.set_self_paced(false)
-        },
-    );
-    let text = use_node_ref();
-    use_effect_with((text.clone(), narration.headline.clone()), |(text, _)| {
-        if let Some(text) = text.cast::<web_sys::Element>() {
-            text.set_scroll_top(0);
-        }
-    });
-    let is_scripted = is_self_paced && narration.source == CaptionSource::Scenario;
-    let timing = if is_scripted {
-        *timing
+    use_self_pacing(player, is_self_paced);
+    let text = use_scroll_reset(&view.narration.headline);
+    let timing = if is_self_paced && view.narration.source == CaptionSource::Scenario {
+        view.timing
     } else {
         CaptionTiming::Current
     };
+
     let is_chapter = ui.state.tab == Tab::Learn;
     let embedding = ui.state.embedding.as_ref();
     let has_controls = embedding.is_none_or(|embedding| embedding.controls != EmbedControls::None);
-    let is_sandbox = ui.is_sandbox();
+
     // Keyboard users must be able to scroll a long caption.
-    let can_scroll =
-        is_sandbox || props.footer.is_some() || (is_self_paced && audience != Audience::Explorer);
+    let can_scroll = ui.is_sandbox()
+        || props.footer.is_some()
+        || (is_self_paced && audience != Audience::Explorer);
     let tabindex = can_scroll.then_some("0");
+
     html! {
         <section class="narration" aria-label={t!("player-caption")}>
             if !ui.state.is_presenting {
-                { title_bar(ui, header, *key) }
+                { title_bar(ui, &view.header, view.scenario_key) }
             }
             <div ref={text} class="narration-text" data-part={timing.part()} {tabindex}>
                 if let Some(replacement) = &props.replacement {
                     { replacement.clone() }
                 } else {
-                    // The live region stays in place, so that each caption is announced once.
-                    <div class="sentence" data-part="sentence" aria-live="polite">
-                        { caption(narration) }
-                        if let Some(line) = narration.newest_line.as_ref().filter(|_| !has_history) {
-                            <p class="citation" data-part="newest-line">{ line }</p>
-                        }
-                        // Beside a component that renders nothing, Yew inserts new siblings out of order.
-                        <div>{ props.after.clone() }</div>
-                        { cue_line(&narration.cue) }
-                    </div>
+                    { live_region(&view.narration, has_history, props.after.clone()) }
                     if let CaptionTiming::Earlier { time_us } = timing {
                         <p class="earlier" data-part="earlier">
                             { t!("player-earlier-caption", time = i18n::time(time_us)) }
@@ -145,7 +97,7 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                     }
                     { question }
                 }
-                { notices(player, notice.as_deref(), abort_reason.as_deref()) }
+                { notices(player, view.notice.as_deref(), view.abort_reason.as_deref()) }
                 { props.children.clone() }
             </div>
             { props.footer.clone() }
@@ -153,6 +105,92 @@ pub fn CaptionPane(props: &CaptionPaneProps) -> Html {
                 <StepControls ui={ui.clone()} {is_self_paced} {is_chapter} />
             }
         </section>
+    }
+}
+
+/// The part of the run and its playback that the pane shows.
+#[derive(PartialEq)]
+struct CaptionView {
+    narration: Narration,
+    timing: CaptionTiming,
+    header: HeaderView,
+    scenario_key: Option<&'static str>,
+    notice: Option<String>,
+    abort_reason: Option<String>,
+}
+
+fn caption_view(player: &Player, audience: Audience, run: &Run, playhead: Playhead) -> CaptionView {
+    // While a step is replayed, the caption at its end stays on screen.
+    let replayed = player.read(Playback::replayed_run);
+    let narrated = replayed.as_deref().unwrap_or(run);
+
+    // A link to a caption shows that caption, not the last event of the same instant.
+    let audience = match audience {
+        Audience::Explorer
+            if player.read(Playback::is_at_linked_caption)
+                || player.read(Playback::is_within_step) =>
+        {
+            Audience::Guest
+        }
+        _ => audience,
+    };
+
+    CaptionView {
+        narration: narration(narrated, playhead, audience),
+        timing: caption_timing(player, narrated, playhead),
+        header: header::header(run),
+        scenario_key: player.scenario_key(),
+        notice: player.notice(),
+        abort_reason: run.world().abort_reason().map(ToString::to_string),
+    }
+}
+
+fn audience_of(state: &AppState) -> Audience {
+    if state.is_embed() {
+        Audience::Guest
+    } else if state.tab == Tab::Learn {
+        Audience::Learner
+    } else {
+        Audience::Explorer
+    }
+}
+
+/// Tells the player whether to pause at every caption, for as long as the component is mounted.
+#[hook]
+fn use_self_pacing(player: &Player, is_self_paced: bool) {
+    let key = (player.clone(), is_self_paced);
+    use_effect_with(key, |(player, is_self_paced)| {
+        player.set_self_paced(*is_self_paced);
+        let player = player.clone();
+        move || player.set_self_paced(false)
+    });
+}
+
+/// Returns a reference for an element that scrolls to its top whenever `headline` changes.
+#[hook]
+fn use_scroll_reset(headline: &str) -> NodeRef {
+    let node = use_node_ref();
+    use_effect_with((node.clone(), headline.to_owned()), |(node, _)| {
+        if let Some(element) = node.cast::<web_sys::Element>() {
+            element.set_scroll_top(0);
+        }
+    });
+    node
+}
+
+/// Renders the caption in a live region, which stays in place so that each caption is announced
+/// once. If the page `has_history`, the newest line of that history is not repeated here.
+fn live_region(narration: &Narration, has_history: bool, after: Option<Html>) -> Html {
+    html! {
+        <div class="sentence" data-part="sentence" aria-live="polite">
+            { caption(narration) }
+            if let Some(line) = narration.newest_line.as_ref().filter(|_| !has_history) {
+                <p class="citation" data-part="newest-line">{ line }</p>
+            }
+            // Beside a component that renders nothing, Yew inserts new siblings out of order.
+            <div>{ after }</div>
+            { cue_line(&narration.cue) }
+        </div>
     }
 }
 
@@ -186,6 +224,7 @@ fn caption_timing(player: &Player, run: &Run, playhead: Playhead) -> CaptionTimi
     if playhead.playing && player.read(Playback::is_between_steps) {
         return CaptionTiming::BetweenSteps;
     }
+
     let world = run.world();
     match world.caption().map(|caption| caption.time.0) {
         Some(time_us) if time_us < playhead.time_us && world.invitation().is_none() => {
@@ -234,6 +273,7 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
         (None, Some(_)) => String::new(),
         (None, None) => t!("player-seed", seed = header.seed),
     };
+
     let title = if ui.state.tab == Tab::BreakIt {
         // The title is the headline there, and is false once the rule is enabled.
         t!("player-rule-example")
@@ -242,28 +282,16 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
     } else {
         &header.title
     };
-    let mut items: Vec<CommandItem> = select_global_commands(&[
-        command_name!("command-contents"),
-        command_name!("command-again"),
-    ]);
-    // A chapter's text is written for its own scenario and seed.
-    items.extend(if is_tutorial {
-        select_global_commands(&[command_name!("command-open-in-explore")])
-    } else {
-        select_global_commands(&[
-            command_name!("command-other-timing"),
-            command_name!("command-edit"),
-        ])
-    });
     let numbered = chapter.map(|chapter| t!("player-chapter", chapter, title));
     let title = numbered.as_deref().unwrap_or(title);
+
     let summary = html! { <><b>{ title }</b>{ icon(Icon::ChevronDown) }</> };
     html! {
         <div class="breadcrumb" data-part="where">
             if ui.state.tab == Tab::Explore {
                 { cluster_menu(ui, title) }
             } else {
-                { menu(ui, "title", title, summary, &items) }
+                { menu(ui, "title", title, summary, &title_menu_items(ui.state.tab)) }
             }
             <span class={classes!(header.modified.is_some().then_some("modified"))}>{ subtitle }</span>
             if is_tutorial {
@@ -271,6 +299,25 @@ fn title_bar(ui: &UiContext, header: &HeaderView, key: Option<&'static str>) -> 
             }
         </div>
     }
+}
+
+/// Returns the commands of the title's menu outside Explore.
+fn title_menu_items(tab: Tab) -> Vec<CommandItem> {
+    let mut items = select_global_commands(&[
+        command_name!("command-contents"),
+        command_name!("command-again"),
+    ]);
+
+    // A chapter's text is written for its own scenario and seed.
+    items.extend(if tab == Tab::Learn {
+        select_global_commands(&[command_name!("command-open-in-explore")])
+    } else {
+        select_global_commands(&[
+            command_name!("command-other-timing"),
+            command_name!("command-edit"),
+        ])
+    });
+    items
 }
 
 /// Renders a caption: the headline, the details and, for an event, its description in the paper's
@@ -289,6 +336,7 @@ fn caption(narration: &Narration) -> Html {
         CaptionPiece::Text(piece) => text(piece),
         CaptionPiece::Icon(shape) => inline_icon(*shape, &narration.term_class),
     };
+
     html! {
         <>
             <h1 class={headline_class(&narration.headline)}>{ headline }</h1>

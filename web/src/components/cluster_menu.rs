@@ -18,19 +18,14 @@ pub(crate) fn cluster_menu(ui: &UiContext, title: &str) -> Html {
 
 /// Renders the contents of the menu.
 pub(crate) fn cluster_menu_items(ui: &UiContext) -> Html {
-    let choose = |command: UiCommand| on_choice(ui.run.reform(move |()| command.clone()));
-    let size = |count: u64| {
-        let onclick = choose(UiCommand::NewCluster(count));
-        html! {
-            <button type="button" data-servers={count.to_string()} aria-label={t!("player-servers", count)} {onclick}>
-                { count }
-            </button>
-        }
-    };
+    let sizes = CLUSTER_SIZES
+        .into_iter()
+        .map(|count| size_button(ui, count));
     let challenge_buttons = challenges::LIST.iter().map(|file| {
-        let onclick = choose(UiCommand::OpenScenario(file.key));
+        let onclick = choose(ui, UiCommand::OpenScenario(file.key));
         html! { <button type="button" data-scenario={file.key} {onclick}>{ file.title() }</button> }
     });
+
     let mut commands = select_global_commands(&[
         command_name!("command-again"),
         command_name!("command-other-timing"),
@@ -38,13 +33,29 @@ pub(crate) fn cluster_menu_items(ui: &UiContext) -> Html {
         command_name!("command-contents"),
     ]);
     commands.retain(|entry| ui.offers(&entry.command));
+
     html! {
         <>
             if ui.player.live().is_none() {
-                { group("sizes", t!("player-new-cluster"), CLUSTER_SIZES.into_iter().map(size).collect()) }
+                { group("sizes", t!("player-new-cluster"), sizes.collect()) }
                 { group("challenges", t!("challenge-list"), challenge_buttons.collect()) }
             }
             <div class="menu-group">{ for commands.iter().map(|entry| item(ui, entry)) }</div>
         </>
     }
+}
+
+/// Renders the button that opens a new cluster of `count` servers.
+fn size_button(ui: &UiContext, count: u64) -> Html {
+    let onclick = choose(ui, UiCommand::NewCluster(count));
+    html! {
+        <button type="button" data-servers={count.to_string()} aria-label={t!("player-servers", count)} {onclick}>
+            { count }
+        </button>
+    }
+}
+
+/// Returns a click handler that closes the menu and runs `command`.
+fn choose(ui: &UiContext, command: UiCommand) -> Callback<MouseEvent> {
+    on_choice(ui.run.reform(move |()| command.clone()))
 }

@@ -26,12 +26,15 @@ pub struct ClusterPaneProps {
 /// The cluster view.
 #[component]
 pub fn ClusterPane(props: &ClusterPaneProps) -> Html {
-    let (ui, state) = (&props.ui, &props.ui.state);
+    let ui = &props.ui;
+    let state = &ui.state;
+
     let is_operated = ui.is_sandbox() || ui.player.is_challenge();
     let write = ui
         .player
         .with(|run, _| client_buttons(run.world()).remove(0).write);
     let setup_requests = *use_player(&ui.player, |_, run, _| setup_requests(run.scenario()));
+
     let options = DisplayOptions {
         selection: state.selection,
         partition_side: state.partition_side.clone().unwrap_or_default(),

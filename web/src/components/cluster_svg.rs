@@ -64,6 +64,7 @@ pub fn ClusterSvg(props: &ClusterSvgProps) -> Html {
     let onkeydown = handler(&surface, props, move |surface, event| {
         surface.on_key(event, selected)
     });
+
     html! {
         <section class="stage" data-part="cluster" role="group" ref={surface.container.clone()} aria-label={t!("cluster-cluster")}>
             <svg
@@ -153,7 +154,7 @@ impl Surface {
             }));
 
         let surface = Rc::clone(&self);
-        let sizes = self.container.cast::<Element>().and_then(|container| {
+        let resizes = self.container.cast::<Element>().and_then(|container| {
             SizeWatcher::watch(&container, move |width, height| {
                 surface.resize(width, height);
             })
@@ -164,8 +165,9 @@ impl Surface {
             self.listen("pointermove", Surface::on_drag),
             self.listen("wheel", Surface::on_wheel),
         ];
+
         move || {
-            drop((frames, sizes, gestures));
+            drop((frames, resizes, gestures));
             if let Some(svg) = self.svg.cast::<Element>() {
                 self.patcher.borrow_mut().patch(&svg, Vec::new());
             }
@@ -194,8 +196,10 @@ impl Surface {
         let fitting = self
             .sizes
             .iter()
-            .find(|size| size.0 <= width && size.1 <= height);
+            .find(|(fixed_width, fixed_height)| *fixed_width <= width && *fixed_height <= height);
         let (width, height) = fitting.copied().unwrap_or((width, height));
+
+        // With a view box, the browser scales a drawing of fixed size up to its container.
         if let Some(svg) = self.svg.cast::<Element>() {
             let _ = match fitting {
                 Some(_) => svg.set_attribute(
@@ -227,21 +231,23 @@ impl Surface {
             is_playing: self.player.is_playing(),
             ..self.viewport.get()
         };
+
+        // The container is hidden, or has not been measured yet.
         if viewport.width < 2.0 {
             return;
         }
+
         let mut painter = self.painter.borrow_mut();
         let mut patcher = self.patcher.borrow_mut();
-
         let generation = Some(self.player.generation());
         let is_current = self.painted.replace(generation) == generation
             && painter.is_current(run.world(), pacer, viewport);
         if !is_current && let Some(svg) = self.svg.cast::<Element>() {
-            patcher.patch(
-                &svg,
-                painter.paint(run.world(), pacer, viewport, &self.options.borrow()),
-            );
+            let options = self.options.borrow();
+            let parts = painter.paint(run.world(), pacer, viewport, &options);
+            patcher.patch(&svg, parts);
         }
+
         patcher.apply_poses(painter.poses(run.world(), pacer));
     }
 }
@@ -249,15 +255,15 @@ impl Surface {
 /// Input.
 impl Surface {
     fn on_click(&self, event: &MouseEvent) -> Option<Selection> {
+        // The browser also reports the end of a drag as a click.
         if self.drag.take().is_some_and(|drag| drag.has_scrolled) {
             return None;
         }
+
         // Assistive technology clicks an element, not a position. A figure may be scaled.
         let is_figure = self.options.borrow().is_figure;
-        if let Some(target) = self
-            .target(event)
-            .filter(|_| event.detail() == 0 || is_figure)
-        {
+        let goes_by_element = event.detail() == 0 || is_figure;
+        if goes_by_element && let Some(target) = self.target(event) {
             return Some(target);
         }
 
@@ -267,6 +273,7 @@ impl Surface {
         } else {
             MOUSE_REACH_PX
         };
+
         let scroll = self.painter.borrow().scroll_at(at, reach);
         if let Some(scroll) = scroll {
             self.scroll(scroll);
@@ -275,12 +282,15 @@ impl Surface {
         if is_figure {
             return None;
         }
+
         let painter = self.painter.borrow();
         self.player.with_pacer(|run, pacer| {
             // Where only links offer a move, a server must not take a tap from them.
             let prefers_links = run.scenario().challenge.moves == [MoveKind::Cut];
-            let link = painter.link_at(at, reach).filter(|_| prefers_links);
-            link.or_else(|| Some(painter.selection_at(pacer, at, reach)))
+            if prefers_links && let Some(link) = painter.link_at(at, reach) {
+                return Some(link);
+            }
+            Some(painter.selection_at(pacer, at, reach))
         })
     }
 
@@ -294,6 +304,7 @@ impl Surface {
                 None
             }
         };
+
         event.prevent_default();
         event.stop_propagation();
         selection
@@ -311,11 +322,17 @@ impl Surface {
     }
 
     fn on_drag(&self, event: &MouseEvent) {
-        if let Some(mut drag) = self.drag.take().filter(|_| event.buttons() != 0) {
-            let x = self.position(event).x;
-            drag.has_scrolled |= self.scroll_gradually((drag.last_x - x) / drag.column_width);
-            self.drag.set(Some(Drag { last_x: x, ..drag }));
+        let Some(mut drag) = self.drag.take() else {
+            return;
+        };
+        // Nothing listens for `pointerup`, so a movement without a button ends the drag.
+        if event.buttons() == 0 {
+            return;
         }
+
+        let x = self.position(event).x;
+        drag.has_scrolled |= self.scroll_gradually((drag.last_x - x) / drag.column_width);
+        self.drag.set(Some(Drag { last_x: x, ..drag }));
     }
 
     /// Moves the logs for a sideways turn of the wheel. A vertical one is left to the page.
@@ -326,6 +343,7 @@ impl Surface {
             (_, y) if event.shift_key() => y,
             _ => return,
         };
+
         let column_width = self.painter.borrow().column_width_at(self.position(event));
         if let Some(column_width) = column_width {
             event.prevent_default();
@@ -338,6 +356,7 @@ impl Surface {
         let total = self.pending_scroll.get() + columns;
         let whole = total.round_ties_even() as i64;
         self.pending_scroll.set(total - whole as f64);
+
         if whole != 0 {
             self.scroll(LogScroll::By(whole));
         }

@@ -22,16 +22,18 @@ pub(crate) struct CopiedLinkProps {
 pub(crate) fn CopiedLink(props: &CopiedLinkProps) -> Html {
     let copied = use_state(|| None::<bool>);
     let copy = {
-        let (link, copied) = (props.link.clone(), copied.clone());
+        let link = props.link.clone();
+        let copied = copied.clone();
         Callback::from(move |()| {
             let copied = copied.clone();
             platform::copy_to_clipboard(&link, move |ok| copied.set(Some(ok)));
         })
     };
-    {
+    use_effect_with((), {
         let copy = copy.clone();
-        use_effect_with((), move |()| copy.emit(()));
-    }
+        move |()| copy.emit(())
+    });
+
     let status = match *copied {
         Some(true) => props.copied,
         Some(false) => props.not_copied,

@@ -28,6 +28,7 @@ pub(crate) fn FigureControls(ui: &UiContext) -> Html {
         "" => t!("player-own-scenario").to_owned(),
         title => title.to_owned(),
     });
+
     html! {
         <section class="figure-controls">
             <h1 class="hidden">{ title }</h1>
@@ -41,6 +42,7 @@ pub(crate) fn FigureControls(ui: &UiContext) -> Html {
     }
 }
 
+/// Returns the label of the main button, and the text below it.
 fn label_and_text(playback: &Playback) -> (String, String) {
     match playback.figure() {
         Some((figure, Phase::At(index))) if !playback.has_stop() => {
@@ -49,7 +51,8 @@ fn label_and_text(playback: &Playback) -> (String, String) {
         }
         Some((_, Phase::Unscripted)) => {
             let (headline, details) = status_text(playback.run());
-            (experiment(playback.run()).0, headline + " " + &details)
+            let (label, _) = experiment(playback.run());
+            (label, headline + " " + &details)
         }
         _ => (t!("player-skip").to_owned(), String::new()),
     }
@@ -68,6 +71,7 @@ pub(crate) fn experiment(run: &Run) -> (String, UiCommand) {
         let heal = UiCommand::Act(vec![Action::Heal]);
         return (t!("figure-heal").to_owned(), heal);
     }
+
     let (key, value) = next_write(run.world());
     let write = client_buttons(run.world()).remove(0).write;
     (describe::write_label(&key, &value), write)
@@ -116,13 +120,13 @@ fn explore_link(player: &Player) -> Html {
         let copy = player.with(|run, _| without_script(run));
         let link = ShareLink::from_run(&copy.run, copy.source, player.playhead().time_us);
         let url = platform::playground_url(&("play=1&".to_owned() + &share_link::encode(&link)));
-        if let Ok(Some(anchor)) = event
-            .target_unchecked_into::<web_sys::Element>()
-            .closest("a")
-        {
+
+        let target: web_sys::Element = event.target_unchecked_into();
+        if let Ok(Some(anchor)) = target.closest("a") {
             let _ = anchor.set_attribute("href", &url);
         }
     });
+
     let label = t!("command-open-in-explore");
     html! {
         <a class="tool" {href} target="_blank" rel="noopener" aria-label={label} title={label} {onclick}>

@@ -1,6 +1,6 @@
 //! The page header: tabs, command palette button, sharing and the main menu.
 
-use raftworks_view::app::commands::{CommandItem, UiCommand, select_global_commands};
+use raftworks_view::app::commands::{UiCommand, select_global_commands};
 use raftworks_view::app::header::NAME;
 use raftworks_view::app::state::{Dialog, HEADER_TABS, MainView, Tab, UiChange};
 use raftworks_view::{app, command_name, t};
@@ -13,32 +13,7 @@ use crate::platform;
 
 /// Renders the page header.
 pub fn header(ui: &UiContext) -> Html {
-    let tabs = HEADER_TABS.into_iter().map(|tab| {
-        let is_active = ui.state.tab.belongs_to(tab);
-        html! {
-            <button
-                type="button"
-                key={tab.key()}
-                class="nav-tab"
-                data-nav={tab.key()}
-                aria-current={is_active.then_some("page")}
-                onclick={ui.change_on_click(UiChange::SwitchTab(tab))}
-            >
-                { app::labels::tab(tab) }
-            </button>
-        }
-    });
-    let mut more: Vec<CommandItem> = select_global_commands(&[
-        command_name!("command-presentation"),
-        command_name!("command-open-recording"),
-        command_name!("command-theme"),
-        command_name!("command-help"),
-        command_name!("command-docs"),
-    ]);
-    more.retain(|item| ui.offers(&item.command));
-    let more = html! {
-        <><NarrowScreenItems ..ui.clone() />{ for more.iter().map(|entry| item(ui, entry)) }</>
-    };
+    let tabs = HEADER_TABS.into_iter().map(|tab| tab_button(ui, tab));
     html! {
         <header class="header">
             if ui.state.tab == Tab::Explore {
@@ -67,17 +42,46 @@ pub fn header(ui: &UiContext) -> Html {
                 >
                     { t!("player-share") }
                 </button>
-                { menu_with("more", t!("player-more"), icon(Icon::More), more) }
+                { main_menu(ui) }
             </div>
         </header>
     }
 }
 
+fn tab_button(ui: &UiContext, tab: Tab) -> Html {
+    let is_active = ui.state.tab.belongs_to(tab);
+    html! {
+        <button
+            type="button"
+            key={tab.key()}
+            class="nav-tab"
+            data-nav={tab.key()}
+            aria-current={is_active.then_some("page")}
+            onclick={ui.change_on_click(UiChange::SwitchTab(tab))}
+        >
+            { app::labels::tab(tab) }
+        </button>
+    }
+}
+
+fn main_menu(ui: &UiContext) -> Html {
+    let mut entries = select_global_commands(&[
+        command_name!("command-presentation"),
+        command_name!("command-open-recording"),
+        command_name!("command-theme"),
+        command_name!("command-help"),
+        command_name!("command-docs"),
+    ]);
+    entries.retain(|entry| ui.offers(&entry.command));
+
+    let content = html! {
+        <><NarrowScreenItems ..ui.clone() />{ for entries.iter().map(|entry| item(ui, entry)) }</>
+    };
+    menu_with("more", t!("player-more"), icon(Icon::More), content)
+}
+
 fn focus_first_server(_: MouseEvent) {
-    let document = platform::document();
-    let server =
-        document.and_then(|document| document.query_selector(".stage [tabindex='0']").ok()?);
-    if let Some(server) = server {
+    if let Some(server) = platform::query_selector(".stage [tabindex='0']") {
         platform::focus(&server);
     }
 }
@@ -89,14 +93,10 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
         MainView::Cluster => command_name!("command-sequence"),
         MainView::Sequence => command_name!("command-cluster"),
     };
-    let share = command_name!("command-share");
-    let items = |mut entries: Vec<CommandItem>| {
-        entries.retain(|entry| ui.offers(&entry.command));
-        entries
-            .iter()
-            .map(|entry| item(ui, entry))
-            .collect::<Html>()
-    };
+    let mut entries = select_global_commands(&[command_name!("command-share"), other_view]);
+    entries.retain(|entry| ui.offers(&entry.command));
+    let items: Html = entries.iter().map(|entry| item(ui, entry)).collect();
+
     html! {
         <div class="narrow-items">
             <button
@@ -107,7 +107,7 @@ fn NarrowScreenItems(ui: &UiContext) -> Html {
             >
                 { t!("player-find") }
             </button>
-            { items(select_global_commands(&[share, other_view])) }
+            { items }
             <hr />
         </div>
     }

@@ -32,7 +32,8 @@ where
 {
     let rendered = Rc::new(player.with(|run, playhead| make(&key, run, playhead)));
     let is_stale = {
-        let (player, rendered) = (player.clone(), Rc::clone(&rendered));
+        let player = player.clone();
+        let rendered = Rc::clone(&rendered);
         Rc::new(move || player.with(|run, playhead| make(&key, run, playhead) != *rendered))
     };
     use_refresh(player, rate, is_stale);
@@ -63,11 +64,11 @@ pub fn use_free_play(ui: &UiContext) -> bool {
 #[hook]
 pub fn use_size(node: &NodeRef) -> (f64, f64) {
     let size = use_state_eq(|| (0.0_f64, 0.0_f64));
-    let (node, set) = (node.clone(), size.setter());
+    let node = node.clone();
+    let setter = size.setter();
     use_effect_with((), move |()| {
-        let element = node.cast::<Element>();
-        let watcher = element.and_then(|element| {
-            SizeWatcher::watch(&element, move |width, height| set.set((width, height)))
+        let watcher = node.cast::<Element>().and_then(|element| {
+            SizeWatcher::watch(&element, move |width, height| setter.set((width, height)))
         });
         move || drop(watcher)
     });
@@ -78,17 +79,20 @@ pub fn use_size(node: &NodeRef) -> (f64, f64) {
 #[hook]
 fn use_refresh(player: &Player, rate: UpdateRate, is_stale: Rc<dyn Fn() -> bool>) {
     let update = use_force_update();
+
+    // The subscription outlives this render, so it reads the newest `is_stale` from here.
     let latest = use_mut_ref(|| None::<Rc<dyn Fn() -> bool>>);
     *latest.borrow_mut() = Some(is_stale);
+
     use_effect_with(player.clone(), move |player| {
-        let refresh = move |()| {
+        let refresh = Callback::from(move |()| {
             let latest = latest.borrow().clone();
             if latest.is_some_and(|is_stale| is_stale()) {
                 update.force_update();
             }
-        };
-        let refresh = Callback::from(refresh);
+        });
         let subscription = player.on_change(rate, refresh.clone());
+
         // Catch up on changes between the first render and this subscription.
         refresh.emit(());
         move || drop(subscription)
@@ -119,10 +123,7 @@ pub fn use_focus_rescue(container: &'static str, fallbacks: &'static [&'static s
 }
 
 fn find_shown(selector: &str) -> Option<Element> {
-    platform::document()?
-        .query_selector(selector)
-        .ok()?
-        .filter(is_shown)
+    platform::query_selector(selector).filter(is_shown)
 }
 
 fn is_shown(element: &Element) -> bool {

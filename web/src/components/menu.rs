@@ -76,6 +76,7 @@ pub fn item(ui: &UiContext, entry: &CommandItem) -> Html {
 /// Blurs a button after a pointer click, so that Space toggles playback instead of pressing it
 /// again.
 fn blur_after_click(event: &MouseEvent) {
+    // `detail` counts pointer clicks. It is 0 if a key pressed the button.
     if event.detail() > 0 {
         platform::blur_focused_button();
     }
@@ -91,7 +92,9 @@ pub fn use_menu_dismissal() {
                 platform::close_menus(target.as_ref());
             });
             let blur = platform::Listener::new(&document, "click", |event| {
-                event.dyn_ref().map(blur_after_click);
+                if let Some(click) = event.dyn_ref::<MouseEvent>() {
+                    blur_after_click(click);
+                }
             });
             (close, blur)
         });

@@ -69,8 +69,8 @@ impl UiContext {
 
     /// Renders a part of the live cluster, if the player shows one.
     pub fn live_part(&self, part: LivePart) -> Option<Html> {
-        let (state, run) = (Rc::clone(&self.state), self.run.clone());
-        Some(self.player.live()?.render(part, state, run))
+        let live = self.player.live()?;
+        Some(live.render(part, Rc::clone(&self.state), self.run.clone()))
     }
 
     /// Returns a click handler that runs `command`.

@@ -41,26 +41,18 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
             player.is_challenge(),
         )
     });
+
     let (label, glyph) = if is_playing {
         (t!("player-pause"), Icon::Pause)
     } else {
         (t!("player-play"), Icon::Play)
     };
     // The style sheet shows these in the row if there is room, and otherwise in the menu.
-    let stepping = html! {
-        if !is_challenge {
-            <div class="stepping">
-                { icon_button(props, "back", t!("command-back"), Icon::Back, PlaybackCommand::Back) }
-                { icon_button(props, "forward", t!("command-forward"), Icon::Forward, PlaybackCommand::Forward) }
-                if ui.is_sandbox() && ui.offers(&UiCommand::Playback(PlaybackCommand::NextChange)) {
-                    { icon_button(props, "next-change", t!("command-next-change"), Icon::Skip, PlaybackCommand::NextChange) }
-                }
-            </div>
-        }
-    };
+    let stepping = stepping_buttons(props, is_challenge);
     let menu = html! {
         <>{ for Speed::CHOICES.map(|choice| speed_button(ui, choice, speed)) }{ stepping.clone() }</>
     };
+
     html! {
         <div class="playback" role="group" aria-label={t!("player-transport")}>
             if !is_challenge {
@@ -87,31 +79,57 @@ pub fn UndoButtons(ui: &UiContext) -> Html {
             player.read(Playback::redo_step),
         ]
     });
-    let button = |name: &'static str, label: &'static str, title: String, command| {
-        html! {
-            <button
-                type="button"
-                key={name}
-                class={classes!("undo", name)}
-                data-command={name}
-                aria-label={title.clone()}
-                {title}
-                onclick={ui.run_on_click(UiCommand::Playback(command))}
-            >
-                { icon(Icon::Undo) }<span>{ label }</span>
-            </button>
-        }
-    };
+
     let [undo, redo] = &*steps;
     let undo = undo.as_ref().map(|step| {
         let title = t!("player-undo-step", step = step.label());
-        button("undo", t!("command-undo"), title, PlaybackCommand::Undo)
+        history_button(ui, "undo", t!("command-undo"), title, PlaybackCommand::Undo)
     });
     let redo = redo.as_ref().map(|step| {
         let title = t!("player-redo-step", step = step.label());
-        button("redo", t!("command-redo"), title, PlaybackCommand::Redo)
+        history_button(ui, "redo", t!("command-redo"), title, PlaybackCommand::Redo)
     });
+
     html! { <div class="history">{ for undo.into_iter().chain(redo) }</div> }
+}
+
+/// Renders Undo or Redo. `title` names the step that it affects.
+fn history_button(
+    ui: &UiContext,
+    name: &'static str,
+    label: &'static str,
+    title: String,
+    command: PlaybackCommand,
+) -> Html {
+    html! {
+        <button
+            type="button"
+            key={name}
+            class={classes!("undo", name)}
+            data-command={name}
+            aria-label={title.clone()}
+            {title}
+            onclick={ui.run_on_click(UiCommand::Playback(command))}
+        >
+            { icon(Icon::Undo) }<span>{ label }</span>
+        </button>
+    }
+}
+
+/// Renders the buttons that move by one event or to the next change. A challenge has none.
+fn stepping_buttons(props: &PlaybackControlsProps, is_challenge: bool) -> Html {
+    let ui = &props.ui;
+    html! {
+        if !is_challenge {
+            <div class="stepping">
+                { icon_button(props, "back", t!("command-back"), Icon::Back, PlaybackCommand::Back) }
+                { icon_button(props, "forward", t!("command-forward"), Icon::Forward, PlaybackCommand::Forward) }
+                if ui.is_sandbox() && ui.offers(&UiCommand::Playback(PlaybackCommand::NextChange)) {
+                    { icon_button(props, "next-change", t!("command-next-change"), Icon::Skip, PlaybackCommand::NextChange) }
+                }
+            </div>
+        }
+    }
 }
 
 fn icon_button(

@@ -28,40 +28,34 @@ pub(crate) fn use_question(player: &Player) -> Html {
         let answer = player.read(|playback| playback.prompts.answer(&question));
         Some((question, answer))
     });
+
     let container = use_node_ref();
-    // Focus the first choice, unless the user is working elsewhere. Scroll to the explanation.
-    let focus_key = view.as_ref().as_ref();
-    let focus_key = focus_key.map(|(question, answer)| (Arc::clone(question), answer.is_some()));
-    {
+    let shown = (*view)
+        .as_ref()
+        .map(|(question, answer)| (Arc::clone(question), answer.is_some()));
+    use_effect_with(shown, {
         let container = container.clone();
-        use_effect_with(focus_key, move |focus_key| {
-            if focus_key
-                .as_ref()
-                .is_some_and(|(_, is_answered)| *is_answered)
-            {
-                return scroll_to_verdict(&container);
-            }
-            let container = container
-                .cast::<HtmlElement>()
-                .filter(|_| focus_key.is_some());
-            if let Some(container) = container
-                && !platform::has_focus_elsewhere(&container)
-                && let Ok(Some(next)) = container.query_selector("button:not(:disabled)")
-            {
-                platform::focus(&next);
-            }
-        });
-    }
+        move |shown| match shown {
+            Some((_, is_answered)) if *is_answered => scroll_to_verdict(&container),
+            Some(_) => focus_first_choice(&container),
+            None => {}
+        }
+    });
+
     let Some((question, answer)) = &*view else {
         return html! { <div ref={container} class="question-place" /> };
     };
     let (explanation, cue) = split_cue(&question.explanation);
-    let choices = question.choices.iter().enumerate();
+    let choices = question
+        .choices
+        .iter()
+        .enumerate()
+        .map(|(index, text)| choice(player, question, index, text, *answer));
     html! {
         <div ref={container} class="question-place">
             <div class="question" data-part="question" role="group" aria-label={t!("editor-prediction")}>
                 <div class="choices">
-                    { for choices.map(|(index, text)| choice(player, question, index, text, *answer)) }
+                    { for choices }
                 </div>
                 <div role="status" class="verdict">
                     if let Some(answer) = answer {
@@ -79,6 +73,16 @@ pub(crate) fn use_question(player: &Player) -> Html {
     }
 }
 
+/// Focuses the first choice, unless the user is working elsewhere.
+fn focus_first_choice(container: &NodeRef) {
+    if let Some(container) = container.cast::<HtmlElement>()
+        && !platform::has_focus_elsewhere(&container)
+        && let Ok(Some(first)) = container.query_selector("button:not(:disabled)")
+    {
+        platform::focus(&first);
+    }
+}
+
 /// Scrolls the caption's pane down until the choices are at its top, unless everything fits. Unlike
 /// `scrollIntoView`, this never scrolls the page that embeds the player.
 fn scroll_to_verdict(container: &NodeRef) {
@@ -90,6 +94,7 @@ fn scroll_to_verdict(container: &NodeRef) {
         if pane.scroll_height() > pane.client_height() {
             let _ = question.set_attribute("data-overflows", "");
         }
+
         let top = |element: &web_sys::Element| element.get_bounding_client_rect().top();
         pane.set_scroll_top(pane.scroll_top() + (top(&question) - top(&pane)) as i32);
     }
@@ -104,29 +109,28 @@ fn choice(
     answer: Option<Answer>,
 ) -> Html {
     let onclick = {
-        let (player, question) = (player.clone(), Arc::clone(question));
+        let player = player.clone();
+        let question = Arc::clone(question);
         Callback::from(move |_: MouseEvent| {
-            player.update(|playback| {
-                playback
-                    .prompts
-                    .set_answer(&question, Answer::Chosen(index));
-            });
+            let chosen = Answer::Chosen(index);
+            player.update(|playback| playback.prompts.set_answer(&question, chosen));
             focus_next_button();
         })
     };
+
     let is_correct = index == question.correct_index;
     let is_chosen = answer == Some(Answer::Chosen(index));
     let (class, mark) = match answer {
-        Some(_) if is_correct => ("choice right", "\u{2713}"),
-        Some(_) if is_chosen => ("choice wrong", "\u{2717}"),
-        _ => ("choice", ""),
+        Some(_) if is_correct => ("choice right", '✓'),
+        Some(_) if is_chosen => ("choice wrong", '✗'),
+        _ => ("choice", char::from(b'A' + index as u8)),
     };
-    let letter = char::from(b'A' + index as u8);
+
     html! {
         <button type="button" key={index} {class} data-choice={index.to_string()}
             disabled={answer.is_some()} aria-pressed={answer.map(|_| is_chosen.to_string())} {onclick}>
             <span class="letter" aria-hidden="true">
-                { if mark.is_empty() { letter.to_string() } else { mark.to_owned() } }
+                { mark.to_string() }
             </span>
             <span>{ emphasized(text) }</span>
             if is_chosen || (answer.is_some() && is_correct) {

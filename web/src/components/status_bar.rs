@@ -19,6 +19,7 @@ pub fn StatusBar(ui: &UiContext) -> Html {
     );
     let (downloads, progress) = *status;
     let cancel = move |_: MouseEvent| player.cancel_replay();
+
     html! {
         <div class="status-bar" role="status">
             if downloads.retrying > 0 {

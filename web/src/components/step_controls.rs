@@ -1,5 +1,6 @@
 //! The Back, Replay and Next buttons beside the caption of a narrated scenario.
 
+use raftworks_scenario::Run;
 use raftworks_view::app::commands::{PlaybackCommand, UiCommand};
 use raftworks_view::app::state::Tab;
 use raftworks_view::t;
@@ -9,13 +10,11 @@ use super::bets_and_invitations::{is_bet_open, pending_invitation};
 use super::icons::{Icon, icon};
 use super::{UiContext, use_player};
 use crate::platform;
-use crate::player::{Playback, Player, StepPosition};
+use crate::player::{Playback, Player, Playhead, StepPosition};
 
 /// Moves the focus to Next. Call this when the user presses a button that is about to disappear.
 pub fn focus_next_button() {
-    let next =
-        platform::document().and_then(|document| document.query_selector(".step-next").ok()?);
-    if let Some(next) = next {
+    if let Some(next) = platform::query_selector(".step-next") {
         platform::focus(&next);
     }
 }
@@ -42,61 +41,81 @@ struct StepView {
     is_paused_at_question: bool,
 }
 
-fn step_view(player: &Player) -> Option<StepView> {
+/// Returns the state of the buttons, or `None` if the run has no narration.
+fn step_view(player: &Player, run: &Run, playhead: Playhead) -> Option<StepView> {
+    let world = run.world();
     let position = player.read(Playback::step_position);
-    player.with(|run, playhead| {
-        let world = run.world();
-        let is_narrated = world.caption().is_some() || world.has_script();
-        let is_waiting = !playhead.playing && !player.read(Playback::is_within_step);
-        let is_invited = || {
-            player.read(|playback| playback.prompts.is_interactive)
-                && (is_bet_open(player, world) || pending_invitation(player, world).is_some())
-        };
-        let has_question = world
-            .caption()
-            .is_some_and(|caption| caption.question.is_some());
-        let has_steps = position.number > 0 || position.has_next;
-        (player.tab() == Tab::Learn || (is_narrated && has_steps)).then(|| StepView {
-            position,
-            last_label: match playhead.playing {
-                true => None,
-                false if player.read(Playback::has_ended) => Some(t!("player-start-over")),
-                false => Some(t!("player-play-on")),
-            },
-            has_prompt: is_waiting && (player.read(Playback::awaits_answer) || is_invited()),
-            is_paused_at_question: is_waiting && has_question,
-        })
+    let is_narrated = world.caption().is_some() || world.has_script();
+    let has_steps = position.number > 0 || position.has_next;
+    let has_buttons = player.tab() == Tab::Learn || (is_narrated && has_steps);
+    if !has_buttons {
+        return None;
+    }
+
+    let last_label = if playhead.playing {
+        None
+    } else if player.read(Playback::has_ended) {
+        Some(t!("player-start-over"))
+    } else {
+        Some(t!("player-play-on"))
+    };
+
+    let is_waiting = !playhead.playing && !player.read(Playback::is_within_step);
+    let is_invited = || {
+        player.read(|playback| playback.prompts.is_interactive)
+            && (is_bet_open(player, world) || pending_invitation(player, world).is_some())
+    };
+    let has_question = world
+        .caption()
+        .is_some_and(|caption| caption.question.is_some());
+
+    Some(StepView {
+        position,
+        last_label,
+        has_prompt: is_waiting && (player.read(Playback::awaits_answer) || is_invited()),
+        is_paused_at_question: is_waiting && has_question,
     })
 }
 
 /// The buttons and the position among the steps. Renders nothing if the run has no narration.
 #[component]
 pub fn StepControls(props: &StepControlsProps) -> Html {
-    let (ui, player) = (&props.ui, &props.ui.player);
-    let view = use_player(player, |player, _, _| step_view(player));
-    let Some(view) = &*view else {
-        return Html::default();
-    };
-    let position = view.position;
-    let next_class = classes!("step-next", "pill", view.has_prompt.then_some("is-line"));
-    if !props.is_self_paced {
-        let player = player.clone();
-        let onclick = move |_: MouseEvent| player.update(Playback::skip_prompt);
-        return html! {
-            if view.has_prompt || view.is_paused_at_question {
-                <div class="step-controls">
-                    <button type="button" class={next_class} data-command="next-step" {onclick}>
-                        { t!("player-next") }
-                    </button>
-                </div>
-            }
-        };
+    let view = use_player(&props.ui.player, step_view);
+    match &*view {
+        None => Html::default(),
+        Some(view) if props.is_self_paced => self_paced_controls(props, view),
+        Some(view) => prompt_controls(&props.ui.player, view),
     }
-    let continues = position.has_next || props.is_chapter || view.has_prompt;
-    let next_label = continues.then(|| t!("player-next")).or(view.last_label);
+}
+
+/// Renders Next alone, and only while playback waits for the user.
+fn prompt_controls(player: &Player, view: &StepView) -> Html {
+    let player = player.clone();
+    let onclick = move |_: MouseEvent| player.update(Playback::skip_prompt);
+    html! {
+        if view.has_prompt || view.is_paused_at_question {
+            <div class="step-controls">
+                <button type="button" class={next_class(view)} data-command="next-step" {onclick}>
+                    { t!("player-next") }
+                </button>
+            </div>
+        }
+    }
+}
+
+fn self_paced_controls(props: &StepControlsProps, view: &StepView) -> Html {
+    let ui = &props.ui;
+    let position = view.position;
+    let next_label = if position.has_next || props.is_chapter || view.has_prompt {
+        Some(t!("player-next"))
+    } else {
+        view.last_label
+    };
+
     let click = |command| ui.run_on_click(UiCommand::Playback(command));
     // `aria-disabled` keeps the focus on a button that has just become unavailable.
     let disabled = |is_enabled: bool| (!is_enabled).then_some("true");
+
     html! {
         <div class="step-controls" role="group" aria-label={t!("player-steps")} onkeydown={arrow_keys(ui)}>
             <button
@@ -124,7 +143,7 @@ pub fn StepControls(props: &StepControlsProps) -> Html {
             <p data-part="step">{ position_label(position) }</p>
             <button
                 type="button"
-                class={next_class}
+                class={next_class(view)}
                 data-command="next-step"
                 data-keeps-focus=""
                 aria-disabled={disabled(next_label.is_some())}
@@ -134,6 +153,10 @@ pub fn StepControls(props: &StepControlsProps) -> Html {
             </button>
         </div>
     }
+}
+
+fn next_class(view: &StepView) -> Classes {
+    classes!("step-next", "pill", view.has_prompt.then_some("is-line"))
 }
 
 fn position_label(position: StepPosition) -> String {
@@ -149,14 +172,15 @@ fn position_label(position: StepPosition) -> String {
 fn arrow_keys(ui: &UiContext) -> Callback<KeyboardEvent> {
     let run = ui.run.clone();
     Callback::from(move |event: KeyboardEvent| {
+        if event.shift_key() || event.alt_key() || event.ctrl_key() || event.meta_key() {
+            return;
+        }
         let command = match event.key().as_str() {
-            _ if event.shift_key() || event.alt_key() || event.ctrl_key() || event.meta_key() => {
-                return;
-            }
             "ArrowLeft" => PlaybackCommand::PreviousStep,
             "ArrowRight" => PlaybackCommand::NextStep,
             _ => return,
         };
+
         event.prevent_default();
         event.stop_propagation();
         run.emit(UiCommand::Playback(command));

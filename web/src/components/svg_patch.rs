@@ -46,6 +46,7 @@ impl SvgPatcher {
                 Rc::ptr_eq(&mounted.part, &part) || mounted.part.key == part.key
             };
             if let Some(index) = rest.iter().position(is_same_part) {
+                // Parts keep their order, so those before the match cannot appear later.
                 rest.drain(..index).for_each(|removed| self.remove(removed));
                 let mounted = rest.pop_front();
                 self.mounted
@@ -56,6 +57,7 @@ impl SvgPatcher {
                 self.mounted.push(new);
             }
         }
+
         rest.drain(..).for_each(|removed| self.remove(removed));
     }
 
@@ -67,6 +69,7 @@ impl SvgPatcher {
         }
     }
 
+    /// Returns a pooled element with the markup of `part`, or else a new one.
     fn element_for(&mut self, part: Rc<SvgPart>) -> Option<MountedPart> {
         let has_same_markup =
             |spare: &MountedPart| part.is_transient && spare.part.markup == part.markup;
@@ -125,6 +128,7 @@ impl MountedPart {
             .create_element_ns(Some(SVG_NAMESPACE), "g")
             .ok()?;
         element.set_inner_html(&part.markup);
+
         let mounted = MountedPart {
             part,
             element,
@@ -138,6 +142,7 @@ impl MountedPart {
         if Rc::ptr_eq(&self.part, &part) {
             return self;
         }
+
         let before = std::mem::replace(&mut self.part, part);
         self.write_attributes(Some(&before));
         if before.markup != self.part.markup && self.patch_children(&before).is_none() {
@@ -146,6 +151,7 @@ impl MountedPart {
         self
     }
 
+    /// Writes the attributes that differ from those of the part `before`.
     fn write_attributes(&self, before: Option<&SvgPart>) {
         let old = before.map(attributes).unwrap_or_default();
         for ((name, value), (_, old_value)) in attributes(&self.part).into_iter().zip(old) {
@@ -156,18 +162,17 @@ impl MountedPart {
 
         let range = slider_range(&self.part);
         if range != before.and_then(slider_range) {
+            let names = ["aria-valuemin", "aria-valuenow", "aria-valuemax"];
             let values = range
                 .map(|range| range.map(|value| value.to_string()))
                 .unwrap_or_default();
-            for (name, value) in ["aria-valuemin", "aria-valuenow", "aria-valuemax"]
-                .into_iter()
-                .zip(values)
-            {
+            for (name, value) in names.into_iter().zip(values) {
                 self.write_attribute(name, &value);
             }
         }
     }
 
+    /// Sets an attribute, or removes it if `value` is empty.
     fn write_attribute(&self, name: &str, value: &str) {
         if value.is_empty() {
             let _ = self.element.remove_attribute(name);
@@ -184,6 +189,7 @@ impl MountedPart {
             let shape: Element = shapes.item(index)?.unchecked_into();
             match edit {
                 SvgEdit::Attribute(name, value) => set_attribute(&shape, name, value),
+                // The text is still markup, so its entities need the parser.
                 SvgEdit::Text(text) if text.contains('&') => shape.set_inner_html(text),
                 SvgEdit::Text(text) => shape.set_text_content(Some(text)),
             }
@@ -193,8 +199,11 @@ impl MountedPart {
 
     fn pose(&mut self, pose: Pose) {
         let before = std::mem::replace(&mut self.pose, pose);
+        if pose == before {
+            return;
+        }
+
         match pose {
-            _ if pose == before => {}
             Pose::Fixed => {}
             Pose::At(at, opacity) => {
                 self.write_attribute("transform", &translate(at));

@@ -6,8 +6,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use raftworks_view::timeline::TimelineBuilder;
 use raftworks_view::timeline::track_svg::{StepMarker, draw, milestone_at};
+use raftworks_view::timeline::{TimelineBuilder, TimelineView};
 use raftworks_view::{describe, i18n, t};
 use web_sys::Element;
 use yew::prelude::*;
@@ -23,6 +23,8 @@ const HEIGHT_PX: f64 = 44.0;
 const OVERFLOW_PX: f64 = 10.0;
 /// Time budget for simulating during one movement of the pointer.
 const SCRUB_BUDGET_MS: f64 = 10.0;
+/// The value of `MouseEvent.button` for the left mouse button, or a touch.
+const PRIMARY_BUTTON: i16 = 0;
 
 /// Properties of [`Timeline`].
 #[derive(Properties, PartialEq)]
@@ -52,36 +54,42 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let now = use_player(player, |_, run, playhead| {
         (playhead.time_us, describe::last_event_text(run.world()))
     });
-    let (bar, drawing, marker) = (use_node_ref(), use_node_ref(), use_node_ref());
+
+    let bar = use_node_ref();
+    let drawing = use_node_ref();
+    let marker = use_node_ref();
+
     // Scale the drawing with the bar's height, so that a taller bar has larger text.
     let (bar_width, bar_height) = use_size(&bar);
     let scale = (bar_height / HEIGHT_PX).max(1.0);
     let width = bar_width / scale;
-    {
-        // Set the markup directly: hundreds of non-interactive shapes do not need the virtual DOM.
-        let (drawing, key) = (
-            drawing.clone(),
-            (Rc::clone(&view), width, Rc::clone(&props.steps)),
-        );
-        use_effect_with(key, move |(view, width, steps)| {
+
+    // Set the markup directly: hundreds of non-interactive shapes do not need the virtual DOM.
+    use_effect_with((Rc::clone(&view), width, Rc::clone(&props.steps)), {
+        let drawing = drawing.clone();
+        move |(view, width, steps)| {
             if let Some(element) = drawing.cast::<Element>() {
                 element.set_inner_html(&draw(view, *width, steps));
             }
-        });
-    }
+        }
+    });
     use_playhead_marker(player, &marker, view.end_us, width);
-    let label_at = {
-        // The numbers of steps replace the labels.
-        let (view, has_labels) = (Rc::clone(&view), props.steps.is_empty());
-        Callback::from(move |(x, y, width): (f64, f64, f64)| {
-            milestone_at(&view, width / scale, (x / scale, y / scale + OVERFLOW_PX))
-                .filter(|_| has_labels)
-        })
-    };
-    let scrub = use_scrubbing(player, &bar, view.end_us, &label_at);
+
+    let is_dragging = use_mut_ref(|| false);
+    let scrubber = Rc::new(Scrubber {
+        player: player.clone(),
+        bar: bar.clone(),
+        view: Rc::clone(&view),
+        start_us: player.read(Playback::clip).start_us,
+        scale,
+        has_labels: props.steps.is_empty(),
+        is_dragging,
+    });
+    let on_release = scrubber.handler(|scrubber, _| scrubber.on_release());
+    let onkeydown = key_handler(player, view.end_us);
+
     let (time_us, caption) = &*now;
     let value_text = format!("{}. {caption}", i18n::time(*time_us));
-    let onkeydown = key_handler(player, view.end_us);
     html! {
         <div class="time">
             <div
@@ -95,29 +103,34 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 aria-valuemax={(view.end_us / 1_000).to_string()}
                 aria-valuenow={(time_us / 1_000).to_string()}
                 aria-valuetext={value_text}
-                onpointerdown={scrub.0}
-                onpointermove={scrub.1}
-                onpointerup={scrub.2.clone()}
-                onpointercancel={scrub.2}
+                onpointerdown={scrubber.handler(Scrubber::on_press)}
+                onpointermove={scrubber.handler(Scrubber::on_move)}
+                onpointerup={on_release.clone()}
+                onpointercancel={on_release}
                 {onkeydown}
             >
                 <svg aria-hidden="true" viewBox={format!("0 {OVERFLOW_PX} {} {HEIGHT_PX}", width.max(1.0))}>
-                    <defs>
-                        <pattern
-                            id="nobody"
-                            width="6"
-                            height="6"
-                            patternUnits="userSpaceOnUse"
-                            patternTransform="rotate(25)"
-                        >
-                            <line x1="0" x2="0" y1="0" y2="6" />
-                        </pattern>
-                    </defs>
+                    <defs>{ hatching() }</defs>
                     <g ref={drawing}></g>
                     { playhead_marker(marker) }
                 </svg>
             </div>
         </div>
+    }
+}
+
+/// Renders the pattern with which the style sheet fills the times without a working leader.
+fn hatching() -> Html {
+    html! {
+        <pattern
+            id="nobody"
+            width="6"
+            height="6"
+            patternUnits="userSpaceOnUse"
+            patternTransform="rotate(25)"
+        >
+            <line x1="0" x2="0" y1="0" y2="6" />
+        </pattern>
     }
 }
 
@@ -130,74 +143,90 @@ fn scrub_to(player: &Player, time_us: u64) {
     player.update(|playback| playback.seek_within(Position::Time(time_us), &is_over_budget));
 }
 
-type PointerHandler = Callback<PointerEvent>;
+/// The pointer input of the timeline. Dragging scrubs through the run, and pressing on a label
+/// seeks to its event.
+struct Scrubber {
+    player: Player,
+    bar: NodeRef,
+    view: Rc<TimelineView>,
+    start_us: u64,
+    /// CSS pixels per unit of the drawing.
+    scale: f64,
+    /// Whether labels are drawn. The numbers of a counterexample's steps replace them.
+    has_labels: bool,
+    /// Shared between renders, because scrubbing re-renders the timeline during the drag.
+    is_dragging: Rc<RefCell<bool>>,
+}
 
-/// Returns `pointerdown`, `pointermove` and `pointerup` handlers that scrub through the run.
-///
-/// `label_at` maps `(x, y, bar width)` to the event whose label is at that point. Pressing on a
-/// label seeks to its event instead.
-#[hook]
-fn use_scrubbing(
-    player: &Player,
-    bar: &NodeRef,
-    end_us: u64,
-    label_at: &Callback<(f64, f64, f64), Option<u64>>,
-) -> (PointerHandler, PointerHandler, PointerHandler) {
-    let dragging = use_mut_ref(|| false);
-    let pointer_position = {
-        let bar = bar.clone();
-        move |event: &PointerEvent| {
-            let area = bar.cast::<Element>()?.get_bounding_client_rect();
-            let x = f64::from(event.client_x()) - area.left();
-            Some((
-                x,
-                f64::from(event.client_y()) - area.top(),
-                area.width().max(1.0),
-            ))
+/// A position relative to the top left corner of the bar, in CSS pixels.
+struct BarPosition {
+    x: f64,
+    y: f64,
+    bar_width: f64,
+}
+
+impl Scrubber {
+    fn handler(self: &Rc<Self>, handle: fn(&Scrubber, &PointerEvent)) -> Callback<PointerEvent> {
+        let scrubber = Rc::clone(self);
+        Callback::from(move |event: PointerEvent| handle(&scrubber, &event))
+    }
+
+    fn on_press(&self, event: &PointerEvent) {
+        if event.button() != PRIMARY_BUTTON {
+            return;
         }
-    };
-    let start_us = player.read(Playback::clip).start_us;
-    let length_us = end_us.saturating_sub(start_us) as f64;
-    let seek = {
-        let (player, pointer_position) = (player.clone(), pointer_position.clone());
-        move |event: &PointerEvent| {
-            if let Some((x, _, width)) = pointer_position(event) {
-                scrub_to(
-                    &player,
-                    start_us + ((x / width).clamp(0.0, 1.0) * length_us) as u64,
-                );
-            }
+        self.player.pause();
+
+        if let Some(event_number) = self.label_at(event) {
+            return self.player.seek(event_number + 1);
         }
-    };
-    let down = {
-        let (player, bar, label_at) = (player.clone(), bar.clone(), label_at.clone());
-        let (seek, dragging) = (seek.clone(), Rc::clone(&dragging));
-        Callback::from(move |event: PointerEvent| {
-            if event.button() != 0 {
-                return;
-            }
-            player.pause();
-            let at = pointer_position(&event);
-            if let Some(number) = at.and_then(|at| label_at.emit(at)) {
-                return player.seek(number + 1);
-            }
-            *dragging.borrow_mut() = true;
-            if let Some(bar) = bar.cast::<Element>() {
-                let _ = bar.set_pointer_capture(event.pointer_id());
-            }
-            seek(&event);
+
+        // Capturing the pointer keeps the drag going when it leaves the bar.
+        *self.is_dragging.borrow_mut() = true;
+        if let Some(bar) = self.bar.cast::<Element>() {
+            let _ = bar.set_pointer_capture(event.pointer_id());
+        }
+        self.scrub(event);
+    }
+
+    fn on_move(&self, event: &PointerEvent) {
+        if *self.is_dragging.borrow() {
+            self.scrub(event);
+        }
+    }
+
+    fn on_release(&self) {
+        *self.is_dragging.borrow_mut() = false;
+    }
+
+    /// Seeks toward the time under the pointer.
+    fn scrub(&self, event: &PointerEvent) {
+        let Some(at) = self.position(event) else {
+            return;
+        };
+        let fraction = (at.x / at.bar_width).clamp(0.0, 1.0);
+        let length_us = self.view.end_us.saturating_sub(self.start_us) as f64;
+        scrub_to(&self.player, self.start_us + (fraction * length_us) as u64);
+    }
+
+    /// Returns the number of the event whose label is under the pointer, if any.
+    fn label_at(&self, event: &PointerEvent) -> Option<u64> {
+        if !self.has_labels {
+            return None;
+        }
+        let at = self.position(event)?;
+        let in_drawing = (at.x / self.scale, at.y / self.scale + OVERFLOW_PX);
+        milestone_at(&self.view, at.bar_width / self.scale, in_drawing)
+    }
+
+    fn position(&self, event: &PointerEvent) -> Option<BarPosition> {
+        let area = self.bar.cast::<Element>()?.get_bounding_client_rect();
+        Some(BarPosition {
+            x: f64::from(event.client_x()) - area.left(),
+            y: f64::from(event.client_y()) - area.top(),
+            bar_width: area.width().max(1.0),
         })
-    };
-    let moved = {
-        let dragging: Rc<RefCell<bool>> = Rc::clone(&dragging);
-        Callback::from(move |event: PointerEvent| {
-            if *dragging.borrow() {
-                seek(&event);
-            }
-        })
-    };
-    let up = Callback::from(move |_: PointerEvent| *dragging.borrow_mut() = false);
-    (down, moved, up)
+    }
 }
 
 /// Returns a handler for Page Up and Page Down, which move by a tenth of the timeline. The arrow
@@ -205,17 +234,20 @@ fn use_scrubbing(
 fn key_handler(player: &Player, end_us: u64) -> Callback<KeyboardEvent> {
     let player = player.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let now = player.playhead().time_us;
-        let step = end_us.saturating_sub(player.read(Playback::clip).start_us) / 10;
-        let to = match event.key().as_str() {
-            "PageUp" => now.saturating_sub(step),
-            "PageDown" => now.saturating_add(step).min(end_us),
+        let now_us = player.playhead().time_us;
+        let page_us = end_us.saturating_sub(player.read(Playback::clip).start_us) / 10;
+        let target_us = match event.key().as_str() {
+            "PageUp" => now_us.saturating_sub(page_us),
+            "PageDown" => now_us.saturating_add(page_us).min(end_us),
             _ => return,
         };
+
+        // These keys are global shortcuts too, which must not also fire.
         event.prevent_default();
         event.stop_propagation();
+
         player.pause();
-        scrub_to(&player, to);
+        scrub_to(&player, target_us);
         platform::close_menus(None);
     })
 }

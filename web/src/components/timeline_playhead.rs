@@ -12,6 +12,11 @@ use yew::prelude::*;
 
 use crate::player::{Playback, Player};
 
+/// The distance from the ends of the axis at which the marker stops.
+const MARGIN: f64 = 1.0;
+/// The smallest movement that is written to the DOM.
+const MIN_MOVEMENT: f64 = 0.04;
+
 /// Renders the playhead.
 pub(super) fn playhead_marker(marker: NodeRef) -> Html {
     html! {
@@ -24,32 +29,28 @@ pub(super) fn playhead_marker(marker: NodeRef) -> Html {
 #[hook]
 pub(super) fn use_playhead_marker(player: &Player, marker: &NodeRef, end_us: u64, width: f64) {
     let marker = marker.clone();
-    use_effect_with(
-        (
-            player.clone(),
-            player.read(Playback::clip).start_us,
-            end_us,
-            width,
-        ),
-        move |(player, start_us, end_us, width)| {
-            let (start_us, end_us, width) = (*start_us, *end_us, *width);
-            let length_us = end_us.saturating_sub(start_us).max(1) as f64;
-            let last = Cell::new(-1.0_f64);
-            let sink = move |_: &Run, pacer: &Pacer| {
-                let x = pacer.now().0.saturating_sub(start_us) as f64 / length_us * width;
-                let x = x.clamp(1.0, (width - 1.0).max(1.0));
-                // Compare with the drawn position, so that small movements add up.
-                if (last.get() - x).abs() > 0.04
-                    && let Some(marker) = marker.cast::<Element>()
-                {
-                    last.set(x);
-                    let _ =
-                        marker.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
-                }
-            };
-            let subscription = player.on_frame(Rc::new(sink));
-            player.redraw_now();
-            move || drop(subscription)
-        },
-    );
+    let start_us = player.read(Playback::clip).start_us;
+    let key = (player.clone(), start_us, end_us, width);
+
+    use_effect_with(key, move |(player, ..)| {
+        let length_us = end_us.saturating_sub(start_us).max(1) as f64;
+        // No marker is at a negative position, so the first frame always draws.
+        let drawn_x = Cell::new(-1.0_f64);
+        let sink = move |_: &Run, pacer: &Pacer| {
+            let progress = pacer.now().0.saturating_sub(start_us) as f64 / length_us;
+            let x = (progress * width).clamp(MARGIN, (width - MARGIN).max(MARGIN));
+
+            // Compare with the drawn position, so that small movements add up.
+            if (drawn_x.get() - x).abs() > MIN_MOVEMENT
+                && let Some(marker) = marker.cast::<Element>()
+            {
+                drawn_x.set(x);
+                let _ = marker.set_attribute("transform", &format!("translate({} 0)", tenths(x)));
+            }
+        };
+
+        let subscription = player.on_frame(Rc::new(sink));
+        player.redraw_now();
+        move || drop(subscription)
+    });
 }

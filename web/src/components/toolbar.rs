@@ -14,20 +14,30 @@ use super::playback_controls::UndoButtons;
 use super::{UiContext, use_free_play, use_view_model};
 use crate::player::UpdateRate;
 
+/// The part of the run that the buttons depend on.
+#[derive(PartialEq)]
+struct ToolbarView {
+    clients: Vec<ClientButtons>,
+    /// The key and the value of the user's next write.
+    next_write: (String, String),
+    has_cut_links: bool,
+    servers: usize,
+}
+
 /// The toolbar of Explore or of a challenge.
 #[component]
 pub fn Toolbar(ui: &UiContext) -> Html {
     // A second click must not repeat the value of the first, so the commands may not lag.
     let view = use_view_model(&ui.player, UpdateRate::EveryFrame, (), |(), run, _| {
         let world = run.world();
-        (
-            client_buttons(world),
-            next_write(world),
-            has_cut_links(world),
-            world.hosts().len(),
-        )
+        ToolbarView {
+            clients: client_buttons(world),
+            next_write: next_write(world),
+            has_cut_links: has_cut_links(world),
+            servers: world.hosts().len(),
+        }
     });
-    let (clients, (key, value), has_cut_links, servers) = &*view;
+    let (key, value) = &view.next_write;
 
     // Heal is among the repairs in the column, unless a caption or a panel has taken their place.
     let has_panel = ui.state.panel.is_some() || ui.state.selection != Selection::Nothing;
@@ -45,18 +55,19 @@ pub fn Toolbar(ui: &UiContext) -> Html {
         t!("command-partition"),
         UiCommand::Ui(UiChange::StartPartition),
     );
+
     html! {
         <div class="toolbar" role="group" aria-label={t!("player-toolbar")}>
             if ui.player.is_challenge() {
                 { partition }
-                { has_cut_links.then_some(heal) }
+                { view.has_cut_links.then_some(heal) }
                 <UndoButtons ..ui.clone() />
                 { tool(ui, "start-over", t!("player-start-over"), UiCommand::Restart { new_seed: false }) }
             } else {
-                { for clients.iter().map(|buttons| request_buttons(ui, buttons, key, value)) }
-                if *has_cut_links && !has_repairs {
+                { for view.clients.iter().map(|buttons| request_buttons(ui, buttons, key, value)) }
+                if view.has_cut_links && !has_repairs {
                     { heal }
-                } else if *servers > 1 {
+                } else if view.servers > 1 {
                     { partition }
                 }
                 <FurtherTools ..ui.clone() />
@@ -79,12 +90,11 @@ pub fn Toolbar(ui: &UiContext) -> Html {
 pub fn FurtherTools(ui: &UiContext) -> Html {
     let (can_add_server, has_load) =
         *use_view_model(&ui.player, UpdateRate::EveryFrame, (), |(), run, _| {
-            (
-                run.world().next_server_id().is_ok(),
-                run.world().has_steady_load(),
-            )
+            let world = run.world();
+            (world.next_server_id().is_ok(), world.has_steady_load())
         });
     let toggle_load = UiCommand::Act(vec![Action::Load(!has_load)]);
+
     html! {
         <div class="further-tools">
             if can_add_server {
@@ -129,6 +139,7 @@ fn request_buttons(ui: &UiContext, buttons: &ClientButtons, key: &str, value: &s
             .map(|verb| html! { <>{ verb }{ " " }<small>{ side }</small></> }),
         None => [describe::write_label(key, value), describe::read_label(key)].map(Html::from),
     };
+
     let class = classes!("requests", buttons.side.is_some().then_some("is-side"));
     html! {
         <div {class} data-client={buttons.client.0.to_string()}>

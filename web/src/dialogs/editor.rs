@@ -26,39 +26,51 @@ const MAX_LISTED_ERRORS: usize = 6;
 /// Idle time after typing before errors are announced to screen readers, in milliseconds.
 const ANNOUNCE_AFTER_MS: u32 = 900;
 
-/// Edits that have not been run yet, as a pair of original and edited text.
+/// The local storage keys of a [`Draft`].
+const ORIGINAL_KEY: &str = "raftworks-draft-of";
+const EDITED_KEY: &str = "raftworks-draft";
+
+/// Edits that have not been run yet.
 ///
 /// The draft is persisted in local storage, so that it survives closing the dialog or the page.
 #[derive(Clone, PartialEq)]
-pub(crate) struct Draft(Rc<RefCell<Option<(String, String)>>>);
+pub(crate) struct Draft(Rc<RefCell<Option<Edits>>>);
 
-/// Local storage keys for the original and the edited text.
-const STORAGE_KEYS: [&str; 2] = ["raftworks-draft-of", "raftworks-draft"];
+/// The text of a scenario, before and after the user's edits.
+#[derive(PartialEq)]
+struct Edits {
+    original: String,
+    edited: String,
+}
 
 impl Default for Draft {
     fn default() -> Draft {
-        let [original, text] = STORAGE_KEYS.map(platform::load);
-        Draft(Rc::new(RefCell::new(original.zip(text))))
+        let edits = platform::load(ORIGINAL_KEY)
+            .zip(platform::load(EDITED_KEY))
+            .map(|(original, edited)| Edits { original, edited });
+        Draft(Rc::new(RefCell::new(edits)))
     }
 }
 
 impl Draft {
+    /// Returns the edited text, if the draft was made from `scenario`.
     fn edits_for(&self, scenario: &str) -> Option<String> {
-        let saved_edits = self.0.borrow();
-        let saved_edits = saved_edits
+        self.0
+            .borrow()
             .as_ref()
-            .filter(|(original, _)| original == scenario);
-        saved_edits.map(|(_, text)| text.clone())
+            .filter(|edits| edits.original == scenario)
+            .map(|edits| edits.edited.clone())
     }
 
-    fn save(&self, original: String, text: String) {
-        platform::store(STORAGE_KEYS[0], &original);
-        platform::store(STORAGE_KEYS[1], &text);
-        *self.0.borrow_mut() = Some((original, text));
+    fn save(&self, original: String, edited: String) {
+        platform::store(ORIGINAL_KEY, &original);
+        platform::store(EDITED_KEY, &edited);
+        *self.0.borrow_mut() = Some(Edits { original, edited });
     }
 
     fn clear(&self) {
-        STORAGE_KEYS.into_iter().for_each(platform::remove);
+        platform::remove(ORIGINAL_KEY);
+        platform::remove(EDITED_KEY);
         self.0.take();
     }
 }
@@ -77,9 +89,16 @@ pub(crate) struct EditorProps {
 #[derive(Clone, PartialEq)]
 struct EditorState {
     area: NodeRef,
-    /// Text and cursor position as of the last sync.
-    contents: UseStateHandle<(Rc<str>, u32)>,
+    contents: UseStateHandle<Contents>,
     error_message: UseStateHandle<Option<String>>,
+}
+
+/// The contents of the text area, as of the last [`EditorState::sync`].
+#[derive(PartialEq)]
+struct Contents {
+    text: Rc<str>,
+    /// The cursor's position, in UTF-16 code units.
+    cursor: u32,
 }
 
 impl EditorState {
@@ -96,10 +115,13 @@ impl EditorState {
         if let Some(area) = self.area() {
             let cursor = area.selection_end().ok().flatten().unwrap_or(0);
             let text = area.value();
-            if *text != *self.contents.0 {
+            if *text != *self.contents.text {
                 self.error_message.set(None);
             }
-            self.contents.set((text.into(), cursor));
+            self.contents.set(Contents {
+                text: text.into(),
+                cursor,
+            });
         }
     }
 
@@ -131,7 +153,7 @@ impl EditorState {
 
     /// Inserts the remainder of the completion `word` at the cursor.
     fn complete(&self, word: &str) {
-        let (text, cursor) = &*self.contents;
+        let Contents { text, cursor } = &*self.contents;
         let rest = completion_suffix(&completions(text, *cursor), word);
         self.replace(*cursor, *cursor, &rest);
     }
@@ -142,85 +164,37 @@ impl EditorState {
 pub(crate) fn Editor(props: &EditorProps) -> Html {
     let state = EditorState {
         area: use_node_ref(),
-        contents: use_state_eq(|| (Rc::from(""), 0)),
+        contents: use_state_eq(|| Contents {
+            text: Rc::from(""),
+            cursor: 0,
+        }),
         error_message: use_state_eq(|| None),
     };
-    {
-        let (state, props) = (state.clone(), (props.player.clone(), props.draft.clone()));
-        use_effect_with((), move |()| {
-            let (player, draft) = props;
-            let original = player.scenario_text();
-            let saved_edits = draft.edits_for(&original);
-            if let Some(area) = state.area() {
-                let text = saved_edits.unwrap_or(original);
-                area.set_value(&text);
-                let _ = area.set_selection_range(0, 0);
-                state.sync();
-            }
-        });
-    }
-    let view = use_memo(Rc::clone(&state.contents.0), |text| editor(text));
+    use_initial_text(&state, props);
+    let view = use_memo(Rc::clone(&state.contents.text), |text| editor(text));
     let announcement = use_announcement(&view);
-    let run = {
-        let (state, player) = (state.clone(), props.player.clone());
-        let (close, draft) = (props.close.clone(), props.draft.clone());
-        let open = move |state: &EditorState| {
-            player.open_text(&state.text())?;
-            player.autoplay();
-            Ok::<(), ParseError>(())
-        };
-        Callback::from(move |()| match open(&state) {
-            Ok(()) => {
-                draft.clear();
-                close.emit(());
-            }
-            Err(error) => {
-                state.select_error(&error);
-                state.error_message.set(Some(error.to_string()));
-            }
-        })
-    };
-    let oninput = {
-        let (state, player, draft) = (state.clone(), props.player.clone(), props.draft.clone());
-        Callback::from(move |_: InputEvent| {
-            state.sync();
-            draft.save(player.scenario_text(), state.text());
-        })
-    };
-    let sync = {
-        let state = state.clone();
-        Callback::from(move |()| state.sync())
-    };
-    let onkeydown = use_editor_keys(&state, &run);
+    let run = on_run(&state, props);
+
     html! {
         <div class="editor">
-            <p class="quiet">{ t!("editor-hint") }{ " " }
+            <p class="quiet">
+                { t!("editor-hint") }{ " " }
                 { for labels::editor_help().into_iter().map(|(page, text)| html! {
                     <><a href={page} target="_blank" rel="noopener">{ text }</a>{ " " }</>
-                }) }</p>
+                }) }
+            </p>
             <div class="editor-box">
                 <div class="editor-sheet">
                     <pre class="editor-marks" aria-hidden="true">
                         { for view.lines.iter().map(|line| marked_line(line)) }
                     </pre>
-                    <textarea
-                        ref={state.area.clone()}
-                        data-part="scenario-text"
-                        spellcheck="false"
-                        autocomplete="off"
-                        autofocus={!platform::has_coarse_pointer()}
-                        autocapitalize="off"
-                        aria-label={t!("editor-field")}
-                        aria-describedby="editor-said"
-                        {oninput}
-                        {onkeydown}
-                        onkeyup={sync.reform(|_: KeyboardEvent| ())}
-                        onclick={sync.reform(|_: MouseEvent| ())}
-                    />
+                    { text_area(&state, props, &run) }
                 </div>
             </div>
             { render_completions(&state) }
-            <p id="editor-said" class="hidden" role="status" data-part="editor-said">{ announcement }</p>
+            <p id="editor-said" class="hidden" role="status" data-part="editor-said">
+                { announcement }
+            </p>
             { errors(&state, &view) }
             <div class="error-place" role="alert">
                 if let Some(message) = &*state.error_message {
@@ -230,6 +204,82 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
             { actions(&state, &view, run) }
             { export_button(&state, props) }
         </div>
+    }
+}
+
+/// Fills the text area when the dialog opens: with the current scenario's draft if there is one,
+/// and otherwise with its text.
+#[hook]
+fn use_initial_text(state: &EditorState, props: &EditorProps) {
+    let state = state.clone();
+    let player = props.player.clone();
+    let draft = props.draft.clone();
+
+    use_effect_with((), move |()| {
+        let original = player.scenario_text();
+        let text = draft.edits_for(&original).unwrap_or(original);
+        if let Some(area) = state.area() {
+            area.set_value(&text);
+            let _ = area.set_selection_range(0, 0);
+            state.sync();
+        }
+    });
+}
+
+/// Returns a callback that plays the text and closes the dialog, or else selects the error.
+fn on_run(state: &EditorState, props: &EditorProps) -> Callback<()> {
+    let state = state.clone();
+    let player = props.player.clone();
+    let close = props.close.clone();
+    let draft = props.draft.clone();
+
+    Callback::from(move |()| match player.open_text(&state.text()) {
+        Ok(()) => {
+            player.autoplay();
+            draft.clear();
+            close.emit(());
+        }
+        Err(error) => {
+            state.select_error(&error);
+            state.error_message.set(Some(error.to_string()));
+        }
+    })
+}
+
+/// Renders the text area, which saves every edit as the draft.
+fn text_area(state: &EditorState, props: &EditorProps, run: &Callback<()>) -> Html {
+    let oninput = {
+        let state = state.clone();
+        let player = props.player.clone();
+        let draft = props.draft.clone();
+        Callback::from(move |_: InputEvent| {
+            state.sync();
+            draft.save(player.scenario_text(), state.text());
+        })
+    };
+    let onkeydown = on_key(state, run);
+
+    // Keys and clicks can move the cursor without an `input` event.
+    let sync = {
+        let state = state.clone();
+        Callback::from(move |()| state.sync())
+    };
+
+    html! {
+        <textarea
+            ref={state.area.clone()}
+            data-part="scenario-text"
+            spellcheck="false"
+            autocomplete="off"
+            autofocus={!platform::has_coarse_pointer()}
+            autocapitalize="off"
+            aria-label={t!("editor-field")}
+            aria-describedby="editor-said"
+            {oninput}
+            {onkeydown}
+            onkeyup={sync.reform(|_: KeyboardEvent| ())}
+            onclick={sync.reform(|_: MouseEvent| ())}
+        />
     }
 }
 
@@ -256,21 +306,22 @@ fn use_announcement(view: &Rc<EditorView>) -> String {
 
 /// Returns the key handler: Ctrl+Enter runs and Ctrl+Space completes. Tab keeps its default
 /// behavior.
-#[hook]
-fn use_editor_keys(field: &EditorState, run: &Callback<()>) -> Callback<KeyboardEvent> {
-    let (field, run) = (field.clone(), run.clone());
+fn on_key(state: &EditorState, run: &Callback<()>) -> Callback<KeyboardEvent> {
+    let state = state.clone();
+    let run = run.clone();
+
     Callback::from(move |event: KeyboardEvent| {
         if !event.ctrl_key() && !event.meta_key() {
             return;
         }
+
         match event.key().as_str() {
             "Enter" => run.emit(()),
             " " => {
-                field.sync();
-                let (text, cursor) = &*field.contents;
-                let first = completions(text, *cursor).words.into_iter().next();
-                if let Some(word) = first {
-                    field.complete(&word);
+                state.sync();
+                let Contents { text, cursor } = &*state.contents;
+                if let Some(word) = completions(text, *cursor).words.into_iter().next() {
+                    state.complete(&word);
                 }
             }
             _ => return,
@@ -281,7 +332,7 @@ fn use_editor_keys(field: &EditorState, run: &Callback<()>) -> Callback<Keyboard
 
 /// Renders the completions for the cursor position.
 fn render_completions(state: &EditorState) -> Html {
-    let (text, cursor) = &*state.contents;
+    let Contents { text, cursor } = &*state.contents;
     let offered = completions(text, *cursor);
     html! {
         <div class="offers" role="group" aria-label={t!("editor-may-follow")} data-part="offers">
@@ -292,7 +343,11 @@ fn render_completions(state: &EditorState) -> Html {
                 let state = state.clone();
                 let label = word.clone();
                 let onclick = Callback::from(move |_: MouseEvent| state.complete(&word));
-                html! { <button type="button" key={label.clone()} class="offer" {onclick}>{ label }</button> }
+                html! {
+                    <button type="button" key={label.clone()} class="offer" {onclick}>
+                        { label }
+                    </button>
+                }
             }) }
         </div>
     }
@@ -326,10 +381,10 @@ fn errors(state: &EditorState, view: &EditorView) -> Html {
 }
 
 fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
-    let tidy = {
+    let reformat = {
         let state = state.clone();
         Callback::from(move |()| match format(&state.text()) {
-            Ok(tidy) => state.replace_all(&tidy),
+            Ok(formatted) => state.replace_all(&formatted),
             Err(error) => state.select_error(&error),
         })
     };
@@ -339,10 +394,17 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
             platform::save_text(labels::SCENARIO_FILE, "text/plain", &state.text());
         })
     };
+
     html! {
         <div class="actions">
             { button(t!("editor-run"), "run-text", t!("editor-run-title"), run) }
-            { button_if(view.errors.is_empty(), t!("editor-format"), "format-text", t!("editor-format-title"), tidy) }
+            { button_if(
+                view.errors.is_empty(),
+                t!("editor-format"),
+                "format-text",
+                t!("editor-format-title"),
+                reformat,
+            ) }
             { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
             <label class="button file"><span>{ t!("editor-load") }</span>
                 <input
@@ -358,14 +420,13 @@ fn actions(state: &EditorState, view: &EditorView, run: Callback<()>) -> Html {
 
 /// Renders the button that exports the current run as a scenario.
 fn export_button(state: &EditorState, props: &EditorProps) -> Html {
-    let player = &props.player;
-    let as_text = {
-        let (state, player) = (state.clone(), player.clone());
-        Callback::from(move |()| {
-            let saved = player.with(|run, _| as_scenario(run));
-            state.replace_all(&saved.text);
-        })
-    };
+    let state = state.clone();
+    let player = props.player.clone();
+    let as_text = Callback::from(move |()| {
+        let saved = player.with(|run, _| as_scenario(run));
+        state.replace_all(&saved.text);
+    });
+
     html! {
         <div class="actions">
             <span class="quiet">{ t!("editor-my-run") }</span>
@@ -378,11 +439,13 @@ fn export_button(state: &EditorState, props: &EditorProps) -> Html {
 fn on_file_selected(state: &EditorState) -> Callback<Event> {
     let state = state.clone();
     Callback::from(move |event: Event| {
-        let input = event.target_dyn_into::<HtmlInputElement>();
-        let files = input.and_then(|input| input.files());
-        let Some(file) = files.and_then(|files| files.get(0)) else {
+        let selected = event
+            .target_dyn_into::<HtmlInputElement>()
+            .and_then(|input| input.files()?.get(0));
+        let Some(file) = selected else {
             return;
         };
+
         let state = state.clone();
         wasm_bindgen_futures::spawn_local(async move {
             match read_file(&file).await {
@@ -395,11 +458,15 @@ fn on_file_selected(state: &EditorState) -> Callback<Event> {
 
 /// Reads a scenario file. Returns an error message if it is too large or unreadable.
 async fn read_file(file: &web_sys::File) -> Result<String, String> {
-    let (bytes, max_bytes) = (file.size() as u64, MAX_TEXT_BYTES as u64);
+    let bytes = file.size() as u64;
+    let max_bytes = MAX_TEXT_BYTES as u64;
     if bytes > max_bytes {
         return Err(t!("editor-file-too-large", bytes, limit = max_bytes));
     }
-    let text = wasm_bindgen_futures::JsFuture::from(file.unchecked_ref::<web_sys::Blob>().text());
-    let text = text.await.ok().and_then(|text| text.as_string());
-    text.ok_or_else(|| t!("editor-file-unreadable").to_owned())
+
+    wasm_bindgen_futures::JsFuture::from(file.unchecked_ref::<web_sys::Blob>().text())
+        .await
+        .ok()
+        .and_then(|text| text.as_string())
+        .ok_or_else(|| t!("editor-file-unreadable").to_owned())
 }

@@ -11,6 +11,9 @@ mod recap;
 mod share;
 mod table_of_contents;
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use editor::{Draft, Editor};
 use help::help;
 use palette::CommandPalette;
@@ -49,109 +52,166 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let player = &ui.player;
     let dialog_ref = use_node_ref();
     let draft = use_state(Draft::default);
+
     let open = ui
         .run
         .reform(|dialog| UiCommand::Ui(UiChange::OpenDialog(dialog)));
     let close = ui.run.reform(|()| UiCommand::Ui(UiChange::CloseDialog));
+
     let shown = ui.state.dialog;
     let (open_recording, recording_error) = use_recording_opener(player, shown, &open);
     use_dropped_file_opener(player, dropped.as_ref(), &open_recording);
-    // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
-    let closing = use_mut_ref(|| false);
-    {
-        let (dialog_ref, player, closing) = (dialog_ref.clone(), player.clone(), closing.clone());
-        use_effect_with(shown, move |shown| {
-            let Some(dialog) = dialog_ref.cast::<HtmlDialogElement>() else {
-                return;
-            };
-            if shown.is_some() && !dialog.open() {
-                player.update(Playback::interrupt);
-                if !platform::has_visible_focus() {
-                    // The browser would restore the focus to this button when the dialog closes.
-                    platform::blur_focused_button();
-                }
-                let _ = dialog.show_modal();
-            } else if shown.is_none() && dialog.open() {
-                *closing.borrow_mut() = true;
-                dialog.close();
-            }
-        });
-    }
-    // Route Escape through our own close command, so that the state is already updated if another
-    // dialog is opened at once. Ignore `cancel` events that bubble from file inputs.
-    let oncancel = {
-        let (dialog_ref, close) = (dialog_ref.clone(), close.clone());
-        Callback::from(move |event: Event| {
-            let target = event.target_dyn_into::<HtmlDialogElement>();
-            if target.is_some() && target == dialog_ref.cast::<HtmlDialogElement>() {
-                event.prevent_default();
-                close.emit(());
-            }
-        })
-    };
-    // The browser can close the dialog on its own. Ignore the event if we closed it, because
-    // another dialog may have been requested since.
-    let onclose = {
-        let close = close.clone();
-        Callback::from(move |_: Event| {
-            if !closing.take() {
-                close.emit(());
-            }
-        })
-    };
-    // A click on the backdrop closes the dialog.
-    let onclick = {
-        let (dialog_ref, close) = (dialog_ref.clone(), close.clone());
-        Callback::from(move |event: MouseEvent| {
-            let target = event.target_dyn_into::<web_sys::Element>();
-            if target.is_some() && target == dialog_ref.cast::<web_sys::Element>() {
-                close.emit(());
-            }
-        })
-    };
+    let is_closing = use_modal(player, &dialog_ref, shown);
+
+    let oncancel = on_escape(&dialog_ref, &close);
+    let onclose = on_closed_by_browser(is_closing, &close);
+    let onclick = on_backdrop_click(&dialog_ref, &close);
+
     let title = shown.map_or("", |dialog| title(dialog, ui.state.tab));
     let body = match shown {
         Some(Dialog::Palette) => html! { <CommandPalette ..ui.clone() /> },
         Some(Dialog::Contents) => html! { <Contents ..ui.clone() /> },
         Some(Dialog::Recap) => recap::recap(ui),
-        Some(Dialog::Edit) => {
-            html! { <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} /> }
-        }
-        Some(Dialog::Share) if ui.state.tab == Tab::Build => share_code.clone(),
-        Some(Dialog::Share) if player.shows_recording() => share::recording(player),
-        Some(Dialog::Share) if player.live().is_some() => {
-            ui.live_part(LivePart::Share).unwrap_or_default()
-        }
+        Some(Dialog::Edit) => html! {
+            <Editor player={player.clone()} close={close.clone()} draft={(*draft).clone()} />
+        },
+        Some(Dialog::Share) => share_body(ui, share_code),
         Some(Dialog::Recordings) => {
             crate::recording::dialog::dialog(&open_recording, recording_error.as_deref())
         }
-        Some(Dialog::Share) => html! { <ShareDialog ..ui.clone() /> },
         Some(Dialog::Help) => help(ui),
         None => Html::default(),
     };
+
     let class = classes!(
         "dialog",
         (shown == Some(Dialog::Palette)).then_some("is-find"),
         (shown == Some(Dialog::Recordings)).then_some("is-small")
     );
     html! {
-        <dialog ref={dialog_ref} {class} data-part="dialog" aria-label={title} {oncancel} {onclose} {onclick}>
+        <dialog
+            ref={dialog_ref}
+            {class}
+            data-part="dialog"
+            aria-label={title}
+            {oncancel}
+            {onclose}
+            {onclick}
+        >
             if shown != Some(Dialog::Palette) {
-                <div class="panel-title">
-                    <h2>{ title }</h2>
-                    <button
-                        type="button"
-                        data-action="close-dialog"
-                        aria-label={t!("page-close")}
-                        onclick={close.reform(|_: MouseEvent| ())}
-                    >
-                        { icon(Icon::Cross) }
-                    </button>
-                </div>
+                { title_bar(title, &close) }
             }
             <div class="dialog-body">{ body }</div>
         </dialog>
     }
+}
+
+fn title_bar(title: &'static str, close: &Callback<()>) -> Html {
+    html! {
+        <div class="panel-title">
+            <h2>{ title }</h2>
+            <button
+                type="button"
+                data-action="close-dialog"
+                aria-label={t!("page-close")}
+                onclick={close.reform(|_: MouseEvent| ())}
+            >
+                { icon(Icon::Cross) }
+            </button>
+        </div>
+    }
+}
+
+/// Renders the Share dialog for whatever the playground shows. `share_code` is the Build tab's.
+fn share_body(ui: &UiContext, share_code: &Html) -> Html {
+    if ui.state.tab == Tab::Build {
+        share_code.clone()
+    } else if ui.player.shows_recording() {
+        share::recording(&ui.player)
+    } else if ui.player.live().is_some() {
+        ui.live_part(LivePart::Share).unwrap_or_default()
+    } else {
+        html! { <ShareDialog ..ui.clone() /> }
+    }
+}
+
+/// Keeps the `<dialog>` element open for as long as a dialog is `shown`.
+///
+/// Returns a flag that is set when we close the element ourselves. The browser fires the `close`
+/// event asynchronously, and its handler could not otherwise tell who caused it.
+#[hook]
+fn use_modal(player: &Player, dialog_ref: &NodeRef, shown: Option<Dialog>) -> Rc<RefCell<bool>> {
+    let is_closing = use_mut_ref(|| false);
+
+    let player = player.clone();
+    let dialog_ref = dialog_ref.clone();
+    let closing = Rc::clone(&is_closing);
+    use_effect_with(shown, move |shown| {
+        let Some(dialog) = dialog_ref.cast::<HtmlDialogElement>() else {
+            return;
+        };
+        if shown.is_some() && !dialog.open() {
+            player.update(Playback::interrupt);
+            if !platform::has_visible_focus() {
+                // The browser would restore the focus to this button when the dialog closes.
+                platform::blur_focused_button();
+            }
+            let _ = dialog.show_modal();
+        } else if shown.is_none() && dialog.open() {
+            *closing.borrow_mut() = true;
+            dialog.close();
+        }
+    });
+
+    is_closing
+}
+
+/// Returns the `cancel` handler. It routes Escape through our own close command, so that the state
+/// is already updated if another dialog is opened at once.
+fn on_escape(dialog_ref: &NodeRef, close: &Callback<()>) -> Callback<Event> {
+    let dialog_ref = dialog_ref.clone();
+    let close = close.clone();
+    Callback::from(move |event: Event| {
+        // File inputs fire `cancel` events too, which bubble up to the dialog.
+        let target = event.target_dyn_into::<HtmlDialogElement>();
+        if target.is_some() && target == dialog_ref.cast::<HtmlDialogElement>() {
+            event.prevent_default();
+            close.emit(());
+        }
+    })
+}
+
+/// Returns the `close` handler, which updates the state if the browser closes the dialog on its own.
+fn on_closed_by_browser(is_closing: Rc<RefCell<bool>>, close: &Callback<()>) -> Callback<Event> {
+    let close = close.clone();
+    Callback::from(move |_: Event| {
+        // If we closed it ourselves, another dialog may have been requested since.
+        if !is_closing.take() {
+            close.emit(());
+        }
+    })
+}
+
+/// Returns the click handler that closes the dialog. A click on the backdrop has the `<dialog>`
+/// element itself as its target.
+fn on_backdrop_click(dialog_ref: &NodeRef, close: &Callback<()>) -> Callback<MouseEvent> {
+    let dialog_ref = dialog_ref.clone();
+    let close = close.clone();
+    Callback::from(move |event: MouseEvent| {
+        let target = event.target_dyn_into::<web_sys::Element>();
+        if target.is_some() && target == dialog_ref.cast::<web_sys::Element>() {
+            close.emit(());
+        }
+    })
+}
+
+/// Returns a click handler that closes the dialog and then runs `command`.
+fn close_and_run(ui: &UiContext, command: UiCommand) -> Callback<MouseEvent> {
+    let run = ui.run.clone();
+    Callback::from(move |_: MouseEvent| {
+        run.emit(UiCommand::Ui(UiChange::CloseDialog));
+        run.emit(command.clone());
+    })
 }
 
 /// Returns a callback that opens a recording, and the reason why the last one could not be opened.
@@ -171,11 +231,16 @@ fn use_recording_opener(
             }
         }
     });
-    let (player, open_dialog, set_error) = (player.clone(), open_dialog.clone(), error.setter());
+
+    let player = player.clone();
+    let open_dialog = open_dialog.clone();
+    let set_error = error.setter();
     let open = Callback::from(move |source: Source| {
-        let (player, open_dialog, set_error) =
-            (player.clone(), open_dialog.clone(), set_error.clone());
         set_error.set(None);
+
+        let player = player.clone();
+        let open_dialog = open_dialog.clone();
+        let set_error = set_error.clone();
         wasm_bindgen_futures::spawn_local(async move {
             let id = player.begin_loading();
             if let Err(message) = crate::recording::open::open(&player, id, source).await {
@@ -184,6 +249,7 @@ fn use_recording_opener(
             }
         });
     });
+
     (open, (*error).clone())
 }
 
@@ -207,9 +273,9 @@ fn use_dropped_file_opener(
 }
 
 fn has_extension(file: &web_sys::File, wanted: &str) -> bool {
-    let name = file.name();
-    let extension = name.rsplit_once('.').map(|(_, extension)| extension);
-    extension.is_some_and(|extension| extension.eq_ignore_ascii_case(wanted))
+    file.name()
+        .rsplit_once('.')
+        .is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted))
 }
 
 /// Opens a scenario file in Explore. If it is invalid, reports why and leaves the run unchanged.
@@ -224,6 +290,7 @@ async fn open_scenario_file(player: Player, file: web_sys::File) {
     let Some(bytes) = bytes else {
         return player.notify(t!("recording-error-read").to_owned());
     };
+
     match player.open_text(&String::from_utf8_lossy(&bytes)) {
         Ok(()) => player.autoplay(),
         Err(error) => player.notify(t!("player-dropped-scenario", name = file.name(), error)),
@@ -245,5 +312,5 @@ fn title(dialog: Dialog, tab: Tab) -> &'static str {
 
 /// Renders the open dialog, if any.
 pub(crate) fn dialog(ui: &UiContext, dropped: Option<web_sys::File>, share_code: Html) -> Html {
-    html! { <crate::dialogs::Dialogs ui={ui.clone()} {dropped} {share_code} /> }
+    html! { <Dialogs ui={ui.clone()} {dropped} {share_code} /> }
 }

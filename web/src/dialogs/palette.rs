@@ -20,18 +20,15 @@ use crate::{build, platform};
 /// The command palette component.
 #[component]
 pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
-    let (field, list) = (use_node_ref(), use_node_ref());
+    let field = use_node_ref();
+    let list = use_node_ref();
     let query = use_state_eq(platform::take_type_ahead);
     let chosen = use_state_eq(|| None::<usize>);
     let answers = use_answers(&query);
-    let commands = use_memo((), |()| {
-        let lazy = || [raftworks_labs::commands(), build::commands()].concat();
-        let mut all = ui
-            .player
-            .with(|run, _| all_commands(run, ui.state.selection, lazy));
-        all.retain(|item| item.command.is_available_in(ui.state.tab));
-        all
-    });
+    let commands = use_memo((), |()| available_commands(ui));
+    use_initial_query(&field, &query);
+    use_scroll_to_chosen(&list, *chosen);
+
     let results = ui
         .player
         .with(|run, _| search(run.world(), &commands, &query));
@@ -41,95 +38,24 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
 
     // After a mistake in a scenario line, Enter must not leave the page for an answer.
     let has_default = results.problem.is_none() || !matches.is_empty();
-    let position = answer_position(&matches, &query);
-    let mut rows: Vec<Row> = matches.into_iter().map(Row::Command).collect();
-    rows.splice(
-        position..position,
-        answers.iter().flatten().cloned().map(Row::Answer),
-    );
-    let last = rows.len().saturating_sub(1);
-    let selected = chosen
-        .or(has_default.then_some(0))
-        .map(|index| index.min(last));
+    let found_answers = (*answers).as_deref().unwrap_or_default();
+    let rows = merge_rows(matches, found_answers, &query);
+    let selected = match *chosen {
+        Some(index) => Some(index.min(rows.len().saturating_sub(1))),
+        None => has_default.then_some(0),
+    };
+    let active_id = match selected {
+        Some(index) if !rows.is_empty() => Some(format!("found-{index}")),
+        _ => None,
+    };
     let nothing_found = match *answers {
         Some(_) => t!("palette-nothing-found"),
         None => t!("palette-answers-failed"),
     };
-    // Keys are buffered until the field has the focus, which can be well after the first render.
-    let onfocus = {
-        let (field, query) = (field.clone(), query.setter());
-        Callback::from(move |_: FocusEvent| {
-            if let Some(field) = field.cast::<HtmlInputElement>() {
-                field.set_value(&(field.value() + &platform::take_type_ahead()));
-                query.set(field.value());
-            }
-        })
-    };
-    {
-        let (field, query) = (field.clone(), (*query).clone());
-        use_effect_with((), move |()| {
-            if let Some(field) = field.cast::<HtmlInputElement>() {
-                field.set_value(&(query + &field.value()));
-                let _ = field.focus();
-            }
-        });
-    }
-    {
-        let list = list.clone();
-        use_effect_with(*chosen, move |_| {
-            let list = list.cast::<Element>();
-            let item = list.and_then(|list| list.query_selector("[aria-selected=true]").ok()?);
-            if let Some(item) = item {
-                item.scroll_into_view_with_bool(false);
-            }
-        });
-    }
-    let oninput = {
-        let (query, chosen) = (query.setter(), chosen.setter());
-        Callback::from(move |event: InputEvent| {
-            if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-                query.set(field.value());
-                chosen.set(None);
-            }
-        })
-    };
-    let onkeydown = {
-        let (run, chosen, rows) = (ui.run.clone(), chosen.setter(), rows.clone());
-        Callback::from(move |event: KeyboardEvent| {
-            let next = match event.key().as_str() {
-                "ArrowDown" => selected.map_or(0, |index| (index + 1).min(last)),
-                "ArrowUp" => selected.unwrap_or(0).saturating_sub(1),
-                "Enter" => {
-                    event.prevent_default();
-                    if let Some(row) = selected.and_then(|index| rows.get(index)) {
-                        row.open(&run);
-                    }
-                    return;
-                }
-                _ => return,
-            };
-            event.prevent_default();
-            chosen.set(Some(next));
-        })
-    };
-    let row = |(index, row): (usize, &Row)| {
-        let onclick = {
-            let (run, row) = (ui.run.clone(), row.clone());
-            Callback::from(move |_: MouseEvent| row.open(&run))
-        };
-        let has_heading = rows[..index].last().map(Row::heading) != Some(row.heading());
-        let is_selected = selected == Some(index);
-        html! {
-            <>
-                if has_heading {
-                    <li class="heading" role="presentation">{ row.heading() }</li>
-                }
-                <li id={format!("found-{index}")} role="option" aria-selected={is_selected.to_string()} {onclick}>
-                    { row.render(ui, is_selected) }
-                </li>
-            </>
-        }
-    };
+
+    let onfocus = on_focus(&field, query.setter());
+    let oninput = on_input(query.setter(), chosen.setter());
+    let onkeydown = on_key(ui, rows.clone(), selected, chosen.setter());
     html! {
         <div class="palette" data-part="find">
             <label class="type">{ icon(Icon::Search) }
@@ -140,7 +66,7 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
                     aria-expanded="true"
                     aria-controls="found"
                     aria-label={t!("palette-title")}
-                    aria-activedescendant={selected.filter(|_| !rows.is_empty()).map(|index| format!("found-{index}"))}
+                    aria-activedescendant={active_id}
                     placeholder={t!("palette-hint")}
                     autocomplete="off"
                     spellcheck="false"
@@ -149,12 +75,137 @@ pub(crate) fn CommandPalette(ui: &UiContext) -> Html {
                     {onkeydown}
                 />
             </label>
-            <p role="status">{ results.problem.as_deref().or(rows.is_empty().then_some(nothing_found)) }</p>
+            <p role="status">
+                { results.problem.as_deref().or(rows.is_empty().then_some(nothing_found)) }
+            </p>
             <ul ref={list} id="found" role="listbox" aria-label={t!("palette-title")}>
-                { for rows.iter().enumerate().map(row) }
+                { for (0..rows.len()).map(|index| list_item(ui, &rows, index, selected)) }
             </ul>
         </div>
     }
+}
+
+fn available_commands(ui: &UiContext) -> Vec<CommandItem> {
+    let lazy = || [raftworks_labs::commands(), build::commands()].concat();
+    let mut all = ui
+        .player
+        .with(|run, _| all_commands(run, ui.state.selection, lazy));
+    all.retain(|item| item.command.is_available_in(ui.state.tab));
+    all
+}
+
+/// Returns the matching commands, with the answers inserted where they rank for `query`.
+fn merge_rows(matches: Vec<CommandItem>, answers: &[Answer], query: &str) -> Vec<Row> {
+    let position = answer_position(&matches, query);
+    let mut rows: Vec<Row> = matches.into_iter().map(Row::Command).collect();
+    rows.splice(position..position, answers.iter().cloned().map(Row::Answer));
+    rows
+}
+
+/// Renders the row at `index`, preceded by its heading if the previous row has a different one.
+fn list_item(ui: &UiContext, rows: &[Row], index: usize, selected: Option<usize>) -> Html {
+    let row = &rows[index];
+    let has_heading = rows[..index].last().map(Row::heading) != Some(row.heading());
+    let is_selected = selected == Some(index);
+    let onclick = {
+        let run = ui.run.clone();
+        let row = row.clone();
+        Callback::from(move |_: MouseEvent| row.open(&run))
+    };
+
+    html! {
+        <>
+            if has_heading {
+                <li class="heading" role="presentation">{ row.heading() }</li>
+            }
+            <li
+                id={format!("found-{index}")}
+                role="option"
+                aria-selected={is_selected.to_string()}
+                {onclick}
+            >
+                { row.render(ui, is_selected) }
+            </li>
+        </>
+    }
+}
+
+/// Returns a handler that appends the buffered keys to the query. Keys are buffered until the field
+/// has the focus, which can be well after the first render.
+fn on_focus(field: &NodeRef, query: UseStateSetter<String>) -> Callback<FocusEvent> {
+    let field = field.clone();
+    Callback::from(move |_: FocusEvent| {
+        if let Some(field) = field.cast::<HtmlInputElement>() {
+            field.set_value(&(field.value() + &platform::take_type_ahead()));
+            query.set(field.value());
+        }
+    })
+}
+
+fn on_input(
+    query: UseStateSetter<String>,
+    chosen: UseStateSetter<Option<usize>>,
+) -> Callback<InputEvent> {
+    Callback::from(move |event: InputEvent| {
+        if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
+            query.set(field.value());
+            chosen.set(None);
+        }
+    })
+}
+
+/// Returns the key handler: Up and Down choose a row, and Enter opens the selected one.
+fn on_key(
+    ui: &UiContext,
+    rows: Vec<Row>,
+    selected: Option<usize>,
+    chosen: UseStateSetter<Option<usize>>,
+) -> Callback<KeyboardEvent> {
+    let run = ui.run.clone();
+    let last = rows.len().saturating_sub(1);
+
+    Callback::from(move |event: KeyboardEvent| {
+        let next = match event.key().as_str() {
+            "ArrowDown" => selected.map_or(0, |index| (index + 1).min(last)),
+            "ArrowUp" => selected.unwrap_or(0).saturating_sub(1),
+            "Enter" => {
+                event.prevent_default();
+                if let Some(row) = selected.and_then(|index| rows.get(index)) {
+                    row.open(&run);
+                }
+                return;
+            }
+            _ => return,
+        };
+        event.prevent_default();
+        chosen.set(Some(next));
+    })
+}
+
+/// Puts the keys that were typed before the first render into the field, and focuses it.
+#[hook]
+fn use_initial_query(field: &NodeRef, query: &str) {
+    let field = field.clone();
+    let query = query.to_owned();
+    use_effect_with((), move |()| {
+        if let Some(field) = field.cast::<HtmlInputElement>() {
+            field.set_value(&(query + &field.value()));
+            let _ = field.focus();
+        }
+    });
+}
+
+/// Keeps the selected row in view while the arrow keys move through the list.
+#[hook]
+fn use_scroll_to_chosen(list: &NodeRef, chosen: Option<usize>) {
+    let list = list.clone();
+    use_effect_with(chosen, move |_| {
+        if let Some(list) = list.cast::<Element>()
+            && let Ok(Some(item)) = list.query_selector("[aria-selected=true]")
+        {
+            item.scroll_into_view_with_bool(false);
+        }
+    });
 }
 
 /// Searches the answers whenever `query` changes. Holds `None` if they cannot be downloaded.
@@ -163,6 +214,7 @@ fn use_answers(query: &str) -> UseStateHandle<Option<Vec<Answer>>> {
     let found = use_state_eq(|| Some(Vec::new()));
     let setter = found.setter();
     let latest = use_mut_ref(String::new);
+
     use_effect_with(query.to_owned(), move |query| {
         let query = query.clone();
         latest.replace(query.clone());

@@ -6,6 +6,7 @@ use raftworks_view::scenarios::{self, chapter_file, recap};
 use raftworks_view::t;
 use yew::prelude::*;
 
+use super::close_and_run;
 use crate::components::UiContext;
 use crate::player::Playback;
 
@@ -18,33 +19,9 @@ fn is_at_end_of_course(ui: &UiContext) -> bool {
 
 /// Renders the recap.
 pub(super) fn recap(ui: &UiContext) -> Html {
-    let close_and_run = |command: UiCommand| {
-        let run = ui.run.clone();
-        Callback::from(move |_: MouseEvent| {
-            run.emit(UiCommand::Ui(UiChange::CloseDialog));
-            run.emit(command.clone());
-        })
-    };
-    let line = |(text, chapter): (&'static str, usize)| {
-        let file = chapter_file(chapter)?;
-        let onclick = close_and_run(UiCommand::OpenScenario(file.key));
-        Some(html! {
-            <li>
-                <span>{ text }</span>
-                <button
-                    type="button"
-                    class="plain"
-                    data-scenario={file.key}
-                    title={file.title()}
-                    {onclick}
-                >
-                    { t!("recap-chapter", chapter) }
-                </button>
-            </li>
-        })
-    };
-    let explore = close_and_run(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
-    let build = close_and_run(UiCommand::Ui(UiChange::SwitchTab(Tab::Build)));
+    let explore = close_and_run(ui, UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
+    let build = close_and_run(ui, UiCommand::Ui(UiChange::SwitchTab(Tab::Build)));
+
     html! {
         <div class="recap" data-part="recap">
             if is_at_end_of_course(ui) {
@@ -54,7 +31,9 @@ pub(super) fn recap(ui: &UiContext) -> Html {
             { for recap::sections().into_iter().map(|section| html! {
                 <section>
                     <h3>{ section.heading }</h3>
-                    <ul>{ for section.lines.into_iter().filter_map(line) }</ul>
+                    <ul>
+                        { for section.lines.into_iter().filter_map(|(text, chapter)| line(ui, text, chapter)) }
+                    </ul>
                 </section>
             }) }
             <div class="button-row">
@@ -67,4 +46,24 @@ pub(super) fn recap(ui: &UiContext) -> Html {
             </div>
         </div>
     }
+}
+
+/// Renders a rule, with a button that opens its chapter.
+fn line(ui: &UiContext, text: &'static str, chapter: usize) -> Option<Html> {
+    let file = chapter_file(chapter)?;
+    let onclick = close_and_run(ui, UiCommand::OpenScenario(file.key));
+    Some(html! {
+        <li>
+            <span>{ text }</span>
+            <button
+                type="button"
+                class="plain"
+                data-scenario={file.key}
+                title={file.title()}
+                {onclick}
+            >
+                { t!("recap-chapter", chapter) }
+            </button>
+        </li>
+    })
 }

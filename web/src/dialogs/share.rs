@@ -37,20 +37,28 @@ pub(super) fn ShareDialog(ui: &UiContext) -> Html {
     }
 
     let (url, fragment) = bare.split_once('#').unwrap_or((&bare, ""));
-    let from_start = decode(fragment).map(|link| from_start(ui.state.tab, link));
-    let from_start = [url, "#", &from_start.unwrap_or_default()].concat();
-    let dir = url.rsplit_once('/').map_or("", |(dir, _)| dir);
-    let (dir, fragment) = (escape::html(dir), escape::html(fragment));
+    let start_fragment = decode(fragment)
+        .map(|link| from_start(ui.state.tab, link))
+        .unwrap_or_default();
+    let start_link = [url, "#", &start_fragment].concat();
+
+    let dir = escape::html(directory(url));
+    let fragment = escape::html(fragment);
     let element = format!(
         "<script type=\"module\" src=\"{dir}/raft-playground.js\"></script> <raft-playground link=\"#{fragment}\"></raft-playground>"
     );
     let iframe = format!(
         "<iframe src=\"{dir}/embed.html?autoplay=0#{fragment}\" title=\"Raft\" width=\"100%\" height=\"480\" loading=\"lazy\" allow=\"fullscreen\"></iframe>"
     );
+
     html! {
         <div class="share-form">
-            <CopiedLink link={(*link).clone()} copied={t!("page-copied")} not_copied={t!("page-copy-this")} />
-            { snippet(t!("page-link-from-start"), "link-from-start", from_start) }
+            <CopiedLink
+                link={(*link).clone()}
+                copied={t!("page-copied")}
+                not_copied={t!("page-copy-this")}
+            />
+            { snippet(t!("page-link-from-start"), "link-from-start", start_link) }
             { snippet(t!("page-embed-code"), "embed-code", element) }
             { snippet(t!("page-iframe-code"), "frame-code", iframe) }
         </div>
@@ -65,17 +73,23 @@ pub(super) fn recording(player: &Player) -> Html {
     let Some(example) = example else {
         return html! { <p data-part="no-link">{ t!("recording-share-file") }</p> };
     };
+
     let link = player.link();
     let url = link.split('#').next().unwrap_or_default();
-    let dir = escape::html(url.rsplit_once('/').map_or("", |(dir, _)| dir));
+    let dir = escape::html(directory(url));
     let element = format!(
         "<script type=\"module\" src=\"{dir}/raft-playground.js\"></script> <raft-playground recording=\"{dir}/{}\"></raft-playground>",
         example.path()
     );
+
     html! {
         <div class="share-form">
             { snippet(t!("page-link"), "link", link) }
             { snippet(t!("page-embed-code"), "embed-code", element) }
         </div>
     }
+}
+
+fn directory(url: &str) -> &str {
+    url.rsplit_once('/').map_or("", |(dir, _)| dir)
 }

@@ -58,7 +58,9 @@ fn CrdtLab(ui: &UiContext) -> Html {
                 <h2 class="lab-result">{ answer(comparison) }</h2>
                 <p>{ app_texts(parameters.app).lesson }</p>
             </div>
-            <div class="lab-chart"><ComparisonChart view={Rc::new(Some(view(comparison, now)))} /></div>
+            <div class="lab-chart">
+                <ComparisonChart view={Rc::new(Some(view(comparison, now)))} />
+            </div>
             { time_slider(&percent, now) }
             { table(&rows(comparison)) }
             <p class="lab-method">{ t!("crdt-the-difference") }</p>
@@ -74,26 +76,22 @@ fn inputs(ui: &UiContext, current: CrdtParameters) -> Html {
     });
     let sides =
         CrdtParameters::SIDES.map(|sides| (sides.to_owned(), CrdtParameters { sides, ..current }));
+
     let lengths = CrdtParameters::PARTITIONS_MS.map(|partition_ms| {
-        let label = t!("crdt-seconds", count = partition_ms / 1_000);
-        (
-            label,
-            CrdtParameters {
-                partition_ms,
-                ..current
-            },
-        )
+        let parameters = CrdtParameters {
+            partition_ms,
+            ..current
+        };
+        (t!("crdt-seconds", count = partition_ms / 1_000), parameters)
     });
     let latencies = CrdtParameters::LATENCIES_MS.map(|latency_ms| {
-        let label = i18n::duration(latency_ms * 1_000);
-        (
-            label,
-            CrdtParameters {
-                latency_ms,
-                ..current
-            },
-        )
+        let parameters = CrdtParameters {
+            latency_ms,
+            ..current
+        };
+        (i18n::duration(latency_ms * 1_000), parameters)
     });
+
     html! {
         <>
             { menu(ui, "application", t!("crdt-application"), apps.into()) }
@@ -115,7 +113,13 @@ fn time_slider(percent: &UseStateHandle<u64>, now: Time) -> Html {
     html! {
         <label class="crdt-time">
             { t!("crdt-time") }
-            <input type="range" name="time" value={percent.to_string()} aria-valuetext={i18n::time(now.0)} {oninput} />
+            <input
+                type="range"
+                name="time"
+                value={percent.to_string()}
+                aria-valuetext={i18n::time(now.0)}
+                {oninput}
+            />
             <span aria-hidden="true">{ i18n::time(now.0) }</span>
         </label>
     }
@@ -151,6 +155,14 @@ struct CachedComparison {
     result: Option<Rc<CrdtComparison>>,
 }
 
+impl CachedComparison {
+    fn is_for(&self, run: &Run) -> bool {
+        Arc::ptr_eq(&self.scenario, run.scenario())
+            && self.seed == run.seed()
+            && self.actions == run.actions()
+    }
+}
+
 /// Cache for the comparison of the most recent run.
 #[derive(Default)]
 struct ComparisonCache(RefCell<Option<CachedComparison>>);
@@ -159,20 +171,17 @@ impl ComparisonCache {
     /// Returns the results with and without Raft, or `None` if the run has no application.
     fn get(&self, run: &Run) -> Option<Rc<CrdtComparison>> {
         let mut cache = self.0.borrow_mut();
-        let is_same = |cached: &&CachedComparison| {
-            let is_same_run =
-                Arc::ptr_eq(&cached.scenario, run.scenario()) && cached.seed == run.seed();
-            is_same_run && cached.actions == run.actions()
-        };
-        if let Some(cached) = cache.as_ref().filter(is_same) {
+        if let Some(cached) = &*cache
+            && cached.is_for(run)
+        {
             return cached.result.clone();
         }
-        let (scenario, seed, actions) = (run.scenario(), run.seed(), run.actions().to_vec());
+
         let result = comparison(run).map(Rc::new);
         *cache = Some(CachedComparison {
-            scenario: Arc::clone(scenario),
-            seed,
-            actions,
+            scenario: Arc::clone(run.scenario()),
+            seed: run.seed(),
+            actions: run.actions().to_vec(),
             result: result.clone(),
         });
         result
@@ -195,12 +204,13 @@ fn CrdtEmbed(ui: &UiContext) -> Html {
         },
     );
 
-    let is_over = shown.as_ref().as_ref().is_some_and(|view| view.is_over);
+    let is_over = (*shown).as_ref().is_some_and(|view| view.is_over);
     use_effect_with((player.clone(), is_over), |(player, is_over)| {
         if *is_over {
             player.pause();
         }
     });
+
     let (summary, details) = match &*shown {
         Some(view) => (view.headline.as_str(), view.explanation),
         None => (t!("crdt-too-long"), ""),
@@ -232,18 +242,14 @@ struct ComparisonChartProps {
 fn ComparisonChart(props: &ComparisonChartProps) -> Html {
     let svg_ref = use_node_ref();
     let size = use_size(&svg_ref);
-    {
-        let svg_ref = svg_ref.clone();
-        use_effect_with((Rc::clone(&props.view), size), move |(view, size)| {
-            if let (Some(svg), Some(view)) = (svg_ref.cast::<Element>(), &**view) {
-                svg.set_inner_html(&draw(view, *size).drawing);
-            }
-        });
-    }
-    let summary = props
-        .view
-        .as_ref()
-        .as_ref()
-        .map(|view| view.headline.clone());
+
+    let target = svg_ref.clone();
+    use_effect_with((Rc::clone(&props.view), size), move |(view, size)| {
+        if let (Some(svg), Some(view)) = (target.cast::<Element>(), &**view) {
+            svg.set_inner_html(&draw(view, *size).drawing);
+        }
+    });
+
+    let summary = (*props.view).as_ref().map(|view| view.headline.clone());
     html! { <svg class="chart comparison" ref={svg_ref} role="img" aria-label={summary} /> }
 }

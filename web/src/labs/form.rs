@@ -100,11 +100,12 @@ fn control(
         .map(|&(value, label)| (value.into(), label.into()))
         .collect();
     let on_change = {
-        let (run, form, inputs) = (props.ui.run.clone(), Rc::clone(&props.form), inputs.clone());
+        let run = props.ui.run.clone();
+        let form = Rc::clone(&props.form);
+        let inputs = inputs.clone();
         Callback::from(move |text: String| {
-            run.emit(UiCommand::Ui(
-                inputs.with(&[(key, &text)]).into_change(&form),
-            ));
+            let change = inputs.with(&[(key, &text)]).into_change(&form);
+            run.emit(UiCommand::Ui(change));
         })
     };
 
@@ -126,6 +127,7 @@ fn control(
 pub(super) struct ControlProps {
     pub(super) name: &'static str,
     pub(super) value: String,
+    /// The value and the label of each choice.
     pub(super) choices: Vec<(AttrValue, AttrValue)>,
     pub(super) is_invalid: bool,
     pub(super) on_change: Callback<String>,
@@ -134,7 +136,8 @@ pub(super) struct ControlProps {
 /// A text box, or a menu if there are choices.
 #[component]
 pub(super) fn Control(props: &ControlProps) -> Html {
-    // Yew would set a `value` attribute on every render, so progress would erase what is being typed.
+    // The value is set only when it changes. Yew would set a `value` attribute on every render, so
+    // each update of the progress would erase what the user is typing.
     let node = use_node_ref();
     use_effect_with((node.clone(), props.value.clone()), |(node, value)| {
         if let Some(element) = node.get() {
@@ -172,8 +175,11 @@ pub(super) fn Control(props: &ControlProps) -> Html {
 }
 
 fn error_message(form: &Form, error: &InputError) -> String {
-    let field = form.fields.iter().find(|field| field.key == error.key);
-    let field = field.map_or(error.key, |field| field.label);
+    let field = form
+        .fields
+        .iter()
+        .find(|field| field.key == error.key)
+        .map_or(error.key, |field| field.label);
     raftworks_labs::t!("form-invalid", field, problem = error.message)
 }
 

@@ -9,32 +9,28 @@ use crate::components::UiContext;
 
 /// Renders the gallery.
 pub(super) fn render(ui: &UiContext) -> Html {
-    let card = |lab: &Lab| {
-        let Lab {
-            tab,
-            title,
-            summary,
-            ..
-        } = *lab;
-        html! {
-            <li key={tab.key()}>
-                <button
-                    type="button"
-                    data-lab={tab.key()}
-                    onclick={ui.change_on_click(UiChange::SwitchTab(tab))}
-                >
-                { Html::from_html_unchecked(lab.thumbnail.into()) }
-                <b>{ title }</b>
-                <span>{ summary }</span>
-            </button></li>
-        }
-    };
     html! {
         <section class="lab-gallery" data-part="gallery">
             <h1 class="headline">{ raftworks_labs::t!("labs-headline") }</h1>
             <p class="more">{ raftworks_labs::t!("labs-introduction") }</p>
             <LabNotice ..ui.clone() />
-            <ul>{ for labs().iter().map(card) }</ul>
+            <ul>{ for labs().iter().map(|lab| card(ui, lab)) }</ul>
         </section>
+    }
+}
+
+fn card(ui: &UiContext, lab: &Lab) -> Html {
+    html! {
+        <li key={lab.tab.key()}>
+            <button
+                type="button"
+                data-lab={lab.tab.key()}
+                onclick={ui.change_on_click(UiChange::SwitchTab(lab.tab))}
+            >
+                { Html::from_html_unchecked(lab.thumbnail.into()) }
+                <b>{ lab.title }</b>
+                <span>{ lab.summary }</span>
+            </button>
+        </li>
     }
 }

@@ -36,6 +36,7 @@ fn Labs(ui: &UiContext) -> Html {
             restore_inputs(&handle, link);
         }
     });
+
     // Until the link has been read, a lab would start measuring other inputs.
     if ui.state.pending_lab_query.is_some() {
         return Html::default();

@@ -58,13 +58,17 @@ pub(super) fn explore_button(ui: &UiContext, scenario: Option<Scenario>) -> Html
     }
 }
 
-/// Renders the note on whose Raft was measured.
+/// Renders the note that says which Raft implementation was measured.
 pub(super) fn library_note() -> Html {
     html! {
         <p class="lab-method">
             { raftworks_labs::t!("form-library") }
             { " " }
-            <a href="book/failover.html#where-the-simulator-differs-from-etcd" target="_blank" rel="noopener">
+            <a
+                href="book/failover.html#where-the-simulator-differs-from-etcd"
+                target="_blank"
+                rel="noopener"
+            >
                 { raftworks_labs::t!("form-differences") }
             </a>
         </p>
@@ -77,7 +81,11 @@ pub(super) fn table(table: &Table) -> Html {
         <table class="lab-table">
             <caption>{ table.caption }</caption>
             <thead>
-                <tr>{ for table.headings.iter().map(|text| html! { <th scope="col">{ *text }</th> }) }</tr>
+                <tr>
+                    { for table.headings.iter().map(|text| html! {
+                        <th scope="col">{ *text }</th>
+                    }) }
+                </tr>
             </thead>
             <tbody>{ for table.rows.iter().map(|cells| table_row(cells)) }</tbody>
         </table>

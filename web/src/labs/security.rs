@@ -56,11 +56,15 @@ fn inputs(ui: &UiContext, case: AttackCase, description: &str) -> Html {
         let name = labels::protection_name(protection).to_owned();
         (name, AttackCase { protection, ..case })
     });
+
     html! {
         <>
             { menu(ui, "attack", t!("security-attack"), threats.collect()) }
             { menu(ui, "protection", t!("security-protection"), protections.into()) }
-            <p class="lab-note">{ description }{ " " }{ labels::protection_description(case.protection) }</p>
+            <p class="lab-note">
+                { description }{ " " }
+                { labels::protection_description(case.protection) }
+            </p>
         </>
     }
 }

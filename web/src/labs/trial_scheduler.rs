@@ -30,9 +30,11 @@ pub(super) fn use_answer(
 
     // Not an effect: this very render must not pair the new inputs with the old results.
     use_memo(inputs.clone(), |_| {
-        scheduler.start(
-            question.map_or_else(Runner::default, |question| Runner::new(&question.series())),
-        );
+        let runner = match question {
+            Some(question) => Runner::new(&question.series()),
+            None => Runner::default(),
+        };
+        scheduler.start(runner);
     });
 
     let percent = scheduler.runner.borrow().percent_done();
@@ -48,10 +50,12 @@ pub(super) fn use_answer(
     ((*answer).clone(), (!is_done).then_some(percent))
 }
 
+/// Hands the jobs of the current question to workers, and collects their results.
 struct Scheduler {
     runner: RefCell<Runner>,
     /// The workers, each with the number of its job in `runner`.
     pool: RefCell<WorkerPool<TrialWorker, usize>>,
+    /// Whether the remaining jobs run on the main thread, because a worker failed or did not start.
     has_failed: Cell<bool>,
     next_job: TaskTimer,
     next_render: TaskTimer,
@@ -80,7 +84,7 @@ impl Scheduler {
         self.dispatch();
     }
 
-    /// Sends a job to each idle worker, while there are any.
+    /// Sends a job to each idle worker, until no job is left.
     fn dispatch(self: &Rc<Self>) {
         let mut pool = self.pool.borrow_mut();
         for slot in pool.idle_slots() {

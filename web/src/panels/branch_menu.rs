@@ -8,6 +8,9 @@ use yew::prelude::*;
 use crate::components::{UiContext, button, use_player};
 use crate::player::{Playback, Player};
 
+/// The deepest indentation that the style sheet has a class for.
+const MAX_DEPTH: usize = 4;
+
 /// The branch menu. Renders nothing until there are at least two branches.
 #[component]
 pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
@@ -18,8 +21,10 @@ pub(crate) fn BranchMenu(ui: &UiContext) -> Html {
     if list.len() < 2 {
         return Html::default();
     }
-    let current = list.iter().find(|branch| branch.current);
-    let name = current
+
+    let name = list
+        .iter()
+        .find(|branch| branch.current)
         .map_or(t!("branch-original"), |branch| &branch.name)
         .to_owned();
     html! {
@@ -42,6 +47,11 @@ fn branch_row(player: &Player, branch: &BranchView) -> Html {
         let player = player.clone();
         Callback::from(move |()| player.update(|playback| act(playback, id)))
     };
+    let switch = act(Playback::switch_branch);
+    let remove = act(|playback, id| {
+        playback.tree.remove(id);
+    });
+
     let play = if branch.current {
         t!("branch-current")
     } else {
@@ -51,16 +61,19 @@ fn branch_row(player: &Player, branch: &BranchView) -> Html {
         .forked_from
         .as_ref()
         .map(|(name, at)| app::branches::fork_label(name, *at));
+    let class = classes!(
+        "branch",
+        branch.current.then_some("current"),
+        format!("depth-{}", branch.depth.min(MAX_DEPTH))
+    );
+
     html! {
-        <li
-            key={id}
-            class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}
-        >
+        <li key={id} {class}>
             <b>{ &branch.name }</b>
             // The active branch keeps this button, so that switching does not lose the focus.
-            { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Playback::switch_branch)) }
+            { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), switch) }
             if !branch.current {
-                { button("✕", &format!("remove-branch-{id}"), t!("branch-delete-title"), act(|playback, id| { playback.tree.remove(id); })) }
+                { button("✕", &format!("remove-branch-{id}"), t!("branch-delete-title"), remove) }
             }
             <span class="quiet branch-left">{ origin }</span>
         </li>

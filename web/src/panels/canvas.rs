@@ -10,15 +10,31 @@ use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 use crate::platform;
 
 const FONT: &str = "500 11px Inter, -apple-system, \"Segoe UI\", Roboto, Arial, sans-serif";
+/// The lengths of a dash and of the gap after it.
+const DASH_PATTERN_PX: [f64; 2] = [4.0, 3.0];
+/// The width of the outline, in the background's color, that keeps a label legible over lines.
+const HALO_WIDTH_PX: f64 = 3.5;
 
-/// Cached palette, keyed by the theme that it was read for.
-pub(super) type PaletteCache = ((Option<String>, bool), Vec<String>);
+/// The colors from the style sheet, which are read again only when the theme changes.
+#[derive(Default)]
+pub(super) struct PaletteCache {
+    /// The value of [`platform::theme`] for which the colors were read.
+    theme: (Option<String>, bool),
+    /// A CSS color for each entry of [`PAINTS`].
+    colors: Vec<String>,
+}
 
-/// Re-reads the palette from CSS if the cache is empty or the theme has changed.
-fn refresh_palette(element: &Element, cache: &mut PaletteCache) {
-    let theme = platform::theme();
-    if cache.1.is_empty() || cache.0 != theme {
-        *cache = (theme, platform::custom_properties(element, &PAINTS));
+impl PaletteCache {
+    fn refresh(&mut self, element: &Element) {
+        let theme = platform::theme();
+        if self.colors.is_empty() || self.theme != theme {
+            self.theme = theme;
+            self.colors = platform::custom_properties(element, &PAINTS);
+        }
+    }
+
+    fn color(&self, paint: Paint) -> &str {
+        self.colors.get(paint.index()).map_or("", String::as_str)
     }
 }
 
@@ -28,57 +44,71 @@ pub(super) fn paint(
     list: &DisplayList,
     palette: &mut PaletteCache,
 ) -> Option<()> {
-    refresh_palette(canvas, palette);
-    let (_, colors) = &*palette;
+    palette.refresh(canvas);
     let ratio = platform::pixel_ratio();
-    let context = canvas.get_context("2d").ok().flatten()?;
-    let context: CanvasRenderingContext2d = context.dyn_into().ok()?;
-    let (width, height) = (
-        (list.width * ratio).round() as u32,
-        (list.height * ratio).round() as u32,
-    );
+    let context: CanvasRenderingContext2d =
+        canvas.get_context("2d").ok().flatten()?.dyn_into().ok()?;
+
     // Resizing clears and reallocates the canvas, so only do it when necessary.
+    let width = (list.width * ratio).round() as u32;
+    let height = (list.height * ratio).round() as u32;
     if (canvas.width(), canvas.height()) != (width, height) {
         canvas.set_width(width);
         canvas.set_height(height);
     }
-    let color = |paint: Paint| colors.get(paint.index()).map_or("", String::as_str);
+
+    // The list is in CSS pixels, and the canvas in device pixels.
     let _ = context.set_transform(ratio, 0.0, 0.0, ratio, 0.0, 0.0);
     context.set_global_alpha(1.0);
-    context.set_fill_style_str(color(Paint::Surface));
+    context.set_fill_style_str(palette.color(Paint::Surface));
     context.fill_rect(0.0, 0.0, list.width, list.height);
-    let (solid, dashed) = (dashes(&[]), dashes(&[4.0, 3.0]));
+
+    paint_shapes(&context, list, palette);
+    paint_labels(&context, list, palette);
+    Some(())
+}
+
+fn paint_shapes(context: &CanvasRenderingContext2d, list: &DisplayList, palette: &PaletteCache) {
+    let solid = dashes(&[]);
+    let dashed = dashes(&DASH_PATTERN_PX);
+
     for (style, shapes) in list.batches() {
         context.set_global_alpha(f64::from(style.opacity_percent) / 100.0);
         context.begin_path();
         for shape in shapes {
-            add_to_path(&context, shape);
+            add_to_path(context, shape);
         }
+
         if style.width_tenths == 0 {
-            context.set_fill_style_str(color(style.paint));
+            context.set_fill_style_str(palette.color(style.paint));
             context.fill();
         } else {
-            context.set_stroke_style_str(color(style.paint));
+            context.set_stroke_style_str(palette.color(style.paint));
             context.set_line_width(f64::from(style.width_tenths) / 10.0);
             let _ = context.set_line_dash(if style.dashed { &dashed } else { &solid });
             context.stroke();
         }
     }
+
+    // The halos of the labels are strokes too, and must not inherit the last batch's style.
     let _ = context.set_line_dash(&solid);
     context.set_global_alpha(1.0);
+}
+
+fn paint_labels(context: &CanvasRenderingContext2d, list: &DisplayList, palette: &PaletteCache) {
     context.set_font(FONT);
-    context.set_line_width(3.5);
+    context.set_line_width(HALO_WIDTH_PX);
     context.set_line_join("round");
-    context.set_stroke_style_str(color(Paint::Surface));
+    context.set_stroke_style_str(palette.color(Paint::Surface));
+
     for label in &list.labels {
         context.set_text_align(if label.centered { "center" } else { "start" });
         if label.has_halo {
             let _ = context.stroke_text(&label.text, label.x, label.y);
         }
-        context.set_fill_style_str(color(label.paint));
+        context.set_fill_style_str(palette.color(label.paint));
         let _ = context.fill_text(&label.text, label.x, label.y);
     }
-    Some(())
 }
 
 fn dashes(lengths: &[f64]) -> js_sys::Array {

@@ -66,6 +66,7 @@ pub(super) fn button_row(ui: &UiContext, all: &[ButtonView], prominence: Promine
     if row.is_empty() {
         return Html::default();
     }
+
     let (class, notes_id) = match prominence {
         Prominence::Major => ("tool", "major-notes"),
         Prominence::Request => ("plain", "request-notes"),

@@ -23,6 +23,10 @@ use crate::player::Player;
 
 /// Zoom factor per button press.
 const ZOOM_STEP: f64 = 1.6;
+/// The wheel's delta is divided by this. A larger value zooms more slowly.
+const WHEEL_ZOOM_DIVISOR: f64 = 600.0;
+/// Bound on the divided delta, which limits one wheel event to a zoom factor of 1.5.
+const MAX_WHEEL_STEP: f64 = 0.2;
 /// Distance beyond which a pointer movement is a drag instead of a click, in CSS pixels.
 const DRAG_THRESHOLD_PX: f64 = 4.0;
 /// The distance by which a finger and a mouse may miss an item, in CSS pixels.
@@ -129,14 +133,17 @@ impl Diagram {
         }
     }
 
-    /// Follows the player, the system's theme and the canvas's size until the result is called.
+    /// Subscribes to the player's frames, the system's theme and the canvas's size. Returns a
+    /// function that unsubscribes.
     fn attach(self: Rc<Self>) -> impl FnOnce() {
         let diagram = Rc::clone(&self);
         let frames = self
             .player
             .on_frame(Rc::new(move |run, pacer| diagram.paint(run, pacer.now())));
+
         let player = self.player.clone();
         let themes = platform::on_system_theme(move || player.request_redraw());
+
         let sizes = self.canvas.cast::<Element>().and_then(|canvas| {
             SizeWatcher::watch(&canvas, move |width, height| {
                 self.size.set((width, height));
@@ -171,6 +178,7 @@ impl Diagram {
 
 /// Input.
 impl Diagram {
+    /// Returns an event handler that calls `handle` with this diagram.
     pub(super) fn handler<E>(
         self: &Rc<Self>,
         handle: impl Fn(&Diagram, &E) + 'static,
@@ -200,14 +208,16 @@ impl Diagram {
     /// Zooms around the followed time if it is visible, and otherwise around the center.
     fn zoom(&self, factor: f64) {
         let ViewWindow { from, span } = self.window.get();
-        let mut around = self.followed_us.get().unwrap_or(0) as f64;
-        if !(from..=from + span).contains(&around) {
-            around = from + span / 2.0;
-        }
+        let followed = self.followed_us.get().unwrap_or(0) as f64;
+        let around = if (from..=from + span).contains(&followed) {
+            followed
+        } else {
+            from + span / 2.0
+        };
         self.move_window(|window, end| window.zoom(factor, around, end));
     }
 
-    /// Pans, and pauses, or the view would return to the playhead.
+    /// Pans the view. This pauses playback, which would otherwise pull it back to the playhead.
     fn pan(&self, distance_px: f64) {
         let fraction = distance_px / self.size.get().0.max(1.0);
         self.player.pause();
@@ -270,8 +280,9 @@ impl Diagram {
     fn on_wheel(&self, event: &WheelEvent) {
         if event.ctrl_key() {
             event.prevent_default();
-            // Approximates an exponential. This is close enough and compiles to less code.
-            let half = (event.delta_y() / 600.0).clamp(-0.2, 0.2);
+            // Approximates `exp(2 * half)`. This is close enough and compiles to less code.
+            let half =
+                (event.delta_y() / WHEEL_ZOOM_DIVISOR).clamp(-MAX_WHEEL_STEP, MAX_WHEEL_STEP);
             let factor = (1.0 + half) / (1.0 - half);
             self.move_window(|window, end| window.zoom(factor, self.position_at(event), end));
         } else if event.delta_x().abs() > event.delta_y().abs() {
@@ -280,6 +291,7 @@ impl Diagram {
         }
     }
 
+    /// Returns the time under the pointer, in microseconds.
     fn position_at(&self, event: &MouseEvent) -> f64 {
         let x = event.offset_x().into();
         self.window.get().position_at(x, self.size.get().0)

@@ -41,8 +41,10 @@ pub(crate) fn EventList(ui: &UiContext) -> Html {
         let player = player.clone();
         move || player.set_search_visible(false)
     });
+
     let list = use_list(event_row_px());
     let captions = use_memo((), |()| RefCell::new(CaptionCache::default()));
+
     let row_px = list.rows(0).row_px;
     let key = (player.clone(), captions, (*list.first, list.count, row_px));
     let view = use_view_model(player, UpdateRate::Throttled, key, |key, run, _| {
@@ -59,38 +61,66 @@ pub(crate) fn EventList(ui: &UiContext) -> Html {
         })
     });
     use_scroll_sync(&list, view.total, view.first);
+
     let cursor = use_state_eq(|| None::<u64>);
-    let seek = {
-        let (player, select) = (player.clone(), ui.select_callback());
-        use_callback((), move |to: (u64, Selection), ()| {
-            player.pause_after_event(to.0);
-            if to.1 != Selection::Nothing {
-                select.emit(to.1);
-            }
-        })
-    };
+    let seek = use_seek(ui);
     let onkeydown = list_key_handler(&seek, &list, &view, &cursor);
-    let chosen = cursor.or(view.current);
-    let id = chosen.map(|row| format!("event-row-{row}"));
+    let active_id = cursor
+        .or(view.current)
+        .map(|row| format!("event-row-{row}"));
+
     html! {
         <section class="panel events" data-part="events" aria-label={t!("panel-events")}>
             <FilterBar ..ui.clone() />
-            <div class="rows" ref={list.container.clone()} role="listbox" tabindex="0" aria-label={t!("panel-events")}
-                aria-activedescendant={id} onscroll={list.onscroll(view.total)} {onkeydown}>
+            <div
+                class="rows"
+                ref={list.container.clone()}
+                role="listbox"
+                tabindex="0"
+                aria-label={t!("panel-events")}
+                aria-activedescendant={active_id}
+                onscroll={list.onscroll(view.total)}
+                {onkeydown}
+            >
                 { list.wrap_rows(view.rows.iter().map(|row| event_row(&seek, row, *cursor)).collect()) }
             </div>
-            <div class="panel-foot">
-                { button_if(list.first.is_some(), t!("panel-follow"), "events-follow", t!("panel-follow-title"), {
-                    let (first, cursor) = (list.first.clone(), cursor.clone());
-                    Callback::from(move |()| { first.set(None); cursor.set(None); })
-                }) }
-            </div>
+            <div class="panel-foot">{ follow_button(&list, &cursor) }</div>
         </section>
     }
 }
 
 /// Callback that takes an event number to seek to, and the selection to show there.
 type SeekCallback = Callback<(u64, Selection)>;
+
+#[hook]
+fn use_seek(ui: &UiContext) -> SeekCallback {
+    let player = ui.player.clone();
+    let select = ui.select_callback();
+    use_callback((), move |(event, selection): (u64, Selection), ()| {
+        player.pause_after_event(event);
+        if selection != Selection::Nothing {
+            select.emit(selection);
+        }
+    })
+}
+
+/// Renders the button that makes the list follow the playhead again after the user has scrolled.
+fn follow_button(list: &ListHandle, cursor: &UseStateHandle<Option<u64>>) -> Html {
+    let first = list.first.clone();
+    let cursor = cursor.clone();
+    let follow = Callback::from(move |()| {
+        first.set(None);
+        cursor.set(None);
+    });
+
+    button_if(
+        list.first.is_some(),
+        t!("panel-follow"),
+        "events-follow",
+        t!("panel-follow-title"),
+        follow,
+    )
+}
 
 fn event_row(seek: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
     let to = (row.number, row.selection);
@@ -101,6 +131,7 @@ fn event_row(seek: &SeekCallback, row: &EventRow, cursor: Option<u64>) -> Html {
         row.is_future.then_some("later"),
         (cursor == Some(row.row)).then_some("cursor"),
     );
+
     html! {
         <div
             key={row.number}
@@ -126,12 +157,17 @@ fn list_key_handler(
     view: &Rc<EventsView>,
     cursor: &UseStateHandle<Option<u64>>,
 ) -> Callback<KeyboardEvent> {
-    let (seek, view, cursor) = (seek.clone(), Rc::clone(view), cursor.clone());
-    let (rows, first) = (list.rows(view.total), list.first.clone());
+    let seek = seek.clone();
+    let view = Rc::clone(view);
+    let cursor = cursor.clone();
+    let rows = list.rows(view.total);
+    let first = list.first.clone();
+
     Callback::from(move |event: KeyboardEvent| {
         let at = cursor.or(view.current).unwrap_or(view.first);
         let last = view.total.saturating_sub(1);
         let page = rows.visible.saturating_sub(2).max(1);
+
         let next = match event.key().as_str() {
             "ArrowDown" => (at + 1).min(last),
             "ArrowUp" => at.saturating_sub(1),
@@ -140,8 +176,7 @@ fn list_key_handler(
             "Home" => 0,
             "End" => last,
             "Enter" => {
-                let row = view.rows.iter().find(|row| row.row == at);
-                if let Some(row) = row {
+                if let Some(row) = view.rows.iter().find(|row| row.row == at) {
                     event.prevent_default();
                     event.stop_propagation();
                     seek.emit((row.number, row.selection));
@@ -150,6 +185,7 @@ fn list_key_handler(
             }
             _ => return,
         };
+
         event.prevent_default();
         event.stop_propagation();
         cursor.set(Some(next));
@@ -166,6 +202,7 @@ fn FilterBar(ui: &UiContext) -> Html {
     });
     let (status, servers) = &*view;
     let filter = &status.filter;
+
     let oninput = {
         let player = player.clone();
         Callback::from(move |event: InputEvent| {
@@ -179,6 +216,7 @@ fn FilterBar(ui: &UiContext) -> Html {
     } else {
         search::match_count_text(status.match_count, status.percent)
     };
+
     // The view model is throttled, and a stale value would overwrite what the user has just typed.
     let text = crate::platform::value_unless_focused(TEXT_FIELD_ID, &filter.text);
     html! {
@@ -211,6 +249,7 @@ fn server_menu(player: &Player, chosen: Option<ServerId>, servers: u64) -> Html 
             player.edit_filter(|filter| filter.server = server);
         }
     });
+
     // A server that was chosen in a larger cluster must remain visible as the current choice.
     let last = chosen.map_or(servers, |server| server.0.max(servers));
     html! {
@@ -231,16 +270,20 @@ fn kind_menu(player: &Player, chosen: Option<EventCategory>) -> Html {
     let onchange = Callback::from(move |event: Event| {
         if let Some(menu) = event.target_dyn_into::<HtmlSelectElement>() {
             let label = menu.value();
-            let mut categories = EventCategory::ALL.into_iter();
-            let category = categories.find(|category| category.label() == label);
+            let category = EventCategory::ALL
+                .into_iter()
+                .find(|category| category.label() == label);
             player.edit_filter(|filter| filter.category = category);
         }
     });
+
     html! {
         <select data-filter="kind" aria-label={t!("panel-filter-kind")} {onchange}>
             <option value="" selected={chosen.is_none()}>{ t!("panel-all-kinds") }</option>
             { for EventCategory::ALL.into_iter().map(|category| html! {
-                <option value={category.label()} selected={chosen == Some(category)}>{ category.label() }</option>
+                <option value={category.label()} selected={chosen == Some(category)}>
+                    { category.label() }
+                </option>
             }) }
         </select>
     }

@@ -27,6 +27,7 @@ struct FaultButton {
     label: String,
     /// The second line: a fault's health note, or the object of a repair.
     note: String,
+    /// The state of a button that is a switch.
     is_on: Option<bool>,
     /// Empty if the button is disabled.
     actions: Vec<Action>,

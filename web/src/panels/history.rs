@@ -14,7 +14,7 @@ const PAGE_LINES: usize = 100;
 /// The most lines that a narrow screen shows in place of the list.
 const PREVIEW_LINES: usize = 3;
 
-/// All that can change the list. Comparing it is cheaper than wording the lines again.
+/// Everything that can change the list. Comparing it is cheaper than formatting the lines again.
 #[derive(PartialEq)]
 struct Revision {
     generation: u64,
@@ -35,7 +35,7 @@ pub(crate) fn History(ui: &UiContext) -> Html {
     });
     let limit = use_state(|| PAGE_LINES);
 
-    // After a press, the user wants to see its line. A reversed column has its end at 0.
+    // Scroll to the line of each new action. In a reversed column, the end is at offset 0.
     let list = use_node_ref();
     use_effect_with((list.clone(), revision.actions), |(list, _)| {
         if let Some(list) = list.cast::<web_sys::Element>() {
@@ -57,6 +57,7 @@ pub(crate) fn History(ui: &UiContext) -> Html {
     let has_earlier =
         listed.len() == *limit && listed.last().is_some_and(|oldest| oldest.index > 0);
     let show_earlier = Callback::from(move |_| limit.set(*limit + PAGE_LINES));
+    let open_panel = ui.change_on_click(UiChange::ShowPanel(Panel::History));
     html! {
         <>
             <div ref={list} class="journal" data-part="history">
@@ -68,9 +69,11 @@ pub(crate) fn History(ui: &UiContext) -> Html {
                 }
             </div>
             <div class="journal-preview" data-part="newest-lines">
-                { for preview.iter().rev().map(|line| html! { <p><span class="quiet">{ i18n::time(line.time.0) }</span>{ words(line) }</p> }) }
+                { for preview.iter().rev().map(|line| html! {
+                    <p><span class="quiet">{ i18n::time(line.time.0) }</span>{ words(line) }</p>
+                }) }
             </div>
-            { text_button("plain", "history", t!("player-history"), ui.change_on_click(UiChange::ShowPanel(Panel::History))) }
+            { text_button("plain", "history", t!("player-history"), open_panel) }
         </>
     }
 }

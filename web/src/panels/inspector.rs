@@ -32,11 +32,11 @@ struct InspectorView {
 impl InspectorView {
     fn new(world: &ScenarioWorld, now: Time, selection: Selection) -> InspectorView {
         let (headline, details) = selection_caption(world, now, selection);
-        let buttons = selection_buttons(world, selection).into_iter();
         InspectorView {
             headline,
             details,
-            buttons: buttons
+            buttons: selection_buttons(world, selection)
+                .into_iter()
                 .map(|button| ButtonView::new(world, button))
                 .collect(),
             pickers: pickers(world, selection)
@@ -61,19 +61,26 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
             InspectorView::new(run.world(), Time(playhead.time_us), *selection)
         },
     );
+
     let section = use_node_ref();
     use_effect_with((ui.state.selection, section.clone()), |(_, section)| {
         if let Some(section) = section.cast::<Element>() {
             show_from_top(&section);
         }
     });
+
     let kind = match ui.state.selection {
         Selection::Server(_) => "of-server",
         Selection::Link(..) | Selection::Message(_) | Selection::Client(_) => "of-traffic",
         Selection::Cluster | Selection::Nothing => "of-cluster",
     };
     html! {
-        <section ref={section} class={classes!("inspector", kind)} data-part="inspector" aria-label={t!("inspector-title")}>
+        <section
+            ref={section}
+            class={classes!("inspector", kind)}
+            data-part="inspector"
+            aria-label={t!("inspector-title")}
+        >
             <div class="inspector-text">
                 <h2>{ &view.headline }</h2>
                 <p>{ &view.details }</p>
@@ -97,8 +104,8 @@ pub(crate) fn Inspector(ui: &UiContext) -> Html {
     }
 }
 
-/// Scrolls back to the headline for a new selection. The button that made it may be gone, and with
-/// it the focus.
+/// Scrolls back to the headline for a new selection. Also takes the focus if that was lost, since
+/// the button that made the selection may be gone.
 fn show_from_top(section: &Element) {
     if let Ok(Some(panel)) = section.closest(".open-panel") {
         panel.set_scroll_top(0);
@@ -109,19 +116,20 @@ fn show_from_top(section: &Element) {
 }
 
 fn links(world: &ScenarioWorld, selection: Selection) -> Vec<(ServerId, Selection)> {
-    match selection {
-        Selection::Server(id) if selection.exists_in(world) && !world.is_recording() => {
-            let peers = world
-                .hosts()
-                .iter()
-                .map(Host::id)
-                .filter(|peer| *peer != id);
-            peers
-                .map(|peer| (peer, Selection::Link(id.min(peer), id.max(peer))))
-                .collect()
-        }
-        _ => Vec::new(),
+    let Selection::Server(id) = selection else {
+        return Vec::new();
+    };
+    if !selection.exists_in(world) || world.is_recording() {
+        return Vec::new();
     }
+
+    world
+        .hosts()
+        .iter()
+        .map(Host::id)
+        .filter(|peer| *peer != id)
+        .map(|peer| (peer, Selection::Link(id.min(peer), id.max(peer))))
+        .collect()
 }
 
 /// Renders buttons that select a server's links, which are hard to hit with a finger in the picture.

@@ -1,6 +1,7 @@
 //! The panel that changes the roles of several servers at once, by joint consensus.
 
-use raftworks_sim::ServerId;
+use raftworks_scenario::ScenarioWorld;
+use raftworks_sim::{Action, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::controls::refusal;
 use raftworks_view::describe::capitalize;
@@ -17,6 +18,35 @@ use crate::player::UpdateRate;
 
 type Roles = Vec<(ServerId, MemberRole)>;
 
+/// Whether the user's draft can be applied now.
+#[derive(Default, PartialEq)]
+struct Verdict {
+    /// The command that applies the draft, if it is valid and would not be refused.
+    command: Option<UiCommand>,
+    /// The reason for a refusal, or else the health note.
+    note: Option<String>,
+}
+
+impl Verdict {
+    fn check(world: &ScenarioWorld, action: Action) -> Verdict {
+        let actions = vec![action];
+        if let Some(reason) = refusal(world, &actions) {
+            return Verdict::refused(reason.to_string());
+        }
+        Verdict {
+            note: health_note(world, &actions),
+            command: Some(UiCommand::Act(actions)),
+        }
+    }
+
+    fn refused(reason: String) -> Verdict {
+        Verdict {
+            command: None,
+            note: Some(reason),
+        }
+    }
+}
+
 /// Shows the current configuration and lets the user propose a new one.
 #[component]
 pub(crate) fn MembersForm(ui: &UiContext) -> Html {
@@ -31,28 +61,21 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
         &ui.player,
         UpdateRate::Throttled,
         proposal,
-        |proposal, run, _| {
-            let actions = match proposal.clone() {
-                None => return (None, None),
-                Some(Err(error)) => return (None, Some(error)),
-                Some(Ok(action)) => vec![action],
-            };
-            if let Some(reason) = refusal(run.world(), &actions) {
-                return (None, Some(reason.to_string()));
-            }
-            let note = health_note(run.world(), &actions);
-            (Some(UiCommand::Act(actions)), note)
+        |proposal, run, _| match proposal.clone() {
+            Some(Ok(action)) => Verdict::check(run.world(), action),
+            Some(Err(error)) => Verdict::refused(error),
+            None => Verdict::default(),
         },
     );
-    let (command, note) = &*verdict;
 
-    let apply = command.clone().map(|command| {
+    let apply = verdict.command.clone().map(|command| {
         let draft = draft.setter();
         ui.run.reform(move |_: MouseEvent| {
             draft.set(Roles::new());
             command.clone()
         })
     });
+
     let example = if view.outgoing.is_empty() {
         "reconfigure 1 2 3 stay"
     } else {
@@ -71,7 +94,9 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
                 >
                     { t!("members-change-jointly") }
                 </button>
-                <p class="health-note" data-part="health-note" aria-live="polite">{ note.as_deref().map(capitalize) }</p>
+                <p class="health-note" data-part="health-note" aria-live="polite">
+                    { verdict.note.as_deref().map(capitalize) }
+                </p>
             </div>
             <p aria-live="polite">{ summary(&view) }</p>
             { line_hint(ui, example) }
@@ -79,6 +104,7 @@ pub(crate) fn MembersForm(ui: &UiContext) -> Html {
     }
 }
 
+/// Renders the choice of roles for the server at `index`. A click updates the draft.
 fn role_picker(roles: &Roles, index: usize, draft: &UseStateSetter<Roles>) -> Html {
     let (server, current) = roles[index];
     let segments = MEMBER_ROLES.map(|role| {
@@ -89,7 +115,12 @@ fn role_picker(roles: &Roles, index: usize, draft: &UseStateSetter<Roles>) -> Ht
         segment(member_role_name(role), role == current, None, onclick)
     });
     html! {
-        <div class="member" data-member={server.to_string()} role="group" aria-label={t!("members-server-new-role", server)}>
+        <div
+            class="member"
+            data-member={server.to_string()}
+            role="group"
+            aria-label={t!("members-server-new-role", server)}
+        >
             <b>{ t!("panel-server", server) }</b>
             <div class="segments">{ for segments }</div>
         </div>

@@ -44,10 +44,17 @@ pub(crate) fn OperationsPanel(ui: &UiContext) -> Html {
         event.prevent_default();
         event.stop_propagation();
     });
+
     html! {
         <section class="panel operations" data-part="operations" aria-label={t!("panel-operations")}>
             <div class="diagram-bar">{ diagram.zoom_buttons() }</div>
-            <div class="operations-scroll" tabindex="0" role="group" aria-label={t!("panel-operations-name", count)} {onkeydown}>
+            <div
+                class="operations-scroll"
+                tabindex="0"
+                role="group"
+                aria-label={t!("panel-operations-name", count)}
+                {onkeydown}
+            >
                 { diagram.surface(ui, t!("panel-operations").to_owned()) }
             </div>
             <p class="diagram-hint quiet" data-part="operations-hint" role="status">{ hint }</p>
@@ -62,16 +69,21 @@ fn move_highlight(player: &Player, diagram: &Diagram, step: i64) {
         // Start at the last operation that was invoked before the playhead.
         None => player.with(|run, _| run.world().history().len().saturating_sub(1)),
     };
-    if let Some(invoked) = player.with(|run, _| Some(run.latest().history().get(number)?.invoked)) {
-        player.pause();
-        diagram.move_window(|window, _| window.reveal(invoked.time.0 as f64));
-        diagram.point_at(Some(number));
-    }
+    let Some(invoked) = player.with(|run, _| Some(run.latest().history().get(number)?.invoked))
+    else {
+        return;
+    };
+
+    player.pause();
+    diagram.move_window(|window, _| window.reveal(invoked.time.0 as f64));
+    diagram.point_at(Some(number));
 }
 
 fn seek_to_highlight(player: &Player, diagram: &Diagram) {
-    if let Some(moment) = player.with(|run, _| seek_target(run, diagram.highlight.get().hover?, 0))
-    {
+    let Some(number) = diagram.highlight.get().hover else {
+        return;
+    };
+    if let Some(moment) = player.with(|run, _| seek_target(run, number, 0)) {
         player.pause_at(moment);
     }
 }
@@ -101,6 +113,7 @@ impl Chart for Operations {
         let surface: HtmlElement = diagram.canvas.get()?.parent_element()?.unchecked_into();
         let height = format!("{}px", bars.height() as u64);
         let _ = surface.style().set_property("height", &height);
+
         Some(bars.draw(window, size, diagram.highlight.get(), now))
     }
 

@@ -17,7 +17,9 @@ pub(crate) fn PropertiesPanel(ui: &UiContext) -> Html {
     let views = use_player(player, |_, run, _| properties(run.world()));
     html! {
         <>
-            <ul class="properties">{ for views.iter().map(|(property, status)| row(player, *property, status)) }</ul>
+            <ul class="properties">
+                { for views.iter().map(|(property, status)| row(player, *property, status)) }
+            </ul>
             <p class="quiet">{ t!("properties-note") }</p>
         </>
     }
@@ -32,6 +34,7 @@ fn row(player: &Player, property: Property, status: &PropertyStatus) -> Html {
         } => ("is-warning", None, t!("properties-warning")),
         PropertyStatus::Violated { .. } => ("is-bad", Some(Icon::Cross), t!("properties-violated")),
     };
+
     html! {
         <li key={property.key()} {class}>
             <b>{ property.name() }</b>{ " " }<span>{ glyph.map(icon) }{ verdict }</span>

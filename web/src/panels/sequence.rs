@@ -30,6 +30,7 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
     let hovered = diagram.highlight.get().hover;
     let hint = ui.player.with(|run, _| describe_event(run, hovered?));
     let is_pressed = unfolds.to_string();
+
     html! {
         <section class="diagram" data-part="diagram" aria-label={t!("sequence-name")}>
             <div class="diagram-bar">
@@ -46,10 +47,14 @@ pub(crate) fn SequenceDiagram(ui: &UiContext) -> Html {
                 </button>
             </div>
             <div class="diagram-body">
-                <div class="lane-names">{ for (0..lanes).map(|lane| lane_name(ui, lane, servers)) }</div>
+                <div class="lane-names">
+                    { for (0..lanes).map(|lane| lane_name(ui, lane, servers)) }
+                </div>
                 { diagram.surface(ui, t!("sequence-spoken", events, lanes)) }
             </div>
-            <p class="diagram-hint quiet" data-part="diagram-hint">{ hint.as_deref().unwrap_or(t!("sequence-hint")) }</p>
+            <p class="diagram-hint quiet" data-part="diagram-hint">
+                { hint.as_deref().unwrap_or(t!("sequence-hint")) }
+            </p>
         </section>
     }
 }
@@ -76,6 +81,7 @@ fn describe_event(run: &Run, number: u64) -> Option<String> {
     Some(format!("#{number} · {} · {sentence}", i18n::time(time.0)))
 }
 
+/// The [`Chart`] of the sequence diagram, whose items are events.
 #[derive(Default)]
 struct Sequence {
     transcript: RefCell<Transcript>,
@@ -114,12 +120,14 @@ impl Chart for Sequence {
     fn destination(&self, run: &Run, number: u64, time_us: u64) -> Option<(u64, Selection)> {
         let summaries = run.event_index()?.summaries();
         let event = run.event_at(number)?;
+
         if let EventKind::Delivered { message, .. } | EventKind::Lost { message, .. } = event.kind
             && let Some(cause) = event.cause
             && time_us < summaries.get(cause as usize)?.time.0.midpoint(event.time.0)
         {
             return Some((cause + 1, Selection::Message(message)));
         }
+
         let lane = summaries.get(number as usize)?.lane();
         let selection = lane.map(|lane| Selection::from_lane(lane, run.server_lanes()));
         Some((number + 1, selection.unwrap_or_default()))

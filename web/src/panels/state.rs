@@ -24,7 +24,9 @@ pub(crate) fn StateMachinePanel(ui: &UiContext) -> Html {
                 <p class="quiet">{ t!("panel-no-keys") }</p>
             } else {
                 { table(ui, t!("panel-state"), &view.servers, &view.keys) }
-                if view.omitted_keys > 0 { <p class="quiet">{ t!("panel-more-keys", count = view.omitted_keys) }</p> }
+                if view.omitted_keys > 0 {
+                    <p class="quiet">{ t!("panel-more-keys", count = view.omitted_keys) }</p>
+                }
                 <p class="panel-foot quiet">{ t!("panel-state-hint") }</p>
             }
             <div data-part="indexes">

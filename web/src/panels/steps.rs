@@ -33,6 +33,7 @@ fn StepList(props: &StepListProps) -> Html {
         |counterexample, run, _| counterexample.step_at(run.moment()),
     );
     let has_chosen = use_state_eq(|| false);
+
     // Playback stops at the failure, but the step to read first is the one that caused it.
     let is_at_failure = current.is_none_or(|index| index + 1 == steps.len());
     let decisive = steps.iter().position(|step| step.objection.is_some());
@@ -40,12 +41,16 @@ fn StepList(props: &StepListProps) -> Html {
         Some(index) if is_at_failure && !*has_chosen => index,
         _ => current.unwrap_or(steps.len().saturating_sub(1)),
     };
+
     let item = |(index, step): (usize, &CounterexampleStep)| {
-        let (player, event, has_chosen) = (props.player.clone(), step.event, has_chosen.setter());
+        let player = props.player.clone();
+        let has_chosen = has_chosen.setter();
+        let event = step.event;
         let onclick = Callback::from(move |_: MouseEvent| {
             has_chosen.set(true);
             player.pause_after_event(event);
         });
+
         let class = classes!(decisive_class(step), (index == open).then_some("is-open"));
         html! {
             <li key={index} {class}>
@@ -61,11 +66,14 @@ fn StepList(props: &StepListProps) -> Html {
             </li>
         }
     };
+
     html! {
         <>
             <ol class="cause-steps">{ for steps.iter().enumerate().map(item) }</ol>
             if let Some(step) = steps.get(open) {
-                <p class={classes!("open-step", decisive_class(step))} aria-hidden="true">{ step_text(step) }</p>
+                <p class={classes!("open-step", decisive_class(step))} aria-hidden="true">
+                    { step_text(step) }
+                </p>
             }
         </>
     }

@@ -1,13 +1,16 @@
 //! Panel that lists the simulation's next events, such as message deliveries and timeouts. The user
 //! can make an event happen now, and can hold back, release or drop a message.
 
+use raftworks_sim::Action;
 use raftworks_view::panels::upcoming;
 use raftworks_view::panels::upcoming::{UpcomingButton, UpcomingRow, upcoming_events};
 use raftworks_view::selection::Selection;
 use raftworks_view::t;
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::components::{UiContext, button, use_player};
+use crate::platform;
 
 /// Lists the upcoming events.
 #[component]
@@ -17,7 +20,10 @@ pub(crate) fn UpcomingEvents(ui: &UiContext) -> Html {
     });
     html! {
         <section class="panel next" data-part="coming" aria-label={t!("panel-next")}>
-            <ol class="next-rows" onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}>
+            <ol
+                class="next-rows"
+                onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}
+            >
                 { for view.rows.iter().map(|row| upcoming_row(ui, row)) }
             </ol>
             <p class="panel-foot quiet">
@@ -35,6 +41,7 @@ fn upcoming_row(ui: &UiContext, row: &UpcomingRow) -> Html {
         .in_us
         .map_or(t!("panel-waits").to_owned(), upcoming::format_delay);
     let class = classes!("next-row", row.class, is_selected.then_some("selected"));
+
     let text = html! {
         <>
             <span class="next-when" title={row.time.clone()}>{ when }</span>
@@ -57,18 +64,23 @@ fn upcoming_row(ui: &UiContext, row: &UpcomingRow) -> Html {
             </button>
         }
     };
+
     html! {
         <li key={row.key.clone()} {class} data-next={row.class}>
             { line }
             <span class="next-actions">
-                { for row.buttons.iter().map(|(kind, action)| {
-                    let (label, title) = upcoming::button_labels(*kind);
-                    let (player, action) = (ui.player.clone(), action.clone());
-                    button(label, action_name(*kind), title, Callback::from(move |()| player.act(action.clone())))
-                }) }
+                { for row.buttons.iter().map(|(kind, action)| action_button(ui, *kind, action)) }
             </span>
         </li>
     }
+}
+
+fn action_button(ui: &UiContext, kind: UpcomingButton, action: &Action) -> Html {
+    let (label, title) = upcoming::button_labels(kind);
+    let player = ui.player.clone();
+    let action = action.clone();
+    let onclick = Callback::from(move |()| player.act(action.clone()));
+    button(label, action_name(kind), title, onclick)
 }
 
 fn action_name(kind: UpcomingButton) -> &'static str {
@@ -80,31 +92,27 @@ fn action_name(kind: UpcomingButton) -> &'static str {
     }
 }
 
-/// Moves the focus to the previous or next row on Up or Down.
+/// Moves the focus on Up or Down to the nearest row in that direction that has a button.
 fn move_focus(event: &KeyboardEvent) {
-    let down = match event.key().as_str() {
-        "ArrowDown" => true,
-        "ArrowUp" => false,
+    let neighbor: fn(&Element) -> Option<Element> = match event.key().as_str() {
+        "ArrowDown" => Element::next_element_sibling,
+        "ArrowUp" => Element::previous_element_sibling,
         _ => return,
     };
-    let Some(focused) = event.target_dyn_into::<web_sys::Element>() else {
+    let Some(focused) = event.target_dyn_into::<Element>() else {
         return;
     };
-    let row = focused.closest("li").ok().flatten();
-    let mut next = row;
-    loop {
-        next = next.and_then(|row| {
-            if down {
-                row.next_element_sibling()
-            } else {
-                row.previous_element_sibling()
-            }
-        });
-        let Some(row) = &next else { return };
-        if let Ok(Some(first)) = row.query_selector("button") {
+    let Ok(Some(mut row)) = focused.closest("li") else {
+        return;
+    };
+
+    while let Some(next) = neighbor(&row) {
+        if let Ok(Some(first_button)) = next.query_selector("button") {
             event.prevent_default();
             event.stop_propagation();
-            return crate::platform::focus(&first);
+            platform::focus(&first_button);
+            return;
         }
+        row = next;
     }
 }

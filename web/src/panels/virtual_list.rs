@@ -18,6 +18,10 @@ use crate::platform::SizeWatcher;
 /// Without it, the browser moves a fully scrolled list whenever its container grows, for example
 /// when the caption above gets shorter. That would be mistaken for scrolling by the user.
 const BOTTOM_PADDING_PX: f64 = 120.0;
+/// The largest change of the scroll offset that does not count as scrolling by the user.
+const SCROLL_TOLERANCE_PX: f64 = 1.5;
+/// Number of rows to render until the container has been measured.
+const INITIAL_ROWS: u64 = 12;
 
 /// DOM references and scroll state of a virtualized list.
 #[derive(Clone)]
@@ -38,23 +42,24 @@ pub(crate) struct ListHandle {
 /// Creates the state for a list whose rows are `row_px` CSS pixels tall.
 #[hook]
 pub(crate) fn use_list(row_px: f64) -> ListHandle {
-    let (container, spacer) = (use_node_ref(), use_node_ref());
+    let container = use_node_ref();
+    let spacer = use_node_ref();
     let first = use_state_eq(|| None::<u64>);
-    let count = use_state_eq(|| 12_u64);
+    let count = use_state_eq(|| INITIAL_ROWS);
     let last_scroll_top = use_memo((), |()| Cell::new(0.0));
-    {
-        let (container, count) = (container.clone(), count.setter());
-        use_effect_with((), move |()| {
-            let element = container.cast::<Element>();
-            let watcher = element.and_then(|element| {
-                SizeWatcher::watch(&element, move |_, height| {
-                    // One extra row may be partly visible.
-                    count.set((height / row_px).floor().max(1.0) as u64 + 1);
-                })
-            });
-            move || drop(watcher)
+
+    let watched = container.clone();
+    let set_count = count.setter();
+    use_effect_with((), move |()| {
+        let watcher = watched.cast::<Element>().and_then(|element| {
+            SizeWatcher::watch(&element, move |_, height| {
+                // One extra row may be partly visible.
+                set_count.set((height / row_px).floor().max(1.0) as u64 + 1);
+            })
         });
-    }
+        move || drop(watcher)
+    });
+
     ListHandle {
         container,
         spacer,
@@ -78,18 +83,22 @@ impl ListHandle {
     /// Wraps the visible rows in the spacer element. Call this last.
     pub(crate) fn wrap_rows(&self, shown: Html) -> Html {
         html! {
-            <div class="rows-whole" ref={self.spacer.clone()}><div class="rows-shown">{ shown }</div></div>
+            <div class="rows-whole" ref={self.spacer.clone()}>
+                <div class="rows-shown">{ shown }</div>
+            </div>
         }
     }
 
     /// Returns a handler that updates the first visible row when the user scrolls.
     pub(crate) fn onscroll(&self, total: u64) -> Callback<Event> {
         let rows = self.rows(total);
-        let (first, last_scroll_top) = (self.first.clone(), Rc::clone(&self.last_scroll_top));
+        let first = self.first.clone();
+        let last_scroll_top = Rc::clone(&self.last_scroll_top);
+
         Callback::from(move |event: Event| {
             if let Some(container) = event.target_dyn_into::<Element>() {
                 let top = f64::from(container.scroll_top());
-                if (top - last_scroll_top.get()).abs() > 1.5 {
+                if (top - last_scroll_top.get()).abs() > SCROLL_TOLERANCE_PX {
                     last_scroll_top.set(top);
                     first.set(Some(rows.first_row_at(top)));
                 }
@@ -105,13 +114,17 @@ impl ListHandle {
         let Some(container) = self.container.cast::<Element>() else {
             return;
         };
-        let user_scrolled =
-            (f64::from(container.scroll_top()) - self.last_scroll_top.get()).abs() > 1.5;
+
+        // Measure this first, because resizing the spacer can move the scroll bar too.
+        let moved_px = (f64::from(container.scroll_top()) - self.last_scroll_top.get()).abs();
+        let user_scrolled = moved_px > SCROLL_TOLERANCE_PX;
+
         let rows = self.rows(total);
         if let Some(spacer) = self.spacer.cast::<HtmlElement>() {
             let height = format!("{}px", (rows.height_px() + BOTTOM_PADDING_PX) as u64);
             let _ = spacer.style().set_property("height", &height);
         }
+
         if user_scrolled {
             return;
         }

@@ -3,12 +3,14 @@
 use web_sys::Element;
 
 use super::media_queries::media;
-use super::{Listener, document, window};
+use super::{Listener, document, root_attribute, window};
+
+/// The media query that matches while the system is in dark mode.
+const DARK_MODE_QUERY: &str = "(prefers-color-scheme: dark)";
 
 /// Sets the theme to `light` or `dark`. `None` follows the system setting.
 pub fn set_theme(theme: Option<&str>) {
-    let root = document().and_then(|document| document.document_element());
-    if let Some(root) = root {
+    if let Some(root) = document().and_then(|document| document.document_element()) {
         let _ = match theme {
             Some(theme) => root.set_attribute("data-theme", theme),
             None => root.remove_attribute("data-theme"),
@@ -31,17 +33,14 @@ pub fn cycle_theme() {
 ///
 /// Colors only change when this pair does, so it can serve as a cache key.
 pub fn theme() -> (Option<String>, bool) {
-    let root = document().and_then(|document| document.document_element());
-    let chosen = root.and_then(|root| root.get_attribute("data-theme"));
-    (
-        chosen,
-        media("(prefers-color-scheme: dark)").is_some_and(|query| query.matches()),
-    )
+    let chosen = root_attribute("data-theme");
+    let prefers_dark = media(DARK_MODE_QUERY).is_some_and(|query| query.matches());
+    (chosen, prefers_dark)
 }
 
 /// Calls `changed` when the system switches between light and dark mode.
 pub fn on_system_theme(changed: impl Fn() + 'static) -> Option<Listener> {
-    let query = media("(prefers-color-scheme: dark)")?;
+    let query = media(DARK_MODE_QUERY)?;
     Some(Listener::new(&query, "change", move |_| changed()))
 }
 

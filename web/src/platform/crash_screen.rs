@@ -26,8 +26,10 @@ pub fn set_unsaved_file(name: &str, file: Option<(&str, &str)>) {
 
 fn call_guard(method: &str, text: &str) {
     let Some(window) = window() else { return };
-    let guard = Reflect::get(&window, &"raftworksGuard".into());
-    let Ok(guard) = guard else { return };
+    let Ok(guard) = Reflect::get(&window, &"raftworksGuard".into()) else {
+        return;
+    };
+
     if let Ok(function) = Reflect::get(&guard, &method.into())
         && let Some(function) = function.dyn_ref::<Function>()
     {

@@ -31,6 +31,8 @@ impl TaskTimer {
         if self.is_pending() {
             return;
         }
+
+        // The slot owns the timer, so a strong reference would keep a dropped timer running.
         let slot = Rc::downgrade(&self.0);
         let timer = Timeout::new(delay_ms, move || {
             // We are inside the timer's own callback, so defer dropping it.

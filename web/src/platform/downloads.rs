@@ -16,13 +16,16 @@ pub fn announce_build() {
 pub async fn fetch_text(url: &str) -> Option<String> {
     let window = window()?;
     let response = call_async(&window, "fetch", &Array::of1(&url.into())).await?;
-    Reflect::get(&response, &"ok".into())
-        .ok()
-        .filter(JsValue::is_truthy)?;
-    let text = call_async(&response, "text", &Array::new()).await?;
-    text.as_string()
+    let is_ok = Reflect::get(&response, &"ok".into()).ok()?.is_truthy();
+    if !is_ok {
+        return None;
+    }
+    call_async(&response, "text", &Array::new())
+        .await?
+        .as_string()
 }
 
+/// Calls a method that returns a promise, and waits for its value. Returns `None` on any failure.
 async fn call_async(object: &JsValue, method: &str, arguments: &Array) -> Option<JsValue> {
     let method: Function = Reflect::get(object, &method.into()).ok()?.dyn_into().ok()?;
     let promise: Promise = method.apply(object, arguments).ok()?.dyn_into().ok()?;
@@ -33,9 +36,9 @@ async fn call_async(object: &JsValue, method: &str, arguments: &Array) -> Option
 /// outside an embed.
 pub async fn recording_from_element() -> Option<String> {
     let window = window()?;
-    let promise = Reflect::get(&window, &"raftworksRecording".into()).ok()?;
-    let text = JsFuture::from(promise.dyn_into::<Promise>().ok()?).await;
-    text.ok()?.as_string()
+    let recording = Reflect::get(&window, &"raftworksRecording".into()).ok()?;
+    let promise: Promise = recording.dyn_into().ok()?;
+    JsFuture::from(promise).await.ok()?.as_string()
 }
 
 /// Adds a style sheet to the page unless it is there already, and waits until it applies. Returns
@@ -46,6 +49,7 @@ pub async fn load_style_sheet(url: &str) -> Option<()> {
     if document.query_selector(&selector).ok()?.is_some() {
         return Some(());
     }
+
     let link = document.create_element("link").ok()?;
     link.set_attribute("rel", "stylesheet").ok()?;
     link.set_attribute("href", url).ok()?;
@@ -53,8 +57,11 @@ pub async fn load_style_sheet(url: &str) -> Option<()> {
         let _ = link.add_event_listener_with_callback("load", &resolve);
         let _ = link.add_event_listener_with_callback("error", &reject);
     });
+
     let head = document.query_selector("head").ok()??;
     head.append_child(&link).ok()?;
     JsFuture::from(loaded).await.ok()?;
+
+    // Only a sheet that has loaded is marked, so the next call retries one that has failed.
     link.set_attribute("data-loaded", "").ok()
 }

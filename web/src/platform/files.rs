@@ -1,7 +1,8 @@
 //! Saves text as a download, and reads files that the user opens.
 
-use js_sys::Array;
+use js_sys::{Array, Uint8Array};
 use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, HtmlElement, Url};
 
 use super::document;
@@ -20,18 +21,20 @@ fn save(name: &str, blob: &Blob) {
     let Ok(url) = Url::create_object_url_with_blob(blob) else {
         return;
     };
+
     let link = document().and_then(|document| document.create_element("a").ok());
     if let Some(link) = link.and_then(|link| link.dyn_into::<HtmlElement>().ok()) {
         let _ = link.set_attribute("href", &url);
         let _ = link.set_attribute("download", name);
         link.click();
     }
+
     // The download has started, and the browser holds its own reference to the blob.
     let _ = Url::revoke_object_url(&url);
 }
 
 /// Reads a file. Returns `None` if the read fails.
 pub async fn read_file(file: &web_sys::Blob) -> Option<Vec<u8>> {
-    let bytes = wasm_bindgen_futures::JsFuture::from(file.array_buffer());
-    Some(js_sys::Uint8Array::new(&bytes.await.ok()?).to_vec())
+    let buffer = JsFuture::from(file.array_buffer()).await.ok()?;
+    Some(Uint8Array::new(&buffer).to_vec())
 }

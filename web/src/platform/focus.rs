@@ -6,11 +6,15 @@ use std::cell::RefCell;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement};
 
-use super::document;
+use super::{document, window};
 
 /// Focuses an HTML or SVG element.
 pub fn focus(element: &Element) {
     let _ = element.unchecked_ref::<HtmlElement>().focus();
+}
+
+fn active_element() -> Option<Element> {
+    document()?.active_element()
 }
 
 thread_local! {
@@ -46,23 +50,19 @@ pub fn take_type_ahead() -> String {
 
 /// Returns whether the focused element matches `:focus-visible`, which indicates keyboard use.
 pub fn has_visible_focus() -> bool {
-    let active = document().and_then(|document| document.active_element());
-    active.is_some_and(|active| active.matches(":focus-visible") == Ok(true))
+    active_element().is_some_and(|active| active.matches(":focus-visible") == Ok(true))
 }
 
 /// Removes the focus from the focused button, unless it is inside a dialog or has the attribute
 /// `data-keeps-focus`.
 pub fn blur_focused_button() {
-    let active = document().and_then(|document| document.active_element());
-    let button = active.filter(|active| matches!(active.tag_name().as_str(), "BUTTON" | "SUMMARY"));
-    if let Some(button) = button
-        && button
-            .closest("dialog, [data-keeps-focus]")
-            .ok()
-            .flatten()
-            .is_none()
-    {
-        let _ = button.unchecked_ref::<HtmlElement>().blur();
+    let Some(active) = active_element() else {
+        return;
+    };
+    let is_button = matches!(active.tag_name().as_str(), "BUTTON" | "SUMMARY");
+    let keeps_focus = matches!(active.closest("dialog, [data-keeps-focus]"), Ok(Some(_)));
+    if is_button && !keeps_focus {
+        let _ = active.unchecked_ref::<HtmlElement>().blur();
     }
 }
 
@@ -75,6 +75,7 @@ pub fn cycle_focus(selector: &str, back: bool) {
     let Ok(elements) = document.query_selector_all(selector) else {
         return;
     };
+
     let item = |index: u32| elements.item(index)?.dyn_into::<Element>().ok();
     let active = document.active_element();
     let count = elements.length();
@@ -85,13 +86,15 @@ pub fn cycle_focus(selector: &str, back: bool) {
         None if back => count.saturating_sub(1),
         None => 0,
     };
-    if let Some(element) = next.checked_rem(count).and_then(item) {
-        focus(&element);
-        let options = web_sys::EventInit::new();
-        options.set_bubbles(true);
-        if let Ok(event) = web_sys::Event::new_with_event_init_dict("select", &options) {
-            let _ = element.dispatch_event(&event);
-        }
+    let Some(element) = next.checked_rem(count).and_then(item) else {
+        return;
+    };
+
+    focus(&element);
+    let options = web_sys::EventInit::new();
+    options.set_bubbles(true);
+    if let Ok(event) = web_sys::Event::new_with_event_init_dict("select", &options) {
+        let _ = element.dispatch_event(&event);
     }
 }
 
@@ -103,13 +106,12 @@ pub fn close_menus(except: Option<&web_sys::Node>) {
     let Ok(open) = document.query_selector_all(".menu[open]") else {
         return;
     };
+
     let menus = (0..open.length()).filter_map(|index| open.item(index)?.dyn_into::<Element>().ok());
     for menu in menus.filter(|menu| !menu.contains(except)) {
-        let active = document.active_element();
-        let inside = active.is_some_and(|active| menu.contains(Some(&active)));
+        let had_focus = active_element().is_some_and(|active| menu.contains(Some(&active)));
         let _ = menu.remove_attribute("open");
-        let summary = menu.query_selector("summary").ok().flatten();
-        if let Some(summary) = summary.filter(|_| inside) {
+        if had_focus && let Ok(Some(summary)) = menu.query_selector("summary") {
             focus(&summary);
         }
     }
@@ -120,21 +122,22 @@ pub fn close_menus(except: Option<&web_sys::Node>) {
 /// That is its current contents while it has the focus, and `value` otherwise, so that a re-render
 /// never overwrites what the user is typing.
 pub fn value_unless_focused(id: &str, value: &str) -> String {
-    let active = document().and_then(|document| document.active_element());
-    let field = active.filter(|element| element.id() == id);
-    let field = field.and_then(|element| element.dyn_into::<HtmlInputElement>().ok());
-    field.map_or_else(|| value.to_owned(), |field| field.value())
+    active_element()
+        .filter(|element| element.id() == id)
+        .and_then(|element| element.dyn_into::<HtmlInputElement>().ok())
+        .map_or_else(|| value.to_owned(), |field| field.value())
 }
 
 /// Returns whether the focus is on something outside `element`.
 pub fn has_focus_elsewhere(element: &Element) -> bool {
     // In an iframe, assume that the user is busy with the host page until the frame gets the focus.
-    let window = super::window();
     let is_framed =
-        window.is_some_and(|window| window.parent().ok().flatten().as_ref() != Some(&window));
+        window().is_some_and(|window| window.parent().ok().flatten().as_ref() != Some(&window));
     if is_framed && document().is_some_and(|document| !document.has_focus().unwrap_or(true)) {
         return true;
     }
-    let active = document().and_then(|document| document.active_element());
-    active.is_some_and(|active| active.tag_name() != "BODY" && !element.contains(Some(&active)))
+
+    // The body is the active element when nothing has the focus.
+    active_element()
+        .is_some_and(|active| active.tag_name() != "BODY" && !element.contains(Some(&active)))
 }

@@ -1,5 +1,5 @@
-//! Uses CSS media queries to learn about the user's device, such as whether the screen is narrow,
-//! whether it is a touchscreen, and whether the user prefers reduced motion.
+//! Uses CSS media queries to learn about the user's device, such as whether it has a touchscreen,
+//! and whether the user prefers reduced motion.
 
 use super::window;
 

@@ -65,6 +65,11 @@ pub fn document() -> Option<Document> {
     window()?.document()
 }
 
+/// Returns the first element of the document that matches a CSS selector.
+pub fn query_selector(selector: &str) -> Option<Element> {
+    document()?.query_selector(selector).ok()?
+}
+
 /// Dispatches a custom event with this name on the window.
 pub fn dispatch_event(name: &str) {
     if let (Some(window), Ok(event)) = (window(), web_sys::CustomEvent::new(name)) {
@@ -84,11 +89,9 @@ pub fn show_error(root: &Element, reason: &str) {
 /// Returns the elapsed time of the placeholder animation that plays while the application loads, in
 /// milliseconds.
 pub fn placeholder_elapsed_ms() -> Option<f64> {
-    let animation = document()?.get_animations().get(0);
-    animation
-        .dyn_into::<web_sys::Animation>()
-        .ok()?
-        .current_time()
+    let animations = document()?.get_animations();
+    let animation: web_sys::Animation = animations.get(0).dyn_into().ok()?;
+    animation.current_time()
 }
 
 /// Returns the servers that the user has tapped in the placeholder. `static/guard.js` records them.
@@ -99,8 +102,9 @@ pub fn placeholder_taps() -> Vec<u64> {
 
 /// Returns the milliseconds since the page started loading, from `performance.now()`.
 pub fn now_ms() -> f64 {
-    let performance = window().and_then(|window| window.performance());
-    performance.map_or(0.0, |performance| performance.now())
+    window()
+        .and_then(|window| window.performance())
+        .map_or(0.0, |performance| performance.now())
 }
 
 /// Reads an attribute of `<html>`.
@@ -110,18 +114,20 @@ fn root_attribute(name: &str) -> Option<String> {
 
 /// Returns whether shortcuts use ⌘ instead of Ctrl, as on Apple's systems.
 pub fn has_command_key() -> bool {
-    let platform = window().and_then(|window| window.navigator().platform().ok());
-    platform.is_some_and(|name| name.starts_with("Mac") || name.starts_with("iP"))
+    // "iP" covers the iPhone, the iPad and the iPod.
+    window()
+        .and_then(|window| window.navigator().platform().ok())
+        .is_some_and(|name| name.starts_with("Mac") || name.starts_with("iP"))
 }
 
 /// Scrolls the first element that matches `selector` into view, by the smallest possible distance.
 pub fn scroll_into_view(selector: &str) {
-    let element = document().and_then(|document| document.query_selector(selector).ok()?);
+    let Some(element) = query_selector(selector) else {
+        return;
+    };
     let options = web_sys::ScrollIntoViewOptions::new();
     options.set_block(web_sys::ScrollLogicalPosition::Nearest);
-    if let Some(element) = element {
-        element.scroll_into_view_with_scroll_into_view_options(&options);
-    }
+    element.scroll_into_view_with_scroll_into_view_options(&options);
 }
 
 /// Returns whether the page is hidden, for example in a background tab.
@@ -144,11 +150,13 @@ pub fn copy_to_clipboard(text: &str, done: impl FnOnce(bool) + 'static) {
     let Some(window) = window() else {
         return done(false);
     };
+
     let clipboard = Reflect::get(&window.navigator(), &"clipboard".into());
     // The Clipboard API only exists in secure contexts.
     if clipboard.is_ok_and(|clipboard| clipboard.is_undefined()) {
         return done(false);
     }
+
     let written = window.navigator().clipboard().write_text(text);
     wasm_bindgen_futures::spawn_local(async move {
         done(wasm_bindgen_futures::JsFuture::from(written).await.is_ok());
@@ -164,8 +172,10 @@ pub fn pixel_ratio() -> f64 {
 
 /// Inserts text into the focused field as if it were typed. Returns whether that succeeded.
 pub fn insert_text(text: &str) -> bool {
-    let document = document().and_then(|document| document.dyn_into::<HtmlDocument>().ok());
-    let typed = document
-        .map(|document| document.exec_command_with_show_ui_and_value("insertText", false, text));
-    matches!(typed, Some(Ok(true)))
+    let Some(Ok(document)) = document().map(JsCast::dyn_into::<HtmlDocument>) else {
+        return false;
+    };
+    let show_ui = false;
+    let typed = document.exec_command_with_show_ui_and_value("insertText", show_ui, text);
+    matches!(typed, Ok(true))
 }

@@ -23,6 +23,7 @@ impl VisibilityWatcher {
                 changed(entry.is_intersecting());
             }
         });
+
         let observer = IntersectionObserver::new(closure.as_ref().unchecked_ref()).ok()?;
         observer.observe(element);
         Some(VisibilityWatcher {
@@ -55,6 +56,7 @@ impl SizeWatcher {
                 changed(area.width(), area.height());
             }
         });
+
         let observer = ResizeObserver::new(closure.as_ref().unchecked_ref()).ok()?;
         observer.observe(element);
         Some(SizeWatcher {

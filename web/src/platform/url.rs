@@ -8,14 +8,17 @@ use super::{document, root_attribute, window};
 /// Returns the URL's fragment, without `#`. A `srcdoc` frame has no URL, so the element passes
 /// the fragment in `data-fragment`.
 pub fn fragment() -> String {
-    let hash = root_attribute("data-fragment").or_else(|| window()?.location().hash().ok());
-    hash.unwrap_or_default().trim_start_matches('#').to_owned()
+    let hash = root_attribute("data-fragment")
+        .or_else(|| window()?.location().hash().ok())
+        .unwrap_or_default();
+    hash.trim_start_matches('#').to_owned()
 }
 
 /// Returns the URL's query, without `?`. In a `srcdoc` frame it is in `data-query`.
 pub fn query() -> String {
-    let search = root_attribute("data-query").or_else(|| window()?.location().search().ok());
-    let search = search.unwrap_or_default();
+    let search = root_attribute("data-query")
+        .or_else(|| window()?.location().search().ok())
+        .unwrap_or_default();
     search.trim_start_matches('?').to_owned()
 }
 
@@ -35,6 +38,7 @@ pub fn set_fragment(fragment: &str, push: bool) {
     let Some(Ok(history)) = window().map(|window| window.history()) else {
         return;
     };
+
     // If the browser rejects the update, the URL simply stays as it is.
     let _ = if push {
         history.push_state_with_url(&JsValue::NULL, "", Some(&url))
@@ -51,18 +55,18 @@ pub fn playground_url(fragment: &str) -> String {
     let Some(base) = document().and_then(|document| document.base_uri().ok().flatten()) else {
         return String::new();
     };
+
     let playground = root_attribute("data-playground");
-    let url = Url::new_with_base(playground.as_deref().unwrap_or_default(), &base).ok();
-    let Some(url) = url.filter(|_| playground.as_deref() != Some("")) else {
-        return format!("#{fragment}");
-    };
-    format!("{}{}#{fragment}", url.origin(), url.pathname())
+    let is_hosted = playground.as_deref() != Some("");
+    match Url::new_with_base(playground.as_deref().unwrap_or_default(), &base) {
+        Ok(url) if is_hosted => format!("{}{}#{fragment}", url.origin(), url.pathname()),
+        _ => format!("#{fragment}"),
+    }
 }
 
 /// Returns the absolute URL of a page of the site, given relative to the playground.
 pub fn site_url(path: &str) -> String {
-    let url = Url::new_with_base(path, &playground_url(""));
-    url.map_or_else(|_| path.to_owned(), |url| url.href())
+    Url::new_with_base(path, &playground_url("")).map_or_else(|_| path.to_owned(), |url| url.href())
 }
 
 #[wasm_bindgen]

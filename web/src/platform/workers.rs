@@ -24,6 +24,7 @@ impl WebWorker {
         let options = WorkerOptions::new();
         Reflect::set(&options, &"type".into(), &"module".into()).ok()?;
         let worker = web_sys::Worker::new_with_options("worker.js", &options).ok()?;
+
         let on_message = Rc::new(on_message);
         let listeners = ["message", "error"].map(|name| {
             let on_message = Rc::clone(&on_message);
@@ -31,6 +32,7 @@ impl WebWorker {
                 on_message(event.dyn_ref().map(MessageEvent::data).unwrap_or_default());
             })
         });
+
         Some(WebWorker {
             worker,
             _listeners: listeners,
@@ -74,8 +76,7 @@ impl<W, J> WorkerPool<W, J> {
 
     /// Returns the indexes of the slots without a job.
     pub fn idle_slots(&self) -> Vec<usize> {
-        let indexes = 0..self.slots.len();
-        indexes
+        (0..self.slots.len())
             .filter(|&index| self.slots[index].job.is_none())
             .collect()
     }
@@ -95,6 +96,7 @@ impl<W, J> WorkerPool<W, J> {
         let slot = &mut self.slots[index];
         assert!(slot.job.is_none(), "the slot is busy");
         slot.job = Some(job);
+
         if slot.worker.is_none() {
             slot.worker = start();
         }

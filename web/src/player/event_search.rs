@@ -55,13 +55,8 @@ impl Player {
 
     /// Calls `f` with the indexes of the matching events, or with `None` if the filter is empty.
     pub fn with_matches<T>(&self, f: impl FnOnce(Option<&[u32]>) -> T) -> T {
-        f(self
-            .0
-            .search
-            .borrow()
-            .scan
-            .as_ref()
-            .map(EventSearch::matches))
+        let search = self.0.search.borrow();
+        f(search.scan.as_ref().map(EventSearch::matches))
     }
 
     /// Changes the filter and starts the search again.
@@ -76,6 +71,7 @@ impl Player {
         };
         search.slice_fn = Some(|player, ()| player.search_slice());
         drop(search);
+
         self.search_slice();
     }
 
@@ -91,6 +87,7 @@ impl Player {
         let (Some(slice), Some(scan)) = (search.slice_fn, &search.scan) else {
             return;
         };
+
         let frontier = self.with(|run, _| run.frontier());
         let is_behind = scan.checked_count() < frontier || search.generation != self.generation();
         if is_behind && search.visible {
@@ -112,6 +109,7 @@ impl Player {
             self.with(|run, _| scan.advance(run, SLICE_WORK));
         }
         drop(search);
+
         self.mark_changed(Change::Progress);
         self.schedule_search();
     }
@@ -150,10 +148,12 @@ mod tests {
         player.edit_filter(|filter| filter.category = Some(EventCategory::Actions));
         finish(&player);
         assert_eq!(player.search_status().match_count, 1);
+
         player.seek_time(1_000_000);
         player.act(parse_action("restart down").unwrap());
         finish(&player);
         assert_eq!(player.search_status().match_count, 2);
+
         player.edit_filter(|filter| filter.category = None);
         player.with_matches(|matches| assert_eq!(matches, None));
     }

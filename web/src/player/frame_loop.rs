@@ -24,6 +24,7 @@ pub(super) struct FrameLoop {
     is_out_of_view: bool,
     /// The timestamp of the previous frame, if playback was running then.
     last_frame_ms: Option<f64>,
+    /// The script time of recent frames, the latest last.
     script_ms: VecDeque<f64>,
     /// Subscriptions that last as long as the player.
     guards: Vec<Box<dyn Any>>,
@@ -35,6 +36,7 @@ impl Player {
         let Some(document) = platform::document() else {
             return;
         };
+
         let on_visibility = self.weak_callback(|player, ()| player.update_visibility());
         let visibility = Listener::new(&document, "visibilitychange", move |_| on_visibility(()));
 
@@ -90,6 +92,7 @@ impl Player {
         if !self.is_playing() || self.live().is_some_and(|live| live.is_busy()) {
             return;
         }
+
         let deadline_ms = platform::now_ms() + budget_ms;
         let is_over_budget = || platform::now_ms() > deadline_ms;
 
@@ -100,6 +103,7 @@ impl Player {
         let moment = playback.run().moment();
         playback.advance(elapsed_ms, is_self_paced, &is_over_budget);
         playback.announce(elapsed_ms, tab);
+
         if !playback.playhead().playing {
             self.mark_changed(Change::Command);
         } else if playback.run().moment() != moment {
@@ -107,6 +111,7 @@ impl Player {
         }
     }
 
+    /// Suspends or resumes the loop. The time in between does not count as playback time.
     fn update_visibility(&self) {
         self.0.frames.borrow_mut().last_frame_ms = None;
         if let Some(scheduler) = &self.0.frames.borrow().scheduler {
@@ -115,6 +120,7 @@ impl Player {
         self.request_redraw();
     }
 
+    /// Runs one animation frame, and requests the next if playback is running.
     fn frame(&self, time_ms: f64) {
         let started_ms = platform::now_ms();
         let last_ms = self.0.frames.borrow_mut().last_frame_ms.take();

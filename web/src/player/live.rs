@@ -57,7 +57,9 @@ impl Player {
         if self.tab() != Tab::Explore || self.shows_recording() {
             return None;
         }
-        Some(Rc::clone(&self.0.tabs.borrow().live.as_ref()?.0))
+        let tabs = self.0.tabs.borrow();
+        let (live, _) = tabs.live.as_ref()?;
+        Some(Rc::clone(live))
     }
 
     /// Shows the `playback` of `live` in Explore, in place of any earlier live cluster.

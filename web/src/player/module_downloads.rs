@@ -52,6 +52,7 @@ impl Player {
 
         self.count_downloads(|downloads| downloads.retrying += 1);
         on_failure();
+
         let mut delay_ms = FIRST_RETRY_DELAY_MS;
         loop {
             // `static/boot.js` or `static/embed.js` restarts if an update has removed the file.

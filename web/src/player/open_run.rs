@@ -47,10 +47,8 @@ impl Player {
     /// Opens the cluster of the first screen, in the current tab.
     pub fn open_introduction(&self) {
         let source = ScenarioSource::Text(scenarios::introduction::TEXT.to_owned());
-        self.open(
-            SavedRun::new(scenarios::introduction::run(), source),
-            HistoryStep::Open,
-        );
+        let saved = SavedRun::new(scenarios::introduction::run(), source);
+        self.open(saved, HistoryStep::Open);
     }
 
     /// Returns whether the current run is that of the first screen.
@@ -69,8 +67,11 @@ impl Player {
     pub fn open_in_explore(&self) {
         let copy = self.with(|run, _| sandbox::without_script(run));
         let time_us = self.playhead().time_us;
+
         self.switch_tab(Tab::Explore);
         self.show_own_run();
+
+        // Undo should return to Explore's run, but a run that is still unused is not kept.
         self.update(Playback::mark_visited);
         self.open(copy, HistoryStep::OpenInExplore);
         self.update(|playback| playback.jump_to(time_us));
@@ -95,17 +96,27 @@ impl Player {
     /// position. If the link is invalid, the player is unchanged.
     pub fn open_link(&self, fragment: &str) -> Result<(), LinkError> {
         let link = share_link::decode(fragment)?;
-        let is_chapter = matches!(link.source, ScenarioSource::BuiltIn(key) if scenarios::chapter(key).is_some());
-        let tab = share_link::tab(fragment, &[]);
-        let tab = tab.filter(|tab| *tab == Tab::BreakIt || (*tab == Tab::Learn && is_chapter));
-        self.open_decoded_link(link, tab.unwrap_or(Tab::Explore))
+
+        // Learn only shows chapters. Build and the labs do not open linked runs.
+        let is_chapter = match link.source {
+            ScenarioSource::BuiltIn(key) => scenarios::chapter(key).is_some(),
+            ScenarioSource::Text(_) => false,
+        };
+        let tab = match share_link::tab(fragment, &[]) {
+            Some(Tab::BreakIt) => Tab::BreakIt,
+            Some(Tab::Learn) if is_chapter => Tab::Learn,
+            _ => Tab::Explore,
+        };
+        self.open_decoded_link(link, tab)
     }
 
     fn open_decoded_link(&self, link: ShareLink, tab: Tab) -> Result<(), LinkError> {
         let run = link.unplayed_run()?;
+
         self.show_tab(tab);
         let step = self.undoable(HistoryStep::Open);
         self.update(|playback| playback.open_link(&link, run, step));
+
         self.replay_to(
             Position::Moment(link.moment),
             Box::new(move |player| player.update(|playback| playback.arrive_at(&link))),
@@ -122,6 +133,7 @@ impl Player {
         } else {
             self.open_embedded_run(embed);
         }
+
         self.update(|playback| playback.speed = embed.speed);
         if let Some(theme) = &embed.theme {
             platform::set_theme(Some(theme));
@@ -135,14 +147,20 @@ impl Player {
             (_, ScenarioSource::BuiltIn(key)) => self.open_scenario(key),
             (_, ScenarioSource::Text(text)) => drop(self.open_text(text)),
         }
-        if let Some(seed) = embed.seed.filter(|_| embed.link.is_none()) {
+
+        // A link has its own seed, on which its actions depend.
+        if embed.link.is_none()
+            && let Some(seed) = embed.seed
+        {
             self.restart(Some(seed));
         }
         if embed.start > Time(0) {
             self.start_at(embed.start, embed.link.is_some());
         }
+
         let settings = embed.clone();
         self.after_replay(move |player| player.update(|playback| playback.clip_run(&settings)));
+
         let is_interactive = embed.embedding.controls == EmbedControls::Full;
         self.update(|playback| playback.prompts.is_interactive = is_interactive);
     }
@@ -163,10 +181,12 @@ impl Player {
         if self.read(|playback| playback.origin) == Origin::Finished {
             return self.seek(0);
         }
+
         let seed = seed.unwrap_or(self.with(|run, _| run.seed()));
         if let Some(live) = self.live() {
             return live.restart(seed);
         }
+
         let scenario = self.with(|run, _| Arc::clone(run.scenario()));
         let fresh = Run::new(scenario, seed).with_event_index();
         let source = self.read(|playback| playback.source.clone());
@@ -182,7 +202,8 @@ impl Player {
 
     /// Returns `step` if the current tab lets the user return to a replaced run.
     fn undoable(&self, step: HistoryStep) -> Option<HistoryStep> {
-        (self.tab() == Tab::Explore && !self.0.tabs.borrow().is_embed).then_some(step)
+        let keeps_runs = self.tab() == Tab::Explore && !self.0.tabs.borrow().is_embed;
+        keeps_runs.then_some(step)
     }
 
     /// Returns the key of the current scenario, if it is a built-in one.
@@ -214,9 +235,8 @@ impl Player {
         }
         if let Some(recorded) = self.recording() {
             let name = recorded.example.unwrap_or(share_link::RECORDING_FILE);
-            return platform::playground_url(
-                &[share_link::RECORDING_PARAMETER, "=", name].concat(),
-            );
+            let fragment = [share_link::RECORDING_PARAMETER, "=", name].concat();
+            return platform::playground_url(&fragment);
         }
         platform::playground_url(&self.read(Playback::fragment))
     }
@@ -225,8 +245,6 @@ impl Player {
 /// Returns a run of `scenario` with its own seed, before the first event.
 fn unplayed(scenario: Scenario, source: ScenarioSource) -> SavedRun {
     let seed = scenario.seed;
-    SavedRun::new(
-        Run::new(Arc::new(scenario), seed).with_event_index(),
-        source,
-    )
+    let run = Run::new(Arc::new(scenario), seed).with_event_index();
+    SavedRun::new(run, source)
 }

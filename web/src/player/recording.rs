@@ -15,7 +15,9 @@ impl Player {
         if self.tab() != Tab::Explore {
             return None;
         }
-        Some(Rc::clone(&self.0.tabs.borrow().recording.as_ref()?.0))
+        let tabs = self.0.tabs.borrow();
+        let (recorded, _) = tabs.recording.as_ref()?;
+        Some(Rc::clone(recorded))
     }
 
     /// Returns whether the current tab shows a recording.
@@ -25,11 +27,13 @@ impl Player {
 
     /// Shows a recording in Explore, paused at its failure.
     pub fn open_recording(&self, recorded: RecordedRun) {
+        // A recording that replaces another one returns to the same tab when it is closed.
         let origin = if self.shows_recording() {
             self.close_recording()
         } else {
             self.tab()
         };
+
         let mut playback = Box::<Playback>::default();
         playback.load_finished(recorded.run.fork(), recorded.run.frontier_time().0);
         playback.pause_at(recorded.opening_moment());
@@ -101,11 +105,13 @@ mod tests {
         let player = player();
         player.open_recording(example());
         let recorded = (digest(&player), player.playhead());
+
         player.switch_tab(Tab::Build);
         player.update(|playback| playback.load_finished(example().run, 500_000));
         player.seek(10);
         player.act(parse_action("crash 2").unwrap());
         assert!(player.with(|run, _| run.moment() == 10 && run.actions().is_empty()));
+
         player.switch_tab(Tab::Explore);
         assert!(player.shows_recording());
         assert_eq!((digest(&player), player.playhead()), recorded);

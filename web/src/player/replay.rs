@@ -34,6 +34,13 @@ enum Task {
     },
 }
 
+/// The way in which a [`Task`] ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TaskEnd {
+    Arrived,
+    Canceled,
+}
+
 impl Player {
     /// Returns the progress of the current replay in percent, if there is one.
     pub fn replay_progress(&self) -> Option<u64> {
@@ -44,12 +51,14 @@ impl Player {
                 Position::Time(time_us) => (self.playhead().time_us, time_us),
             },
         };
+
+        // Work that is still in progress never shows as complete.
         Some((done.saturating_mul(100) / total.max(1)).min(99))
     }
 
     /// Stops the current replay at the event that it has reached, and stops loading a recording.
     pub fn cancel_replay(&self) {
-        self.end_task(false);
+        self.end_task(TaskEnd::Canceled);
     }
 
     /// Calls `then` once no replay is in progress, which is usually at once.
@@ -85,16 +94,19 @@ impl Player {
     pub(super) fn replay_to(&self, target: Position, on_arrival: Continuation) {
         self.cancel_replay();
         self.pause();
+
         let on_end = Vec::new();
         self.0.loader.borrow_mut().task = Some(Task::Replay { on_arrival, on_end });
         self.replay_slice(target, &|events| events >= IMMEDIATE_EVENTS);
     }
 
+    /// Seeks toward `target` within a budget, and schedules the next slice if that was not enough.
     fn replay_slice(&self, target: Position, is_over_budget: &dyn Fn(u64) -> bool) {
         self.update(|playback| playback.seek_within(target, is_over_budget));
         if self.read(Playback::seek_target).is_none() {
-            return self.end_task(true);
+            return self.end_task(TaskEnd::Arrived);
         }
+
         let next = self.weak_callback(|player, ()| player.continue_replay());
         self.0.loader.borrow().timer.schedule(0, move || next(()));
     }
@@ -108,14 +120,15 @@ impl Player {
         self.replay_slice(target, &|_| platform::now_ms() > deadline_ms);
     }
 
-    fn end_task(&self, has_arrived: bool) {
+    fn end_task(&self, end: TaskEnd) {
         self.update(Playback::end_seek);
         self.0.loader.borrow().timer.cancel();
         let task = self.0.loader.borrow_mut().task.take();
         let Some(Task::Replay { on_arrival, on_end }) = task else {
             return;
         };
-        if has_arrived {
+
+        if end == TaskEnd::Arrived {
             on_arrival(self);
         }
         // A continuation may start another replay, for which the remaining ones then wait.

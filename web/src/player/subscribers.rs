@@ -94,6 +94,7 @@ impl Drop for Subscription {
         let Some(player) = self.player.upgrade() else {
             return;
         };
+
         let mut subscribers = player.subscribers.borrow_mut();
         let listener = subscribers
             .listeners
@@ -156,6 +157,7 @@ impl Player {
         let mut subscribers = self.0.subscribers.borrow_mut();
         let due = subscribers.take_due(elapsed_ms, self.is_playing());
         drop(subscribers);
+
         for callback in due {
             callback.emit(());
         }

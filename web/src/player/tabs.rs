@@ -58,8 +58,10 @@ impl Tabs {
 }
 
 fn index_of(tab: Tab) -> usize {
-    let index = HEADER_TABS.iter().position(|other| *other == tab);
-    index.unwrap_or_default()
+    HEADER_TABS
+        .iter()
+        .position(|other| *other == tab)
+        .unwrap_or_default()
 }
 
 impl Player {
@@ -112,6 +114,7 @@ mod tests {
         player.update(|playback| playback.speed = Speed::fixed(0.5));
         player.play();
         let before = (digest(&player), player.playhead());
+
         for tab in [Tab::Learn, Tab::BreakIt] {
             player.switch_tab(tab);
             assert!(!player.playhead().playing && player.read(Playback::undo_step).is_none());
@@ -123,6 +126,7 @@ mod tests {
                 player.in_explore(|explore| (explore.run().world().digest(), explore.playhead()));
             assert_eq!(explore, before);
         }
+
         player.switch_tab(Tab::Explore);
         assert_eq!((digest(&player), player.playhead()), before);
         assert_eq!(player.read(|playback| playback.speed), Speed::Fixed(0.5));
@@ -137,6 +141,7 @@ mod tests {
         player.open_scenario("leader-crash");
         player.seek_time(2_000_000);
         let chapter = digest(&player);
+
         player.open_in_explore();
         assert_eq!(player.tab(), Tab::Explore);
         assert_eq!(player.playhead().time_us, 2_000_000);
@@ -145,6 +150,7 @@ mod tests {
             player.read(Playback::undo_step),
             Some(HistoryStep::OpenInExplore)
         );
+
         player.update(Playback::undo);
         assert_eq!(digest(&player), own);
         player.switch_tab(Tab::Learn);
@@ -163,10 +169,12 @@ mod tests {
             assert_eq!(player.tab(), tab);
         }
         assert_eq!(player.in_explore(|explore| explore.fragment()), own);
+
         player.open_link("tab=learn&v=2&text=servers+7").unwrap();
         assert_eq!(player.tab(), Tab::Explore, "Learn only shows chapters");
         player.update(Playback::undo);
         assert_eq!(link(&player), own);
+
         player.open_link("tab=build&v=2&text=servers+7").unwrap();
         assert_eq!(player.tab(), Tab::Explore, "Build only shows test runs");
     }

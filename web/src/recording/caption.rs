@@ -12,6 +12,8 @@ use crate::components::toolbar::view_switcher;
 use crate::components::{UiContext, use_player};
 use crate::platform;
 
+/// The delay before the caption takes the focus. A dialog that is closing moves the focus too, and
+/// must do so first.
 const FOCUS_DELAY_MS: u32 = 50;
 
 /// The name of the implementation, and a description of the state at the playhead.
@@ -25,12 +27,19 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
     });
     let section = use_node_ref();
     use_focus_on_opening(ui, &section);
+
     let Some((name, caption, notice)) = &*view else {
         return Html::default();
     };
     let class = classes!("sentence", caption.is_failure.then_some("broken"));
     html! {
-        <section ref={section} class="narration" tabindex="-1" data-part="recording" aria-label={t!("player-caption")}>
+        <section
+            ref={section}
+            class="narration"
+            tabindex="-1"
+            data-part="recording"
+            aria-label={t!("player-caption")}
+        >
             { title_bar(ui, name) }
             <div class="narration-text" tabindex="0">
                 <div {class} data-part="sentence" aria-live="polite">
@@ -47,16 +56,20 @@ pub(super) fn Caption(ui: &UiContext) -> Html {
 /// embed must not take the focus from its page.
 #[hook]
 fn use_focus_on_opening(ui: &UiContext, section: &NodeRef) {
-    let (section, focused) = (section.clone(), use_mut_ref(|| None));
+    let section = section.clone();
+    let focused_generation = use_mut_ref(|| None);
     let may_focus = !ui.state.is_embed() && ui.state.dialog.is_none();
+
     let key = (ui.player.generation(), may_focus);
     use_effect_with(key, move |&(generation, may_focus)| {
-        let is_due = may_focus && focused.replace(Some(generation)) != Some(generation);
-        let section = section.cast::<web_sys::Element>().filter(|_| is_due);
-        // A dialog that is closing moves the focus too.
-        let focus =
-            |selector| platform::Timeout::new(FOCUS_DELAY_MS, move || platform::focus(&selector));
-        let timeout = section.map(focus);
+        let is_due = may_focus && focused_generation.replace(Some(generation)) != Some(generation);
+        let timeout = match section.cast::<web_sys::Element>() {
+            Some(section) if is_due => {
+                let focus = move || platform::focus(&section);
+                Some(platform::Timeout::new(FOCUS_DELAY_MS, focus))
+            }
+            _ => None,
+        };
         move || drop(timeout)
     });
 }
@@ -97,6 +110,7 @@ pub(super) fn Toolbar(ui: &UiContext) -> Html {
     let Some((seed, count, failure)) = (*view).clone() else {
         return Html::default();
     };
+
     let chip = failure.map(|(label, moment)| {
         let player = player.clone();
         let onclick = Callback::from(move |_: MouseEvent| player.pause_at(moment));
@@ -108,7 +122,10 @@ pub(super) fn Toolbar(ui: &UiContext) -> Html {
     });
     html! {
         <div class="toolbar">
-            <p class="origin"><b>{ t!("recording-seed", seed) }</b>{ t!("recording-events", count) }</p>
+            <p class="origin">
+                <b>{ t!("recording-seed", seed) }</b>
+                { t!("recording-events", count) }
+            </p>
             { chip }
             { view_switcher(ui) }
         </div>
@@ -117,11 +134,12 @@ pub(super) fn Toolbar(ui: &UiContext) -> Html {
 
 /// Returns the failure's label and the number of events up to it, unless that exceeds `moment`.
 fn failure_by(recorded: &RecordedRun, moment: u64) -> Option<(String, u64)> {
-    let violation = recorded.failure.as_ref().map(|failure| {
+    let (label, failed_at) = if let Some(failure) = &recorded.failure {
         let label = t!("player-is-violated", property = failure.property());
         (label, recorded.opening_moment())
-    });
-    let reported = recorded.reported.as_ref();
-    let reported = reported.map(|finding| (t!("recording-reported").to_owned(), finding.events()));
-    violation.or(reported).filter(|(_, at)| *at <= moment)
+    } else {
+        let finding = recorded.reported.as_ref()?;
+        (t!("recording-reported").to_owned(), finding.events())
+    };
+    (failed_at <= moment).then_some((label, failed_at))
 }

@@ -10,14 +10,7 @@ use crate::components::file_button;
 /// Renders the dialog. `error` is the reason why the last recording could not be opened.
 pub(crate) fn dialog(open: &Callback<Source>, error: Option<&str>) -> Html {
     let open_file = open.reform(Source::File);
-    let example = |example: Example| {
-        let onclick = open.reform(move |_: MouseEvent| Source::Example(example));
-        html! {
-            <li key={example.key}><button type="button" data-recording={example.key} {onclick}>
-                <span>{ (example.summary)() }</span><b>{ example.name }</b>
-            </button></li>
-        }
-    };
+
     html! {
         <div class="recordings" data-part="recordings">
             <p class="quiet">{ t!("recording-hint") }{ " " }
@@ -32,7 +25,18 @@ pub(crate) fn dialog(open: &Callback<Source>, error: Option<&str>) -> Html {
                 }
             </div>
             <h3 class="group">{ t!("recording-examples") }</h3>
-            <ul class="list">{ for EXAMPLES.map(example) }</ul>
+            <ul class="list">{ for EXAMPLES.map(|example| example_row(open, example)) }</ul>
         </div>
+    }
+}
+
+fn example_row(open: &Callback<Source>, example: Example) -> Html {
+    let onclick = open.reform(move |_: MouseEvent| Source::Example(example));
+    html! {
+        <li key={example.key}>
+            <button type="button" data-recording={example.key} {onclick}>
+                <span>{ (example.summary)() }</span><b>{ example.name }</b>
+            </button>
+        </li>
     }
 }

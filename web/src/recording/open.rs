@@ -51,14 +51,18 @@ pub(crate) async fn open(player: &Player, id: u64, source: Source) -> Result<(),
     Ok(())
 }
 
+/// Reads, plays and verifies a recording. Returns `None` if the user has canceled.
 async fn load(player: &Player, id: u64, source: Source) -> Result<Option<RecordedRun>, String> {
     let recording = Recording::parse(&read(&source).await?).map_err(|error| error_text(&error))?;
+
     let mut review = Review::new(recording.scenario());
     if !play(player, id, &mut review).await? {
         return Ok(None);
     }
-    let verified = recording.verify(review.world());
-    verified.map_err(|error| error_text(&error))?;
+    recording
+        .verify(review.world())
+        .map_err(|error| error_text(&error))?;
+
     let mut recorded = review.finish();
     if let Source::Example(example) = source {
         recorded.example = Some(example.key);
@@ -71,14 +75,14 @@ async fn read(source: &Source) -> Result<String, String> {
         Source::File(file) if file.size() > Recording::MAX_BYTES as f64 => {
             return Err(error_text(&RecordingError::TooLarge));
         }
-        Source::File(file) => {
-            let bytes = platform::read_file(file).await;
-            bytes.map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
-        }
+        Source::File(file) => platform::read_file(file)
+            .await
+            .map(|bytes| String::from_utf8_lossy(&bytes).into_owned()),
         Source::Example(example) => platform::fetch_text(&example.path()).await,
         Source::Element => {
-            let text = platform::recording_from_element().await;
-            return text.ok_or_else(|| t!("recording-not-in-link").to_owned());
+            return platform::recording_from_element()
+                .await
+                .ok_or_else(|| t!("recording-not-in-link").to_owned());
         }
     };
     text.ok_or_else(|| t!("recording-error-read").to_owned())
@@ -87,8 +91,10 @@ async fn read(source: &Source) -> Result<String, String> {
 /// Plays `review` to its end, and loads the styles that showing it needs. Returns `false` if the
 /// user has canceled.
 async fn play(player: &Player, id: u64, review: &mut Review) -> Result<bool, String> {
-    let styled = platform::load_style_sheet(STYLE_SHEET).await;
-    styled.ok_or_else(|| t!("recording-error-read").to_owned())?;
+    platform::load_style_sheet(STYLE_SHEET)
+        .await
+        .ok_or_else(|| t!("recording-error-read").to_owned())?;
+
     while player.continue_loading(id, review.percent()) {
         let started = platform::now_ms();
         while platform::now_ms() - started < SLICE_MS {
@@ -96,6 +102,8 @@ async fn play(player: &Player, id: u64, review: &mut Review) -> Result<bool, Str
                 return Ok(true);
             }
         }
+
+        // Let the browser paint the progress and handle input.
         platform::TimeoutFuture::new(0).await;
     }
     Ok(false)

@@ -33,7 +33,8 @@ pub(super) struct PanelsProps {
 pub(super) fn Panels(props: &PanelsProps) -> Html {
     let ui = &props.ui;
     let player = &ui.player;
-    // The list of steps marks the one at the playhead.
+
+    // The value is unused, but a new recording or a new step at the playhead must cause a render.
     use_player(player, |player, run, _| {
         let recorded = player.recording()?;
         let step = recorded
@@ -46,6 +47,7 @@ pub(super) fn Panels(props: &PanelsProps) -> Html {
             platform::scroll_into_view(".recording-panels [aria-current=step]");
         }
     });
+
     let Some(recorded) = player.recording() else {
         return Html::default();
     };
@@ -53,8 +55,12 @@ pub(super) fn Panels(props: &PanelsProps) -> Html {
         .into_iter()
         .filter(|panel| has_panel(&recorded, *panel))
         .collect();
-    let chosen = ui.state.panel.filter(|panel| tabs.contains(panel));
-    let chosen = chosen.unwrap_or(Panel::Properties);
+    let chosen = ui
+        .state
+        .panel
+        .filter(|panel| tabs.contains(panel))
+        .unwrap_or(Panel::Properties);
+
     let body = match (chosen, recorded.counterexample()) {
         (Panel::Properties, _) => properties(player, &recorded.properties()),
         (Panel::Steps, Some(counterexample)) => step_list(player, counterexample),
@@ -85,7 +91,11 @@ fn read_only_note(ui: &UiContext) -> Html {
     html! {
         if !ui.state.is_embed() {
             <p class="read-only">{ t!("recording-note") }
-                { ui.plain_button("close-recording", t!("command-close-recording"), UiCommand::CloseRecording) }
+                { ui.plain_button(
+                    "close-recording",
+                    t!("command-close-recording"),
+                    UiCommand::CloseRecording,
+                ) }
             </p>
         }
     }
@@ -130,7 +140,13 @@ fn selection_card(ui: &UiContext, inspector: Html) -> Html {
         return Html::default();
     }
     html! {
-        <div class="selected" data-part="selection" tabindex="0" role="group" aria-label={t!("player-selection")}>
+        <div
+            class="selected"
+            data-part="selection"
+            tabindex="0"
+            role="group"
+            aria-label={t!("player-selection")}
+        >
             <button
                 type="button"
                 class="close"
@@ -144,7 +160,8 @@ fn selection_card(ui: &UiContext, inspector: Html) -> Html {
     }
 }
 
-/// Renders the three counts, even if they are zero, and the warnings if there are any.
+/// Renders the violated, checked and unchecked properties, and any warnings. Each of the three
+/// sections appears even if it is empty.
 pub(crate) fn properties(player: &Player, view: &PropertiesView) -> Html {
     let findings = |all: &[Finding]| {
         all.iter()
@@ -153,11 +170,15 @@ pub(crate) fn properties(player: &Player, view: &PropertiesView) -> Html {
     };
     let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
     let is_violated = !view.violated.is_empty();
+
     html! {
         <div class="verdicts" data-part="verdicts">
             { view.reported.as_ref().map(|reported| reported_finding(player, reported)) }
             <section class={is_violated.then_some("is-bad")} data-verdict="violated">
-                <h2>{ icon(Icon::Cross) }{ t!("recording-violated", count = view.violated.len()) }</h2>
+                <h2>
+                    { icon(Icon::Cross) }
+                    { t!("recording-violated", count = view.violated.len()) }
+                </h2>
                 { findings(&view.violated) }
                 { for view.pauses.iter().map(|pause| html! { <p>{ pause }</p> }) }
             </section>
@@ -178,7 +199,8 @@ pub(crate) fn properties(player: &Player, view: &PropertiesView) -> Html {
 }
 
 fn reported_finding(player: &Player, finding: &ReportedFinding) -> Html {
-    let (player, moment) = (player.clone(), finding.moment);
+    let player = player.clone();
+    let moment = finding.moment;
     let onclick = Callback::from(move |_: MouseEvent| player.pause_at(moment));
     html! {
         <section class="is-bad" data-verdict="reported">
@@ -192,7 +214,8 @@ fn reported_finding(player: &Player, finding: &ReportedFinding) -> Html {
 }
 
 fn finding(player: &Player, finding: &Finding) -> Html {
-    let (player, event) = (player.clone(), finding.event);
+    let player = player.clone();
+    let event = finding.event;
     let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
     html! {
         <div>
@@ -211,9 +234,11 @@ fn unchecked_group(group: &UncheckedGroup) -> Html {
 
 /// Renders the first `shown` names, and a disclosure for the rest.
 fn name_list(names: &[&str], shown: usize) -> Html {
+    // Folding a single name would save no room.
     if names.len() <= shown + 1 {
         return html! { <p>{ names.join(", ") }</p> };
     }
+
     let (first, rest) = names.split_at(shown);
     html! {
         <details>

@@ -37,21 +37,50 @@ pub(crate) fn render(ui: &UiContext, counterexample: Option<Rc<Counterexample>>)
     html! { <BreakIt ui={ui.clone()} {counterexample} /> }
 }
 
+/// The parts of the player's state that the tab shows.
+#[derive(PartialEq)]
+struct BreakItView {
+    disabled_rules: Vec<Rule>,
+    title: String,
+    description: String,
+    generation: u64,
+    /// Whether playback is heading for a stop, to which the user can skip.
+    has_stop: bool,
+}
+
+impl BreakItView {
+    fn new(player: &Player, run: &Run) -> BreakItView {
+        let [title, description] = introduction(run);
+        BreakItView {
+            disabled_rules: run.world().disabled_rules(),
+            title,
+            description,
+            generation: player.generation(),
+            has_stop: player.read(Playback::has_stop),
+        }
+    }
+}
+
+/// A second run of a rule's scenario, after the user has enabled the rule again.
+struct Rerun {
+    rule: Rule,
+    /// The description of the step that the rule prevents.
+    prevented: Option<String>,
+    /// The player's generation during the rerun. Any other means that the run has changed since.
+    generation: u64,
+}
+
 /// Shows the list of rules, or the consequences of the one that is disabled.
 #[component]
 fn BreakIt(props: &BreakItProps) -> Html {
-    let (ui, player) = (&props.ui, &props.ui.player);
-    let view = use_player(player, |player, run, _| {
-        (
-            run.world().disabled_rules(),
-            introduction(run),
-            player.generation(),
-            player.read(Playback::has_stop),
-        )
+    let ui = &props.ui;
+    let player = &ui.player;
+    let view = use_player(player, |player, run, _| BreakItView::new(player, run));
+
+    let forbidden = use_memo(view.generation, |_| {
+        player.with(|run, _| forbidden_step(run))
     });
-    let (disabled, [title, description], generation, has_stop) = &*view;
-    let forbidden = use_memo(*generation, |_| player.with(|run, _| forbidden_step(run)));
-    let description_now = use_view_model(
+    let forbidden_text = use_view_model(
         player,
         UpdateRate::Throttled,
         Rc::clone(&forbidden),
@@ -61,44 +90,65 @@ fn BreakIt(props: &BreakItProps) -> Html {
             has_happened.then(|| t!("break-it-forbidden", step = step.sentence))
         },
     );
-    let description = description_now.as_deref().unwrap_or(description);
+    let rerun = use_state(|| None::<Rerun>);
 
-    // The rule that the user has enabled again, the step that it prevents, and the rerun's generation.
-    let rerun = use_state(|| None::<(Rule, Option<String>, u64)>);
-    if let Some((rule, step, _)) = rerun.as_ref().filter(|(.., at)| at == generation) {
-        return rule_enabled_caption(ui, *rule, step.as_deref());
+    if let Some(rerun) = &*rerun
+        && rerun.generation == view.generation
+    {
+        return rule_enabled_caption(ui, rerun.rule, rerun.prevented.as_deref());
     }
-    if disabled.is_empty() {
+    if view.disabled_rules.is_empty() {
         return html! { <RuleList ..ui.clone() /> };
     }
-    let enable = |rule: Rule| {
-        let (player, rerun) = (player.clone(), rerun.setter());
-        let step = (*forbidden).clone().map(|step| step.sentence);
-        Callback::from(move |_: MouseEvent| {
-            if rerun_with_rule(&player, rule) {
-                rerun.set(Some((rule, step.clone(), player.generation())));
-            }
-        })
-    };
+
+    let description = forbidden_text.as_deref().unwrap_or(&view.description);
     let replacement = match &props.counterexample {
         Some(counterexample) => render_counterexample(player, counterexample),
         None => html! {
-            <div class="sentence"><h1 class="headline">{ title }</h1><p class="more">{ description }</p></div>
+            <div class="sentence">
+                <h1 class="headline">{ &view.title }</h1>
+                <p class="more">{ description }</p>
+            </div>
         },
+    };
+
+    let enable = |rule: Rule| {
+        let prevented = (*forbidden).clone().map(|step| step.sentence);
+        on_enable_rule(player, rule, prevented, rerun.setter())
     };
     let footer = html! {
         <div class="button-row">
-            if let [rule] = disabled[..] {
+            if let [rule] = view.disabled_rules[..] {
                 { text_button("pill", "enable-rule", t!("break-it-enable"), enable(rule)) }
             }
             { another_rule_button(player, "plain") }
-            if *has_stop {
+            if view.has_stop {
                 { text_button("plain", "skip", t!("break-it-skip"), ui.update_on_click(Playback::skip)) }
             }
             { exit_buttons(ui) }
         </div>
     };
     html! { <CaptionPane ui={ui.clone()} {replacement} {footer} /> }
+}
+
+/// Returns a click handler that plays the scenario with `rule` enabled, and records that rerun
+/// unless it fails too.
+fn on_enable_rule(
+    player: &Player,
+    rule: Rule,
+    prevented: Option<String>,
+    rerun: UseStateSetter<Option<Rerun>>,
+) -> Callback<MouseEvent> {
+    let player = player.clone();
+    Callback::from(move |_: MouseEvent| {
+        if rerun_with_rule(&player, rule) {
+            rerun.set(Some(Rerun {
+                rule,
+                prevented: prevented.clone(),
+                generation: player.generation(),
+            }));
+        }
+    })
 }
 
 /// Returns the headline and the details to show while a run plays.
@@ -111,6 +161,7 @@ fn introduction(run: &Run) -> [String; 2] {
             t!("break-it-several-more").to_owned(),
         ];
     }
+
     let scenario = run.scenario();
     [&scenario.title, &scenario.description].map(|text| emphasis::plain(text))
 }
@@ -127,6 +178,7 @@ fn rule_enabled_caption(ui: &UiContext, rule: Rule, prevented: Option<&str>) -> 
             <p class="more">{ details }</p>
         </div>
     };
+
     let footer = html! {
         <div class="button-row">
             { another_rule_button(&ui.player, "pill") }
@@ -219,38 +271,8 @@ fn RuleList(ui: &UiContext) -> Html {
             }
         })
     };
-    let needle = query.trim().to_ascii_lowercase();
-    let row = |rule: Rule| {
-        let text = describe::rule_text(rule);
-        let haystack = [text.sentence, text.keywords, rule.name()]
-            .join(" ")
-            .to_ascii_lowercase();
-        haystack
-            .contains(&needle)
-            .then(|| rule_row(&ui.player, rule))
-    };
-    let groups = rules().into_iter().filter_map(|(heading, group)| {
-        let rows: Vec<Html> = group.into_iter().filter_map(row).collect();
-        (!rows.is_empty()).then(|| {
-            html! {
-                <section key={heading}>
-                    <h2 class="group">{ heading }</h2>
-                    <ul class="list">{ for rows }</ul>
-                </section>
-            }
-        })
-    });
-    let mut groups: Vec<Html> = groups.collect();
-    if needle.is_empty() {
-        let others = groups.split_off(1);
-        let count = Rule::all().len() - rules()[0].1.len();
-        groups.push(html! {
-            <details key="more" class="more-rules">
-                <summary>{ t!("break-it-more", count) }</summary>
-                { for others }
-            </details>
-        });
-    }
+    let groups = rule_groups(&ui.player, &query.trim().to_ascii_lowercase());
+
     let replacement = html! {
         <div class="sentence">
             <h1 class="headline">{ t!("break-it-invitation") }</h1>
@@ -278,4 +300,45 @@ fn RuleList(ui: &UiContext) -> Html {
             </section>
         </>
     }
+}
+
+/// Renders each group that has rules matching `needle`, which is in lowercase. Without a needle,
+/// only the first group, that of the course, is unfolded.
+fn rule_groups(player: &Player, needle: &str) -> Vec<Html> {
+    let mut groups = Vec::new();
+    for (heading, group) in rules() {
+        let rows: Vec<Html> = group
+            .into_iter()
+            .filter(|rule| matches_search(*rule, needle))
+            .map(|rule| rule_row(player, rule))
+            .collect();
+        if !rows.is_empty() {
+            groups.push(html! {
+                <section key={heading}>
+                    <h2 class="group">{ heading }</h2>
+                    <ul class="list">{ for rows }</ul>
+                </section>
+            });
+        }
+    }
+
+    if needle.is_empty() {
+        let others = groups.split_off(1);
+        let count = Rule::all().len() - rules()[0].1.len();
+        groups.push(html! {
+            <details key="more" class="more-rules">
+                <summary>{ t!("break-it-more", count) }</summary>
+                { for others }
+            </details>
+        });
+    }
+    groups
+}
+
+fn matches_search(rule: Rule, needle: &str) -> bool {
+    let text = describe::rule_text(rule);
+    [text.sentence, text.keywords, rule.name()]
+        .join(" ")
+        .to_ascii_lowercase()
+        .contains(needle)
 }

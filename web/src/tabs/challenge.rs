@@ -26,34 +26,39 @@ pub(crate) fn render(ui: &UiContext) -> Html {
 fn Challenge(ui: &UiContext) -> Html {
     let player = &ui.player;
     let state = use_player(player, |player, run, playhead| {
-        (
-            challenges::view(run, Time(playhead.time_us)),
-            player.notice(),
-        )
+        let view = challenges::view(run, Time(playhead.time_us));
+        (view, player.notice())
     });
+    let (view, notice) = &*state;
     let shows_hint = use_state_eq(|| false);
-    let key = player.scenario_key().filter(|_| !ui.state.is_embed());
-    let outcome = state.0.as_ref().map(|view| view.outcome);
+    let key = if ui.state.is_embed() {
+        None
+    } else {
+        player.scenario_key()
+    };
+
+    let outcome = view.as_ref().map(|view| view.outcome);
     use_effect_with(outcome, move |outcome| {
         if let (Some(key), Some(Outcome::Solved)) = (key, outcome) {
             platform::store(&platform::finished_key(key), "1");
         }
     });
+
     // On a phone, the hint and the setback can be outside the visible part of the text.
     use_effect_with(*shows_hint, |_| {
         platform::scroll_into_view("[data-part=hint]");
     });
-    let setback_text = state.0.as_ref().and_then(|view| view.setback.clone());
+    let setback_text = view.as_ref().and_then(|view| view.setback.clone());
     use_effect_with(setback_text, |_| {
         platform::scroll_into_view("[data-part=setback]");
     });
+
     // A solved challenge in an embed has no button left, so the text takes the focus.
     use_focus_rescue(".challenge-bar, .narration", &[".narration-text"]);
-    let (Some(view), notice) = &*state else {
+
+    let Some(view) = view else {
         return Html::default();
     };
-    let is_over = matches!(view.outcome, Outcome::Solved | Outcome::Watched);
-    let chapter = key.and_then(challenges::chapter_of).filter(|_| is_over);
     html! {
         <>
             <section class="narration" data-part="challenge" aria-label={t!("challenge-own")}>
@@ -61,20 +66,7 @@ fn Challenge(ui: &UiContext) -> Html {
                     { title_bar(ui, key) }
                 }
                 <div class="narration-text" tabindex="0">
-                    <div class="sentence" data-part="sentence" aria-live="polite">
-                        <h1 class="headline">{ &view.headline }</h1>
-                        <ol class="goals">{ for view.goals.iter().enumerate().map(goal) }</ol>
-                        { setback(ui, view) }
-                        <p class="more quiet" data-part="status">
-                            { with_cells(&view.status) }{ " " }{ chapter.and_then(|number| chapter_link(ui, number)) }
-                            if view.outcome == Outcome::Solved {
-                                { solution_link(ui) }
-                            }
-                        </p>
-                        if *shows_hint && !is_over && view.outcome != Outcome::Watching {
-                            <p class="more" data-part="hint">{ &view.hint }{ " " }{ solution_link(ui) }</p>
-                        }
-                    </div>
+                    { description(ui, view, key, *shows_hint) }
                     { notices(player, notice.as_deref(), None) }
                 </div>
             </section>
@@ -89,6 +81,29 @@ fn Challenge(ui: &UiContext) -> Html {
     }
 }
 
+/// Renders the headline, the goals, and how the attempt is going.
+fn description(ui: &UiContext, view: &ChallengeView, key: Option<&str>, shows_hint: bool) -> Html {
+    let is_over = matches!(view.outcome, Outcome::Solved | Outcome::Watched);
+    let chapter = key.and_then(challenges::chapter_of).filter(|_| is_over);
+    html! {
+        <div class="sentence" data-part="sentence" aria-live="polite">
+            <h1 class="headline">{ &view.headline }</h1>
+            <ol class="goals">{ for view.goals.iter().enumerate().map(goal) }</ol>
+            { setback(ui, view) }
+            <p class="more quiet" data-part="status">
+                { with_cells(&view.status) }{ " " }
+                { chapter.and_then(|number| chapter_link(ui, number)) }
+                if view.outcome == Outcome::Solved {
+                    { solution_link(ui) }
+                }
+            </p>
+            if shows_hint && !is_over && view.outcome != Outcome::Watching {
+                <p class="more" data-part="hint">{ &view.hint }{ " " }{ solution_link(ui) }</p>
+            }
+        </div>
+    }
+}
+
 fn title_bar(ui: &UiContext, key: Option<&str>) -> Html {
     let position = key.and_then(challenges::position);
     let title = position.map_or(t!("challenge-own"), |_| t!("challenge-list"));
@@ -96,7 +111,9 @@ fn title_bar(ui: &UiContext, key: Option<&str>) -> Html {
         <div class="breadcrumb" data-part="where">
             { cluster_menu(ui, title) }
             if let Some(position) = position {
-                <span>{ t!("challenge-position", number = position + 1, total = challenges::LIST.len()) }</span>
+                <span>
+                    { t!("challenge-position", number = position + 1, total = challenges::LIST.len()) }
+                </span>
                 <a href={platform::CONTENTS_URL}>{ t!("player-contents") }</a>
             }
         </div>
@@ -157,6 +174,7 @@ fn while_playing(ui: &UiContext, view: &ChallengeView, shows_hint: &UseStateHand
         let shows_hint = shows_hint.clone();
         Callback::from(move |_: MouseEvent| shows_hint.set(!*shows_hint))
     };
+
     let run = ui.run_on_click(UiCommand::Playback(PlaybackCommand::NextChange));
     let restart = ui.run_on_click(UiCommand::Restart { new_seed: false });
     let (command, label, onclick) = match view.outcome {
@@ -165,9 +183,13 @@ fn while_playing(ui: &UiContext, view: &ChallengeView, shows_hint: &UseStateHand
         Outcome::Watched => ("try", t!("challenge-try"), restart),
         _ => ("next-change", t!("command-next-change"), run),
     };
+
     html! {
         <>
-            <p data-part="moves"><b>{ &view.moves }</b>{ " " }<span class="quiet">{ &view.par }</span></p>
+            <p data-part="moves">
+                <b>{ &view.moves }</b>{ " " }
+                <span class="quiet">{ &view.par }</span>
+            </p>
             if !view.hint.is_empty() && !matches!(view.outcome, Outcome::Watching | Outcome::Watched) {
                 <button
                     type="button"
@@ -191,9 +213,16 @@ fn after_solving(ui: &UiContext, key: Option<&str>) -> Html {
         .and_then(|position| challenges::LIST.get(position + 1));
     html! {
         if let Some(next) = next {
-            { text_button("pill", "next-challenge", t!("challenge-next"), ui.run_on_click(UiCommand::OpenScenario(next.key))) }
+            { text_button(
+                "pill",
+                "next-challenge",
+                t!("challenge-next"),
+                ui.run_on_click(UiCommand::OpenScenario(next.key)),
+            ) }
         } else if key.is_some() {
-            <a class="pill" href={platform::site_url(platform::CONTENTS_URL)}>{ t!("challenge-more") }</a>
+            <a class="pill" href={platform::site_url(platform::CONTENTS_URL)}>
+                { t!("challenge-more") }
+            </a>
         }
     }
 }

@@ -45,6 +45,28 @@ pub(crate) struct FailureDisplay {
 }
 
 impl FailureDisplay {
+    /// Creates the view state for a playhead that is paused at `moment`.
+    fn new(counterexample: &Rc<Counterexample>, moment: u64) -> FailureDisplay {
+        let steps = counterexample.steps.iter().map(|step| StepMarker {
+            time_us: step.time_us,
+            breaks_rule: step.objection.is_some(),
+        });
+        let highlights = counterexample.highlights_at(moment).map(|highlights| {
+            Rc::new(DisplayOptions {
+                violation_labels: highlights.servers.clone(),
+                arrows: highlights.arrows.clone(),
+                ..DisplayOptions::default()
+            })
+        });
+
+        FailureDisplay {
+            highlights,
+            steps: Rc::new(steps.collect()),
+            is_step: counterexample.step_at(moment).is_some(),
+            counterexample: Some(Rc::clone(counterexample)),
+        }
+    }
+
     /// Returns whether the counterexample is displayed: always in the "Break it" tab, and elsewhere
     /// only at its steps.
     pub(crate) fn is_displayed(&self, tab: Tab) -> bool {
@@ -57,7 +79,10 @@ impl FailureDisplay {
         player: &Player,
         failures: Option<Failures>,
     ) -> Option<Html> {
-        let counterexample = self.counterexample.as_ref().filter(|_| self.is_step)?;
+        if !self.is_step {
+            return None;
+        }
+        let counterexample = self.counterexample.as_ref()?;
         Some((failures?.render_counterexample)(player, counterexample))
     }
 }
@@ -65,8 +90,16 @@ impl FailureDisplay {
 /// The last counterexample that was computed, and its cache key.
 #[derive(Default)]
 struct CounterexampleCache {
-    key: Option<(u64, usize, bool)>,
+    key: Option<CacheKey>,
     counterexample: Option<Rc<Counterexample>>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+struct CacheKey {
+    generation: u64,
+    violations: usize,
+    /// Whether a run in which a rule was disabled has reached the end of its scenario.
+    is_over: bool,
 }
 
 impl CounterexampleCache {
@@ -79,23 +112,33 @@ impl CounterexampleCache {
         analyze: fn(&Player, &Run) -> Option<Counterexample>,
     ) {
         let latest = run.latest();
-        let failed = latest.violations().len();
-        let has_ended = || {
-            latest
-                .next_time()
-                .is_some_and(|next| next > run.scenario().until)
+        let until = run.scenario().until;
+        let key = CacheKey {
+            generation: player.generation(),
+            violations: latest.violations().len(),
+            is_over: !latest.ever_disabled_rules().is_empty()
+                && latest.next_time().is_some_and(|next| next > until),
         };
-        let is_over = !latest.ever_disabled_rules().is_empty() && has_ended();
-        let key = (player.generation(), failed, is_over);
-        if self.key != Some(key) {
-            self.key = Some(key);
-            let may_have_failed = failed > 0 || is_over || player.shows_recording();
-            self.counterexample = may_have_failed
-                .then(|| analyze(player, run))
-                .flatten()
-                .map(Rc::new);
+        if self.key == Some(key) {
+            return;
         }
+
+        let may_have_failed = key.violations > 0 || key.is_over || player.shows_recording();
+        self.key = Some(key);
+        self.counterexample = if may_have_failed {
+            analyze(player, run).map(Rc::new)
+        } else {
+            None
+        };
     }
+}
+
+/// A failure that the simulation has reached, and the state of the playhead.
+#[derive(PartialEq)]
+struct ReachedFailure {
+    counterexample: Rc<Counterexample>,
+    moment: u64,
+    is_playing: bool,
 }
 
 /// Returns the view state for the current run's violation, and pauses playback when a new one
@@ -114,52 +157,45 @@ pub(crate) fn use_failure(ui: &UiContext, analyzer: Option<Analyzer>) -> Failure
             let Analyzer(analyze) = (*analyzer)?;
             cache.borrow_mut().update(player, run, analyze);
             let counterexample = cache.borrow().counterexample.clone()?;
-            (run.frontier() > counterexample.failed_at()).then_some((
+            if run.frontier() <= counterexample.failed_at() {
+                return None;
+            }
+            Some(ReachedFailure {
                 counterexample,
-                run.moment(),
-                playhead.playing,
-            ))
+                moment: run.moment(),
+                is_playing: playhead.playing,
+            })
         },
     );
-    let failure = view
-        .as_ref()
-        .as_ref()
-        .map(|(counterexample, ..)| (player.generation(), counterexample.failed_at()));
-    {
-        let player = player.clone();
-        let last_tab = use_mut_ref(|| player.tab());
-        use_effect_with((player.tab(), failure), move |(tab, failure)| {
-            // A violation is not new if the user has merely returned to its tab.
-            let is_new = last_tab.replace(*tab) == *tab;
-            if let Some((_, event)) = failure.filter(|_| is_new && player.playhead().playing) {
-                player.pause_after_event(event);
-            }
-        });
+
+    let failure = (*view).as_ref();
+    let failed_at = failure.map(|failure| failure.counterexample.failed_at());
+    use_pause_at_new_failure(player, failed_at);
+
+    match failure {
+        Some(failure) if !failure.is_playing && ui.state.tab != Tab::Learn => {
+            FailureDisplay::new(&failure.counterexample, failure.moment)
+        }
+        _ => FailureDisplay::default(),
     }
-    let Some((counterexample, moment, _)) = view.as_ref().as_ref().filter(|(.., playing)| !playing)
-    else {
-        return FailureDisplay::default();
-    };
-    if ui.state.tab == Tab::Learn {
-        return FailureDisplay::default();
-    }
-    let steps = counterexample.steps.iter().map(|step| StepMarker {
-        time_us: step.time_us,
-        breaks_rule: step.objection.is_some(),
+}
+
+/// Pauses playback after the event `failed_at`, when that failure first appears.
+#[hook]
+fn use_pause_at_new_failure(player: &Player, failed_at: Option<u64>) {
+    let player = player.clone();
+    let failure = failed_at.map(|event| (player.generation(), event));
+    let last_tab = use_mut_ref(|| player.tab());
+    use_effect_with((player.tab(), failure), move |(tab, failure)| {
+        // A violation is not new if the user has merely returned to its tab.
+        let is_new = last_tab.replace(*tab) == *tab;
+        if is_new
+            && player.playhead().playing
+            && let Some((_, event)) = *failure
+        {
+            player.pause_after_event(event);
+        }
     });
-    let highlights = counterexample.highlights_at(*moment).map(|highlights| {
-        Rc::new(DisplayOptions {
-            violation_labels: highlights.servers.clone(),
-            arrows: highlights.arrows.clone(),
-            ..DisplayOptions::default()
-        })
-    });
-    FailureDisplay {
-        highlights,
-        steps: Rc::new(steps.collect()),
-        is_step: counterexample.step_at(*moment).is_some(),
-        counterexample: Some(Rc::clone(counterexample)),
-    }
 }
 
 /// Renders a counterexample: its headline and its steps.

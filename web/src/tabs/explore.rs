@@ -19,7 +19,7 @@ use crate::components::cluster_menu::cluster_menu_items;
 use crate::components::icons::{Icon, icon};
 use crate::components::toolbar::FurtherTools;
 use crate::components::{UiContext, use_free_play, use_player, use_view_model};
-use crate::player::{LivePart, UpdateRate};
+use crate::player::{LivePart, Player, UpdateRate};
 use crate::{panels, platform};
 
 /// The open panel, or else all of the column below the status.
@@ -30,6 +30,7 @@ pub(super) fn Explore(ui: &UiContext) -> Html {
     let section = use_focus_after_change(panel);
     let is_free_play = use_free_play(ui);
     let is_untouched = *use_player(&ui.player, |_, run, _| run.actions().is_empty());
+
     html! {
         if let Some(panel) = panel {
             <section
@@ -78,41 +79,21 @@ fn use_focus_after_change(panel: Option<Panel>) -> NodeRef {
 }
 
 fn panel_links(ui: &UiContext) -> Html {
+    let show = UiChange::ShowPanel;
+    let show_settings = UiChange::ShowControls(Selection::Cluster);
     let links = [
-        (
-            "events",
-            t!("player-events"),
-            UiChange::ShowPanel(Panel::Events),
-        ),
-        (
-            "values",
-            t!("player-values"),
-            UiChange::ShowPanel(Panel::Values),
-        ),
-        (
-            "members",
-            t!("player-members"),
-            UiChange::ShowPanel(Panel::Members),
-        ),
-        (
+        panel_link(ui, "events", t!("player-events"), show(Panel::Events)),
+        panel_link(ui, "values", t!("player-values"), show(Panel::Values)),
+        panel_link(ui, "members", t!("player-members"), show(Panel::Members)),
+        panel_link(
+            ui,
             "properties",
             t!("player-properties"),
-            UiChange::ShowPanel(Panel::Properties),
+            show(Panel::Properties),
         ),
-        (
-            "settings",
-            t!("player-settings"),
-            UiChange::ShowControls(Selection::Cluster),
-        ),
+        panel_link(ui, "settings", t!("player-settings"), show_settings),
     ];
-    let links = links.map(|(key, label, change)| {
-        let command = UiCommand::Ui(change);
-        html! {
-            if ui.offers(&command) {
-                <button type="button" class="plain" data-tab={key} onclick={ui.run_on_click(command)}>{ label }</button>
-            }
-        }
-    });
+
     html! {
         <>
             <panels::BranchMenu ..ui.clone() />
@@ -121,7 +102,19 @@ fn panel_links(ui: &UiContext) -> Html {
     }
 }
 
-/// Renders the way back, and the panel's name. A selection has a heading of its own.
+/// Renders a button that makes `change`, if the current tab and its run offer it.
+fn panel_link(ui: &UiContext, key: &'static str, label: &'static str, change: UiChange) -> Html {
+    let command = UiCommand::Ui(change);
+    html! {
+        if ui.offers(&command) {
+            <button type="button" class="plain" data-tab={key} onclick={ui.run_on_click(command)}>
+                { label }
+            </button>
+        }
+    }
+}
+
+/// Renders the Back button and the panel's name. A selection has a heading of its own.
 fn panel_title(ui: &UiContext, panel: Panel) -> Html {
     html! {
         <>
@@ -135,7 +128,10 @@ fn panel_title(ui: &UiContext, panel: Panel) -> Html {
                 { icon(Icon::ChevronDown) }<span>{ t!("player-cluster") }</span>
             </button>
             if EVENT_PANELS.contains(&panel) {
-                <div class="panel-name"><h2>{ t!("player-events") }</h2>{ event_switch(ui, panel) }</div>
+                <div class="panel-name">
+                    <h2>{ t!("player-events") }</h2>
+                    { event_switch(ui, panel) }
+                </div>
             } else if !matches!(panel, Panel::Controls | Panel::More) {
                 <div class="panel-name"><h2>{ labels::panel(panel, Selection::Nothing) }</h2></div>
             }
@@ -143,6 +139,7 @@ fn panel_title(ui: &UiContext, panel: Panel) -> Html {
     }
 }
 
+/// Renders the switch between the panels that share the Events heading.
 fn event_switch(ui: &UiContext, chosen: Panel) -> Html {
     let is_offered = |panel: &Panel| ui.offers(&UiCommand::Ui(UiChange::ShowPanel(*panel)));
     html! {
@@ -191,13 +188,12 @@ fn panel_body(ui: &UiContext, panel: Panel) -> Html {
 #[component]
 fn PropertyChip(ui: &UiContext) -> Html {
     let view = use_player(&ui.player, |_, run, _| {
-        let first = worst_violation(run.world());
-        (
-            safety::has_unchecked_read(run.world()),
-            first.map(|violation| (violation.property.name(), violation.event)),
-        )
+        let violated = worst_violation(run.world())
+            .map(|violation| (violation.property.name(), violation.event));
+        (safety::has_unchecked_read(run.world()), violated)
     });
     let (has_unchecked_read, violated) = *view;
+
     match violated {
         None if !has_unchecked_read => Html::default(),
         None => html! {
@@ -237,6 +233,7 @@ fn ReportLine(ui: &UiContext) -> Html {
             (event, report_line(reporter, run, Time(playhead.time_us)))
         },
     );
+
     let (event, report) = &*view;
     html! {
         <div class="report" data-part="report-line">
@@ -262,6 +259,7 @@ fn Report(ui: &UiContext) -> Html {
         reporter,
         |reporter, run, playhead| action_report(reporter, run, Time(playhead.time_us)),
     );
+
     html! {
         if let Some(report) = &*report {
             <section class="about" data-part="report">
@@ -274,6 +272,7 @@ fn Report(ui: &UiContext) -> Html {
     }
 }
 
+/// Renders the "Why?" button for `event`, followed by the answer if that is open.
 fn question(ui: &UiContext, event: u64) -> Html {
     let is_open = ui.state.explained_event.is_some();
     let next = if is_open { None } else { Some(event) };
@@ -309,33 +308,46 @@ fn Answer(props: &AnswerProps) -> Html {
         player.pause();
         player.with(|run, _| why::answer(run, *event))
     });
-    // The answer describes events that no longer exist once the history has been rewritten.
-    let asked_in = use_memo(props.event, |_| player.generation());
+    use_close_when_outdated(&props.ui, props.event);
+
+    html! {
+        <ol class="answer" data-part="answer" aria-live="polite">
+            { for steps.iter().map(|step| answer_step(player, step)) }
+        </ol>
+    }
+}
+
+/// Closes the answer about `event` once the history has been rewritten, because the events that it
+/// describes no longer exist.
+#[hook]
+fn use_close_when_outdated(ui: &UiContext, event: u64) {
+    let player = &ui.player;
+    let asked_in = use_memo(event, |_| player.generation());
     let generation = use_view_model(
         player,
         UpdateRate::EveryFrame,
         player.clone(),
         |player, _, _| player.generation(),
     );
-    let run = props.ui.run.clone();
+
+    let run = ui.run.clone();
     use_effect_with(*generation > *asked_in, move |is_outdated| {
         if *is_outdated {
             run.emit(UiCommand::Ui(UiChange::AskWhy(None)));
         }
     });
+}
+
+fn answer_step(player: &Player, step: &why::WhyStep) -> Html {
+    let player = player.clone();
+    let event = step.event;
+    let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
     html! {
-        <ol class="answer" data-part="answer" aria-live="polite">
-            { for steps.iter().map(|step| {
-                let (player, event) = (player.clone(), step.event);
-                let onclick = Callback::from(move |_: MouseEvent| player.pause_after_event(event));
-                html! {
-                    <li key={event}>{ &step.text }{ " " }
-                        <button type="button" class="moment" title={t!("why-go")} {onclick}>
-                            { i18n::time(step.time_us) }
-                        </button>
-                    </li>
-                }
-            }) }
-        </ol>
+        <li key={event}>
+            { &step.text }{ " " }
+            <button type="button" class="moment" title={t!("why-go")} {onclick}>
+                { i18n::time(step.time_us) }
+            </button>
+        </li>
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::ServerId;
+use raftworks_sim::{Action, ServerId};
 use raftworks_view::app::commands::UiCommand;
 use raftworks_view::app::figure::crash_or_restart;
 use raftworks_view::explain::narration::status_text;
@@ -40,6 +40,7 @@ fn crash_leader(player: &Player) {
     if player.with(|run, _| !run.actions().is_empty()) {
         open_introduction(player);
     }
+
     // A write in flight would be retried, and could then be in the logs twice.
     if player.playhead().time_us < READY.0 {
         player.seek_time(READY.0);
@@ -47,7 +48,7 @@ fn crash_leader(player: &Player) {
     perform(player, introduction::first_crash());
 }
 
-fn perform(player: &Player, actions: Vec<raftworks_sim::Action>) {
+fn perform(player: &Player, actions: Vec<Action>) {
     for action in actions {
         player.update(|playback| playback.apply_action(action));
     }
@@ -66,17 +67,20 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
         |player, run, playhead| (introduction::view(run), playhead.playing, player.notice()),
     );
     let (view, is_playing, notice) = &*state;
+
     use_effect_with((player.clone(), view.stage), |(player, stage)| {
         if *stage == Stage::Finished {
             player.pause();
         }
     });
     use_focus_rescue(".first-steps", &[".first-steps .pill"]);
+
     let options = Rc::new(DisplayOptions {
         writes_before_crash: view.writes_before_crash,
         is_figure: true,
         ..DisplayOptions::default()
     });
+
     let unscripted = use_player(player, |_, run, _| {
         let is_unscripted = introduction::view(run).stage == Stage::Unscripted;
         is_unscripted.then(|| (status_text(run), experiment(run).0))
@@ -85,11 +89,13 @@ pub(crate) fn Introduction(ui: &UiContext) -> Html {
         Some(((headline, details), _)) => (&[headline.as_str()][..], details),
         None => (&view.headline[..], &view.details),
     };
+
     let select = use_callback(player.clone(), |selection, player| {
         if let Selection::Server(id) = selection {
             tap(player, id);
         }
     });
+
     html! {
         <>
             <section class="narration introduction" data-part="introduction">
@@ -112,12 +118,14 @@ fn buttons(ui: &UiContext, stage: Stage, is_playing: bool) -> Html {
         let player = ui.player.clone();
         Callback::from(move |_: MouseEvent| act(&player))
     };
+    let second_crash = |player: &Player| perform(player, introduction::second_crash());
+
     let saved = saved_chapter();
     let course = match chapter(saved.key) {
         Some(number @ 2..) => t!("player-continue-course", chapter = number),
         _ => t!("player-start-course").to_owned(),
     };
-    let second_crash = |player: &Player| perform(player, introduction::second_crash());
+
     html! {
         <div class="first-steps">
             if stage == Stage::Unscripted {
@@ -141,9 +149,23 @@ fn buttons(ui: &UiContext, stage: Stage, is_playing: bool) -> Html {
             { play_button(ui, is_playing) }
             <div class="button-row">
                 { match stage {
-                    Stage::Finished => text_button("plain", "crash-again", t!("introduction-crash-again"), on_click(second_crash)),
-                    Stage::NoMajority | Stage::Unscripted => text_button("plain", "start-over", t!("player-start-over"), on_click(open_introduction)),
-                    _ => html! { <a class="plain" href={platform::ARTICLE_URL}>{ t!("introduction-article") }</a> },
+                    Stage::Finished => text_button(
+                        "plain",
+                        "crash-again",
+                        t!("introduction-crash-again"),
+                        on_click(second_crash),
+                    ),
+                    Stage::NoMajority | Stage::Unscripted => text_button(
+                        "plain",
+                        "start-over",
+                        t!("player-start-over"),
+                        on_click(open_introduction),
+                    ),
+                    _ => html! {
+                        <a class="plain" href={platform::ARTICLE_URL}>
+                            { t!("introduction-article") }
+                        </a>
+                    },
                 } }
                 { ui.plain_button("start-course", &course, UiCommand::OpenScenario(saved.key)) }
                 <a class="plain" href={platform::CONTENTS_URL}>{ t!("player-contents") }</a>

@@ -208,13 +208,16 @@ pub(crate) fn use_dialogs(ui: &UiContext, wanted: bool) -> Option<Dialogs> {
     use_lazy_or::<Dialogs>(ui, wanted, close)
 }
 
+/// Like [`use_lazy`], and calls `on_failure` if the first attempt to download the module fails.
 #[hook]
 fn use_lazy_or<M>(ui: &UiContext, wanted: bool, on_failure: Callback<()>) -> Option<M>
 where
     M: LazyModule,
 {
     let module = use_state(M::linked);
-    let (player, setter) = (ui.player.clone(), module.setter());
+
+    let player = ui.player.clone();
+    let setter = module.setter();
     use_effect_with(wanted && module.is_none(), move |is_missing| {
         if *is_missing {
             let keep = Box::new(move |module| setter.set(Some(module)));
@@ -229,8 +232,9 @@ pub(crate) fn open_recording(
     player: &Player,
     name: String,
 ) -> impl Future<Output = Result<(), String>> + use<> {
-    // This also keeps the URL from being overwritten during the download.
-    let (id, player) = (player.begin_loading(), player.clone());
+    // Loading begins before the module's download, so that the URL is not overwritten meanwhile.
+    let id = player.begin_loading();
+    let player = player.clone();
     async move {
         let failures = player.download(Failures::fetch, || {}).await;
         (failures.open_recording)(player, id, name).await

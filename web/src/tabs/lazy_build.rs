@@ -11,6 +11,7 @@ use crate::tabs::lazy::{self, Build};
 /// Calls `act` once the module is loaded.
 fn when_loaded(player: &Player, act: impl FnOnce(Build) + 'static) {
     platform::announce_build();
+
     // A command must wait until the tab that it opens has been rendered.
     let player = player.clone();
     platform::queue_microtask(move || lazy::when_loaded(&player, act));
@@ -49,10 +50,13 @@ struct LazyBuildProps {
 fn LazyBuild(props: &LazyBuildProps) -> Html {
     let LazyBuildProps { ui, part } = props;
     let module = use_state(|| None);
-    let (player, setter) = (ui.player.clone(), module.setter());
+
+    let player = ui.player.clone();
+    let setter = module.setter();
     use_effect_with((), move |()| {
         when_loaded(&player, move |module| setter.set(Some(module)));
     });
+
     module.map_or_else(Html::default, |module| match part {
         Part::Tab => (module.render)(ui),
         Part::ShareDialog => (module.share_dialog)(),

@@ -62,8 +62,12 @@ pub fn next(player: &Player) -> bool {
     if player.update(Playback::next_step) || resume_chapter(player) {
         return true;
     }
-    let next = chapter_file(number + 1);
-    next.map(|file| open(player, file.key)).is_some()
+
+    let Some(next_chapter) = chapter_file(number + 1) else {
+        return false;
+    };
+    open(player, next_chapter.key);
+    true
 }
 
 /// Goes back to the previous step, to the end of the previous chapter, or to the first screen.
@@ -74,6 +78,7 @@ pub fn back(player: &Player) {
     if resume_chapter(player) || player.update(Playback::previous_step) {
         return;
     }
+
     match chapter_file(number - 1) {
         Some(file) => {
             open(player, file.key);
@@ -89,12 +94,10 @@ fn current_chapter(player: &Player) -> Option<usize> {
 
 /// Returns the moment at which the user stopped the chapter's script by acting on the cluster.
 fn takeover(run: &Run) -> Option<u64> {
-    let mut actions = run.actions().iter();
-    Some(
-        actions
-            .find(|action| action.action == Action::TakeOver)?
-            .number,
-    )
+    run.actions()
+        .iter()
+        .find(|recorded| recorded.action == Action::TakeOver)
+        .map(|recorded| recorded.number)
 }
 
 /// Undoes the user's experiment and returns to the caption that it interrupted. Returns `false` if
@@ -122,7 +125,8 @@ struct CourseState {
 }
 
 fn course_state(player: &Player, run: &Run) -> CourseState {
-    let (position, takeover) = (player.read(Playback::step_position), takeover(run));
+    let position = player.read(Playback::step_position);
+    let takeover = takeover(run);
     let is_last =
         Some(position.number) == position.count && !player.read(Playback::is_between_steps);
     CourseState {
@@ -135,15 +139,20 @@ fn course_state(player: &Player, run: &Run) -> CourseState {
 
 /// Records the chapter with which a returning user resumes, and whether this one is finished.
 fn save_progress(state: CourseState) {
-    let Some(mut file) = state.chapter.and_then(chapter_file) else {
+    let Some(number) = state.chapter else {
         return;
     };
-    if state.is_finished {
-        platform::store(&platform::finished_key(file.key), "1");
-        let next = state.chapter.and_then(|number| chapter_file(number + 1));
-        file = next.unwrap_or(file);
-    }
-    platform::store(CHAPTER_KEY, file.key);
+    let Some(current) = chapter_file(number) else {
+        return;
+    };
+
+    let resume_with = if state.is_finished {
+        platform::store(&platform::finished_key(current.key), "1");
+        chapter_file(number + 1).unwrap_or(current)
+    } else {
+        current
+    };
+    platform::store(CHAPTER_KEY, resume_with.key);
 }
 
 /// The first screen, or the chapter's caption with its prompts.
@@ -152,21 +161,9 @@ pub fn Learn(ui: &UiContext) -> Html {
     let player = &ui.player;
     let state = use_player(player, |player, run, _| course_state(player, run));
     use_effect_with(*state, |state| save_progress(*state));
-    // A selection belongs to the step in which it was made.
-    let (step, select) = ((state.chapter, state.step), ui.select_callback());
-    let previous_step = use_mut_ref(|| step);
-    use_effect_with(step, move |&step| {
-        if previous_step.replace(step) != step {
-            select.emit(Selection::Nothing);
-        }
-    });
-    let is_introduction = state.chapter.is_none();
-    let was_introduction = use_mut_ref(|| is_introduction);
-    use_effect_with(is_introduction, move |&is_introduction| {
-        if was_introduction.replace(is_introduction) && !is_introduction {
-            platform::queue_microtask(focus_next_button);
-        }
-    });
+    use_selection_reset(ui, *state);
+    use_focus_on_course_start(state.chapter.is_none());
+
     let Some(number) = state.chapter else {
         return html! { <Introduction ..ui.clone() /> };
     };
@@ -184,6 +181,30 @@ pub fn Learn(ui: &UiContext) -> Html {
     }
 }
 
+/// Clears the selection when the step changes, since it belongs to the step in which it was made.
+#[hook]
+fn use_selection_reset(ui: &UiContext, state: CourseState) {
+    let select = ui.select_callback();
+    let step = (state.chapter, state.step);
+    let previous_step = use_mut_ref(|| step);
+    use_effect_with(step, move |&step| {
+        if previous_step.replace(step) != step {
+            select.emit(Selection::Nothing);
+        }
+    });
+}
+
+/// Moves the focus to Next when a chapter replaces the first screen and its buttons.
+#[hook]
+fn use_focus_on_course_start(is_introduction: bool) {
+    let was_introduction = use_mut_ref(|| is_introduction);
+    use_effect_with(is_introduction, move |&is_introduction| {
+        if was_introduction.replace(is_introduction) && !is_introduction {
+            platform::queue_microtask(focus_next_button);
+        }
+    });
+}
+
 /// Renders the end of a chapter: ways to experiment, and where Next leads.
 fn chapter_end(ui: &UiContext, number: usize) -> Html {
     let rule: Option<Rule> = scenarios::chapter_rule(number);
@@ -192,7 +213,11 @@ fn chapter_end(ui: &UiContext, number: usize) -> Html {
         <div class="chapter-end" data-part="chapter-end">
             <div class="button-row">
                 if let Some(rule) = rule {
-                    { ui.plain_button("disable-rule", t!("player-disable-this-rule"), UiCommand::DisableRule(rule)) }
+                    { ui.plain_button(
+                        "disable-rule",
+                        t!("player-disable-this-rule"),
+                        UiCommand::DisableRule(rule),
+                    ) }
                 }
                 { ui.plain_button("open-in-explore", t!("player-open-in-explore"), UiCommand::OpenInExplore) }
                 if let Some(challenge) = challenges::of_chapter(number) {

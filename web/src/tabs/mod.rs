@@ -19,6 +19,7 @@ use crate::player::{Playback, Player};
 pub fn enter(player: &Player, tab: Tab) {
     player.switch_tab(tab);
     player.update(|playback| playback.prompts.is_interactive = tab == Tab::Learn);
+
     if !player.update(Playback::mark_visited) {
         return;
     }

@@ -147,6 +147,7 @@ impl<S: Storage> Store<S> {
         if discards_most(&self.source(), text) {
             self.back_up();
         }
+
         // A conflict happens while the user is typing, so its notice must outlast the next key.
         self.displaced
             .take_if(|displaced| matches!(displaced, Displaced::Replaced(_)));
@@ -169,6 +170,7 @@ impl<S: Storage> Store<S> {
     /// A later stage that is not passed yet also marks the functions to change.
     pub(super) fn select_stage(&mut self, stage: Stage) {
         self.refresh();
+
         self.text = self.text.take().map(|text| {
             if is_starting_file(&text) {
                 stage.starting_file().into()
@@ -178,6 +180,7 @@ impl<S: Storage> Store<S> {
                 with_missing_stubs(&text, stage).into()
             }
         });
+
         self.synchronize();
         self.set_stage(stage);
     }
@@ -186,6 +189,7 @@ impl<S: Storage> Store<S> {
         self.refresh();
         self.passed.insert(stage);
         self.write(PASSED_KEY, &self.passed);
+
         self.last_failure.take_if(|trial| trial.stage == stage);
         self.write(FAILURE_KEY, &self.last_failure);
     }
@@ -205,6 +209,7 @@ impl<S: Storage> Store<S> {
         if !self.write_backups() {
             return;
         }
+
         match self.storage.get(FILE_KEY) {
             Some(theirs) if Some(&*theirs) != self.stored.as_deref() => self.adopt(theirs.into()),
             Some(_) => self.write_file(),
@@ -226,13 +231,16 @@ impl<S: Storage> Store<S> {
             }
             self.displaced = Some(Displaced::Conflict(own));
         }
+
         self.text = Some(theirs);
         self.stored.clone_from(&self.text);
     }
 
     fn write_file(&mut self) {
-        let changed = self.text.as_ref().filter(|_| self.text != self.stored);
-        if changed.is_some_and(|text| self.storage.set(FILE_KEY, text)) {
+        if let Some(text) = &self.text
+            && self.text != self.stored
+            && self.storage.set(FILE_KEY, text)
+        {
             self.stored.clone_from(&self.text);
         }
     }
@@ -251,6 +259,7 @@ impl<S: Storage> Store<S> {
         if is_starting_file(&backup.source) || backup.source.trim().is_empty() {
             return None;
         }
+
         self.unsaved_backups
             .retain(|other| other.source != backup.source);
         self.unsaved_backups.push(backup.clone());
@@ -275,14 +284,16 @@ impl<S: Storage> Store<S> {
         {
             return true;
         }
+
         let is_written = self.write(&backup_key(self.backups.len()), backup);
-        self.backups.extend(is_written.then(|| backup.clone()));
+        if is_written {
+            self.backups.push(backup.clone());
+        }
         is_written
     }
 
     /// Reads all backups. A damaged one is returned as it is, because it may still contain the code.
     fn read_backups(&self) -> Vec<Backup> {
-        let values = (0..usize::MAX).map_while(|index| self.storage.get(&backup_key(index)));
         let parse = |source: String| {
             serde_json::from_str(&source).unwrap_or(Backup {
                 source,
@@ -290,7 +301,10 @@ impl<S: Storage> Store<S> {
                 time_ms: 0.0,
             })
         };
-        values.map(parse).collect()
+        (0..usize::MAX)
+            .map_while(|index| self.storage.get(&backup_key(index)))
+            .map(parse)
+            .collect()
     }
 
     fn read<T: for<'a> Deserialize<'a>>(&self, key: &str) -> Option<T> {
@@ -379,10 +393,12 @@ mod tests {
         let browser = Browser::default();
         let mut tab = browser.open_tab();
         assert!(browser.values.borrow().is_empty());
+
         tab.record_pass(Stage::Election);
         tab.select_stage(Stage::Commit);
         tab.record_failure(trial(Stage::Commit));
         tab.edit("mine");
+
         let tab = browser.open_tab();
         assert_eq!((&*tab.source(), tab.stage()), ("mine", Stage::Commit));
         assert!(tab.has_passed(Stage::Election) && !tab.has_passed(Stage::Commit));
@@ -406,9 +422,11 @@ mod tests {
         let mut tab = browser.open_tab();
         tab.select_stage(Stage::Repair);
         assert_eq!(&*tab.source(), Stage::Repair.starting_file());
+
         tab.edit(Stage::Repair.starting_file());
         tab.select_stage(Stage::Heartbeats);
         assert_eq!(&*tab.source(), Stage::Heartbeats.starting_file());
+
         tab.edit(&code("a"));
         tab.select_stage(Stage::Reads);
         let source = browser.open_tab().source();
@@ -439,6 +457,7 @@ mod tests {
         tab.edit(&format!("first\n{}\nlast", code("a")));
         tab.edit(&code("a"));
         assert!(backups(&tab).is_empty());
+
         tab.edit("x");
         tab.edit("xy");
         assert_eq!(backups(&browser.open_tab()), [code("a")]);
@@ -447,13 +466,16 @@ mod tests {
     #[test]
     fn tabs_follow_each_other() {
         let browser = Browser::default();
-        let (mut first, mut second) = (browser.open_tab(), browser.open_tab());
+        let mut first = browser.open_tab();
+        let mut second = browser.open_tab();
+
         first.select_stage(Stage::Commit);
         first.edit("one");
         first.record_pass(Stage::Election);
         second.record_pass(Stage::Heartbeats);
         second.edit("one two");
         first.refresh();
+
         for tab in [first, second] {
             assert_eq!((&*tab.source(), tab.stage()), ("one two", Stage::Commit));
             assert!(tab.has_passed(Stage::Election) && tab.has_passed(Stage::Heartbeats));
@@ -464,11 +486,14 @@ mod tests {
     #[test]
     fn a_stale_tab_does_not_overwrite_newer_work() {
         let browser = Browser::default();
-        let (mut current, mut stale) = (browser.open_tab(), browser.open_tab());
+        let mut current = browser.open_tab();
+        let mut stale = browser.open_tab();
+
         current.edit("newer");
         stale.edit("older");
         assert_eq!(&*stale.source(), "newer");
         assert!(matches!(stale.displaced(), Some(Displaced::Conflict(_))));
+
         let reloaded = browser.open_tab();
         assert_eq!(&*reloaded.source(), "newer");
         assert_eq!(backups(&reloaded), ["older"]);
@@ -482,6 +507,7 @@ mod tests {
         tab.edit("mine");
         assert!(!tab.is_saved());
         assert_eq!(&*tab.source(), "mine");
+
         browser.is_full.set(false);
         tab.refresh();
         assert!(tab.is_saved());

@@ -24,6 +24,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::{Callback, Html};
 
 use super::controller;
+use super::file::FILE_NAME;
 use super::state::Pane;
 use super::worker::{self, Worker, WorkerError};
 use crate::components::UiContext;
@@ -85,7 +86,7 @@ impl Play {
             Play {
                 player: player.clone(),
                 stage,
-                stream: RefCell::new(Stream::new(stage, "raft.js")),
+                stream: RefCell::new(Stream::new(stage, FILE_NAME)),
                 worker: Worker::start(),
                 phase: RefCell::new(Phase::Unsent(source.to_owned())),
                 _subscription: player.on_change(UpdateRate::EveryFrame, on_change),
@@ -115,6 +116,7 @@ impl Play {
         if matches!(*self.phase.borrow(), Phase::Started) && !self.is_shown() {
             return;
         }
+
         while let Some(output) = self.poll() {
             match output {
                 Output::Send(request) => self.send(request),
@@ -123,6 +125,7 @@ impl Play {
                 Output::Refuse(ending) => self.refuse(ending),
             }
         }
+
         let has_ended = |run: &Run, _| self.ending(run).is_some();
         if self.is_shown() && self.player.playhead().playing && self.player.with(has_ended) {
             self.player.pause();
@@ -133,6 +136,7 @@ impl Play {
         if !self.is_shown() {
             return self.stream.borrow_mut().poll(None);
         }
+
         self.continue_seek();
         self.player.with(|run, playhead| {
             let shown = Some((run, Time(playhead.time_us)));
@@ -145,6 +149,7 @@ impl Play {
         let Some(target) = self.player.read(Playback::seek_target) else {
             return;
         };
+
         let stream = self.stream.borrow();
         let moment = self.player.with(|run, _| run.moment());
         if self.player.with(|run, _| stream.has_event(run, moment)) {
@@ -175,6 +180,7 @@ impl Play {
                 .borrow_mut()
                 .receive(StreamError::Unavailable.into());
         };
+
         let code = self.take_source().map(|source| (source, self.stage));
         let play = Rc::downgrade(self);
         worker.send(&worker::Request::Play { code, request }, move |response| {
@@ -186,6 +192,7 @@ impl Play {
 
     fn receive(self: &Rc<Self>, batch: Batch) {
         self.stream.borrow_mut().receive(batch);
+
         // The caption must learn of an error even while playback is paused.
         if self.is_shown() && self.player.with(|run, _| self.ending(run).is_some()) {
             self.player.pause();
@@ -193,6 +200,7 @@ impl Play {
         self.sync();
     }
 
+    /// Shows a new run. The first one opens Explore, unless the user has left Build meanwhile.
     fn show(self: &Rc<Self>, run: Run) {
         let saved = SavedRun::new(run, ScenarioSource::Text(String::new()));
         if let Phase::Started = self.phase.replace(Phase::Started) {
@@ -205,6 +213,7 @@ impl Play {
         }
     }
 
+    /// Tells the user why the cluster cannot start, or cannot perform a command.
     fn refuse(&self, ending: Ending) {
         let is_opening = !matches!(self.phase.replace(Phase::Started), Phase::Started);
         if is_opening && self.player.tab() == Tab::Build {
@@ -214,6 +223,7 @@ impl Play {
             }
             controller::change(|state| state.pane = Pane::Cluster);
         }
+
         let reason = ending.notice().headline.to_string();
         let notice = if is_opening {
             reason

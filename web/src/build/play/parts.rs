@@ -41,36 +41,42 @@ struct CaptionProps {
 /// The title, and a description of the state at the playhead.
 #[component]
 fn Caption(props: &CaptionProps) -> Html {
-    let (ui, player) = (&props.ui, &props.ui.player);
+    let ui = &props.ui;
+    let player = &ui.player;
     let view = use_view_model(
         player,
         UpdateRate::Throttled,
         Rc::clone(&props.play),
         |play, run, playhead| {
             let ending = if play.is_shown() {
-                play.ending(run)
+                play.ending(run).map(|ending| ending.notice())
             } else {
                 None
             };
-            let ending = ending.map(|ending| ending.notice());
-            (
-                ending,
-                status(run.world(), playhead, play.stage),
-                play.player.notice(),
-            )
+            let status = status(run.world(), playhead, play.stage);
+            (ending, status, play.player.notice())
         },
     );
+    let (ending, (status, details), notice) = &*view;
+
+    // The button that opened the cluster is gone, and has taken the focus with it.
     let section = use_node_ref();
     use_effect_with(section.clone(), |section| {
-        // The button that opened the cluster is gone, and has taken the focus with it.
-        let section = section.cast::<web_sys::Element>();
-        if let Some(section) = section.filter(|section| !platform::has_focus_elsewhere(section)) {
+        if let Some(section) = section.cast::<web_sys::Element>()
+            && !platform::has_focus_elsewhere(&section)
+        {
             platform::focus(&section);
         }
     });
-    let (ending, (status, details), notice) = &*view;
+
     html! {
-        <section ref={section} class="narration" tabindex="-1" data-part="play" aria-label={raftworks_view::t!("player-caption")}>
+        <section
+            ref={section}
+            class="narration"
+            tabindex="-1"
+            data-part="play"
+            aria-label={raftworks_view::t!("player-caption")}
+        >
             { title_bar(ui, props.play.stage) }
             <div class="narration-text" tabindex="0">
                 if let Some(counterexample) = props.counterexample.clone().filter(|_| ending.is_none()) {
@@ -108,24 +114,40 @@ fn title_bar(ui: &UiContext, stage: Stage) -> Html {
         command_name!("command-again"),
         command_name!("command-other-timing"),
     ];
-    let (player, run) = (ui.player.clone(), ui.run.clone());
+
+    let player = ui.player.clone();
+    let run = ui.run.clone();
     let close = move |_: MouseEvent| {
         player.close_live();
         run.emit(UiCommand::Ui(UiChange::ShowRecording(false)));
         run.emit(UiCommand::Ui(UiChange::SwitchTab(Tab::Explore)));
     };
+
     html! {
         <div class="breadcrumb live-title" data-part="where">
             { menu(ui, "title", &title, summary, &select_global_commands(&restarts)) }
             { back_button(ui) }
-            <button type="button" class="close" data-command="close-play" title={t!("play-close")} aria-label={t!("play-close")} onclick={close}>{ icon(Icon::Cross) }</button>
+            <button
+                type="button"
+                class="close"
+                data-command="close-play"
+                title={t!("play-close")}
+                aria-label={t!("play-close")}
+                onclick={close}
+            >
+                { icon(Icon::Cross) }
+            </button>
         </div>
     }
 }
 
 fn back_button(ui: &UiContext) -> Html {
     let onclick = ui.change_on_click(UiChange::SwitchTab(Tab::Build));
-    html! { <button type="button" class="plain" data-command="back-to-code" {onclick}>{ t!("play-back") }</button> }
+    html! {
+        <button type="button" class="plain" data-command="back-to-code" {onclick}>
+            { t!("play-back") }
+        </button>
+    }
 }
 
 /// The properties that are violated, checked and not checked at the playhead.

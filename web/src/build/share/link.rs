@@ -60,6 +60,7 @@ impl SharedCode {
         let Some(source) = value(&pairs, "code").map(decompress).transpose()? else {
             return Ok(None);
         };
+
         let stage = stage(&pairs).map_err(ShareError::Link)?;
         let trial = trial(&pairs, stage);
         Ok(Some(SharedCode {
@@ -80,13 +81,12 @@ impl SharedCode {
                 Origin::Seed(seed) => seed.to_string(),
             };
             pairs.push(("trial", name));
-            pairs.extend(
-                trial
-                    .shrunk
-                    .as_deref()
-                    .map(|faults| ("faults", compress(faults))),
-            );
+            if let Some(faults) = trial.shrunk.as_deref() {
+                pairs.push(("faults", compress(faults)));
+            }
         }
+
+        // The stage is required and comes last, so that a truncated link is refused.
         pairs.push(("stage", self.stage.to_string()));
         share_link::query(&pairs)
     }
@@ -114,8 +114,10 @@ impl ShareError {
 /// Returns the stage that a URL fragment names, if any.
 pub(crate) fn linked_stage(fragment: &str) -> Result<Option<Stage>, ShareError> {
     let pairs = share_link::pairs(fragment).map_err(ShareError::Link)?;
-    let linked = value(&pairs, "stage").map(|_| stage(&pairs));
-    linked.transpose().map_err(ShareError::Link)
+    if value(&pairs, "stage").is_none() {
+        return Ok(None);
+    }
+    stage(&pairs).map(Some).map_err(ShareError::Link)
 }
 
 fn stage(pairs: &Pairs) -> Result<Stage, LinkError> {
@@ -129,12 +131,17 @@ fn stage(pairs: &Pairs) -> Result<Stage, LinkError> {
     })
 }
 
+/// Returns the trial that a link names, if it is one that the tests of `stage` can run.
 fn trial(pairs: &Pairs, stage: Stage) -> Option<Trial> {
     let name = value(pairs, "trial")?;
-    let scenario = |_| Origin::Scenario(name.to_owned());
+    let origin = match name.parse() {
+        Ok(seed) => Origin::Seed(seed),
+        Err(_) => Origin::Scenario(name.to_owned()),
+    };
+
     let trial = Trial {
         stage,
-        origin: name.parse().map_or_else(scenario, Origin::Seed),
+        origin,
         shrunk: value(pairs, "faults").map(decompress).transpose().ok()?,
     };
     trial.plan().is_some().then_some(trial)
@@ -163,11 +170,11 @@ mod tests {
     const FAULTS: &str = "servers 3\nlatency 10ms\nat 1s settle all\n";
 
     fn shared(source: &str, origin: Origin, shrunk: Option<&str>) -> SharedCode {
-        let (stage, shrunk) = (Stage::Replication, shrunk.map(str::to_owned));
+        let stage = Stage::Replication;
         let trial = Trial {
             stage,
             origin,
-            shrunk,
+            shrunk: shrunk.map(str::to_owned),
         };
         SharedCode::new(stage, source.into(), Some(trial))
     }
@@ -193,10 +200,11 @@ mod tests {
     #[test]
     fn the_example_in_the_book_opens() {
         let book = include_str!("../../../../docs/javascript-api.md");
-        let mut links = book
+        let fragment = book
             .lines()
-            .filter_map(|line| line.strip_prefix("index.html#"));
-        let fragment = links.find(|link| link.contains("&code=")).unwrap();
+            .filter_map(|line| line.strip_prefix("index.html#"))
+            .find(|link| link.contains("&code="))
+            .unwrap();
         let expected = shared("let currentTerm = 0;\n", Origin::Seed(4), None);
         assert_eq!(SharedCode::decode(fragment), Ok(Some(expected)));
     }
@@ -213,10 +221,12 @@ mod tests {
     fn sizes_are_bounded() {
         let largest = "a".repeat(MAX_SOURCE_BYTES);
         assert_eq!(*decode_code(&largest).unwrap().unwrap().source, largest);
+
         let too_large = largest + "a";
         assert_eq!(decode_code(&too_large), Err(ShareError::TooLarge));
         let code = SharedCode::new(Stage::Election, too_large.into(), None);
         assert_eq!(code.fragment(), None);
+
         let long = format!("stage=1&code={}", "A".repeat(share_link::MAX_BYTES));
         let error = ShareError::Link(LinkError::TooLong { bytes: long.len() });
         assert_eq!(SharedCode::decode(&long), Err(error));

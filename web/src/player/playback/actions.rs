@@ -31,19 +31,21 @@ impl Playback {
         if actions.is_empty() || self.origin == Origin::Finished || self.offer_to_figure(&actions) {
             return;
         }
+
         let challenge = &self.run.scenario().challenge;
         if !actions.iter().all(|action| challenge.permits(action)) {
-            self.notify(t!("challenge-not-permitted").to_owned());
-            return;
+            return self.notify(t!("challenge-not-permitted").to_owned());
         }
         if self.shows_solution() {
             return self.notify(t!("challenge-only-watching").to_owned());
         }
+
         self.enter_challenge();
-        // The challenge cannot start, and already says why.
+        // If the script is still there, the challenge cannot start, and already says why.
         if self.run.scenario().is_challenge() && self.run.world().has_script() {
             return;
         }
+
         self.fork_if_in_past(&actions_label(&actions));
         self.clear_redo();
 

@@ -14,7 +14,10 @@ impl Playback {
     /// Serializes all branches, so that they survive a page reload. Returns `None` if there is only
     /// one.
     pub fn save_branches(&self) -> Option<String> {
-        (self.tree.branches().len() > 1).then(|| self.tree.save(&self.to_saved_run()))
+        if self.tree.branches().len() <= 1 {
+            return None;
+        }
+        Some(self.tree.save(&self.to_saved_run()))
     }
 
     /// Restores branches from [`Playback::save_branches`], provided that the current run is one of
@@ -66,6 +69,10 @@ pub(in crate::player) mod tests {
         player.with(|run, _| run.world().digest())
     }
 
+    pub(in crate::player) fn link(player: &Player) -> String {
+        player.read(Playback::fragment)
+    }
+
     pub(in crate::player) fn names(player: &Player) -> Vec<String> {
         let branches = player.read(|playback| playback.tree.branches().to_vec());
         branches.into_iter().map(|branch| branch.name).collect()
@@ -77,23 +84,22 @@ pub(in crate::player) mod tests {
         let future = digest(&player);
         player.act(parse_action("heal").unwrap());
         assert_eq!(names(&player).len(), 1);
+
         player.update(Playback::undo);
         player.seek_time(1_000_000);
         player.act(parse_action("crash leader").unwrap());
         assert_eq!(names(&player).len(), 2);
         player.act(parse_action("restart down").unwrap());
         assert_eq!(player.read(|playback| playback.tree.branches().len()), 2);
+
         player.seek_time(2_000_000);
         assert_ne!(digest(&player), future);
         assert_eq!(names(&player)[1], "Crash");
+
         player.update(|playback| playback.switch_branch(0));
         player.update(|playback| playback.step_by(-1));
         player.seek_time(1_999_999);
         assert_eq!(player.playhead().time_us, 1_999_999, "the clock is shared");
-    }
-
-    pub(in crate::player) fn link(player: &Player) -> String {
-        player.read(Playback::fragment)
     }
 
     #[test]
@@ -103,14 +109,18 @@ pub(in crate::player) mod tests {
         player.act(parse_action("crash 1").unwrap());
         player.seek_time(1_000_000);
         player.act(parse_action("crash 2").unwrap());
-        let (here, saved) = (link(&player), player.read(Playback::save_branches).unwrap());
+        let here = link(&player);
+        let saved = player.read(Playback::save_branches).unwrap();
+
         let count = |player: &Player| player.read(|playback| playback.tree.branches().len());
         player.open_link(&before).unwrap();
         assert_eq!((count(&player), link(&player)), (2, before));
+
         let reloaded = Player::new();
         reloaded.open_link(&here).unwrap();
         reloaded.update(|playback| playback.restore_branches(&saved));
         assert_eq!((count(&reloaded), link(&reloaded)), (2, here));
+
         reloaded.open_text(TEXT).unwrap();
         assert_eq!(reloaded.read(Playback::save_branches), None);
     }
@@ -123,6 +133,7 @@ pub(in crate::player) mod tests {
         player.seek_time(800_000);
         player.act(parse_action("crash leader").unwrap());
         player.seek_time(1_200_000);
+
         let list = player.with(|run, _| player.read(|playback| branches(&playback.tree, run)));
         assert_eq!(list.len(), 2);
         assert!(list[1].current && list[1].depth == 1);

@@ -13,6 +13,7 @@ impl Playback {
     /// the last one. Anything else undoes the last move before `moment`, and all later ones.
     pub fn go_back_before(&mut self, moment: u64) {
         self.pause();
+
         let is_near_miss = Outcome::of(self.run.world()) == Some(Outcome::Missed(moment));
         // A move is itself the mistake if it fails at once, or is a request with the wrong result.
         let is_mistake = |last: &RunAction| last.number + 1 >= moment || is_request(&last.action);

@@ -20,10 +20,17 @@ pub(super) struct ClipState {
     range: Clip,
     /// The event count at the start, if `start` is a caption. Captions can share a time.
     pub(super) start_moment: Option<u64>,
-    /// The event count and time of a share link, if playback begins there.
-    link_position: Option<(u64, u64)>,
+    /// The position of a share link, if playback begins there.
+    link_position: Option<LinkPosition>,
     /// The actions that came with the embed, as opposed to those of the user.
     actions: Vec<RunAction>,
+}
+
+/// The playhead of a share link, which may lie between two events.
+#[derive(Clone, Copy)]
+struct LinkPosition {
+    moment: u64,
+    time_us: u64,
 }
 
 impl Playback {
@@ -55,8 +62,9 @@ impl Playback {
             self.next_generation();
         }
         self.prompts.reset();
+
         match self.clip.link_position {
-            Some((moment, time_us)) => {
+            Some(LinkPosition { moment, time_us }) => {
                 self.run.seek(moment);
                 self.jump_to(time_us);
             }
@@ -70,15 +78,21 @@ impl Playback {
         let time_us = self.pacer.now().0;
         let has_arrived = time_us >= embed.start.0;
         let starts_at_link = embed.link.is_some() && embed.start == Time(0);
+        let position = LinkPosition {
+            moment: self.run.moment(),
+            time_us,
+        };
+
         self.clip = ClipState {
             range: Clip {
                 start_us: embed.start.0.min(time_us),
                 ..embed.clip()
             },
             start_moment: embed.start_moment.filter(|_| has_arrived),
-            link_position: starts_at_link.then_some((self.run.moment(), time_us)),
+            link_position: starts_at_link.then_some(position),
             actions: self.run.actions().to_vec(),
         };
+
         self.steps.take();
         self.start_over();
     }
@@ -92,12 +106,15 @@ impl Playback {
             end_us: Some(end_us),
             looping: embed.looping,
         };
+
+        // Seeking to the current moment moves the playhead into the new range.
         self.seek(Position::Moment(self.run.moment()));
     }
 
     pub(super) fn is_at_end(&self) -> bool {
-        let end_us = self.clip().end_us;
-        end_us.is_some_and(|end_us| self.pacer.now().0 >= end_us)
+        self.clip()
+            .end_us
+            .is_some_and(|end_us| self.pacer.now().0 >= end_us)
     }
 
     /// Stops or loops at the end of the clip.
@@ -121,10 +138,13 @@ impl Playback {
             run.seek(0);
         } else {
             run.seek_time(Time(start_us - 1));
-            while run.world().invitation().is_none() && run.next_event_by(Time(start_us)).is_some()
-            {
+            while run.world().invitation().is_none() {
+                if run.next_event_by(Time(start_us)).is_none() {
+                    break;
+                }
             }
         }
+
         self.jump_to(start_us);
         self.enter_challenge();
     }

@@ -79,11 +79,15 @@ impl Playback {
 
     /// Keeps playback that has no destination from leaving the state that the caption describes.
     pub(super) fn steer_figure(&mut self) {
+        if self.has_stop() {
+            return;
+        }
+
         match self.figure() {
-            _ if self.has_stop() => {}
             Some((figure, Phase::Before(index))) => self.play_to_step(&figure.steps[index]),
             Some((figure, Phase::At(index))) => match &figure.steps[index].idle {
                 None => self.press_figure(),
+                // The script would move on to the next step, so the heartbeats play without it.
                 Some(_) if self.run.world().has_script() => self.apply_action(Action::TakeOver),
                 Some(idle) if self.pacer.now() >= idle.end => {
                     self.seek(Position::Time(idle.start.0));

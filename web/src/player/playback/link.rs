@@ -48,6 +48,7 @@ impl Playback {
 
         let tree = self.tree.clone();
         if self.run.actions() == link.actions {
+            // It is the same run, so its redo stack still applies.
             linked.undone = std::mem::take(&mut self.undone);
             self.load(linked);
         } else {
@@ -71,8 +72,13 @@ impl Playback {
         let is_linked = |SavedRun { run, source, .. }: &SavedRun| {
             *source == link.source && run.seed() == link.seed && run.actions() == link.actions
         };
-        let mut branches = self.tree.branches().iter();
-        if let Some(branch) = branches.find(|branch| branch.stored.as_ref().is_some_and(is_linked))
+        let linked = self
+            .tree
+            .branches()
+            .iter()
+            .find(|branch| branch.stored.as_ref().is_some_and(is_linked));
+
+        if let Some(branch) = linked
             && !is_linked(&self.to_saved_run())
         {
             self.switch_branch(branch.id);

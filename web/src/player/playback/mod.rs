@@ -194,16 +194,19 @@ impl Playback {
         debug_assert!(saved.run.event_index().is_some(), "views need the index");
         self.set_run(saved);
         self.loads += 1;
+
         self.tree = BranchTree::new("");
         self.origin = Origin::Opened;
         self.notice = None;
         self.clip = clip::ClipState::default();
         self.figure = None;
         self.prompts.reset();
+
         // It was another run that was interrupted, so this one must not resume.
         if matches!(self.wait, Some(Wait::Dialog | Wait::Selection)) {
             self.wait = Some(Wait::User);
         }
+
         self.jump_to(self.run.world().now().0);
         self.enter_challenge();
     }

@@ -87,6 +87,7 @@ impl Playback {
         if self.has_stop() && self.playhead().playing {
             return self.skip();
         }
+
         let change = self.run.next_change(self.pacer.now());
         if self.shows_solution() {
             return self.step_through_solution(change);
@@ -100,7 +101,8 @@ impl Playback {
         if self.destination.is_some() {
             // Playing without a time limit leaves the same picture as watching would.
             self.wait = None;
-            self.advance(f64::INFINITY, false, &|| false);
+            let is_self_paced = false;
+            self.advance(f64::INFINITY, is_self_paced, &|| false);
             self.announcer = Announcer::after(self.run.moment());
         }
     }
@@ -124,8 +126,11 @@ impl Playback {
         }
 
         let now_ms = self.pacer.screen_ms();
-        self.notice
-            .take_if(|notice| notice.expiry_ms.is_some_and(|ms| ms <= now_ms));
+        self.notice.take_if(|notice| {
+            notice
+                .expiry_ms
+                .is_some_and(|expiry_ms| expiry_ms <= now_ms)
+        });
 
         while self.wait.is_none() {
             // A rewind ends the frame, which a short loop at a high speed would otherwise fill.
@@ -134,6 +139,7 @@ impl Playback {
             if self.wait.is_some() || self.run.moment() < moment {
                 break;
             }
+
             let plan = self.plan();
             match self.pacer.advance(&mut self.run, &mut wall_ms, plan) {
                 Progress::Event
@@ -151,6 +157,7 @@ impl Playback {
                 Progress::Stopped | Progress::Invitation => self.arrive(),
                 Progress::OutOfTime | Progress::Blocked => break,
             }
+
             if !self.can_continue() {
                 self.arrive();
             }
@@ -163,6 +170,7 @@ impl Playback {
         if self.clip().looping || self.run.scenario().cluster.application.is_some() {
             return;
         }
+
         let is_narrated = self.is_within_step() || self.run.world().caption().is_some();
         let has_status = matches!(tab, Tab::Learn | Tab::Explore) && !is_narrated;
         self.announcer.update(&self.pacer, wall_ms, has_status);
@@ -185,6 +193,7 @@ impl Playback {
         }
     }
 
+    /// Tells the pacer how fast to play, and where to stop.
     fn plan(&self) -> Plan {
         let stop = match &self.destination {
             Some(Destination::Step(hold) | Destination::Replay(hold, _)) => Some(Stop::Event {
@@ -194,6 +203,7 @@ impl Playback {
             Some(Destination::Stop(stop)) => Some(*stop),
             None => self.clip().end_us.map(|end_us| Stop::End(Time(end_us))),
         };
+
         let is_replay = matches!(self.destination, Some(Destination::Replay(..)));
         Plan {
             speed: self.speed,
@@ -204,10 +214,12 @@ impl Playback {
 
     fn on_caption(&mut self, is_self_paced: bool) {
         self.prompts.is_skipping = false;
+
         // A step ends at its own caption, and a replay may pass others on the way.
         if self.is_within_step() || self.run.world().caption().is_none() {
             return;
         }
+
         if is_self_paced || self.awaits_answer() {
             self.arrive();
         } else if self.destination.is_none() {
@@ -244,6 +256,7 @@ mod tests {
         let player = Player::new();
         player.open_text(text).unwrap();
         player.update(|playback| playback.speed = speed);
+
         let mut times: Vec<(String, f64)> = Vec::new();
         while player.with(|run, at| at.time_us < run.scenario().until.0) {
             // A question pauses playback.

@@ -34,8 +34,10 @@ pub enum Answer {
 impl Prompts {
     /// Returns the user's answer to a question, if any.
     pub fn answer(&self, question: &Arc<QuizQuestion>) -> Option<Answer> {
-        let mut answers = self.answers.iter();
-        let (_, answer) = answers.find(|(other, _)| Arc::ptr_eq(other, question))?;
+        let (_, answer) = self
+            .answers
+            .iter()
+            .find(|(other, _)| Arc::ptr_eq(other, question))?;
         Some(*answer)
     }
 
@@ -113,8 +115,11 @@ impl Playback {
     }
 
     fn open_question(&self) -> Option<Arc<QuizQuestion>> {
-        let question = self.run.world().caption()?.question.clone();
-        question.filter(|question| self.prompts.answer(question).is_none())
+        let caption = self.run.world().caption()?;
+        caption
+            .question
+            .clone()
+            .filter(|question| self.prompts.answer(question).is_none())
     }
 }
 

@@ -24,8 +24,11 @@ impl Position {
         let Some(next) = run.next_time() else {
             return false;
         };
+        if run.moment() >= Run::MAX_EVENTS {
+            return false;
+        }
+
         match self {
-            _ if run.moment() >= Run::MAX_EVENTS => false,
             Position::Moment(moment) => run.moment() < moment,
             Position::Time(time_us) => next.0 <= time_us,
         }
@@ -65,6 +68,7 @@ impl Playback {
             Position::Time(time_us) if has_arrived => time_us,
             _ => self.run.world().now().0,
         };
+
         // The time of a moment is known only now.
         if time_us < clip.start_us {
             return self.seek_start();
@@ -107,6 +111,7 @@ impl Playback {
         let next = self.run.next_time().unwrap_or(Time(u64::MAX));
         let time = Time(time_us).min(next).max(self.run.world().now());
         self.pacer.reset(&self.run, time);
+
         self.announcer = Announcer::after(self.run.moment());
         self.start_reading();
         self.end_seek();
@@ -124,6 +129,7 @@ fn approach(run: &mut Run, target: Position, is_over_budget: &dyn Fn(u64) -> boo
         Position::Moment(moment) => run.seek(moment.min(frontier)),
         Position::Time(time_us) => run.seek_time(Time(time_us).min(run.frontier_time())),
     }
+
     while target.is_ahead_of(run) {
         if run.step_forward().is_none() {
             return !run.is_waiting();

@@ -113,8 +113,10 @@ impl Playback {
         let Some(start) = self.steps().replay_start(end) else {
             return;
         };
+
         self.run.seek(end.moment);
         let replayed = Rc::new(self.run.fork());
+
         self.seek(match start {
             ReplayStart::Hold(hold) => Position::Moment(hold.moment),
             ReplayStart::Time(time_us) => Position::Time(time_us),
@@ -122,9 +124,12 @@ impl Playback {
         self.head_for(Destination::Replay(end, replayed));
     }
 
+    /// Returns the steps of the run, which are cached until it moves beyond the part that was
+    /// searched.
     pub(super) fn steps(&self) -> Rc<Steps> {
         let mut cache = self.steps.borrow_mut();
         cache.take_if(|steps| steps.is_outrun_by(&self.run));
+
         let first_moment = self.clip.start_moment.unwrap_or(0);
         let find = || Rc::new(Steps::find(&self.run, self.clip(), first_moment));
         Rc::clone(cache.get_or_insert_with(find))
@@ -242,6 +247,7 @@ mod tests {
         let player = open(LESSON);
         player.update(Playback::next_step);
         finish(&player);
+
         for action in ["crash followers", "crash followers"] {
             let server =
                 player.with(|run, _| *run.world().invitation().unwrap().servers.last().unwrap());
@@ -250,6 +256,7 @@ mod tests {
             finish(&player);
         }
         walk(&player, true);
+
         let mut captions = Vec::new();
         while player.update(Playback::previous_step) {
             captions.push(caption(&player));
@@ -266,11 +273,13 @@ mod tests {
             player.with(|run, _| run.world().digest()),
             player.read(Playback::step_position).number,
         );
+
         player.update(Playback::replay_step);
         assert_eq!((player.playhead().time_us, crashed(&player)), (450_000, 0));
         let shown = player.read(Playback::replayed_run).unwrap();
         assert_eq!(&*shown.world().caption().unwrap().text, "Four.");
         assert_eq!(player.read(Playback::step_position).number, before.1);
+
         assert!(finish(&player) >= 1_000.0);
         assert_eq!(player.with(|run, _| run.world().digest()), before.0);
         assert!(!player.read(Playback::is_within_step));

@@ -59,15 +59,19 @@ impl Playback {
     pub fn undo(&mut self) {
         let actions = self.undoable_actions();
         let Some(last) = actions.last() else {
-            let earlier = self.history.earlier.pop();
-            let current = earlier.map(|earlier| self.swap_run(earlier));
-            return self.history.later.extend(current);
+            if let Some(earlier) = self.history.earlier.pop() {
+                let current = self.swap_run(earlier);
+                self.history.later.push(current);
+            }
+            return;
         };
+
         if self.run.actions().last() != Some(last) {
             self.fork_if_in_past(&t!("branch-without", action = last.action));
             // The undone actions follow the later ones, so they stay with the old branch.
             self.undone.clear();
         }
+
         for _ in &actions {
             let undone = self.run.undo_action();
             self.undone.extend(undone);
@@ -78,15 +82,16 @@ impl Playback {
 
     /// Removes all actions from event `moment` on, and rewinds to that point.
     pub fn undo_since(&mut self, moment: u64) {
-        let run = &mut self.run;
-        let end = run.actions().last().map_or(0, |last| last.number + 1);
-        run.seek(end);
-        while run
-            .actions()
-            .last()
-            .is_some_and(|action| action.number >= moment)
-            && run.undo_action().is_some()
-        {}
+        // The run only undoes actions that lie before the playhead.
+        let end = self.run.actions().last().map_or(0, |last| last.number + 1);
+        self.run.seek(end);
+
+        let is_too_late = |action: &RunAction| action.number >= moment;
+        while self.run.actions().last().is_some_and(is_too_late) {
+            if self.run.undo_action().is_none() {
+                break;
+            }
+        }
 
         self.clear_redo();
         self.show_rewritten_run();
@@ -96,10 +101,13 @@ impl Playback {
     pub fn redo(&mut self) {
         let actions = self.redoable_actions();
         let Some(first) = actions.first() else {
-            let later = self.history.later.pop();
-            let current = later.map(|later| self.swap_run(later));
-            return self.history.earlier.extend(current);
+            if let Some(later) = self.history.later.pop() {
+                let current = self.swap_run(later);
+                self.history.earlier.push(current);
+            }
+            return;
         };
+
         self.run.seek(first.number);
         for action in actions {
             self.undone.pop();
@@ -115,19 +123,18 @@ impl Playback {
 
     /// Returns the actions of the last command before the playhead.
     pub(super) fn undoable_actions(&self) -> Vec<RunAction> {
-        let (run, history) = (&self.run, &self.history);
-        let count = run
-            .actions()
-            .partition_point(|action| action.number < run.moment());
-        let done = &run.actions()[..count];
-        if self.shows_solution()
-            || done
-                .last()
-                .is_none_or(|action| history.inherited.contains(action))
-        {
+        let actions = self.run.actions();
+        let count = actions.partition_point(|action| action.number < self.run.moment());
+        let done = &actions[..count];
+        let Some(last) = done.last() else {
+            return Vec::new();
+        };
+        if self.shows_solution() || self.history.inherited.contains(last) {
             return Vec::new();
         }
-        let group = history.groups.iter().rfind(|group| done.ends_with(group));
+
+        let groups = &self.history.groups;
+        let group = groups.iter().rfind(|group| done.ends_with(group));
         let length = group.map_or_else(|| ungrouped_length(done.last_chunk()), Vec::len);
         done[count - length..].to_vec()
     }
@@ -135,22 +142,19 @@ impl Playback {
     /// Returns the actions of the most recently undone command.
     fn redoable_actions(&self) -> Vec<RunAction> {
         let mut undone: Vec<_> = self.undone.iter().rev().cloned().collect();
-        let history = &self.history;
-        let group = history
-            .groups
-            .iter()
-            .rfind(|group| undone.starts_with(group));
-        undone.truncate(group.map_or_else(|| ungrouped_length(undone.first_chunk()), Vec::len));
+        let groups = &self.history.groups;
+        let group = groups.iter().rfind(|group| undone.starts_with(group));
+        let length = group.map_or_else(|| ungrouped_length(undone.first_chunk()), Vec::len);
+        undone.truncate(length);
         undone
     }
 
     /// Makes the actions from event `moment` on a single step.
     pub(super) fn group_actions_since(&mut self, moment: u64) {
-        let run = &self.run;
-        let first = run
-            .actions()
-            .partition_point(|action| action.number < moment);
-        if let group @ [_, _, ..] = &run.actions()[first..] {
+        let actions = self.run.actions();
+        let first = actions.partition_point(|action| action.number < moment);
+        let group = &actions[first..];
+        if group.len() > 1 {
             self.history.groups.push(group.to_vec());
         }
     }
@@ -166,9 +170,10 @@ impl Playback {
         self.clear_redo();
 
         // Undo leads from a challenge back to the user's own cluster, never into another challenge.
-        let old = self.run.scenario();
-        let new = saved.run.scenario();
-        if old.is_challenge() && new.is_challenge() && step != Some(HistoryStep::Restart) {
+        let switches_challenge = self.run.scenario().is_challenge()
+            && saved.run.scenario().is_challenge()
+            && step != Some(HistoryStep::Restart);
+        if switches_challenge {
             self.history
                 .earlier
                 .retain(|earlier| !earlier.saved.run.scenario().is_challenge());
@@ -182,6 +187,7 @@ impl Playback {
             self.history.earlier.push(self.to_replaced_run(step));
             self.history.inherited = saved.run.actions().to_vec();
         }
+
         self.load(saved);
     }
 
@@ -209,10 +215,13 @@ impl Playback {
     ///
     /// The result is a share link to the run with all undone actions reapplied.
     pub fn save_redo_stack(&self) -> Option<String> {
-        let undone = &self.undone;
+        if self.undone.is_empty() {
+            return None;
+        }
+
         let mut full_link = ShareLink::from_run(&self.run, self.source.clone(), 0);
-        full_link.actions.extend(undone.iter().rev().cloned());
-        (!undone.is_empty()).then(|| share_link::encode(&full_link))
+        full_link.actions.extend(self.undone.iter().rev().cloned());
+        Some(share_link::encode(&full_link))
     }
 
     /// Restores a stack from [`Playback::save_redo_stack`], provided that it belongs to the current
@@ -237,12 +246,15 @@ fn ungrouped_length(pair: Option<&[RunAction; 2]>) -> usize {
         let is_implied = first.action == Action::TakeOver || second.action == Action::StopRetrying;
         is_implied && first.number + 1 == second.number
     });
-    1 + usize::from(is_one_step)
+    if is_one_step { 2 } else { 1 }
 }
 
 fn step_of(actions: &[RunAction]) -> Option<HistoryStep> {
-    let actions: Vec<Action> = actions.iter().map(|action| action.action.clone()).collect();
-    (!actions.is_empty()).then_some(HistoryStep::Actions(actions))
+    if actions.is_empty() {
+        return None;
+    }
+    let actions = actions.iter().map(|action| action.action.clone()).collect();
+    Some(HistoryStep::Actions(actions))
 }
 
 #[cfg(test)]
@@ -262,13 +274,16 @@ mod tests {
         player.act(parse_action("crash 1").unwrap());
         player.seek_time(900_000);
         let after = digest(&player);
+
         player.update(Playback::undo);
         assert!(player.with(|run, _| run.world().hosts()[0].is_up()));
         player.seek_time(2_000_000);
         assert_eq!(digest(&player), untouched, "resuming should not repeat it");
+
         player.update(Playback::redo);
         player.seek_time(900_000);
         assert_eq!(digest(&player), after);
+
         player.seek(0);
         player.update(Playback::undo);
         assert_eq!(player.with(|run, _| run.moment()), 0);
@@ -284,6 +299,7 @@ mod tests {
                 .collect()
         };
         let count = || player.with(|run, _| run.actions().len());
+
         player.act_all(actions(&["crash 1"]));
         player.act_all(actions(&["crash 2", "pause 3"]));
         let step = Some(HistoryStep::Actions(actions(&["crash 2", "pause 3"])));
@@ -319,15 +335,18 @@ mod tests {
         digests.push(digest(&player));
         player.act(parse_action("crash 7").unwrap());
         digests.push(digest(&player));
+
         for expected in digests.iter().rev().skip(1) {
             player.update(Playback::undo);
             assert_eq!(digest(&player), *expected);
         }
         assert_eq!(player.read(Playback::undo_step), None);
+
         for expected in &digests[1..] {
             player.update(Playback::redo);
             assert_eq!(digest(&player), *expected);
         }
+
         player.update(Playback::undo);
         player.update(Playback::undo);
         player.act(parse_action("crash 2").unwrap());
@@ -344,6 +363,7 @@ mod tests {
         player.update(Playback::undo);
         player.update(Playback::undo);
         let saved = player.read(Playback::save_redo_stack).unwrap();
+
         let reloaded = Player::new();
         reloaded.open_link(&link(&player)).unwrap();
         reloaded.update(|playback| playback.restore_redo_stack(&saved));
@@ -353,6 +373,7 @@ mod tests {
             (digest(&reloaded), reloaded.read(Playback::save_redo_stack)),
             (done, None)
         );
+
         reloaded.restart(Some(77));
         reloaded.update(|playback| playback.restore_redo_stack(&saved));
         assert_eq!(reloaded.read(Playback::save_redo_stack), None);
@@ -364,9 +385,11 @@ mod tests {
         player.seek_time(1_000_000);
         player.act(parse_action("crash 1").unwrap());
         player.update(Playback::undo);
+
         player.update(|playback| playback.switch_branch(0));
         player.update(Playback::redo);
         assert_eq!(player.with(|run, _| run.actions().len()), 0);
+
         player.update(|playback| playback.switch_branch(1));
         player.update(Playback::redo);
         assert_eq!(player.with(|run, _| run.actions().len()), 1);
@@ -381,12 +404,14 @@ mod tests {
         player.seek_time(1_000_000);
         player.update(Playback::undo);
         assert_eq!(names(&player), [""], "there should be no earlier action");
+
         player.seek_time(2_800_000);
         player.act(parse_action("restart 2").unwrap());
         player.update(Playback::undo);
         player.seek_time(2_200_000);
         player.update(Playback::undo);
         assert_eq!(names(&player), ["", "without crash 1"]);
+
         player.update(Playback::redo);
         assert_eq!(
             player.read(Playback::redo_step),
