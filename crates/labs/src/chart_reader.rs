@@ -13,9 +13,9 @@ struct Axis {
 
 impl Axis {
     fn horizontal(drawing: &str) -> Axis {
-        let labels = elements(drawing, "text class=\"axis\"").into_iter();
-        let labels = labels.filter(|label| attribute_text(label, "text-anchor") == "middle");
-        let ticks: Vec<_> = labels
+        let ticks: Vec<_> = elements(drawing, "text class=\"axis\"")
+            .into_iter()
+            .filter(|label| attribute_text(label, "text-anchor") == "middle")
             .map(|label| (attribute(label, "x"), tick_value(label)))
             .collect();
         Axis {
@@ -26,9 +26,9 @@ impl Axis {
 
     fn vertical(drawing: &str) -> Axis {
         // The label of each grid line comes before those of the other axis.
-        let lines = elements(drawing, "line class=\"grid\"").into_iter();
-        let labeled = lines.zip(elements(drawing, "text class=\"axis\""));
-        let ticks: Vec<_> = labeled
+        let ticks: Vec<_> = elements(drawing, "line class=\"grid\"")
+            .into_iter()
+            .zip(elements(drawing, "text class=\"axis\""))
             .map(|(line, label)| (attribute(line, "y1"), tick_value(label)))
             .collect();
         Axis {
@@ -54,7 +54,9 @@ fn tick_value(label: &str) -> f64 {
 
 /// Returns the vertices of each curve in the units of the axes, in the order of drawing.
 pub(crate) fn curves(drawing: &str) -> Vec<Vec<(f64, f64)>> {
-    let (x_axis, y_axis) = (Axis::horizontal(drawing), Axis::vertical(drawing));
+    let x_axis = Axis::horizontal(drawing);
+    let y_axis = Axis::vertical(drawing);
+
     let vertex = |pair: &str| {
         let (x, y) = pair.split_once(' ').unwrap();
         (
@@ -69,6 +71,7 @@ pub(crate) fn curves(drawing: &str) -> Vec<Vec<(f64, f64)>> {
             .map(vertex)
             .collect()
     };
+
     elements(drawing, "path class=\"curve")
         .into_iter()
         .map(vertices)
@@ -77,11 +80,11 @@ pub(crate) fn curves(drawing: &str) -> Vec<Vec<(f64, f64)>> {
 
 /// Returns the time at which a CDF reaches `percent`.
 pub(crate) fn time_at(curve: &[(f64, f64)], percent: f64) -> f64 {
-    curve
+    let (time, _) = curve
         .iter()
-        .find(|vertex| vertex.1 > percent - 0.1)
-        .unwrap()
-        .0
+        .find(|(_, reached)| *reached > percent - 0.1)
+        .unwrap();
+    *time
 }
 
 /// Returns the heights of the dots on the median line of a sweep chart.
@@ -90,6 +93,7 @@ pub(crate) fn plotted_medians(chart: &Chart) -> Vec<f64> {
         is_logarithmic: chart.name.contains("log scale by"),
         ..Axis::vertical(&chart.drawing)
     };
+
     let (_, line) = chart.drawing.split_once("curve is-yours").unwrap();
     elements(line, "circle")
         .iter()
@@ -99,8 +103,10 @@ pub(crate) fn plotted_medians(chart: &Chart) -> Vec<f64> {
 
 /// Returns the SVG elements whose markup starts with `start`, such as `line class="grid"`.
 fn elements<'a>(drawing: &'a str, start: &str) -> Vec<&'a str> {
-    let all = drawing.split('<');
-    all.filter(|element| element.starts_with(start)).collect()
+    drawing
+        .split('<')
+        .filter(|element| element.starts_with(start))
+        .collect()
 }
 
 /// Returns the text of an SVG element.

@@ -21,9 +21,10 @@ pub trait LabParameters: Default + Clone + PartialEq + 'static {
 
     /// Returns the parameters stored in the application state, or the defaults if there are none.
     fn of(app: &AppState) -> Self {
-        let state = app.lab_state(Self::TAB);
-        let parameters = state.and_then(|state| state.parameters.downcast_ref());
-        parameters.cloned().unwrap_or_default()
+        app.lab_state(Self::TAB)
+            .and_then(|state| state.parameters.downcast_ref())
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// Wraps the parameters for storage in the application state.

@@ -110,8 +110,11 @@ fn choose<'a, T: Copy + ToString>(
     choices: &[T],
     expected: &'static str,
 ) -> Result<T, InvalidValue<'a>> {
-    let found = choices.iter().find(|choice| choice.to_string() == text);
-    found.copied().ok_or((text, ExpectedValue::OneOf(expected)))
+    choices
+        .iter()
+        .find(|choice| choice.to_string() == text)
+        .copied()
+        .ok_or((text, ExpectedValue::OneOf(expected)))
 }
 
 #[cfg(test)]

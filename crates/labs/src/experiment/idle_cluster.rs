@@ -18,46 +18,43 @@ const WATCHED_HEARTBEATS: u64 = 100;
 /// of the [outage](raftworks_check::downtime) in microseconds, or `None` if the run ends first.
 pub(super) fn crash_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<u64> {
     let mut run = IdleRun::new(scenario, seed);
-    let cluster = &scenario.cluster;
-    let (leader, time) = loop {
-        let (start, heartbeat_us) = (run.advance_until_working()?, run.heartbeat_us());
+    let timeout_us = scenario.cluster.election_timeout.max_us;
+
+    let (leader, crash_at) = loop {
+        let start = run.advance_until_working()?;
+        let heartbeat_us = run.heartbeat_us();
+
         // Let the effects of the election pass, such as leadership transfers.
-        let warm_up = cluster
-            .election_timeout
-            .max_us
-            .div_ceil(heartbeat_us.max(1));
+        let warm_up = timeout_us.div_ceil(heartbeat_us.max(1));
         let heartbeats = warm_up.min(WATCHED_HEARTBEATS) as f64 + heartbeat_phase(seed);
-        let time = start.after_us((heartbeats * heartbeat_us as f64) as u64);
-        // Stop before the events at `time`, as a scenario step would.
-        while run.step_by(Time(time.0 - 1)) {}
-        if let Some(leader) = run
-            .world
-            .leader()
-            .filter(|_| has_working_leader(&run.world))
+        let crash_at = start.after_us((heartbeats * heartbeat_us as f64) as u64);
+
+        // Stop before the events at `crash_at`, as a scenario step would.
+        while run.step_by(Time(crash_at.0 - 1)) {}
+        if let Some(leader) = run.world.leader()
+            && has_working_leader(&run.world)
         {
-            break (leader, time);
+            break (leader, crash_at);
         }
     };
-    run.world.act(time, Action::Crash(Selector::Server(leader)));
-    Some(run.advance_until_working()?.0.saturating_sub(time.0))
+
+    run.world
+        .act(crash_at, Action::Crash(Selector::Server(leader)));
+    let recovered_at = run.advance_until_working()?;
+    Some(recovered_at.0.saturating_sub(crash_at.0))
 }
 
 /// Watches the first leader until another server times out. Returns whether one did and for how
 /// many microseconds the leader was watched, or `None` if no leader committed anything.
 pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<(bool, u64)> {
-    let (mut run, cluster) = (IdleRun::new(scenario, seed), &scenario.cluster);
+    let mut run = IdleRun::new(scenario, seed);
+    let elected_at = run.advance_until_working()?;
+
     // Timers that were started during the election may still expire.
-    let start = run.advance_until_working()?;
-    let start = start.after_us(cluster.election_timeout.max_us);
+    let start = elected_at.after_us(scenario.cluster.election_timeout.max_us);
     while run.step_by(start) {}
+
     let end = start.after_us(WATCHED_HEARTBEATS * run.heartbeat_us());
-    let is_timeout = |note: &Note| {
-        matches!(
-            note,
-            Note::ElectionStarted { reason, .. } | Note::PreElectionStarted { reason, .. }
-                if matches!(reason, ElectionReason::TimedOut | ElectionReason::NoWinner)
-        )
-    };
     let mut timed_out = false;
     while !timed_out && run.step_by(end) {
         timed_out = run.has_note(is_timeout);
@@ -65,6 +62,16 @@ pub(super) fn watch_leader(scenario: &Arc<Scenario>, seed: u64) -> Option<(bool,
     Some((timed_out, run.world.now().0.saturating_sub(start.0)))
 }
 
+/// Returns whether a note reports an election, or a pre-vote, that a timeout started.
+fn is_timeout(note: &Note) -> bool {
+    matches!(
+        note,
+        Note::ElectionStarted { reason, .. } | Note::PreElectionStarted { reason, .. }
+            if matches!(reason, ElectionReason::TimedOut | ElectionReason::NoWinner)
+    )
+}
+
+/// A run that records its downtime, and stops after [`MAX_EVENTS`].
 struct IdleRun {
     world: ScenarioWorld,
     until: Time,
@@ -95,8 +102,9 @@ impl IdleRun {
     }
 
     fn has_note(&self, matches: impl Fn(&Note) -> bool) -> bool {
-        let event = self.world.last_event();
-        event.is_some_and(|event| event.notes.iter().any(|(_, note)| matches(note)))
+        self.world
+            .last_event()
+            .is_some_and(|event| event.notes.iter().any(|(_, note)| matches(note)))
     }
 
     /// Runs until there is a working leader, and returns that time.

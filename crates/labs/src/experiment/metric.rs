@@ -95,8 +95,10 @@ fn latencies_ms(world: &ScenarioWorld) -> Vec<f64> {
         OperationStatus::Completed { at, .. } => Some(since(record, at.time)),
         _ => None,
     };
+
     let records = || world.history().records();
     let overdue_us = 2 * records().filter_map(latency_us).max().unwrap_or(0);
+
     let end = end_of(world);
     records()
         .filter(|record| record.ended().is_some() || since(record, end) > overdue_us)
@@ -105,10 +107,14 @@ fn latencies_ms(world: &ScenarioWorld) -> Vec<f64> {
 }
 
 fn completed_since(world: &ScenarioWorld, start_us: u64) -> usize {
-    let completed = world.history().records().filter(|record| {
-        matches!(record.status, OperationStatus::Completed { at, .. } if at.time.0 >= start_us)
-    });
-    completed.count()
+    world
+        .history()
+        .records()
+        .filter(|record| match record.status {
+            OperationStatus::Completed { at, .. } => at.time.0 >= start_us,
+            _ => false,
+        })
+        .count()
 }
 
 /// Converts a duration to milliseconds. One that never ended becomes infinite.
@@ -132,6 +138,7 @@ mod tests {
                 let scenario = Scenario::parse(&text).unwrap();
                 Sample::from_runs((0..10).map(|seed| metric.measure(&scenario, seed).values))
             };
+
             let (short, long) = ("150ms..300ms", "1s..2s");
             for timeout in [short, long] {
                 let slowest_ms = measure(Metric::Latency, timeout).quantile(1.0);
@@ -140,6 +147,7 @@ mod tests {
                     "{slowest_ms} ms with {client} and {timeout}"
                 );
             }
+
             let ratio = measure(Metric::Throughput, long).mean()
                 / measure(Metric::Throughput, short).mean();
             assert!((0.97..1.03).contains(&ratio), "{ratio} with {client}");
@@ -167,6 +175,7 @@ mod tests {
             let runs = (0..20).map(|seed| metric.measure(&scenario, seed).values);
             Sample::from_runs(runs).get(metric.statistic())
         };
+
         let (near, far) = ("latency 1ms", "latency 20ms");
         assert!(typical(Metric::Latency, near) + 30.0 < typical(Metric::Latency, far));
         assert!(typical(Metric::Throughput, near) > 2.0 * typical(Metric::Throughput, far));

@@ -42,10 +42,10 @@ pub enum NoMeasurement {
 impl NoMeasurement {
     /// Returns whether a sample lacks a usable value of its metric.
     fn applies_to(sample: &Sample, metric: Metric) -> bool {
-        let mut values = sample.values().iter();
+        let values = sample.values();
         match metric {
-            Metric::Throughput => !values.any(|rate| *rate > 0.0),
-            _ => !values.any(|value| value.is_finite()),
+            Metric::Throughput => !values.iter().any(|rate| *rate > 0.0),
+            _ => !values.iter().any(|value| value.is_finite()),
         }
     }
 
@@ -103,6 +103,7 @@ impl NoMeasurement {
                 } else {
                     t!("experiment-no-leader")
                 };
+
                 let Some(us) = fixed_timeout_us else {
                     return observation.to_owned();
                 };
@@ -149,22 +150,24 @@ impl Milestones {
 }
 
 fn actions(scenario: &Scenario) -> impl Iterator<Item = &Action> {
-    let directives = scenario.steps.iter().map(|step| &step.directive);
-    directives.filter_map(Directive::action)
+    scenario
+        .steps
+        .iter()
+        .map(|step| &step.directive)
+        .filter_map(Directive::action)
 }
 
 fn has_requests(scenario: &Scenario) -> bool {
     !scenario.cluster.clients.is_empty() || actions(scenario).any(Action::is_request)
 }
 
+/// Returns the election timeout if several servers share a single value, which invites split votes.
 fn fixed_timeout_us(scenario: &Scenario) -> Option<u64> {
-    let (cluster, us) = (&scenario.cluster, scenario.cluster.election_timeout.min_us);
+    let cluster = &scenario.cluster;
+    let us = cluster.election_timeout.min_us;
     let is_fixed = (1..=cluster.servers).all(|id| {
         let config = cluster.server_config(ServerId(id));
-        (
-            config.election_timeout_min_us,
-            config.election_timeout_max_us,
-        ) == (us, us)
+        config.election_timeout_min_us == us && config.election_timeout_max_us == us
     });
     (is_fixed && cluster.servers > 1).then_some(us)
 }

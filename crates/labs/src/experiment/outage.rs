@@ -39,12 +39,14 @@ pub(super) fn first_election(scenario: &Arc<Scenario>, seed: u64, end: ElectionE
 /// Returns the length of each [outage](raftworks_check::downtime) that a new leader ended, in
 /// microseconds, and `None` for one that lasts until the scenario ends. Startup does not count.
 pub(super) fn failovers(world: &ScenarioWorld) -> Vec<Option<u64>> {
-    let outages = world.downtime().into_iter().flat_map(Downtime::outages);
-    let lengths = outages
+    world
+        .downtime()
+        .into_iter()
+        .flat_map(Downtime::outages)
         .skip(1)
         .filter(|outage| outage.is_failover || outage.end.is_none())
-        .map(|outage| Some(outage.end?.0 - outage.start.0));
-    lengths.collect()
+        .map(|outage| Some(outage.end?.0 - outage.start.0))
+        .collect()
 }
 
 /// Returns the position of a run's fault within the heartbeat interval, from 0 to 1. Multiples of
@@ -69,12 +71,14 @@ pub fn trial_scenario(scenario: &Scenario, seed: u64) -> Arc<Scenario> {
 
 /// Returns the time at which the scenario's first client starts, or 0 if it has none.
 pub fn workload_start_us(scenario: &Scenario) -> u64 {
-    let starts = scenario
+    scenario
         .cluster
         .clients
         .iter()
-        .map(|client| client.start_us);
-    starts.min().unwrap_or(0).min(scenario.until.0)
+        .map(|client| client.start_us)
+        .min()
+        .unwrap_or(0)
+        .min(scenario.until.0)
 }
 
 /// Returns the time that the cluster needs to become ready while its clients are idle. A fault ends
@@ -87,11 +91,13 @@ fn warm_up_us(scenario: &Scenario, seed: u64) -> u64 {
     if scenario.cluster.clients.is_empty() {
         return 0;
     }
+
     let mut idle = scenario.clone();
     for client in &mut idle.cluster.clients {
         client.start_us = scenario.until.0;
     }
     let idle = Arc::new(idle);
+
     let mut world = new_world(&idle, seed);
     let mut first_fault_us = None;
     while has_next_event(&world, &idle) {
@@ -100,6 +106,7 @@ fn warm_up_us(scenario: &Scenario, seed: u64) -> u64 {
         if is_ready(&world) {
             return now_us;
         }
+
         if has_just_been_disturbed(&world) {
             let first_us = *first_fault_us.get_or_insert(now_us);
             if now_us > 0 {
@@ -141,10 +148,16 @@ pub(super) fn is_fault(action: &Action) -> bool {
 /// second after an election would always come just after a heartbeat, and bias the results.
 fn with_heartbeat_phase(scenario: &Scenario, seed: u64) -> Scenario {
     let mut scenario = scenario.clone();
-    let configs =
-        (1..=scenario.cluster.servers).map(|id| scenario.cluster.server_config(ServerId(id)));
-    let heartbeat_us = configs.map(|config| config.heartbeat_interval_us).max();
+    let heartbeat_us = (1..=scenario.cluster.servers)
+        .map(|id| {
+            scenario
+                .cluster
+                .server_config(ServerId(id))
+                .heartbeat_interval_us
+        })
+        .max();
     let extra_us = (heartbeat_phase(seed) * heartbeat_us.unwrap_or(0) as f64) as u64;
+
     for step in scenario.steps.iter_mut().filter(|step| step.delay_us > 0) {
         step.delay_us += extra_us;
     }
@@ -197,11 +210,14 @@ fn all_follow_leader(world: &ScenarioWorld) -> bool {
     let Some(leader) = running_leader(world) else {
         return false;
     };
+
     let members = world.host(leader).map(|host| host.node().configuration());
     let is_member = |id| members.is_some_and(|members| members.contains(id));
-    let hosts = world.hosts().iter();
-    let mut running = hosts.filter(|host| is_running(host) && is_member(host.id()));
-    running.all(|host| host.node().leader() == Some(leader))
+    world
+        .hosts()
+        .iter()
+        .filter(|host| is_running(host) && is_member(host.id()))
+        .all(|host| host.node().leader() == Some(leader))
 }
 
 #[cfg(test)]
@@ -224,16 +240,22 @@ mod tests {
             panic!("{found:?}");
         };
         assert!((100_000..900_000).contains(&length_us), "{length_us}");
+
         let no_successor = scenario("servers 1\nuntil 3s\nwhen leader after 1s crash leader\n");
         assert_eq!(failovers(&no_successor, 1), [None]);
+
         assert_eq!(failovers(&scenario("servers 3\nuntil 3s\n"), 1), []);
+
         // The removed server keeps running, but never follows the new leader.
         let removal = scenario("servers 5\nuntil 5s\nwhen leader after 1s remove leader\n");
         assert!(matches!(failovers(&removal, 1)[..], [Some(_)]));
+
         let no_quorum = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash followers\n");
         assert_eq!(failovers(&no_quorum, 1), [None]);
+
         let pause = scenario("servers 3\nuntil 3s\nwhen leader after 1s pause leader\n");
         assert_eq!(failovers(&pause, 1).len(), 1);
+
         // The isolated leader never follows its successor, but writes resume.
         let isolate = scenario("servers 3\nuntil 3s\nwhen leader after 1s isolate leader\n");
         assert!(matches!(failovers(&isolate, 1)[..], [Some(..900_000)]));
@@ -261,11 +283,13 @@ mod tests {
             let text = format!("servers 3\nuntil 3s\nclient pause 20ms\n{steps}\n");
             workload_start_us(&trial_scenario(&scenario(&text), 1))
         };
+
         // No server times out within 150 ms.
         for steps in ["at 0s set 1 -> 2 latency 30ms", "at 0s crash 3"] {
             assert!(start_us(steps) > 150_000, "{steps}");
         }
         assert_eq!(start_us("at 50ms crash 3"), 50_000);
+
         // The clients must see an outage that lasts from the start until a repair.
         assert_eq!(start_us("at 0s crash 1 2\nat 1s restart 1"), 0);
     }
@@ -277,6 +301,7 @@ mod tests {
         let followed = first_election(&fresh, 4, ElectionEnd::AllFollowing);
         assert!(elected < followed);
         assert!(elected.is_some());
+
         let no_quorum = scenario("servers 3\nuntil 1s\nat 0s crash 1\nat 0s crash 2\n");
         assert_eq!(
             first_election(&no_quorum, 1, ElectionEnd::LeaderElected),

@@ -42,6 +42,7 @@ impl Runner {
                 });
             }
         }
+
         Runner {
             jobs,
             series_count: all.len(),

@@ -5,8 +5,7 @@
 //! bootstrap). Samples that are compared come from the same seeds and are resampled together (a
 //! paired bootstrap), which detects differences much smaller than the variation between runs.
 
-use raftworks_sim::DelayDistribution;
-use raftworks_sim::{DistributionShape, SplitMix64};
+use raftworks_sim::{DelayDistribution, DistributionShape, SplitMix64};
 
 use super::Trial;
 
@@ -57,11 +56,13 @@ impl Sample {
 
     /// Creates a sample with any number of values per run.
     pub fn from_runs(runs: impl IntoIterator<Item = impl IntoIterator<Item = f64>>) -> Sample {
-        let (mut tagged, mut run_count) = (Vec::new(), 0);
+        let mut tagged = Vec::new();
+        let mut run_count = 0;
         for (run, values) in (0..).zip(runs) {
             tagged.extend(values.into_iter().map(|value| (value, run)));
             run_count += 1;
         }
+
         tagged.sort_by(|a: &(f64, u32), b| a.0.total_cmp(&b.0));
         let (values, runs) = tagged.into_iter().unzip();
         Sample {
@@ -145,17 +146,25 @@ impl Sample {
             let margin = z * (squares / (count - 1.0) / count).sqrt();
             return (mean - margin, mean + margin);
         };
+
         // The number of values below a quantile is binomial. One more rank allows for its skew.
         let margin = z * (count * fraction * (1.0 - fraction)).sqrt() + 1.0;
-        let at_rank = |rank: f64| match self.values.get((rank - 1.0) as usize) {
-            _ if rank < 1.0 => f64::NEG_INFINITY,
-            value => value.copied().unwrap_or(f64::INFINITY),
-        };
         let rank = count * fraction;
         (
-            at_rank((rank - margin).floor()),
-            at_rank((rank + margin).ceil()),
+            self.at_rank((rank - margin).floor()),
+            self.at_rank((rank + margin).ceil()),
         )
+    }
+
+    /// Returns the value at a rank that counts from 1. Ranks outside the sample are infinite.
+    fn at_rank(&self, rank: f64) -> f64 {
+        if rank < 1.0 {
+            return f64::NEG_INFINITY;
+        }
+        self.values
+            .get((rank - 1.0) as usize)
+            .copied()
+            .unwrap_or(f64::INFINITY)
     }
 
     /// Divides a statistic by that of a baseline that was measured with the same seeds.
@@ -164,6 +173,7 @@ impl Sample {
         let divide = |a: f64, b: f64| if a.total_cmp(&b).is_eq() { 1.0 } else { a / b };
         let run_count = self.run_count.min(baseline.run_count);
         let measured = self.measured_run_count().min(baseline.measured_run_count());
+
         Ratio {
             value: divide(self.get(statistic), baseline.get(statistic)),
             interval: bootstrap_interval(run_count, measured, |weights| {
@@ -178,18 +188,22 @@ impl Sample {
     fn weighted(&self, statistic: Statistic, weights: &[u32]) -> f64 {
         let weight = |run: &u32| f64::from(weights.get(*run as usize).copied().unwrap_or(0));
         let total: f64 = self.runs.iter().map(weight).sum();
-        let mut tagged = self.values.iter().zip(&self.runs);
+        let tagged = self.values.iter().zip(&self.runs);
+
         let Statistic::Quantile(fraction) = statistic else {
             // An infinite value times a weight of zero would be NaN.
             let drawn = tagged.filter(|(_, run)| weight(run) > 0.0);
             return drawn.map(|(value, run)| value * weight(run)).sum::<f64>() / total;
         };
+
         let mut cumulative = 0.0;
-        let found = tagged.find(|(_, run)| {
+        for (value, run) in tagged {
             cumulative += weight(run);
-            cumulative > 0.0 && cumulative >= fraction * total
-        });
-        found.map_or(f64::NAN, |(value, _)| *value)
+            if cumulative > 0.0 && cumulative >= fraction * total {
+                return *value;
+            }
+        }
+        f64::NAN
     }
 }
 
@@ -205,7 +219,8 @@ pub struct Ratio {
 impl Ratio {
     /// Returns whether the confidence interval excludes 1.
     pub fn is_significant(&self) -> bool {
-        !self.value.is_nan() && (self.interval.0 > 1.0 || self.interval.1 < 1.0)
+        let (low, high) = self.interval;
+        !self.value.is_nan() && (low > 1.0 || high < 1.0)
     }
 
     /// Returns whether the ratio can be stated as a percentage, which it cannot if one side is zero
@@ -230,14 +245,17 @@ fn bootstrap_interval(
     if measured < MIN_RUNS {
         return (f64::NAN, f64::NAN);
     }
+
     let mut weights = vec![0; run_count];
     let estimates = Sample::new((0..RESAMPLES).map(|resample| {
         weights.fill(0);
         for draw in 0..run_count as u64 {
-            weights[SplitMix64::output_at(resample << 32 | draw) as usize % run_count] += 1;
+            let run = SplitMix64::output_at(resample << 32 | draw) as usize % run_count;
+            weights[run] += 1;
         }
         estimate(&weights)
     }));
+
     // The plain interval is too narrow for few runs, so it is expanded (Hesterberg, 2015). The
     // constant gives 95% coverage at `MIN_RUNS`.
     let tail = 0.025 * (-16.5 / measured as f64).exp();
@@ -277,9 +295,11 @@ mod tests {
         // The median of 100 values: 1.96 * sqrt(100 / 4) ranks to each side.
         let (low, high) = one_to_100(0).confidence_interval(Statistic::MEDIAN);
         assert!((low - 40.0).abs() <= 3.0 && (high - 60.0).abs() <= 3.0);
+
         // The mean: 1.96 * 28.9 / sqrt(100), where 28.9 is the standard deviation.
         let (low, high) = one_to_100(0).confidence_interval(Statistic::Mean);
         assert!((low - 44.8).abs() < 1.0 && (high - 56.2).abs() < 1.0);
+
         // Ten equal values per run carry no more information than one.
         let runs = (0..100).map(|run| [f64::from(run * 37 % 100 + 1); 10]);
         let (low, high) = Sample::from_runs(runs).confidence_interval(Statistic::MEDIAN);
@@ -291,6 +311,7 @@ mod tests {
         let (slow, fast) = (Sample::new([200.0; 3]), Sample::new([100.0; 3]));
         assert!(!fast.ratio_to(&slow, Statistic::MEDIAN).is_significant());
         assert!(fast.confidence_interval(Statistic::Mean).0.is_nan());
+
         let (_, high) = one_to_100(0).normal_interval(Statistic::Quantile(0.99), 2.0);
         assert!(high.is_infinite());
     }
@@ -301,12 +322,13 @@ mod tests {
         let uniform =
             |index: u64| (SplitMix64::output_at(1 << 60 | index) >> 11) as f64 / 2_f64.powi(53);
         for statistic in [Statistic::MEDIAN, Statistic::Mean] {
-            let hits = (0..300).filter(|trial| {
-                let sample = Sample::new((0..10).map(|run| uniform(trial * 10 + run)));
-                let (low, high) = sample.confidence_interval(statistic);
-                (low..=high).contains(&0.5)
-            });
-            let hits = hits.count();
+            let hits = (0..300)
+                .filter(|trial| {
+                    let sample = Sample::new((0..10).map(|run| uniform(trial * 10 + run)));
+                    let (low, high) = sample.confidence_interval(statistic);
+                    (low..=high).contains(&0.5)
+                })
+                .count();
             assert!(hits >= 277, "{statistic:?}: {hits} of 300");
         }
     }
@@ -321,6 +343,7 @@ mod tests {
                 .ratio_to(&baseline, Statistic::MEDIAN)
                 .is_significant()
         );
+
         let infinite = Sample::new([f64::INFINITY; 100]);
         assert!(
             infinite

@@ -59,21 +59,16 @@ impl ScenarioVariant {
 
 /// Returns whether overrides set the seed, which has no effect because each run has its own.
 pub fn sets_seed(overrides: &str) -> bool {
-    let mut lines = overrides.split([';', '\n']);
-    lines.any(|line| first_word(line) == Some("seed"))
+    overrides
+        .split([';', '\n'])
+        .any(|line| first_word(line) == Some("seed"))
 }
 
+/// Parses `lines` followed by `overrides`, without the lines that those replace.
 fn parse_with_overrides(mut lines: Vec<&str>, overrides: &str) -> Result<Scenario, ParseError> {
     loop {
         let combined = [&lines.join("\n"), "\n", overrides].concat();
-        let mut errors = Scenario::check(&combined).into_iter();
-        let overridden = errors.find_map(|error| match error.expected {
-            Expected::Once(keyword) => lines
-                .iter()
-                .position(|line| first_word(line) == Some(keyword)),
-            _ => None,
-        });
-        match overridden {
+        match overridden_line(&lines, &combined) {
             // Removing the line would change the line numbers in errors.
             Some(index) => lines[index] = "",
             None => return Scenario::parse(&combined),
@@ -81,17 +76,30 @@ fn parse_with_overrides(mut lines: Vec<&str>, overrides: &str) -> Result<Scenari
     }
 }
 
+/// Returns the index of a line whose statement may occur only once, but is repeated in `combined`.
+fn overridden_line(lines: &[&str], combined: &str) -> Option<usize> {
+    Scenario::check(combined).into_iter().find_map(|error| {
+        let Expected::Once(keyword) = error.expected else {
+            return None;
+        };
+        lines
+            .iter()
+            .position(|line| first_word(line) == Some(keyword))
+    })
+}
+
 /// Returns the index of the first client that shares the most parameters, such as `near 2`.
 fn most_similar_client(lines: &[&str], client: &str) -> Option<usize> {
     let wanted: Vec<&str> = client.split_whitespace().skip(1).collect();
-    let clients = (0..lines.len()).filter(|index| is_client(lines[*index]));
-    clients.min_by_key(|index| {
-        let words: Vec<&str> = lines[*index].split_whitespace().collect();
-        let missing = wanted
-            .windows(2)
-            .filter(|pair| !words.windows(2).any(|other| other == *pair));
-        missing.count()
-    })
+    (0..lines.len())
+        .filter(|index| is_client(lines[*index]))
+        .min_by_key(|index| {
+            let words: Vec<&str> = lines[*index].split_whitespace().collect();
+            wanted
+                .windows(2)
+                .filter(|pair| !words.windows(2).any(|other| other == *pair))
+                .count()
+        })
 }
 
 /// Returns the line `client`, completed with the parameters of `original` that it leaves open.
@@ -106,8 +114,10 @@ fn inherit_parameters(client: &str, original: &str) -> String {
         replaced.push("pause");
     }
 
-    let inherited = client_parameters(original).into_iter();
-    parameters.extend(inherited.filter(|words| !replaced.contains(&words[0])));
+    let inherited = client_parameters(original)
+        .into_iter()
+        .filter(|words| !replaced.contains(&words[0]));
+    parameters.extend(inherited);
 
     // `outstanding` is only valid after `every`.
     parameters.sort_by_key(|words| words[0] == "outstanding");
@@ -146,17 +156,21 @@ impl SweepParameter {
     /// Parses a line. Returns `None` unless it has exactly one list, with no empty item.
     pub fn parse(line: &str) -> Option<SweepParameter> {
         let mut lists = line.split_whitespace().filter(|word| word.contains(','));
-        let list = lists.next().filter(|_| lists.next().is_none())?;
+        let (Some(list), None) = (lists.next(), lists.next()) else {
+            return None;
+        };
+
         let (prefix, suffix) = line.split_once(list)?;
         let values: Vec<String> = list.split(',').map(str::to_owned).collect();
-        values
-            .iter()
-            .all(|value| !value.is_empty())
-            .then(|| SweepParameter {
-                prefix: prefix.trim().to_owned(),
-                suffix: suffix.trim().to_owned(),
-                values,
-            })
+        if values.iter().any(String::is_empty) {
+            return None;
+        }
+
+        Some(SweepParameter {
+            prefix: prefix.trim().to_owned(),
+            suffix: suffix.trim().to_owned(),
+            values,
+        })
     }
 
     /// Returns the line without its list, for use as a label.
@@ -194,6 +208,7 @@ impl SweepParameter {
                 }
                 None => line.clone(),
             };
+
             let variant = ScenarioVariant::replacing(text, &name, &overrides)?;
             variants.push(ScenarioVariant {
                 name: line,
@@ -226,9 +241,11 @@ mod tests {
             parameter.lines().last().unwrap(),
             "client every 10ms outstanding 50"
         );
+
         let parameter = SweepParameter::parse("latency 1ms,5ms").unwrap();
         assert_eq!(parameter.name(), "latency");
         assert_eq!(parameter.lines().last().unwrap(), "latency 5ms");
+
         for invalid in ["latency 5ms", "", "a,b c,d", "latency 1ms,", "latency ,"] {
             assert_eq!(SweepParameter::parse(invalid), None, "{invalid}");
         }
@@ -271,6 +288,7 @@ mod tests {
         assert_eq!(variants.len(), 3);
         assert_eq!(variants[1].name, "disk 3ms");
         assert_eq!(variants[1].scenario.cluster.disk.max_us, 3_000);
+
         let error = sweep("servers 5,x").unwrap_err();
         assert_eq!(error.overrides, "servers x");
     }

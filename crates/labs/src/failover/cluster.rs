@@ -28,15 +28,25 @@ const RUN_TIMEOUTS: u64 = 60;
 pub(super) const DISK_SPREAD: f64 = 2.13;
 /// The 99th percentile of the standard normal distribution.
 const Z_99: f64 = 2.33;
+/// One percent, in parts per million.
+const ONE_PERCENT_PPM: u32 = 10_000;
 
 /// A cluster in which all servers run and all links are connected.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Cluster {
     pub(super) settings: ClusterSettings,
-    /// The sender, receiver and settings of each link between two members.
-    pub(super) links: Vec<(ServerId, ServerId, LinkSettings)>,
+    /// The links between members, sorted by sender and then by receiver.
+    pub(super) links: Vec<MemberLink>,
     /// The members whose disks have a latency of their own.
     disks: Vec<(ServerId, DelayDistribution)>,
+}
+
+/// A directed link between two members.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct MemberLink {
+    pub(super) from: ServerId,
+    pub(super) to: ServerId,
+    pub(super) settings: LinkSettings,
 }
 
 impl Cluster {
@@ -59,15 +69,23 @@ impl Cluster {
             })
         };
         let members = || world.hosts().iter().filter(is_member);
-        let pairs = members().flat_map(|from| members().map(|to| (from.id(), to.id())));
-        let links = pairs
+
+        let links = members()
+            .flat_map(|from| members().map(|to| (from.id(), to.id())))
             .filter(|(from, to)| from != to)
-            .filter_map(|(from, to)| Some((from, to, world.link(from, to)?.settings)));
-        let disks = members().filter_map(|host| Some((host.id(), host.disk().latency()?)));
+            .filter_map(|(from, to)| {
+                let settings = world.link(from, to)?.settings;
+                Some(MemberLink { from, to, settings })
+            })
+            .collect();
+        let disks = members()
+            .filter_map(|host| Some((host.id(), host.disk().latency()?)))
+            .collect();
+
         Cluster {
-            links: links.collect(),
-            disks: disks.collect(),
             settings,
+            links,
+            disks,
         }
     }
 
@@ -84,13 +102,14 @@ impl Cluster {
         self.largest_quorum() < self.voters().len()
     }
 
+    /// Returns the size of the election quorum or the commit quorum, whichever is larger.
     pub(super) fn largest_quorum(&self) -> usize {
         let quorums = self
             .settings
             .members
             .as_ref()
-            .and_then(|members| members.quorums);
-        let quorums = quorums.unwrap_or(Quorums::majority(self.voters().len()));
+            .and_then(|members| members.quorums)
+            .unwrap_or(Quorums::majority(self.voters().len()));
         quorums.election.max(quorums.commit)
     }
 
@@ -107,32 +126,36 @@ impl Cluster {
 
     /// Returns the shortest and the longest heartbeat interval of the voters.
     pub fn heartbeat_range_us(&self) -> (u64, u64) {
-        let intervals_us = self.voters().into_iter();
-        let intervals_us =
-            intervals_us.map(|id| self.settings.server_config(id).heartbeat_interval_us);
-        intervals_us.fold((u64::MAX, 0), |(min, max), us| (min.min(us), max.max(us)))
+        self.voters()
+            .into_iter()
+            .map(|id| self.settings.server_config(id).heartbeat_interval_us)
+            .fold((u64::MAX, 0), |(min, max), us| (min.min(us), max.max(us)))
     }
 
     /// Returns the longest heartbeat interval in the settings, which a shared election timeout must
     /// exceed.
     pub fn longest_heartbeat_us(&self) -> u64 {
-        let configs =
-            (1..=self.settings.servers).map(|id| self.settings.server_config(ServerId(id)));
-        configs.fold(self.heartbeat_us(), |us, config| {
-            us.max(config.heartbeat_interval_us)
-        })
+        (1..=self.settings.servers)
+            .map(|id| {
+                self.settings
+                    .server_config(ServerId(id))
+                    .heartbeat_interval_us
+            })
+            .fold(self.heartbeat_us(), u64::max)
     }
 
     /// Returns the per-server election timeouts and heartbeat intervals.
     pub fn timer_overrides(&self) -> Vec<Setting> {
-        let overrides = self.settings.options.overrides.iter();
-        let timers = overrides.filter(|(_, setting)| {
-            matches!(
-                setting,
-                ServerOverride::ElectionTimeout(_) | ServerOverride::Heartbeat(_)
-            )
-        });
-        timers
+        self.settings
+            .options
+            .overrides
+            .iter()
+            .filter(|(_, setting)| {
+                matches!(
+                    setting,
+                    ServerOverride::ElectionTimeout(_) | ServerOverride::Heartbeat(_)
+                )
+            })
             .map(|&(id, setting)| Setting::Override(id, setting))
             .collect()
     }
@@ -150,15 +173,23 @@ impl Cluster {
 
     /// Returns the median latency of the slowest disk.
     pub fn disk_us(&self) -> u64 {
-        let disks = self.disks.iter().map(|(_, latency)| *latency);
-        let slowest_us = disks.chain([self.settings.disk]).map(median_delay_us).max();
-        slowest_us.unwrap_or(0).max(1)
+        self.disks
+            .iter()
+            .map(|(_, latency)| *latency)
+            .chain([self.settings.disk])
+            .map(median_delay_us)
+            .max()
+            .unwrap_or(0)
+            .max(1)
     }
 
     /// Returns the highest message loss of a link between two members, in parts per million.
     pub fn loss_ppm(&self) -> u32 {
-        let losses = self.links.iter().map(|(_, _, link)| link.loss_ppm);
-        losses.max().unwrap_or(self.settings.link.loss_ppm)
+        self.links
+            .iter()
+            .map(|link| link.settings.loss_ppm)
+            .max()
+            .unwrap_or(self.settings.link.loss_ppm)
     }
 
     /// Gives all links a log-normal latency. Each direction takes half of the median and of the
@@ -169,8 +200,12 @@ impl Cluster {
             None => self.round_trip_p99_us() as f64 / self.round_trip_us() as f64,
         };
         let latency = log_normal(median_us as f64 / 2.0, ratio.powf(1.0 / Z_99));
+
+        // Jitter and stragglers would add to the requested percentiles.
         self.change_links(|link| {
-            (link.latency, link.jitter_us, link.straggler_ppm) = (latency, 0, 0);
+            link.latency = latency;
+            link.jitter_us = 0;
+            link.straggler_ppm = 0;
             link.straggler = LinkSettings::default().straggler;
         });
     }
@@ -215,15 +250,20 @@ impl Cluster {
 
     /// Returns a scenario that sets up this cluster, and is long enough for many elections.
     pub fn scenario(&self) -> Scenario {
-        let timeouts_us = self.voters().into_iter().map(|id| {
-            let config = self.settings.server_config(id);
-            config.election_timeout_max_us
-        });
-        let until_us = RUN_TIMEOUTS * timeouts_us.max().unwrap_or(0);
+        let longest_timeout_us = self
+            .voters()
+            .into_iter()
+            .map(|id| self.settings.server_config(id).election_timeout_max_us)
+            .max()
+            .unwrap_or(0);
+        let until_us = RUN_TIMEOUTS * longest_timeout_us;
+
         let steps = self.disks.iter().map(|&(id, latency)| {
-            let (target, fault) = (Selector::Server(id), DiskFault::Latency(latency));
+            let target = Selector::Server(id);
+            let fault = DiskFault::Latency(latency);
             ScenarioStep::at(Time(0), Action::Fault(Fault::Disk { target, fault }))
         });
+
         Scenario {
             until: Time(until_us.min(MAX_TIME_US)),
             cluster: self.settings.clone(),
@@ -243,45 +283,75 @@ impl Cluster {
         }
     }
 
+    /// Applies `change` to every link, and to the default link settings.
     pub(super) fn change_links(&mut self, change: impl Fn(&mut LinkSettings)) {
-        let links = self.links.iter_mut().map(|(_, _, link)| link);
+        let links = self.links.iter_mut().map(|link| &mut link.settings);
         links.chain([&mut self.settings.link]).for_each(change);
     }
 
     fn longest_round_trip_us(&self, one_way_us: fn(LinkSettings) -> u64) -> u64 {
-        let round_trips_us = self.links.iter().filter_map(|&(from, to, there)| {
-            let back = self
-                .links
-                .binary_search_by_key(&(to, from), |link| (link.0, link.1));
-            Some(one_way_us(there) + one_way_us(self.links[back.ok()?].2))
-        });
-        let longest_us = round_trips_us.max();
-        longest_us
+        self.links
+            .iter()
+            .filter_map(|there| {
+                let back = self.link(there.to, there.from)?;
+                Some(one_way_us(there.settings) + one_way_us(back))
+            })
+            .max()
             .unwrap_or(2 * one_way_us(self.settings.link))
             .max(1)
     }
 
+    fn link(&self, from: ServerId, to: ServerId) -> Option<LinkSettings> {
+        let index = self
+            .links
+            .binary_search_by_key(&(from, to), |link| (link.from, link.to))
+            .ok()?;
+        Some(self.links[index].settings)
+    }
+
     /// Returns one `link` line for each sender and each of its non-default settings.
     fn initial_links(&self) -> Vec<InitialLink> {
-        let mut groups: Vec<(ServerId, LinkSettings, Vec<Selector>)> = Vec::new();
-        for &(from, to, link) in self
-            .links
-            .iter()
-            .filter(|link| link.2 != self.settings.link)
-        {
+        let mut groups: Vec<LinkGroup> = Vec::new();
+        for &MemberLink { from, to, settings } in &self.links {
+            if settings == self.settings.link {
+                continue;
+            }
+
+            let receiver = Selector::Server(to);
             match groups
                 .iter_mut()
-                .find(|group| (group.0, group.1) == (from, link))
+                .find(|group| group.from == from && group.settings == settings)
             {
-                Some((_, _, receivers)) => receivers.push(Selector::Server(to)),
-                None => groups.push((from, link, vec![Selector::Server(to)])),
+                Some(group) => group.receivers.push(receiver),
+                None => groups.push(LinkGroup {
+                    from,
+                    receivers: vec![receiver],
+                    settings,
+                }),
             }
         }
-        let line = |(from, link, receivers): (ServerId, LinkSettings, Vec<Selector>)| InitialLink {
-            from: Selector::Server(from),
-            to: match &receivers[..] {
+        groups
+            .into_iter()
+            .map(LinkGroup::into_initial_link)
+            .collect()
+    }
+}
+
+/// Links that have the same sender and the same settings.
+struct LinkGroup {
+    from: ServerId,
+    receivers: Vec<Selector>,
+    settings: LinkSettings,
+}
+
+impl LinkGroup {
+    fn into_initial_link(self) -> InitialLink {
+        let link = self.settings;
+        InitialLink {
+            from: Selector::Server(self.from),
+            to: match &self.receivers[..] {
                 [only] => only.clone(),
-                _ => Selector::Several(receivers),
+                _ => Selector::Several(self.receivers),
             },
             change: LinkChange {
                 latency: Some(link.latency),
@@ -294,8 +364,7 @@ impl Cluster {
                 bandwidth: (link.bandwidth > 0).then_some(link.bandwidth),
                 capacity: (link.capacity > 0).then_some(link.capacity),
             },
-        };
-        groups.into_iter().map(line).collect()
+        }
     }
 }
 
@@ -321,7 +390,8 @@ fn latency_p99_us(link: LinkSettings) -> u64 {
             (median_delay_us(link.latency) as f64 * deviation.powf(Z_99)) as u64
         }
     };
-    let stragglers_reach_p99 = link.straggler_ppm >= 10_000;
+
+    let stragglers_reach_p99 = link.straggler_ppm >= ONE_PERCENT_PPM;
     let straggler_us = if stragglers_reach_p99 {
         link.straggler.max_us
     } else {
@@ -346,6 +416,7 @@ mod tests {
             cluster.disk_us(),
         ];
         assert_eq!(times_us, [20_000, 22_000, 9_000]);
+
         let text = cluster.scenario().to_string();
         for line in [
             "members 1 2 3 learners 4",
@@ -355,6 +426,7 @@ mod tests {
             assert!(text.contains(line), "{text}");
         }
         assert!(!text.contains("crash") && !text.contains("client"));
+
         let parsed = Arc::new(Scenario::parse(&text).unwrap());
         assert_eq!(Cluster::at_start(parsed), cluster);
     }

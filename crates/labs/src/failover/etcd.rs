@@ -25,18 +25,21 @@ impl EtcdTimers {
     /// Returns `None` if etcd would refuse to start with these values.
     pub fn new(heartbeat_interval_ms: u64, election_timeout_ms: u64) -> Option<EtcdTimers> {
         let valid_ms = heartbeat_interval_ms.checked_mul(MIN_HEARTBEATS)?..=MAX_ELECTION_TIMEOUT_MS;
-        (heartbeat_interval_ms > 0 && valid_ms.contains(&election_timeout_ms)).then_some(
-            EtcdTimers {
-                heartbeat_interval_ms,
-                election_timeout_ms,
-            },
-        )
+        if heartbeat_interval_ms == 0 || !valid_ms.contains(&election_timeout_ms) {
+            return None;
+        }
+        Some(EtcdTimers {
+            heartbeat_interval_ms,
+            election_timeout_ms,
+        })
     }
 
     /// Returns the flags that give exactly these timers, if there are any.
     pub fn matching(heartbeat_us: u64, range: TimeoutRange) -> Option<EtcdTimers> {
-        EtcdTimers::new(heartbeat_us / 1_000, range.0 / 1_000)
-            .filter(|timing| heartbeat_us.is_multiple_of(1_000) && timing.range() == range)
+        let (min_us, _) = range;
+        let timers = EtcdTimers::new(heartbeat_us / 1_000, min_us / 1_000)?;
+        let is_exact = heartbeat_us.is_multiple_of(1_000) && timers.range() == range;
+        is_exact.then_some(timers)
     }
 
     /// Returns the value of `--heartbeat-interval`.

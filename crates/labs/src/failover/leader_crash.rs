@@ -54,9 +54,13 @@ impl ElectionTiming {
     /// the others are too short for them to win.
     pub(crate) fn case_with_time_limit(self, heartbeat_us: u64, limit_s: u64) -> FailoverCase {
         let (min, max) = self.election_timeout;
-        let (fast, slow) = (self.round_trip_us / 5, (self.round_trip_us * 4).div_ceil(5));
-        let disk = self.disk_us as f64;
-        let (fast_disk, slow_disk) = (disk / DISK_SPREAD, disk * DISK_SPREAD);
+
+        // One direction takes half of the round trip on average.
+        let fast = self.round_trip_us / 5;
+        let slow = (self.round_trip_us * 4).div_ceil(5);
+        let fast_disk = self.disk_us as f64 / DISK_SPREAD;
+        let slow_disk = self.disk_us as f64 * DISK_SPREAD;
+
         FailoverCase {
             name: DelayDistribution::between(min, max).to_string(),
             text: format!(
@@ -119,8 +123,8 @@ impl FailoverCase {
 
     /// Returns the published value of a statistic, in milliseconds.
     pub fn published_ms(&self, statistic: Statistic) -> Option<f64> {
-        let mut published = self.published.iter();
-        published
+        self.published
+            .iter()
             .find(|value| value.statistic == statistic)
             .map(|value| value.ms)
     }
@@ -160,6 +164,7 @@ impl FailoverResults {
             let (low, high) = self.times_ms.normal_interval(value.statistic, Z_DIFFERS);
             low <= value.ms * (1.0 + value.tolerance) && high >= value.ms * (1.0 - value.tolerance)
         };
+
         if self.case.published.is_empty() {
             Agreement::NotPublished
         } else if (self.times_ms.run_count() as u64) < self.case.runs / 2 {

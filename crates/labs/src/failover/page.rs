@@ -36,20 +36,6 @@ struct Figure16Question(Reproduction);
 
 /// Describes the lab's page.
 pub fn form() -> Form {
-    let mut settings = cluster::fields();
-    settings.push(Field::text(
-        "election-timeout",
-        t!("field-election-timeout"),
-        "150ms..300ms",
-    ));
-    settings.push(Field::text("heartbeat", t!("field-heartbeat"), "50ms"));
-    settings.push(Field::text("loss", t!("field-loss"), "0%"));
-    settings.push(Field::menu(
-        "pre-vote",
-        t!("field-pre-vote"),
-        vec![("off", t!("choice-off")), ("on", t!("choice-on"))],
-    ));
-
     let experiments = vec![
         ("settings", t!("choice-settings")),
         ("figure-16", t!("choice-figure-16")),
@@ -59,11 +45,9 @@ pub fn form() -> Form {
         t!("field-experiment"),
         experiments,
     )];
-    fields.extend(
-        settings
-            .into_iter()
-            .map(|field| field.only_for("experiment", "settings")),
-    );
+    for field in cluster_fields() {
+        fields.push(field.only_for("experiment", "settings"));
+    }
 
     Form {
         tab: TAB,
@@ -74,6 +58,21 @@ pub fn form() -> Form {
         is_simulated: true,
         ask,
     }
+}
+
+fn cluster_fields() -> Vec<Field> {
+    let switch = vec![("off", t!("choice-off")), ("on", t!("choice-on"))];
+
+    let mut fields = cluster::fields();
+    fields.push(Field::text(
+        "election-timeout",
+        t!("field-election-timeout"),
+        "150ms..300ms",
+    ));
+    fields.push(Field::text("heartbeat", t!("field-heartbeat"), "50ms"));
+    fields.push(Field::text("loss", t!("field-loss"), "0%"));
+    fields.push(Field::menu("pre-vote", t!("field-pre-vote"), switch));
+    fields
 }
 
 /// Returns the timing of etcd's `--heartbeat-interval 100 --election-timeout 1000`.
@@ -93,11 +92,11 @@ fn ask(inputs: &Inputs) -> Asked {
         parse::choice(text, &["settings", "figure-16"])
     })?;
     if experiment == "figure-16" {
-        let preset = FailoverPreset::Figure16;
-        return Ok(Box::new(Figure16Question(Reproduction {
-            preset,
+        let reproduction = Reproduction {
+            preset: FailoverPreset::Figure16,
             seeds: None,
-        })));
+        };
+        return Ok(Box::new(Figure16Question(reproduction)));
     }
 
     // Fewer than three servers have no quorum without their leader.
@@ -109,9 +108,8 @@ fn ask(inputs: &Inputs) -> Asked {
     scenario.cluster.link.loss_ppm = (loss * 1e6).round() as u32;
     scenario.cluster.options.pre_vote = pre_vote == "on";
 
-    Ok(Box::new(FailoverQuestion(Cluster::at_start(Arc::new(
-        scenario,
-    )))))
+    let cluster = Cluster::at_start(Arc::new(scenario));
+    Ok(Box::new(FailoverQuestion(cluster)))
 }
 
 fn set_timers(scenario: &mut Scenario, inputs: &Inputs) -> Result<(), InputError> {
@@ -166,20 +164,7 @@ impl Question for FailoverQuestion {
             answer.headline = t!("failover-times", p50, p99);
         }
 
-        let mut row = vec![total.to_string()];
-        row.extend([0.5, 0.9, 0.99, 1.0].map(|fraction| number(times_ms.quantile(fraction))));
-        answer.tables.push(Table {
-            caption: t!("table-measurements"),
-            headings: vec![
-                t!("heading-runs"),
-                t!("heading-p50"),
-                t!("heading-p90"),
-                t!("heading-p99"),
-                t!("heading-max"),
-            ],
-            rows: vec![row],
-        });
-
+        answer.tables.push(percentile_table(&times_ms));
         answer.chart = Some(Box::new(move |size| {
             distribution_chart(
                 Metric::Failover,
@@ -200,6 +185,23 @@ impl Question for FailoverQuestion {
             "{scenario}\nwhen leader after {delay_us}us crash leader\n"
         ))
         .ok()
+    }
+}
+
+fn percentile_table(times_ms: &Sample) -> Table {
+    let mut row = vec![times_ms.run_count().to_string()];
+    row.extend([0.5, 0.9, 0.99, 1.0].map(|fraction| number(times_ms.quantile(fraction))));
+
+    Table {
+        caption: t!("table-measurements"),
+        headings: vec![
+            t!("heading-runs"),
+            t!("heading-p50"),
+            t!("heading-p90"),
+            t!("heading-p99"),
+            t!("heading-max"),
+        ],
+        rows: vec![row],
     }
 }
 

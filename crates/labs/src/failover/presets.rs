@@ -71,6 +71,9 @@ const UPPER_HALF_LEN: usize = 6;
 /// forever.
 const TIMER_JITTER_US: u64 = 60;
 
+/// The simulated time after which a run of Figure 16 ends without a leader.
+const TIME_LIMIT_S: u64 = 1_000;
+
 fn figure_16_case(index: usize) -> FailoverCase {
     let (min_ms, max_ms, quantiles_ms) = FIGURE_16[index];
     let jitter_us = if min_ms == max_ms { TIMER_JITTER_US } else { 0 };
@@ -78,6 +81,7 @@ fn figure_16_case(index: usize) -> FailoverCase {
         election_timeout: (min_ms * 1_000, max_ms * 1_000 + jitter_us),
         ..ElectionTiming::PAPER
     };
+
     // A quantile without a tolerance is not compared.
     let (runs, tolerances): (u64, &[f64]) = match max_ms - min_ms {
         0 => (100, &[0.5, 0.5]),
@@ -87,8 +91,10 @@ fn figure_16_case(index: usize) -> FailoverCase {
     let published = FIGURE_16_QUANTILES
         .into_iter()
         .zip(quantiles_ms)
-        .zip(tolerances);
-    let published = published.map(|((fraction, ms), &tolerance)| quantile(fraction, ms, tolerance));
+        .zip(tolerances)
+        .map(|((fraction, ms), &tolerance)| quantile(fraction, ms, tolerance))
+        .collect();
+
     let half = if index < UPPER_HALF_LEN {
         ""
     } else {
@@ -97,8 +103,8 @@ fn figure_16_case(index: usize) -> FailoverCase {
     FailoverCase {
         name: format!("{min_ms}-{max_ms} ms{half}"),
         runs,
-        published: published.collect(),
-        ..timing.case_with_time_limit(timing.paper_heartbeat_us(), 1_000)
+        published,
+        ..timing.case_with_time_limit(timing.paper_heartbeat_us(), TIME_LIMIT_S)
     }
 }
 
@@ -121,6 +127,7 @@ fn wide_area() -> Vec<FailoverCase> {
             quantile(0.999, p999_ms, 0.15),
         ],
     };
+
     vec![
         case("1 of 5 servers down", "at 0s crash 5\n", 475.0, 1_500.0),
         case(
@@ -146,6 +153,7 @@ fn backoff() -> Vec<FailoverCase> {
         end: ElectionEnd::LeaderElected,
         published: Vec::from_iter(p95_ms.map(|ms| quantile(0.95, ms, 0.25))),
     };
+
     vec![
         case("no backoff", "redraw", Some(1_330.0)),
         case("candidate timeout", "candidates 23ms..46ms", None),
@@ -164,7 +172,6 @@ fn quantile(fraction: f64, ms: f64, tolerance: f64) -> PublishedValue {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
     use crate::experiment::statistics::Sample;
     use crate::failover::leader_crash::{Agreement, FailoverResults};
@@ -181,7 +188,9 @@ mod tests {
             };
             results.agreement()
         };
+
         assert_eq!(agreement(&case), Agreement::WithinSamplingError);
+
         case.published[0].ms *= 1.3;
         assert_eq!(agreement(&case), Agreement::Differs);
     }
@@ -218,6 +227,7 @@ mod tests {
             election_timeout: (2_000_000, 3_000_000),
             ..ElectionTiming::PAPER
         };
+
         for case in cases
             .skip(1)
             .chain([no_time.case_with_time_limit(50_000, 1)])

@@ -30,8 +30,8 @@ impl Reproduction {
     /// Returns the trials of each case.
     pub fn series(&self) -> Vec<Series> {
         // The scenarios are constants, and the tests of the presets parse each of them.
-        let cases = self.preset.cases();
-        cases
+        self.preset
+            .cases()
             .iter()
             .filter_map(|case| case.series(self.seeds.as_ref()).ok())
             .collect()
@@ -39,14 +39,17 @@ impl Reproduction {
 
     /// Builds the report from the trials of each of [`Self::series`].
     pub fn report(&self, results: &[Vec<Trial>]) -> ReproductionReport {
-        let cases = self.preset.cases().into_iter().zip(results);
-        let results = cases.map(|(case, trials)| FailoverResults {
-            case,
-            times_ms: Sample::of(trials),
-        });
-        ReproductionReport {
-            results: results.collect(),
-        }
+        let results = self
+            .preset
+            .cases()
+            .into_iter()
+            .zip(results)
+            .map(|(case, trials)| FailoverResults {
+                case,
+                times_ms: Sample::of(trials),
+            })
+            .collect();
+        ReproductionReport { results }
     }
 }
 
@@ -66,6 +69,7 @@ impl ReproductionReport {
             .into_iter()
             .map(FailoverResults::curve)
             .collect();
+
         let values = curves.iter().flat_map(|curve| curve.sample.values());
         let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
         let titles = AxisTitles {
@@ -79,10 +83,10 @@ impl ReproductionReport {
     pub(super) fn distinct(&self) -> Vec<&FailoverResults> {
         let mut distinct: Vec<&FailoverResults> = Vec::new();
         for results in &self.results {
-            if distinct
+            let is_new = distinct
                 .iter()
-                .all(|other| other.case.text != results.case.text)
-            {
+                .all(|other| other.case.text != results.case.text);
+            if is_new {
                 distinct.push(results);
             }
         }

@@ -7,7 +7,7 @@
 //!
 //! Links keep messages in order, so one slow heartbeat also holds up those that follow it.
 
-use raftworks_sim::{DelayDistribution, DistributionShape, LinkSettings};
+use raftworks_sim::{DelayDistribution, DistributionShape, LinkSettings, ServerId};
 
 use super::cluster::Cluster;
 use crate::experiment::statistics::{SECONDS_PER_YEAR, median_delay_us};
@@ -25,6 +25,24 @@ const TAIL_SHARE: f64 = 1.0 / 128.0;
 /// independently of each other.
 pub(super) fn spurious_timeouts_per_year(cluster: &Cluster) -> f64 {
     let voters = cluster.voters();
+    let links = leader_links(cluster, &voters);
+    let followers = voters.len().saturating_sub(1) as f64;
+    // With CheckQuorum, the leader steps down if this many followers are silent.
+    let silent = (voters.len() + 1).saturating_sub(cluster.largest_quorum()) as f64;
+
+    let per_year = |link: &LeaderLink| {
+        // There are at most 2^followers ways to choose the silent ones.
+        let step_down = link.silence_probability(&links).powf(silent) * followers.exp2();
+        let per_heartbeat = followers * link.timeout_probability() + step_down.min(1.0);
+        per_heartbeat * SECONDS_PER_YEAR * 1e6 / link.heartbeat_us
+    };
+
+    // Any voter may be the leader, so assume that every follower has the worst link.
+    links.iter().map(per_year).fold(0.0, f64::max)
+}
+
+/// Returns the links between `voters`, without duplicates, as if each sender were the leader.
+fn leader_links(cluster: &Cluster, voters: &[ServerId]) -> Vec<LeaderLink> {
     let configs: Vec<_> = voters
         .iter()
         .map(|id| cluster.settings.server_config(*id))
@@ -32,33 +50,26 @@ pub(super) fn spurious_timeouts_per_year(cluster: &Cluster) -> f64 {
     let config = |id| configs.iter().find(|config| config.id == id);
     // A message may wait this long before it is sent.
     let poll_us = cluster.settings.options.poll_delay_us;
-    // Any voter may be the leader, so assume that every follower has the worst link.
-    let mut cases = Vec::new();
-    for &(from, to, link) in &cluster.links {
-        if let Some((leader, follower)) = config(from).zip(config(to)) {
-            let case = LeaderLink {
-                link,
-                heartbeat_us: leader.heartbeat_interval_us as f64,
-                min_timeout_us: follower.election_timeout_min_us.saturating_sub(poll_us) as f64,
-                max_timeout_us: follower.election_timeout_max_us.saturating_sub(poll_us) as f64,
-                step_down_us: leader
-                    .check_quorum
-                    .then_some(leader.election_timeout_max_us.saturating_sub(2 * poll_us)),
-            };
-            if !cases.contains(&case) {
-                cases.push(case);
-            }
+
+    let mut distinct = Vec::new();
+    for link in &cluster.links {
+        let (Some(leader), Some(follower)) = (config(link.from), config(link.to)) else {
+            continue;
+        };
+        let leader_link = LeaderLink {
+            link: link.settings,
+            heartbeat_us: leader.heartbeat_interval_us as f64,
+            min_timeout_us: follower.election_timeout_min_us.saturating_sub(poll_us) as f64,
+            max_timeout_us: follower.election_timeout_max_us.saturating_sub(poll_us) as f64,
+            step_down_us: leader
+                .check_quorum
+                .then_some(leader.election_timeout_max_us.saturating_sub(2 * poll_us)),
+        };
+        if !distinct.contains(&leader_link) {
+            distinct.push(leader_link);
         }
     }
-    let followers = voters.len().saturating_sub(1) as f64;
-    // With CheckQuorum, the leader steps down if this many followers are silent.
-    let silent = (voters.len() + 1).saturating_sub(cluster.largest_quorum()) as f64;
-    let per_year = |case: &LeaderLink| {
-        let step_down = case.silence_probability(&cases).powf(silent) * followers.exp2();
-        let per_heartbeat = followers * case.timeout_probability() + step_down.min(1.0);
-        per_heartbeat * SECONDS_PER_YEAR * 1e6 / case.heartbeat_us
-    };
-    cases.iter().map(per_year).fold(0.0, f64::max)
+    distinct
 }
 
 /// The link from a leader to a follower, with the timers at both ends.
@@ -76,7 +87,10 @@ impl LeaderLink {
     /// Bounds the probability that the follower times out after a given heartbeat.
     fn timeout_probability(&self) -> f64 {
         // At worst, that heartbeat arrived as early as possible.
-        let earliest_us = (support_us(self.link.latency).0 - self.link.jitter_us as f64).max(0.0);
+        let (min_latency_us, _) = support_us(self.link.latency);
+        let earliest_us = (min_latency_us - self.link.jitter_us as f64).max(0.0);
+
+        // Each step takes its shortest timeout, so the mean is still an upper bound.
         let step_us = (self.max_timeout_us - self.min_timeout_us) / f64::from(TIMEOUT_STEPS);
         let probabilities = (0..TIMEOUT_STEPS).map(|step| {
             let deadline_us = earliest_us + self.min_timeout_us + f64::from(step) * step_us;
@@ -91,6 +105,7 @@ impl LeaderLink {
         let Some(window_us) = self.step_down_us else {
             return 0.0;
         };
+
         // A round trip is late only if one direction takes more than half of the time.
         let mut risks = Vec::new();
         for age_us in self.heartbeat_times_us(window_us as f64) {
@@ -102,13 +117,16 @@ impl LeaderLink {
             }
             risks.push(worst);
         }
+
+        // `risks` starts with the newest heartbeat, but a streak is computed in sending order.
         streak_probability(risks.into_iter().rev())
     }
 
     /// Returns the positive multiples of the heartbeat interval below `limit_us`.
     fn heartbeat_times_us(&self, limit_us: f64) -> impl Iterator<Item = f64> {
-        let times_us = (1..=MAX_STREAK).map(|count| f64::from(count) * self.heartbeat_us);
-        times_us.take_while(move |us| *us < limit_us)
+        (1..=MAX_STREAK)
+            .map(|count| f64::from(count) * self.heartbeat_us)
+            .take_while(move |us| *us < limit_us)
     }
 }
 
@@ -145,9 +163,12 @@ fn streak_probability(risks: impl Iterator<Item = Risk>) -> f64 {
 fn miss_probability(link: LinkSettings, us: f64) -> f64 {
     let [loss, corrupt, straggler] =
         [link.loss_ppm, link.corrupt_ppm, link.straggler_ppm].map(|ppm| f64::from(ppm) / 1e6);
-    let us = us - link.jitter_us as f64;
-    let late = tail_probability(link.latency, us)
-        + straggler * tail_probability(link.straggler, us - support_us(link.latency).1);
+
+    let (_, max_latency_us) = support_us(link.latency);
+    let without_jitter_us = us - link.jitter_us as f64;
+    let late = tail_probability(link.latency, without_jitter_us)
+        + straggler * tail_probability(link.straggler, without_jitter_us - max_latency_us);
+
     1.0 - (1.0 - loss) * (1.0 - corrupt) * (1.0 - late.min(1.0))
 }
 
@@ -160,6 +181,7 @@ fn tail_probability(delay: DelayDistribution, us: f64) -> f64 {
     if us <= min_us {
         return 1.0;
     }
+
     match delay.shape {
         DistributionShape::Uniform => (max_us - us + 1.0) / (max_us - min_us + 1.0),
         DistributionShape::LogNormal => {
@@ -183,6 +205,7 @@ fn support_us(delay: DelayDistribution) -> (f64, f64) {
     }
 }
 
+/// Returns the standard deviation of the logarithm of a log-normal delay.
 fn log_deviation(delay: DelayDistribution) -> f64 {
     (delay.max_us.max(1) as f64 / delay.min_us.max(1) as f64).ln() / 2.0
 }

@@ -123,30 +123,43 @@ impl TimeoutSearch {
 
     /// Returns the ranges to choose from, which is none if too many heartbeats are lost or late.
     fn candidates(&self) -> Vec<TimeoutRange> {
-        let heartbeat_us = self.cluster.heartbeat_us();
         let poll_us = self.cluster.settings.options.poll_delay_us;
         let vote_us = self.cluster.round_trip_us() + 2 * (self.cluster.disk_us() + poll_us);
+
         let floor_us = vote_us.max(self.base().longest_heartbeat_us());
-        let Some(min_us) = self.shortest_safe_timeout_us(floor_us) else {
+        let Some(safe_us) = self.shortest_safe_timeout_us(floor_us) else {
             return Vec::new();
         };
-        let (lowest_min_us, lowest_max_us) = self.lower_bounds();
 
         if self.for_etcd {
-            // The width equals the minimum, so only a longer timeout reduces split votes.
-            let min_us = min_us.max(lowest_min_us).max(lowest_max_us.div_ceil(2));
-            let ticks = min_us.div_ceil(heartbeat_us).max(MIN_HEARTBEATS);
-            let heartbeat_ms = heartbeat_us / 1_000;
-            let timers = [ticks, ticks * 3 / 2, ticks * 2, ticks * 4]
-                .map(|ticks| EtcdTimers::new(heartbeat_ms, ticks * heartbeat_ms));
-            return timers
-                .into_iter()
-                .flatten()
-                .map(EtcdTimers::range)
-                .collect();
+            self.etcd_candidates(safe_us)
+        } else {
+            self.rounded_candidates(safe_us, vote_us)
         }
+    }
 
-        let min_us = round_up_us(min_us).max(lowest_min_us);
+    /// Returns ranges that start at `safe_us` or later, and that etcd's flags can express.
+    fn etcd_candidates(&self, safe_us: u64) -> Vec<TimeoutRange> {
+        let (lowest_min_us, lowest_max_us) = self.lower_bounds();
+        let min_us = safe_us.max(lowest_min_us).max(lowest_max_us.div_ceil(2));
+
+        let heartbeat_us = self.cluster.heartbeat_us();
+        let heartbeat_ms = heartbeat_us / 1_000;
+        let ticks = min_us.div_ceil(heartbeat_us).max(MIN_HEARTBEATS);
+
+        // The width equals the minimum, so only a longer timeout reduces split votes.
+        [ticks, ticks * 3 / 2, ticks * 2, ticks * 4]
+            .into_iter()
+            .filter_map(|ticks| EtcdTimers::new(heartbeat_ms, ticks * heartbeat_ms))
+            .map(EtcdTimers::range)
+            .collect()
+    }
+
+    /// Returns a range for each of [`RANGE_WIDTHS`], starting at `safe_us` or later.
+    fn rounded_candidates(&self, safe_us: u64, vote_us: u64) -> Vec<TimeoutRange> {
+        let (lowest_min_us, lowest_max_us) = self.lower_bounds();
+        let min_us = round_up_us(safe_us).max(lowest_min_us);
+
         let mut ranges = Vec::new();
         for width in RANGE_WIDTHS {
             let max_us = round_up_us(min_us + width * vote_us);
@@ -166,17 +179,20 @@ impl TimeoutSearch {
                 .with_election_timeout((ms * 1_000, ms * 1_000));
             spurious_timeouts_per_year(&cluster) <= MAX_SPURIOUS_PER_YEAR
         };
-        let (mut too_short_ms, mut safe_ms) = (floor_us / 1_000, MAX_MIN_TIMEOUT_MS);
+
+        let mut too_short_ms = floor_us / 1_000;
+        let mut safe_ms = MAX_MIN_TIMEOUT_MS;
         if too_short_ms >= safe_ms || !is_safe(safe_ms) {
             return None;
         }
+
         while too_short_ms + 1 < safe_ms {
             let ms = too_short_ms.midpoint(safe_ms);
-            *(if is_safe(ms) {
-                &mut safe_ms
+            if is_safe(ms) {
+                safe_ms = ms;
             } else {
-                &mut too_short_ms
-            }) = ms;
+                too_short_ms = ms;
+            }
         }
         Some(safe_ms * 1_000)
     }
@@ -210,14 +226,16 @@ impl TimeoutSearch {
             cluster.series(Probe::LeaderCrash, 0..self.crashes),
             cluster.series(Probe::HealthyLeader, 0..WATCHED_RUNS),
         ])?;
+        let crashed = &results[0];
+        let healthy = &results[1];
 
         // The bound misses causes other than the network, such as a limit on the message rate.
-        let timeouts: f64 = results[1].iter().flat_map(|trial| &trial.values).sum();
-        let seconds: f64 = results[1].iter().map(|trial| trial.seconds).sum();
+        let timeouts: f64 = healthy.iter().flat_map(|trial| &trial.values).sum();
+        let seconds: f64 = healthy.iter().map(|trial| trial.seconds).sum();
         let simulated_per_year = timeouts / seconds.max(1e-6) * SECONDS_PER_YEAR;
 
         Ok(TimeoutAssessment {
-            failover_ms: Sample::of(&results[0]),
+            failover_ms: Sample::of(crashed),
             spurious_per_year: spurious_timeouts_per_year(&cluster).max(simulated_per_year),
             cluster,
         })
@@ -233,6 +251,7 @@ impl TimeoutSearch {
         if !self.cluster.has_quorum_without_leader() {
             return Ok(report);
         }
+
         if self.has_current {
             report.current = Some(self.assess(self.cluster.clone(), run)?);
         }
@@ -247,6 +266,8 @@ impl TimeoutSearch {
                 report.best = Some(best);
             }
         }
+
+        // Without a usable candidate, a current range that works is still worth keeping.
         let is_fine =
             |assessment: &TimeoutAssessment| assessment.is_stable() && assessment.fails_over();
         if report.best.is_none() && report.current.as_ref().is_some_and(is_fine) {
@@ -268,6 +289,7 @@ fn compare(best: &TimeoutAssessment, current: Option<&TimeoutAssessment>) -> Tim
     let Some(current) = current else {
         return TimeoutAdvice::Use;
     };
+
     let ratio = best
         .failover_ms
         .ratio_to(&current.failover_ms, Statistic::MEDIAN);
@@ -300,9 +322,10 @@ impl TimeoutAdvice {
 impl TimeoutReport {
     /// Returns the range to switch to, if there is one.
     pub fn recommended(&self) -> Option<&TimeoutAssessment> {
-        self.best
-            .as_ref()
-            .filter(|_| self.advice != TimeoutAdvice::Keep)
+        if self.advice == TimeoutAdvice::Keep {
+            return None;
+        }
+        self.best.as_ref()
     }
 
     /// Returns the per-server timers of `running` that must be removed to follow the advice.
@@ -310,22 +333,33 @@ impl TimeoutReport {
         let Some(chosen) = self.recommended().or(self.current.as_ref()) else {
             return Vec::new();
         };
-        let (mut overrides, kept) = (running.timer_overrides(), chosen.cluster.timer_overrides());
+
+        let kept = chosen.cluster.timer_overrides();
+        let mut overrides = running.timer_overrides();
         overrides.retain(|setting| !kept.contains(setting));
         overrides
     }
 
     /// Says what the advice means for the per-server timers of `running`.
     pub fn describe_overrides(&self, running: &Cluster) -> Vec<String> {
-        let (obsolete, mut kept) = (self.obsolete_overrides(running), running.timer_overrides());
+        let obsolete = self.obsolete_overrides(running);
+        let mut kept = running.timer_overrides();
         kept.retain(|setting| !obsolete.contains(setting));
-        let list = |settings: Vec<Setting>| {
-            let lines: Vec<String> = settings.iter().map(Setting::to_string).collect();
-            (!lines.is_empty()).then(|| lines.join("; "))
-        };
-        let obsolete = list(obsolete).map(|settings| t!("timeouts-remove-overrides", settings));
-        let kept = list(kept).map(|settings| t!("timeouts-keep-overrides", settings));
-        obsolete.into_iter().chain(kept).collect()
+
+        let mut sentences = Vec::new();
+        if !obsolete.is_empty() {
+            sentences.push(t!(
+                "timeouts-remove-overrides",
+                settings = list_settings(&obsolete)
+            ));
+        }
+        if !kept.is_empty() {
+            sentences.push(t!(
+                "timeouts-keep-overrides",
+                settings = list_settings(&kept)
+            ));
+        }
+        sentences
     }
 
     /// Returns the assessed ranges with their labels, starting with the one to use.
@@ -339,6 +373,11 @@ impl TimeoutReport {
         }
         assessments
     }
+}
+
+fn list_settings(settings: &[Setting]) -> String {
+    let lines: Vec<String> = settings.iter().map(Setting::to_string).collect();
+    lines.join("; ")
 }
 
 impl TimeoutAssessment {
@@ -356,6 +395,7 @@ impl TimeoutAssessment {
         self.spurious_per_year <= MAX_SPURIOUS_PER_YEAR
     }
 
+    /// Returns whether at least half of the failovers completed.
     fn fails_over(&self) -> bool {
         self.failover_ms.quantile(0.5).is_finite()
     }

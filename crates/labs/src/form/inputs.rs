@@ -27,9 +27,8 @@ pub struct InputError {
 impl Inputs {
     /// Returns the inputs in the application state, or the defaults if there are none.
     pub fn of(form: &Form, app: &AppState) -> Inputs {
-        let state = app.lab_state(form.tab);
-        let stored = state.and_then(|state| state.parameters.downcast_ref::<Inputs>());
-        stored
+        app.lab_state(form.tab)
+            .and_then(|state| state.parameters.downcast_ref::<Inputs>())
             .cloned()
             .unwrap_or_else(|| Inputs::from_query(form, &Pairs::new()))
     }
@@ -63,8 +62,10 @@ impl Inputs {
 
     /// Returns the text of a field.
     pub fn get(&self, key: &str) -> &str {
-        let entry = self.0.iter().find(|(other, _)| *other == key);
-        entry.map_or("", |(_, text)| text)
+        self.0
+            .iter()
+            .find(|(other, _)| *other == key)
+            .map_or("", |(_, text)| text)
     }
 
     /// Returns a copy with other texts in some fields. Keys that the form lacks are ignored.

@@ -86,7 +86,7 @@ impl Field {
         label: &'static str,
         choices: Vec<(&'static str, &'static str)>,
     ) -> Field {
-        let default = choices[0].0;
+        let (default, _) = choices[0];
         Field {
             choices,
             ..Field::text(key, label, default)

@@ -82,6 +82,9 @@ pub(crate) fn duration_us(text: &str, range_us: RangeInclusive<u64>) -> Result<u
 
 /// Finds the value of a menu, which a link can set to anything.
 pub(crate) fn choice(text: &str, choices: &[&'static str]) -> Result<&'static str, String> {
-    let found = choices.iter().copied().find(|choice| *choice == text);
-    found.ok_or_else(|| t!("expected-choice", choices = choices.join(", ")))
+    choices
+        .iter()
+        .copied()
+        .find(|choice| *choice == text)
+        .ok_or_else(|| t!("expected-choice", choices = choices.join(", ")))
 }

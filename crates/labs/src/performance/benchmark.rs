@@ -61,6 +61,7 @@ impl Benchmark {
             .halved_costs()
             .into_iter()
             .map(|(_, scenario)| Arc::new(scenario));
+
         variants
             .chain(halved)
             .map(|scenario| Series {
@@ -127,15 +128,13 @@ impl Benchmark {
 impl BenchmarkReport {
     /// Compares a variant with the baseline. Returns `None` for the baseline itself and in a sweep.
     pub fn ratio_to_baseline(&self, index: usize) -> Option<Ratio> {
-        let baseline = self
-            .samples
-            .first()
-            .filter(|_| self.benchmark.is_comparison() && index > 0)?;
-        Some(
-            self.samples
-                .get(index)?
-                .ratio_to(baseline, self.benchmark.metric.statistic()),
-        )
+        if index == 0 || !self.benchmark.is_comparison() {
+            return None;
+        }
+
+        let baseline = self.samples.first()?;
+        let sample = self.samples.get(index)?;
+        Some(sample.ratio_to(baseline, self.benchmark.metric.statistic()))
     }
 
     /// Returns whether every variant measured nothing.
@@ -146,46 +145,47 @@ impl BenchmarkReport {
     /// Describes a variant whose statistics cover only some of its runs.
     pub fn describe_coverage(&self, index: usize) -> Option<String> {
         let sample = self.samples.get(index)?;
-        let (measured, total) = (sample.measured_run_count(), sample.run_count());
+        let measured = sample.measured_run_count();
+        let total = sample.run_count();
         (0 < measured && measured < total).then(|| t!("performance-some-runs", measured, total))
     }
 
     /// Draws a line chart for a sweep, and distributions otherwise.
     pub fn chart(&self, size: ChartSize) -> Chart {
-        let Benchmark {
-            metric,
-            variants,
-            swept,
-            ..
-        } = &self.benchmark;
-        if let Some(parameter) = swept {
-            let mut points = Vec::new();
-            for (value, sample) in parameter.values.iter().zip(&self.samples) {
-                points.push(SweepPoint::new(
-                    value.clone(),
-                    points.len() as f64,
-                    *metric,
-                    sample,
-                ));
-            }
-            let (quantity, _) = metric_labels(*metric);
-            return sweep_chart(
-                parameter.name(),
-                quantity,
-                &points,
-                AxisUnit::of(*metric),
-                size,
-            );
+        match &self.benchmark.swept {
+            Some(parameter) => self.draw_sweep(parameter, size),
+            None => self.draw_distributions(size),
+        }
+    }
+
+    fn draw_sweep(&self, parameter: &SweepParameter, size: ChartSize) -> Chart {
+        let metric = self.benchmark.metric;
+
+        // The values need not be numbers, so they are spaced evenly.
+        let mut points = Vec::new();
+        for (value, sample) in parameter.values.iter().zip(&self.samples) {
+            let x = points.len() as f64;
+            points.push(SweepPoint::new(value.clone(), x, metric, sample));
         }
 
-        let named = variants.iter().zip(&self.samples);
-        let mut curves: Vec<_> = named
+        let (quantity, _) = metric_labels(metric);
+        let unit = AxisUnit::of(metric);
+        sweep_chart(parameter.name(), quantity, &points, unit, size)
+    }
+
+    fn draw_distributions(&self, size: ChartSize) -> Chart {
+        let mut curves: Vec<_> = self
+            .benchmark
+            .variants
+            .iter()
+            .zip(&self.samples)
             .map(|(variant, sample)| CdfCurve::new(variant.name.clone(), sample))
             .collect();
+
         // A curve without a name has its percentiles marked instead.
         if let [only] = &mut curves[..] {
             only.name.clear();
         }
-        distribution_chart(*metric, &curves, size)
+        distribution_chart(self.benchmark.metric, &curves, size)
     }
 }

@@ -68,7 +68,8 @@ impl LoadTest {
             .first()
             .copied()
             .unwrap_or_default();
-        // Random intervals let requests arrive in bursts.
+
+        // Random intervals let requests arrive in bursts. Their mean is 1 / `rate` seconds.
         client.think_time = DelayDistribution::between(1, 2_000_000 / rate);
         client.open_loop_limit = Some(MAX_OUTSTANDING);
         scenario.cluster.clients = vec![client];
@@ -113,7 +114,6 @@ impl LoadLevel {
         let latency_ms = Sample::of(trials);
         let median_ms = latency_ms.quantile(0.5);
         let throughput = throughput(trials);
-
         let is_fast = median_ms.is_finite() && median_ms <= SATURATION_FACTOR * unloaded_ms;
 
         LoadLevel {

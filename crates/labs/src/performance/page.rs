@@ -83,22 +83,31 @@ pub fn form() -> Form {
 
 fn swept_fields() -> [SweptField; 4] {
     [
-        ("servers", t!("field-servers"), "sizes", "1,3,5,7,9"),
-        (
-            "round-trip",
-            t!("field-round-trip"),
-            "round-trips",
-            "1ms,10ms,50ms",
-        ),
-        ("disk", t!("field-disk"), "disks", "1ms,5ms,20ms"),
-        ("apply", t!("field-apply"), "applies", "100us,1ms,4ms"),
+        SweptField {
+            key: "servers",
+            label: t!("field-servers"),
+            list_key: "sizes",
+            default_list: "1,3,5,7,9",
+        },
+        SweptField {
+            key: "round-trip",
+            label: t!("field-round-trip"),
+            list_key: "round-trips",
+            default_list: "1ms,10ms,50ms",
+        },
+        SweptField {
+            key: "disk",
+            label: t!("field-disk"),
+            list_key: "disks",
+            default_list: "1ms,5ms,20ms",
+        },
+        SweptField {
+            key: "apply",
+            label: t!("field-apply"),
+            list_key: "applies",
+            default_list: "100us,1ms,4ms",
+        },
     ]
-    .map(|(key, label, list_key, default_list)| SweptField {
-        key,
-        label,
-        list_key,
-        default_list,
-    })
 }
 
 fn ask(inputs: &Inputs) -> Asked {
@@ -106,6 +115,7 @@ fn ask(inputs: &Inputs) -> Asked {
     let rate = inputs.parse("load", |text| {
         parse::number(text, RATES[0]..=RATES[RATES.len() - 1])
     })?;
+
     let Series {
         scenario, seeds, ..
     } = test.series_at(rate);
@@ -248,11 +258,11 @@ impl Question for PerformanceQuestion {
         let median = AxisUnit::Milliseconds.format(median_ms);
         answer.headline = t!("performance-median", rate = self.rate, median);
 
-        let speedups = report.speedups.iter();
-        answer.details.splice(
-            0..0,
-            speedups.map(|speedup| speedup.describe(Metric::Latency)),
-        );
+        let speedups = report
+            .speedups
+            .iter()
+            .map(|speedup| speedup.describe(Metric::Latency));
+        answer.details.splice(0..0, speedups);
         answer
     }
 
@@ -267,11 +277,14 @@ fn load_answer(test: &LoadTest, results: &[Vec<Trial>]) -> Answer {
         return Answer::default();
     }
 
-    let levels = report.levels.iter();
-    let rows = levels.map(|level| row(level.rate.to_string(), level.throughput, &level.latency_ms));
+    let rows = report
+        .levels
+        .iter()
+        .map(|level| row(level.rate.to_string(), level.throughput, &level.latency_ms))
+        .collect();
     Answer {
         details: vec![report.describe()],
-        tables: vec![table(t!("field-load"), rows.collect())],
+        tables: vec![table(t!("field-load"), rows)],
         chart: Some(Box::new(move |size| report.chart(size))),
         ..Answer::default()
     }
@@ -287,9 +300,11 @@ fn sweep_answer(
     for ((value, _), trials) in values.iter().zip(results) {
         let latency_ms = Sample::of(trials);
         rows.push(row(value.clone(), throughput(trials), &latency_ms));
+
+        let x = points.len() as f64;
         points.push(SweepPoint::new(
             value.clone(),
-            points.len() as f64,
+            x,
             Metric::Latency,
             &latency_ms,
         ));

@@ -32,10 +32,10 @@ fn column(answer: &Answer, index: usize) -> Vec<f64> {
 
 #[track_caller]
 fn assert_close(measured: &[f64], expected: &[f64]) {
-    let mut ratios = measured.iter().zip(expected).map(|(a, b)| a / b);
+    let is_close = |(value, target): (&f64, &f64)| (0.93..1.07).contains(&(value / target));
     assert_eq!(measured.len(), expected.len());
     assert!(
-        ratios.all(|ratio| (0.93..1.07).contains(&ratio)),
+        measured.iter().zip(expected).all(is_close),
         "{measured:?}, not {expected:?}"
     );
 }
@@ -137,6 +137,7 @@ fn the_knee_lies_where_the_state_machine_is_always_busy() {
     // An idle cluster needs two round trips, a disk write and the time to apply the entry.
     let medians_ms = column(&answer, 2);
     assert_close(&medians_ms[..1], &[2.0 * 2.0 + 5.0 + 0.7]);
+
     let median = answer
         .headline
         .strip_prefix("At 200 requests/s, the median latency is ")

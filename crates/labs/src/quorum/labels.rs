@@ -5,6 +5,11 @@ use raftworks_view::i18n::decimal;
 use crate::experiment::statistics::SECONDS_PER_YEAR;
 use crate::t;
 
+const MINUTE_S: f64 = 60.0;
+const HOUR_S: f64 = 60.0 * MINUTE_S;
+const DAY_S: f64 = 24.0 * HOUR_S;
+const TWO_DAYS_S: f64 = 2.0 * DAY_S;
+
 /// Formats an availability as a percentage, with enough digits to tell it from 100%.
 pub fn format_availability(availability: f64) -> String {
     let percent = availability * 100.0;
@@ -19,9 +24,9 @@ pub fn format_downtime(availability: f64) -> String {
     let seconds = (1.0 - availability) * SECONDS_PER_YEAR;
     match seconds {
         ..1.0 => t!("quorum-under-a-second").to_owned(),
-        ..60.0 => t!("quorum-in-seconds", value = decimal(seconds, 0)),
-        ..3_600.0 => t!("quorum-in-minutes", value = decimal(seconds / 60.0, 0)),
-        ..172_800.0 => t!("quorum-in-hours", value = decimal(seconds / 3_600.0, 1)),
-        _ => t!("quorum-in-days", value = decimal(seconds / 86_400.0, 1)),
+        ..MINUTE_S => t!("quorum-in-seconds", value = decimal(seconds, 0)),
+        ..HOUR_S => t!("quorum-in-minutes", value = decimal(seconds / MINUTE_S, 0)),
+        ..TWO_DAYS_S => t!("quorum-in-hours", value = decimal(seconds / HOUR_S, 1)),
+        _ => t!("quorum-in-days", value = decimal(seconds / DAY_S, 1)),
     }
 }

@@ -130,9 +130,9 @@ pub fn plan(
 
     match strategy {
         ChangeStrategy::SingleServer => {
-            let leaving = voters_only_in(from, &target).into_iter();
-            let (dead, running): (Vec<_>, Vec<_>) =
-                leaving.partition(|id| failures.down.contains(id));
+            let (dead, running): (Vec<_>, Vec<_>) = voters_only_in(from, &target)
+                .into_iter()
+                .partition(|id| failures.down.contains(id));
             planner.remove_voters(&dead)?;
 
             // By default, etcd refuses a second learner.
@@ -140,6 +140,7 @@ pub fn plan(
                 planner.add_learners(&[id])?;
                 planner.promote(id)?;
             }
+
             planner.remove_voters(&running)?;
         }
         ChangeStrategy::JointConsensus => {
@@ -152,8 +153,12 @@ pub fn plan(
 }
 
 fn voters_only_in(members: &Members, other: &Members) -> Vec<ServerId> {
-    let voters = members.voters().iter().copied();
-    voters.filter(|id| !other.voters().contains(id)).collect()
+    members
+        .voters()
+        .iter()
+        .copied()
+        .filter(|id| !other.voters().contains(id))
+        .collect()
 }
 
 fn settings_of(members: &Members) -> MemberSettings {
@@ -184,13 +189,17 @@ impl Planner<'_> {
         let tolerance = quorums.remaining_fault_tolerance(&self.failures.down);
         let fault_tolerance = tolerance.ok_or(PlanError::LosesQuorum)?;
         let before = std::mem::replace(&mut self.fault_tolerance, fault_tolerance);
+
         let voters = quorums.voters().len();
         let is_even = voters.is_multiple_of(2) && !next.is_joint();
         let warning = if fault_tolerance < before {
             Some(StepWarning::Fewer)
+        } else if is_even && fault_tolerance == before {
+            Some(StepWarning::Even)
         } else {
-            (is_even && fault_tolerance == before).then_some(StepWarning::Even)
+            None
         };
+
         self.steps.push(MembershipStep {
             change,
             is_joint: next.is_joint(),
@@ -205,11 +214,13 @@ impl Planner<'_> {
     /// Adds the joining servers as learners, unless they already are. The voters do not change, so
     /// a single step can add all of them.
     fn add_learners(&mut self, joining: &[ServerId]) -> Result<(), PlanError> {
-        let new_learners = joining
+        let new_learners: Vec<ServerId> = joining
             .iter()
-            .filter(|id| !self.members.learners.contains(id));
-        let new_learners: Vec<ServerId> = new_learners.copied().collect();
+            .filter(|id| !self.members.learners.contains(id))
+            .copied()
+            .collect();
         self.members.learners.extend(&new_learners);
+
         let change = match new_learners[..] {
             [] => return Ok(()),
             [one] if self.members.quorums.is_none() => {
@@ -221,6 +232,8 @@ impl Planner<'_> {
             },
         };
         self.push_step(Some(change), &self.members.build()?.into())?;
+
+        // The step leaves the voters as they were, so it deserves no warning of its own.
         if let Some(step) = self.steps.last_mut() {
             step.warning = None;
         }
@@ -254,6 +267,7 @@ impl Planner<'_> {
         update(&mut self.members);
         self.members.quorums = None;
         let next = self.members.build()?;
+
         match before.disjoint_from(&next) {
             Some(pair) => Err(ConfigurationError::Disjoint(pair).into()),
             None => self.push_step(Some(change), &next.into()),
@@ -263,11 +277,13 @@ impl Planner<'_> {
     /// Appends the two steps of joint consensus: entering the joint configuration and leaving it.
     fn change_jointly(&mut self, target: &Members) -> Result<(), PlanError> {
         let before = self.members.build()?;
+
         let members = &mut self.members;
         members.voters = target.voters().to_vec();
         members.learners.retain(|id| !target.voters().contains(id));
         members.quorums = None;
         let next = members.build()?;
+
         let change = MemberChange::Replace {
             members: members.clone(),
             stay: false,
@@ -293,6 +309,7 @@ mod tests {
         let scenario = raftworks_scenario::Scenario::parse(&text).unwrap();
         let members = scenario.cluster.members.clone().unwrap().build().unwrap();
         let steps = plan(&members, &ids(to), strategy, &Failures::independent(0.01)).unwrap();
+
         let format_step = |step: MembershipStep| {
             let change = step
                 .change
@@ -385,6 +402,7 @@ mod tests {
             let steps = plan(&from, &to, ChangeStrategy::SingleServer, &failures)?;
             Ok(steps.iter().map(|step| step.fault_tolerance).collect())
         };
+
         assert_eq!(tolerances(&[1, 2, 4], &[3]), Ok(vec![0, 0, 1]));
         // Removing server 2 before server 3 would lose the quorum.
         assert_eq!(tolerances(&[1], &[3]), Ok(vec![0, 0]));

@@ -39,17 +39,22 @@ pub struct DisjointPair {
 /// any.
 pub fn disjoint_for_sizes(voters: &[ServerId], sizes: Quorums) -> Option<DisjointPair> {
     let members = Members::new(voters.to_vec()).ok()?;
-    match members.with_quorums(sizes) {
-        Err(ConfigurationError::Disjoint(DisjointQuorums(first, second))) => Some(DisjointPair {
-            risk: if 2 * sizes.election <= voters.len() {
-                SafetyRisk::TwoLeaders
-            } else {
-                SafetyRisk::LostWrite
-            },
-            quorums: [first, second],
-        }),
-        _ => None,
-    }
+    let Err(ConfigurationError::Disjoint(DisjointQuorums(first, second))) =
+        members.with_quorums(sizes)
+    else {
+        return None;
+    };
+
+    let elections_overlap = 2 * sizes.election > voters.len();
+    let risk = if elections_overlap {
+        SafetyRisk::LostWrite
+    } else {
+        SafetyRisk::TwoLeaders
+    };
+    Some(DisjointPair {
+        risk,
+        quorums: [first, second],
+    })
 }
 
 #[cfg(test)]
@@ -65,9 +70,11 @@ mod tests {
             assert!(first.iter().all(|id| !second.contains(id)), "{disjoint:?}");
             Some((disjoint.risk, first.len(), second.len()))
         };
+
         for safe in [(3, 3), (4, 2), (5, 1)] {
             assert_eq!(risk(safe.0, safe.1), None, "{safe:?}");
         }
+
         // Flexible Paxos would allow (2, 4), but in Raft two election quorums must also overlap.
         assert_eq!(risk(2, 2), Some((SafetyRisk::TwoLeaders, 2, 2)));
         assert_eq!(risk(2, 4), Some((SafetyRisk::TwoLeaders, 2, 2)));

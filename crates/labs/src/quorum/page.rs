@@ -75,6 +75,7 @@ fn ask(inputs: &Inputs) -> Asked {
             None => Ok(down),
         }
     })?;
+
     let sites = inputs.parse("sites", parse_sites)?;
     let site_downtime = inputs.parse("site-downtime", parse::percentage)?;
     let failures = Failures {
@@ -94,6 +95,7 @@ fn ask(inputs: &Inputs) -> Asked {
     }))
 }
 
+/// Returns the membership and the quorums of `voters`, with majority quorums.
 fn majorities(voters: Vec<ServerId>) -> Result<(Members, QuorumSystem), String> {
     let members = Members::new(voters).map_err(|error| error.to_string())?;
     let quorums = QuorumSystem::of(&members.clone().into()).map_err(|error| error.to_string())?;
@@ -135,11 +137,9 @@ impl Question for ToleranceQuestion {
         let needed = self.members.quorums().election;
         let voters = self.members.voters().len();
         answer.details.push(t!("quorum-size", needed, voters));
-        if self
-            .quorums
-            .remaining_fault_tolerance(&self.failures.down)
-            .is_some()
-        {
+
+        let tolerance = self.quorums.remaining_fault_tolerance(&self.failures.down);
+        if tolerance.is_some() {
             let availability = self.quorums.availability(&self.failures);
             let percent = format_availability(availability);
             answer.details.push(t!(
@@ -178,11 +178,8 @@ impl Question for ToleranceQuestion {
         }
 
         for (index, step) in self.plan().unwrap_or_default().into_iter().enumerate() {
-            lines.push(format!(
-                "at {}ms {}",
-                (index + 1) * STEP_INTERVAL_MS,
-                step.change?
-            ));
+            let at_ms = (index + 1) * STEP_INTERVAL_MS;
+            lines.push(format!("at {at_ms}ms {}", step.change?));
         }
         Scenario::parse(&lines.join("\n")).ok()
     }

@@ -87,6 +87,7 @@ fn a_dead_voter_is_removed_first() {
 
     let growth = form().answer("voters=1,2,3&to=1,2,3,4,5");
     assert_eq!(growth.tables[0].rows[2][0], "3. Add S5 as a learner");
+
     let stuck = form().answer("voters=1,2,3&down=3&to=2,3");
     assert_eq!(
         stuck.details[2],
@@ -109,6 +110,7 @@ fn the_scenario_for_explore_completes_the_plan() {
             .unwrap()
             .to_string();
         let run = run_of(&text, 4_000_000);
+
         let leader = run
             .world()
             .host(run.world().leader().expect(&text))

@@ -75,8 +75,11 @@ impl fmt::Display for TooManyVoters {
 impl QuorumSystem {
     /// Enumerates the quorums of `configuration`. Fails if it has more than [`MAX_VOTERS`] voters.
     pub fn of(configuration: &Configuration) -> Result<QuorumSystem, TooManyVoters> {
-        let all = configuration.all().into_iter();
-        let voters: Vec<ServerId> = all.filter(|&id| configuration.is_voter(id)).collect();
+        let voters: Vec<ServerId> = configuration
+            .all()
+            .into_iter()
+            .filter(|&id| configuration.is_voter(id))
+            .collect();
         if voters.len() > MAX_VOTERS {
             return Err(TooManyVoters(voters.len()));
         }
@@ -89,6 +92,7 @@ impl QuorumSystem {
                     .is_ok_and(|index| set & 1 << index != 0)
             };
             let elects = configuration.is_quorum(contains);
+            // The set is a commit quorum if an entry that only its members store is committed.
             let commits = configuration.quorum_index(|id| Index(contains(id).into())) > Index(0);
             if elects && commits {
                 quorums.push(set);
@@ -201,6 +205,7 @@ mod tests {
         };
         let availability = quorums.availability(&site);
         assert!((availability - 0.9).abs() < 1e-12);
+
         let other = Failures {
             sites: vec![(ids([1]), 0.1), (ids([2]), 0.1)],
             ..Failures::independent(0.0)

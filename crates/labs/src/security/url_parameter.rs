@@ -24,21 +24,21 @@ impl LabParameters for AttackCase {
 
     fn from_query(query: &Pairs) -> Result<Self, LinkError> {
         let threat = parse_parameter(query, ATTACK_PARAM, |name| {
-            let threat = THREATS.iter().copied().find(|threat| threat.name() == name);
-            threat.ok_or((
-                name,
-                ExpectedValue::OneOf("replay-heartbeat, forge-votes, \u{2026}"),
-            ))
+            let expected = ExpectedValue::OneOf("replay-heartbeat, forge-votes, \u{2026}");
+            THREATS
+                .iter()
+                .copied()
+                .find(|threat| threat.name() == name)
+                .ok_or((name, expected))
         })?;
         let protection = parse_parameter(query, PROTECTION_PARAM, |name| {
-            let level = PROTECTIONS
+            let expected = ExpectedValue::OneOf("off, mac, anti-replay, encryption");
+            PROTECTIONS
                 .into_iter()
-                .find(|protection| protection.name() == name);
-            level.ok_or((
-                name,
-                ExpectedValue::OneOf("off, mac, anti-replay, encryption"),
-            ))
+                .find(|protection| protection.name() == name)
+                .ok_or((name, expected))
         })?;
+
         let default = AttackCase::default();
         Ok(AttackCase {
             threat: threat.unwrap_or(default.threat),

@@ -27,32 +27,48 @@ pub(super) struct AppCall<'a> {
 /// the application's value.
 type CandidateStates = BTreeMap<(BTreeSet<usize>, i64), AppData>;
 
+/// The two ends of a call. At equal times, invocations sort before responses, so that such calls
+/// count as concurrent.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum CallEvent {
+    Invocation,
+    Response,
+}
+
 /// Returns whether `calls` is linearizable, or `None` if the search exceeds `MAX_STATES`.
 pub(super) fn is_linearizable(app: ExampleApp, calls: &[AppCall<'_>]) -> Option<bool> {
-    let invocations = calls
-        .iter()
-        .enumerate()
-        .map(|(index, call)| (call.invoked_at, false, index));
-    let responses = calls.iter().enumerate();
-    let responses = responses.filter_map(|(index, call)| Some((call.response?.0, true, index)));
-    // Invocations sort before responses at the same time, so that such calls count as concurrent.
-    let mut events: Vec<(Time, bool, usize)> = invocations.chain(responses).collect();
-    events.sort_unstable();
     let data = AppData::default();
     let mut states = CandidateStates::from([((BTreeSet::new(), app.value(&data)), data)]);
     let mut pending = BTreeSet::new();
-    for (_, is_response, index) in events {
-        if !is_response {
-            pending.insert(index);
-            continue;
-        }
-        states = states_after_response(app, calls, &pending, states, index)?;
-        pending.remove(&index);
-        if states.is_empty() {
-            return Some(false);
+
+    for (_, event, index) in chronological_events(calls) {
+        match event {
+            CallEvent::Invocation => {
+                pending.insert(index);
+            }
+            CallEvent::Response => {
+                states = states_after_response(app, calls, &pending, states, index)?;
+                pending.remove(&index);
+                if states.is_empty() {
+                    return Some(false);
+                }
+            }
         }
     }
     Some(true)
+}
+
+/// Returns all invocations and responses in order, each with its time and the index of its call.
+fn chronological_events(calls: &[AppCall<'_>]) -> Vec<(Time, CallEvent, usize)> {
+    let mut events = Vec::with_capacity(2 * calls.len());
+    for (index, call) in calls.iter().enumerate() {
+        events.push((call.invoked_at, CallEvent::Invocation, index));
+        if let Some((responded_at, _)) = call.response {
+            events.push((responded_at, CallEvent::Response, index));
+        }
+    }
+    events.sort_unstable();
+    events
 }
 
 /// Returns the possible states once call `completed` has returned and must therefore have taken
@@ -73,10 +89,14 @@ fn states_after_response(
         if seen.len() > MAX_STATES {
             return None;
         }
+
+        // Calls that are still pending can be linearized later, so this state needs no more steps.
         if linearized.remove(&completed) {
             after.insert((linearized, value), data);
             continue;
         }
+
+        // A call without a response is consistent with any result.
         for &next in pending.difference(&linearized) {
             let call = &calls[next];
             let mut data = data.clone();

@@ -25,10 +25,21 @@ pub struct SystemHistory {
     /// The requests, in the order in which they were sent. Both systems receive the same requests.
     pub requests: Vec<RequestRecord>,
     /// Each change of a server's displayed value, in chronological order.
-    pub values: Vec<(Time, ServerId, i64)>,
+    pub values: Vec<ValueChange>,
     /// Time at which every running server had all the updates that existed anywhere when the
     /// partition healed.
     pub caught_up_at: Option<Time>,
+}
+
+/// A change of the value that a server displays.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ValueChange {
+    /// Time of the change.
+    pub at: Time,
+    /// The server whose value changed.
+    pub server: ServerId,
+    /// The new value.
+    pub value: i64,
 }
 
 /// A client request and its result.
@@ -79,9 +90,18 @@ impl SystemHistory {
 
     /// Returns the value that `server` displayed at `time`.
     pub fn value_at(&self, server: ServerId, time: Time) -> Option<i64> {
-        let mut before = self.values.iter().rev();
-        let latest = before.find(|(at, id, _)| *id == server && *at <= time);
-        latest.map(|(_, _, value)| *value)
+        self.values
+            .iter()
+            .rev()
+            .find(|change| change.server == server && change.at <= time)
+            .map(|change| change.value)
+    }
+
+    /// Records the value that `server` displays from time `at`, unless it already displays it.
+    fn record_value(&mut self, server: ServerId, at: Time, value: i64) {
+        if self.value_at(server, at) != Some(value) {
+            self.values.push(ValueChange { at, server, value });
+        }
     }
 }
 

@@ -89,6 +89,38 @@ pub(super) struct FinalState {
     pub(super) digest: Digest,
 }
 
+impl FinalState {
+    fn report(
+        &self,
+        app: ExampleApp,
+        is_linearizable: Option<bool>,
+        healed_at: Option<Time>,
+    ) -> SystemReport {
+        // Without conflicts, the final value can still be wrong if an accepted request was lost.
+        let (conflicts, serial_data) = replay_serially(app, &self.history.requests);
+        let final_value = app.value(&self.data);
+        let invariant_holds = conflicts.is_empty() && final_value == app.value(&serial_data);
+
+        let catch_up_us = self
+            .history
+            .caught_up_at
+            .zip(healed_at)
+            .map(|(caught_up, healed)| caught_up.0 - healed.0);
+
+        SystemReport {
+            is_linearizable,
+            converged: self.converged,
+            catch_up_us,
+            conflicts,
+            invariant_holds,
+            final_value,
+            max_latency_us: self.history.requests.iter().filter_map(latency_us).max(),
+            servers: self.servers.clone(),
+            digest: self.digest,
+        }
+    }
+}
+
 impl CrdtComparison {
     pub(super) fn new(
         app: ExampleApp,
@@ -101,34 +133,20 @@ impl CrdtComparison {
             LinearizabilityResult::NotLinearizable => Some(false),
             LinearizabilityResult::Unknown => None,
         };
-        let crdt_linearizable = is_linearizable(app, &to_calls(&final_states[1].history.requests));
+        let [raft, crdt] = &final_states;
+        let crdt_linearizable = is_linearizable(app, &to_calls(&crdt.history.requests));
+
         let healed_at = partition.as_ref().and_then(|partition| partition.until);
-        let report = |world: &FinalState, is_linearizable| {
-            let history = &world.history;
-            let (conflicts, serial) = replay_serially(app, &history.requests);
-            let caught_up = history.caught_up_at.zip(healed_at);
-            SystemReport {
-                is_linearizable,
-                converged: world.converged,
-                catch_up_us: caught_up.map(|(at, healed)| at.0 - healed.0),
-                invariant_holds: conflicts.is_empty()
-                    && app.value(&world.data) == app.value(&serial),
-                conflicts,
-                final_value: app.value(&world.data),
-                max_latency_us: history.requests.iter().filter_map(latency_us).max(),
-                servers: world.servers.clone(),
-                digest: world.digest,
-            }
-        };
         let reports = [
-            report(&final_states[0], raft_linearizable),
-            report(&final_states[1], crdt_linearizable),
+            raft.report(app, raft_linearizable, healed_at),
+            crdt.report(app, crdt_linearizable, healed_at),
         ];
+
         CrdtComparison {
             app,
             partition,
             reports,
-            histories: final_states.map(|world| world.history),
+            histories: final_states.map(|state| state.history),
             until: world.scenario().until,
         }
     }
@@ -141,19 +159,22 @@ impl CrdtComparison {
     /// Returns the request counts for each side as of `now`. The result is empty before the
     /// partition begins.
     pub fn counts_at(&self, now: Time) -> Vec<(&[ServerId], [RequestCounts; 2])> {
-        let Some(partition) = self
-            .partition
-            .as_ref()
-            .filter(|partition| partition.from <= now)
-        else {
-            return Vec::new();
+        let partition = match &self.partition {
+            Some(partition) if partition.from <= now => partition,
+            _ => return Vec::new(),
         };
-        let of_side = |side: &Vec<ServerId>| {
-            let systems = self.histories.each_ref();
-            systems.map(|history| count_requests(history, partition, now, side))
-        };
-        let sides = partition.sides.iter();
-        sides.map(|side| (side.as_slice(), of_side(side))).collect()
+
+        partition
+            .sides
+            .iter()
+            .map(|side| {
+                let counts = self
+                    .histories
+                    .each_ref()
+                    .map(|history| count_requests(history, partition, now, side));
+                (side.as_slice(), counts)
+            })
+            .collect()
     }
 }
 
@@ -161,6 +182,7 @@ fn latency_us(request: &RequestRecord) -> Option<u64> {
     Some(request.responded_at?.0 - request.sent_at.0)
 }
 
+/// Counts the requests that were sent to `side` during the partition, with their results by `now`.
 fn count_requests(
     history: &SystemHistory,
     partition: &PartitionPeriod,
@@ -168,16 +190,17 @@ fn count_requests(
     side: &[ServerId],
 ) -> RequestCounts {
     let until = partition.until.map_or(now, |until| until.min(now));
-    let sent = history.requests.iter();
-    let sent = sent.filter(|request| {
+    let sent = history.requests.iter().filter(|request| {
         side.contains(&request.server) && (partition.from..until).contains(&request.sent_at)
     });
+
     let mut counts = RequestCounts::default();
     for request in sent {
         let Some(response) = request.response_by(now) else {
             counts.pending += 1;
             continue;
         };
+
         if response.accepted {
             counts.accepted += 1;
         } else {
@@ -207,15 +230,16 @@ pub(super) fn to_calls(requests: &[RequestRecord]) -> Vec<AppCall<'_>> {
 /// Replays the accepted requests on a single server, in execution order. Returns the indexes of
 /// those that it rejects, and its final state.
 fn replay_serially(app: ExampleApp, requests: &[RequestRecord]) -> (Vec<usize>, AppData) {
-    let accepted = requests.iter().enumerate().filter_map(|(index, request)| {
-        let execution = request.execution.as_ref()?;
-        execution
-            .response
-            .accepted
-            .then_some((execution.order, index))
-    });
-    let mut accepted: Vec<(u64, usize)> = accepted.collect();
+    let mut accepted = Vec::new();
+    for (index, request) in requests.iter().enumerate() {
+        if let Some(execution) = &request.execution
+            && execution.response.accepted
+        {
+            accepted.push((execution.order, index));
+        }
+    }
     accepted.sort_unstable();
+
     let mut data = AppData::default();
     let mut conflicts = Vec::new();
     for (_, index) in accepted {
@@ -229,33 +253,44 @@ fn replay_serially(app: ExampleApp, requests: &[RequestRecord]) -> (Vec<usize>, 
 /// Returns the sides of the current partition, or a single side if there is none. A server outside
 /// the configuration does not connect Raft's members, even if it reaches all of them.
 pub(super) fn partition_sides(world: &ScenarioWorld) -> Vec<Vec<ServerId>> {
-    let all = connected_components(world, world.hosts().iter().map(Host::id).collect());
-    let members = [Selector::Voters, Selector::Learners].map(|selector| world.resolve(&selector));
-    let members = connected_components(world, members.concat());
-    if members.len() > all.len() {
-        members
+    let all_sides = connected_components(world, world.hosts().iter().map(Host::id).collect());
+    let member_sides = connected_components(world, members(world));
+    if member_sides.len() > all_sides.len() {
+        member_sides
     } else {
-        all
+        all_sides
     }
+}
+
+pub(super) fn members(world: &ScenarioWorld) -> Vec<ServerId> {
+    [Selector::Voters, Selector::Learners]
+        .map(|selector| world.resolve(&selector))
+        .concat()
 }
 
 /// Returns the connected components of the network between some servers. Two servers are adjacent
 /// if neither direction of their link is cut.
 fn connected_components(world: &ScenarioWorld, mut unvisited: Vec<ServerId>) -> Vec<Vec<ServerId>> {
-    let mut components = Vec::new();
     let connected = |a: ServerId, b: ServerId| {
         let is_open = |from, to| world.link(from, to).is_some_and(|link| !link.cut);
         is_open(a, b) && is_open(b, a)
     };
-    while let Some(first) = unvisited.first().copied() {
+
+    let mut components = Vec::new();
+    while let Some(&first) = unvisited.first() {
+        // `side` doubles as the queue of a breadth-first search.
         let mut side = vec![first];
         let mut next = 0;
         while let Some(&server) = side.get(next) {
-            let new = |id: &&ServerId| connected(server, **id) && !side.contains(id);
-            let new: Vec<ServerId> = unvisited.iter().filter(new).copied().collect();
-            side.extend(new);
+            let neighbors: Vec<ServerId> = unvisited
+                .iter()
+                .copied()
+                .filter(|id| connected(server, *id) && !side.contains(id))
+                .collect();
+            side.extend(neighbors);
             next += 1;
         }
+
         unvisited.retain(|id| !side.contains(id));
         side.sort_unstable();
         components.push(side);

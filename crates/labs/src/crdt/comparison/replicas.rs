@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Address, ServerId, Time};
+use raftworks_sim::{Address, Digest, Host, ServerId, Time};
 
 use super::example_apps::{AppData, ExampleApp};
+use super::outcome::FinalState;
 use super::{Execution, RequestRecord, SystemHistory};
 use crate::crdt::types::Merge;
 
@@ -34,6 +35,7 @@ enum ReplicaEvent {
 /// Scheduled events, ordered by time and then by a sequence number that breaks ties.
 type EventQueue = BTreeMap<(Time, u64), (ServerId, ReplicaEvent)>;
 
+/// The application on CRDTs: one replica per server, and the events that are scheduled at them.
 pub(super) struct CrdtSystem {
     app: ExampleApp,
     servers: Vec<AppData>,
@@ -44,7 +46,7 @@ pub(super) struct CrdtSystem {
     catch_up_target: Option<AppData>,
     pub(super) history: SystemHistory,
     /// Record of the sends and executions, to be hashed into the digest.
-    pub(super) digest: Vec<u64>,
+    digest: Vec<u64>,
 }
 
 impl CrdtSystem {
@@ -58,6 +60,7 @@ impl CrdtSystem {
             history: SystemHistory::default(),
             digest: Vec::new(),
         };
+
         for id in 1..=servers as u64 {
             // Stagger the servers' gossip rounds.
             let first = Time(GOSSIP_INTERVAL_US * id / servers as u64);
@@ -86,11 +89,13 @@ impl CrdtSystem {
 
     /// Sends a request to the server that its client is colocated with.
     pub(super) fn submit(&mut self, world: &ScenarioWorld, request: RequestRecord) {
-        let (client, server) = (Address::Client(request.client), request.server);
-        let arrival =
-            world.colocated_arrival_time(client, Address::Server(server), request.sent_at, 0);
-        let written = arrival.and_then(|at| world.colocated_write_time(server, at));
+        let client = Address::Client(request.client);
+        let server = request.server;
+        let written = world
+            .colocated_arrival_time(client, Address::Server(server), request.sent_at, 0)
+            .and_then(|at| world.colocated_write_time(server, at));
         let at = written.unwrap_or(request.sent_at.after_us(RETRY_DELAY_US));
+
         let index = self.history.requests.len();
         self.history.requests.push(request);
         self.schedule(at, server, ReplicaEvent::Request(index));
@@ -107,20 +112,34 @@ impl CrdtSystem {
         }
     }
 
+    /// Lets the replicas settle, and returns their final state. Its digest extends `raft_digest`.
+    pub(super) fn finish(mut self, world: &ScenarioWorld, raft_digest: Digest) -> FinalState {
+        let converged = self.settle(world);
+        FinalState {
+            data: self.joined_state(),
+            converged,
+            servers: running_servers(world).collect(),
+            digest: raft_digest.with_words(&self.digest),
+            history: self.history,
+        }
+    }
+
     /// Keeps gossiping until the replicas converge or `MAX_SETTLE_US` has passed. Returns whether
     /// they converged.
-    pub(super) fn settle(&mut self, world: &ScenarioWorld) -> bool {
-        let (end, mut now) = (world.now().after_us(MAX_SETTLE_US), world.now());
-        loop {
-            let is_request =
-                |(_, event): &(ServerId, ReplicaEvent)| matches!(event, ReplicaEvent::Request(_));
-            let is_idle = !self.queue.values().any(is_request);
-            if now >= end || (is_idle && self.has_converged(world)) {
-                return self.has_converged(world);
-            }
+    fn settle(&mut self, world: &ScenarioWorld) -> bool {
+        let mut now = world.now();
+        let end = now.after_us(MAX_SETTLE_US);
+        while now < end && (self.has_pending_request() || !self.has_converged(world)) {
             now = now.after_us(GOSSIP_INTERVAL_US);
             self.run_until(world, now);
         }
+        self.has_converged(world)
+    }
+
+    fn has_pending_request(&self) -> bool {
+        self.queue
+            .values()
+            .any(|(_, event)| matches!(event, ReplicaEvent::Request(_)))
     }
 
     /// Returns whether all running servers have the same state.
@@ -137,10 +156,11 @@ impl CrdtSystem {
     }
 
     /// Returns the join of all replicas' states.
-    pub(super) fn joined_state(&self) -> AppData {
+    fn joined_state(&self) -> AppData {
         let mut joined = AppData::default();
-        let replicas = self.servers.iter();
-        replicas.for_each(|replica| joined.merge(replica));
+        for replica in &self.servers {
+            joined.merge(replica);
+        }
         joined
     }
 
@@ -151,29 +171,27 @@ impl CrdtSystem {
         server: ServerId,
         event: ReplicaEvent,
     ) {
-        let (Some(host), index) = (world.host(server), server.0 as usize - 1) else {
+        let Some(host) = world.host(server) else {
             return;
         };
-        if !host.is_up() || host.is_paused() {
-            return self.defer(now, server, event, host.is_up());
+
+        // A server that is down loses the gossip that reaches it. All other events wait until the
+        // server runs again.
+        if !host.is_up() && matches!(event, ReplicaEvent::Receive(_)) {
+            return;
         }
+        if !host.is_up() || host.is_paused() {
+            self.schedule(now.after_us(RETRY_DELAY_US), server, event);
+            return;
+        }
+
         match event {
             ReplicaEvent::Request(request) => self.execute_request(world, now, server, request),
             ReplicaEvent::Gossip => self.gossip(world, now, server),
             ReplicaEvent::Receive(state) => {
-                self.servers[index].merge(&state);
+                self.servers[server.0 as usize - 1].merge(&state);
                 self.record_state(world, now, server);
             }
-        }
-    }
-
-    /// Reschedules an event at a server that is down or paused. Synchronization messages to a
-    /// server that is down are dropped instead.
-    fn defer(&mut self, now: Time, server: ServerId, event: ReplicaEvent, is_up: bool) {
-        let should_retry =
-            is_up || matches!(event, ReplicaEvent::Request(_) | ReplicaEvent::Gossip);
-        if should_retry {
-            self.schedule(now.after_us(RETRY_DELAY_US), server, event);
         }
     }
 
@@ -187,29 +205,37 @@ impl CrdtSystem {
         let replica = &mut self.servers[server.0 as usize - 1];
         let request = &mut self.history.requests[index];
         let response = self.app.execute(replica, server);
-        let client = Address::Client(request.client);
         self.digest
             .extend([now.0, server.0, index as u64, u64::from(response.accepted)]);
+
         self.sequence += 1;
         request.execution = Some(Execution {
             order: self.sequence,
             at: now,
             response,
         });
+        let client = Address::Client(request.client);
         request.responded_at =
             world.colocated_arrival_time(Address::Server(server), client, now, 0);
+
         self.record_state(world, now, server);
     }
 
+    /// Sends the server's state to a few peers from a random one on, and schedules the next round.
     fn gossip(&mut self, world: &ScenarioWorld, now: Time, server: ServerId) {
-        let others: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
-        let others = others.iter().filter(|id| **id != server);
-        let skip = world.colocated_random(server, now.0, others.clone().count() as u64) as usize;
+        let others: Vec<ServerId> = world
+            .hosts()
+            .iter()
+            .map(Host::id)
+            .filter(|id| *id != server)
+            .collect();
+        let first = world.colocated_random(server, now.0, others.len() as u64) as usize;
         let peers = others
-            .clone()
+            .iter()
             .cycle()
-            .skip(skip)
-            .take(FAN_OUT.min(others.count()));
+            .skip(first)
+            .take(FAN_OUT.min(others.len()));
+
         for &to in peers {
             let replica = &mut self.servers[server.0 as usize - 1];
             self.app.rebalance(replica, server, to);
@@ -227,11 +253,9 @@ impl CrdtSystem {
                 self.schedule(at, to, ReplicaEvent::Receive(state));
             }
         }
-        self.schedule(
-            now.after_us(GOSSIP_INTERVAL_US),
-            server,
-            ReplicaEvent::Gossip,
-        );
+
+        let next_round = now.after_us(GOSSIP_INTERVAL_US);
+        self.schedule(next_round, server, ReplicaEvent::Gossip);
     }
 
     /// Records the server's displayed value, and the time at which all replicas have caught up.
@@ -239,22 +263,22 @@ impl CrdtSystem {
         let Some(value) = self.data(server).map(|data| self.app.value(data)) else {
             return;
         };
-        if self.history.value_at(server, now) != Some(value) {
-            self.history.values.push((now, server, value));
-        }
+        self.history.record_value(server, now, value);
         self.track_catch_up(world, now);
     }
 
     fn track_catch_up(&mut self, world: &ScenarioWorld, now: Time) {
-        let Some(catch_up_target) = self
-            .catch_up_target
-            .as_ref()
-            .filter(|_| self.history.caught_up_at.is_none())
-        else {
+        let Some(target) = &self.catch_up_target else {
             return;
         };
-        let mut states = running_servers(world).filter_map(|id| self.data(id));
-        if states.all(|data| data.knows(catch_up_target)) {
+        if self.history.caught_up_at.is_some() {
+            return;
+        }
+
+        let has_caught_up = running_servers(world)
+            .filter_map(|id| self.data(id))
+            .all(|data| data.knows(target));
+        if has_caught_up {
             self.history.caught_up_at = Some(now);
         }
     }
@@ -262,6 +286,9 @@ impl CrdtSystem {
 
 /// Returns the servers that are up, including paused ones.
 pub(super) fn running_servers(world: &ScenarioWorld) -> impl Iterator<Item = ServerId> {
-    let hosts = world.hosts().iter().filter(|host| host.is_up());
-    hosts.map(raftworks_sim::Host::id)
+    world
+        .hosts()
+        .iter()
+        .filter(|host| host.is_up())
+        .map(Host::id)
 }

@@ -10,69 +10,34 @@ use std::mem::replace;
 use raftworks_check::OperationRecord;
 use raftworks_scenario::{Run, ScenarioWorld};
 use raftworks_sim::{
-    ClientId, CommandKind, Effect, EventKind, Index, Invocation, Selector, ServerId, Time,
+    ClientId, CommandKind, Digest, Effect, EventKind, Index, Invocation, ServerId, Time,
 };
 
 use super::example_apps::{AppData, ExampleApp};
-use super::outcome::{CrdtComparison, FinalState, PartitionPeriod, partition_sides};
+use super::outcome::{CrdtComparison, FinalState, PartitionPeriod, members, partition_sides};
 use super::replicas::{CrdtSystem, running_servers};
 use super::{Execution, RequestRecord, SystemHistory};
 
 /// Minimum time after the end of the scenario for which pending requests can still complete.
 const MIN_DRAIN_US: u64 = 5_000_000;
 
-/// Runs the clients' requests in `run` on both Raft and CRDTs, until the
-/// scenario has ended and the pending requests have completed or timed out.
+/// Runs the clients' requests in `run` on both Raft and CRDTs, until the scenario has ended and the
+/// pending requests have completed or timed out.
 ///
 /// User actions recorded in `run` apply to both systems.
 pub fn compare(app: ExampleApp, run: Run) -> CrdtComparison {
-    let (until, mut digest) = (run.scenario().until, run.world().digest());
     let mut lockstep = Lockstep::new(app, run);
-    while let Some(next) = lockstep.run.next_time() {
-        lockstep.is_over = next > until;
-        let is_done =
-            || lockstep.raft.all_responded() && lockstep.raft.has_converged(lockstep.run.world());
-        if next > until.after_us(MIN_DRAIN_US.max(until.0)) || (lockstep.is_over && is_done()) {
-            break;
-        }
-        lockstep.replicas.run_until(lockstep.run.world(), next);
-        lockstep.step();
-        lockstep.track_catch_up();
-        if !lockstep.is_over {
-            digest = lockstep.run.world().digest();
-        }
-    }
-    let crdt_converged = lockstep.replicas.settle(lockstep.run.world());
-    let converged = lockstep.raft.has_converged(lockstep.run.world());
-    let latest = lockstep
-        .raft
-        .servers
-        .iter()
-        .max_by_key(|machine| machine.applied);
-    let raft = FinalState {
-        data: latest
-            .map(|machine| machine.data.clone())
-            .unwrap_or_default(),
-        history: lockstep.raft.history,
-        converged,
-        digest,
-        servers: applying_servers(lockstep.run.world()).collect(),
-    };
-    let crdt = FinalState {
-        data: lockstep.replicas.joined_state(),
-        history: lockstep.replicas.history,
-        converged: crdt_converged,
-        digest: digest.with_words(&lockstep.replicas.digest),
-        servers: running_servers(lockstep.run.world()).collect(),
-    };
-    CrdtComparison::new(app, lockstep.run.world(), [raft, crdt], lockstep.partition)
+    let digest = lockstep.run_to_end();
+
+    let world = lockstep.run.world();
+    let raft = lockstep.raft.finish(world, digest);
+    let crdt = lockstep.replicas.finish(world, digest);
+    CrdtComparison::new(app, world, [raft, crdt], lockstep.partition)
 }
 
 /// Returns the running servers that apply commands: voters and learners.
 fn applying_servers(world: &ScenarioWorld) -> impl Iterator<Item = ServerId> {
-    let members = [Selector::Voters, Selector::Learners]
-        .map(|selector| world.resolve(&selector))
-        .concat();
+    let members = members(world);
     running_servers(world).filter(move |id| members.contains(id))
 }
 
@@ -82,6 +47,7 @@ fn record_of<'a>(world: &'a ScenarioWorld, request: &RequestRecord) -> Option<&'
         .get_by_sequence(request.client, request.sequence)
 }
 
+/// Both systems, and the run whose events drive them.
 struct Lockstep {
     run: Run,
     raft: RaftSystem,
@@ -102,13 +68,37 @@ impl Lockstep {
             is_over: false,
             run,
         };
+
         let start = app.value(&AppData::default());
         for host in lockstep.run.world().hosts() {
             for history in [&mut lockstep.raft.history, &mut lockstep.replicas.history] {
-                history.values.push((Time(0), host.id(), start));
+                history.record_value(host.id(), Time(0), start);
             }
         }
         lockstep
+    }
+
+    /// Runs the scenario, and then lets Raft finish its pending requests. Returns the digest at the
+    /// end of the scenario, which does not include that extra time.
+    fn run_to_end(&mut self) -> Digest {
+        let until = self.run.scenario().until;
+        let deadline = until.after_us(MIN_DRAIN_US.max(until.0));
+
+        let mut digest = self.run.world().digest();
+        while let Some(next) = self.run.next_time() {
+            self.is_over = next > until;
+            if next > deadline || (self.is_over && self.raft.is_done(self.run.world())) {
+                break;
+            }
+
+            self.replicas.run_until(self.run.world(), next);
+            self.step();
+            self.raft.track_catch_up(self.run.world());
+            if !self.is_over {
+                digest = self.run.world().digest();
+            }
+        }
+        digest
     }
 
     /// Runs one simulator event and applies its effects to both systems.
@@ -116,12 +106,16 @@ impl Lockstep {
         let Some(event) = self.run.step_forward() else {
             return;
         };
-        let (now, effects) = (event.time, event.effects.clone());
+        let now = event.time;
+        let effects = event.effects.clone();
         let acted = matches!(event.kind, EventKind::Acted { .. });
+
+        // An action may have added a server, which must exist before any effect refers to it.
         if acted {
             self.replicas.add_new_servers(self.run.world());
             self.raft.on_action(self.run.world());
         }
+
         for effect in effects {
             match effect {
                 Effect::Invoked {
@@ -138,6 +132,7 @@ impl Lockstep {
                 _ => {}
             }
         }
+
         if acted {
             self.track_partition(now);
         }
@@ -145,20 +140,25 @@ impl Lockstep {
 
     /// Submits a new client request to both systems, at the same server. Reads are ignored.
     fn submit_request(&mut self, client: ClientId, sequence: u64, to: ServerId) {
-        let sender = self.run.world().clients().get(client.0 as usize);
-        let Some(sender) = sender.filter(|_| !self.is_over) else {
+        if self.is_over {
+            return;
+        }
+        let Some(sender) = self.run.world().clients().get(client.0 as usize) else {
             return;
         };
-        let mut pending = sender.in_flight().iter();
-        let Some(Invocation::Command(command)) = pending
-            .find(|operation| operation.invocation.sequence() == sequence)
+
+        let invocation = sender
+            .in_flight()
+            .iter()
             .map(|operation| &operation.invocation)
-        else {
+            .find(|invocation| invocation.sequence() == sequence);
+        let Some(Invocation::Command(command)) = invocation else {
             return;
         };
         if *command.kind() == CommandKind::Get {
             return;
         }
+
         let server = sender.settings().colocated_with.unwrap_or(to);
         let request = RequestRecord {
             client,
@@ -168,10 +168,7 @@ impl Lockstep {
             execution: None,
             responded_at: None,
         };
-        let index = self.raft.history.requests.len();
-        self.raft.request_indexes.insert((client, sequence), index);
-        self.raft.unapplied.push(index);
-        self.raft.history.requests.push(request.clone());
+        self.raft.submit(request.clone());
         self.replicas.submit(self.run.world(), request);
     }
 
@@ -188,28 +185,10 @@ impl Lockstep {
             }
             Some(partition) if partition.until.is_none() && sides.len() == 1 => {
                 partition.until = Some(now);
-                self.raft.catch_up_target = self
-                    .raft
-                    .servers
-                    .iter()
-                    .map(|machine| machine.applied)
-                    .max();
+                self.raft.set_catch_up_target();
                 self.replicas.set_catch_up_target(self.run.world());
             }
             _ => {}
-        }
-    }
-
-    fn track_catch_up(&mut self) {
-        let now = self.run.world().now();
-        let catch_up_target = self.raft.catch_up_target;
-        let has_caught_up =
-            |id: ServerId| self.raft.machine(id).map(|machine| machine.applied) >= catch_up_target;
-        if catch_up_target.is_some()
-            && self.raft.history.caught_up_at.is_none()
-            && applying_servers(self.run.world()).all(has_caught_up)
-        {
-            self.raft.history.caught_up_at = Some(now);
         }
     }
 }
@@ -220,6 +199,7 @@ struct RaftSystem {
     servers: Vec<AppStateMachine>,
     /// Index of the request in each log entry, omitting entries that are retries.
     request_at_index: BTreeMap<Index, usize>,
+    /// Index of each request in the history, by its client and sequence number.
     request_indexes: BTreeMap<(ClientId, u64), usize>,
     /// Indexes of the requests that have not taken effect yet.
     unapplied: Vec<usize>,
@@ -258,36 +238,46 @@ impl RaftSystem {
         self.machine(server).map(|machine| &machine.data)
     }
 
+    /// Starts to track a request that a client has sent to the cluster.
+    fn submit(&mut self, request: RequestRecord) {
+        let index = self.history.requests.len();
+        self.request_indexes
+            .insert((request.client, request.sequence), index);
+        self.unapplied.push(index);
+        self.history.requests.push(request);
+    }
+
     /// Applies the entries up to `last` to the server's state machine. If `last` is not ahead of
     /// it, the server has restarted and the state is rebuilt from scratch.
     fn advance(&mut self, world: &ScenarioWorld, server: ServerId, last: Index) {
         self.locate_requests(world);
+
         let slot = (server.0 as usize).checked_sub(1);
         let Some(machine) = slot.and_then(|slot| self.servers.get_mut(slot)) else {
             return;
         };
-        let mut machine = std::mem::take(machine);
         if last <= machine.applied {
-            machine = AppStateMachine::default();
+            *machine = AppStateMachine::default();
         }
+
         while machine.applied < last {
             machine.applied = machine.applied.next();
-            let Some(request) = self.request_at_index.get(&machine.applied) else {
+            let Some(&index) = self.request_at_index.get(&machine.applied) else {
                 continue;
             };
-            let request = &mut self.history.requests[*request];
+
+            // Every server executes the request, and the history keeps the first execution.
             let response = self.app.execute_serially(&mut machine.data);
+            let request = &mut self.history.requests[index];
             request.execution.get_or_insert(Execution {
                 order: machine.applied.0,
                 at: world.now(),
                 response,
             });
         }
+
         let value = self.app.value(&machine.data);
-        if self.history.value_at(server, world.now()) != Some(value) {
-            self.history.values.push((world.now(), server, value));
-        }
-        self.servers[server.0 as usize - 1] = machine;
+        self.history.record_value(server, world.now(), value);
     }
 
     /// Looks up the log indexes at which requests have taken effect. They come from the client
@@ -309,6 +299,14 @@ impl RaftSystem {
         let servers = world.hosts().len();
         self.servers.resize_with(servers, AppStateMachine::default);
         self.incarnations.resize(servers, 0);
+
+        self.forget_discarded_requests(world);
+        self.reset_restarted_servers(world);
+    }
+
+    /// Forgets the log indexes of requests whose entries were discarded. Those without a response
+    /// may still take effect at another index.
+    fn forget_discarded_requests(&mut self, world: &ScenarioWorld) {
         self.request_at_index.retain(|_, &mut slot| {
             let request = &mut self.history.requests[slot];
             let is_discarded =
@@ -319,6 +317,9 @@ impl RaftSystem {
             }
             !is_discarded
         });
+    }
+
+    fn reset_restarted_servers(&mut self, world: &ScenarioWorld) {
         for (slot, host) in world.hosts().iter().enumerate() {
             let incarnation = host.incarnation();
             if host.is_up() && replace(&mut self.incarnations[slot], incarnation) != incarnation {
@@ -334,9 +335,49 @@ impl RaftSystem {
         running.all(|data| Some(data) == first)
     }
 
-    fn all_responded(&self) -> bool {
-        let mut requests = self.history.requests.iter();
-        requests.all(|request| request.responded_at.is_some())
+    fn is_done(&self, world: &ScenarioWorld) -> bool {
+        let all_responded = self
+            .history
+            .requests
+            .iter()
+            .all(|request| request.responded_at.is_some());
+        all_responded && self.has_converged(world)
+    }
+
+    fn set_catch_up_target(&mut self) {
+        self.catch_up_target = self.servers.iter().map(|machine| machine.applied).max();
+    }
+
+    /// Records the first time at which all running members have applied the catch-up target.
+    fn track_catch_up(&mut self, world: &ScenarioWorld) {
+        let Some(target) = self.catch_up_target else {
+            return;
+        };
+        if self.history.caught_up_at.is_some() {
+            return;
+        }
+
+        let has_caught_up = applying_servers(world).all(|id| {
+            self.machine(id)
+                .is_some_and(|machine| machine.applied >= target)
+        });
+        if has_caught_up {
+            self.history.caught_up_at = Some(world.now());
+        }
+    }
+
+    /// Returns the final state, with the data of the server that has applied the most entries.
+    fn finish(self, world: &ScenarioWorld, digest: Digest) -> FinalState {
+        let latest = self.servers.iter().max_by_key(|machine| machine.applied);
+        FinalState {
+            data: latest
+                .map(|machine| machine.data.clone())
+                .unwrap_or_default(),
+            converged: self.has_converged(world),
+            servers: applying_servers(world).collect(),
+            history: self.history,
+            digest,
+        }
     }
 
     fn on_response(&mut self, client: ClientId, sequence: u64, now: Time) {

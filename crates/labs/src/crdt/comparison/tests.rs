@@ -39,12 +39,14 @@ fn raft_minority_blocks_while_crdts_stay_available() {
         .concat();
     let text = format!("{clients}until 15s\nat 2s partition 1 2 | 3 4 5\nat 12s heal\n");
     let scenario = Arc::new(Scenario::parse(&text).unwrap());
+
     for app in APPS {
         let outcome = run(app, Arc::clone(&scenario), 1);
         let counts = outcome.counts_at(Time(12_000_000));
         let [(minority, [raft, crdt]), (_, [majority, others])] = counts[..] else {
             panic!("{counts:?}");
         };
+
         assert_eq!(minority, [ServerId(1), ServerId(2)]);
         assert!(
             raft.pending > 50 && raft.accepted + raft.rejected == 0,
@@ -62,6 +64,7 @@ fn raft_minority_blocks_while_crdts_stay_available() {
         if app == ExampleApp::Likes {
             assert!(crdt.rejected + others.rejected == 0);
         }
+
         let [raft, crdt] = &outcome.reports;
         assert_eq!((raft.is_linearizable, raft.converged), (Some(true), true));
         assert!(
@@ -91,10 +94,9 @@ fn account_is_overdrawn_only_with_crdts() {
             "the second withdrawal overdraws the account"
         );
         assert_eq!(crdt.is_linearizable, Some(false));
-        let overdrawn = |history: &SystemHistory| {
-            let mut shown = history.values.iter();
-            shown.any(|(_, _, shown)| *shown < 0)
-        };
+
+        let overdrawn =
+            |history: &SystemHistory| history.values.iter().any(|change| change.value < 0);
         assert_eq!(outcome.histories.each_ref().map(overdrawn), [false, true]);
     }
 }
@@ -127,14 +129,14 @@ fn no_seat_is_sold_twice() {
     for seed in 1..=SEEDS {
         let outcome = run(ExampleApp::Seats, Arc::clone(&scenario), seed);
         let sold = outcome.histories.each_ref().map(|history| {
-            let executions = history
+            history
                 .requests
                 .iter()
-                .filter_map(|request| request.execution.as_ref());
-            executions
+                .filter_map(|request| request.execution.as_ref())
                 .filter(|execution| execution.response.accepted)
                 .count() as u64
         });
+
         // The three servers without clients may each be left with one seat.
         assert!(sold[0] == 100 && (97..=100).contains(&sold[1]), "{sold:?}");
         for (sold, report) in sold.into_iter().zip(&outcome.reports) {
@@ -171,6 +173,7 @@ fn replicas_converge_despite_faults() {
             let outcome = run(app, Arc::clone(&scenario), seed);
             assert!(outcome.reports[1].converged, "{app:?}, seed {seed}");
             assert_eq!(outcome.reports[0].is_linearizable, Some(true));
+
             let all_responded = outcome.histories[1]
                 .requests
                 .iter()
@@ -189,6 +192,7 @@ fn user_actions_apply_to_both_systems() {
     let mut run = Run::new(Arc::new(ExampleApp::Bank.scenario().unwrap()), 1);
     run.seek_time(Time(2_500_000));
     run.act(Time(2_500_000), raftworks_sim::Action::Heal);
+
     let outcome = compare(
         ExampleApp::Bank,
         Run::replay(run.scenario().clone(), 1, run.actions().to_vec()),
@@ -222,6 +226,7 @@ fn both_systems_see_the_same_delays_and_losses() {
         parse("application likes\nreorder on\nlatency 1ms..40ms\nloss 30%\n"),
         1,
     );
+
     let mut lost = 0;
     for _ in 0..2_000 {
         world.step();
@@ -265,6 +270,7 @@ fn both_systems_count_the_same_requests() {
                 assert_eq!(raft, crdt);
             }
         }
+
         for (_, [raft, crdt]) in outcome.counts() {
             assert_eq!(raft.accepted, crdt.accepted);
         }

@@ -54,7 +54,8 @@ impl BoundedCounter {
     /// A replica never overestimates its own share: it sees its outgoing transfers immediately, and
     /// incoming ones only after the sender has made them.
     pub fn share(&self, replica: ServerId) -> u64 {
-        let (mut received, mut spent) = (0, self.taken.get(&replica).copied().unwrap_or(0));
+        let mut received = 0;
+        let mut spent = self.taken.get(&replica).copied().unwrap_or(0);
         for (&(from, to), count) in &self.given {
             if to == replica {
                 received += count;

@@ -21,8 +21,9 @@ impl GCounter {
 
     /// Returns the sum of all replicas' counts, saturating at `u64::MAX`.
     pub fn value(&self) -> u64 {
-        let counts = self.0.values();
-        counts.fold(0, |sum, count| sum.saturating_add(*count))
+        self.0
+            .values()
+            .fold(0, |sum, count| sum.saturating_add(*count))
     }
 }
 

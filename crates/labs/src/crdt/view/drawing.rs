@@ -23,6 +23,10 @@ const SERVER_RADIUS: f64 = 37.0;
 const MIN_SERVER_RADIUS: f64 = 22.0;
 /// Height in pixels that the title and a response take between the ring and the edge.
 const TEXT_HEIGHT: f64 = 34.0;
+/// Width in pixels below which the systems are stacked, if the area is taller than it is wide.
+const NARROW_WIDTH: f64 = 500.0;
+/// Vertical margin in pixels of the line between two systems that are side by side.
+const DIVIDER_MARGIN: f64 = 32.0;
 /// Horizontal margin in pixels.
 const MARGIN: f64 = 24.0;
 
@@ -32,40 +36,51 @@ pub fn draw(view: &ComparisonView, (width, height): (f64, f64)) -> Chart {
     if width < 1.0 || height < 1.0 {
         return Chart::new(&view.headline, drawing, (width, height));
     }
-    let is_tall = width < 500.0 && height > width;
-    let (area_width, area_height) = if is_tall {
-        (width, height / 2.0)
+
+    let layout = if width < NARROW_WIDTH && height > width {
+        Layout::stacked(width, height)
     } else {
-        (width / 2.0, height)
+        Layout::side_by_side(width, height)
     };
-    for (index, system) in view.systems.iter().enumerate() {
-        let index = index as f64;
-        let corner = if is_tall {
-            Point {
-                x: 0.0,
-                y: index * area_height,
-            }
-        } else {
-            Point {
-                x: index * area_width,
-                y: 0.0,
-            }
-        };
-        let area = Area {
-            corner,
-            width: area_width,
-            height: area_height,
-        };
+    for (area, system) in layout.areas.iter().zip(&view.systems) {
         area.draw(system, view.is_partitioned, &mut drawing);
     }
-    let (from, to) = if is_tall {
-        ((MARGIN, area_height), (width - MARGIN, area_height))
-    } else {
-        ((area_width, 32.0), (area_width, height - 32.0))
-    };
-    let at = |(x, y): (f64, f64)| Point { x, y };
-    drawing.line("between", at(from), at(to));
+    let [from, to] = layout.divider;
+    drawing.line("between", from, to);
+
     Chart::new(&view.headline, drawing, (width, height))
+}
+
+/// The areas of the two systems, and the ends of the line between them.
+struct Layout {
+    areas: [Area; 2],
+    divider: [Point; 2],
+}
+
+impl Layout {
+    fn stacked(width: f64, height: f64) -> Layout {
+        let half = height / 2.0;
+        Layout {
+            areas: [0.0, half].map(|y| Area {
+                corner: Point { x: 0.0, y },
+                width,
+                height: half,
+            }),
+            divider: [MARGIN, width - MARGIN].map(|x| Point { x, y: half }),
+        }
+    }
+
+    fn side_by_side(width: f64, height: f64) -> Layout {
+        let half = width / 2.0;
+        Layout {
+            areas: [0.0, half].map(|x| Area {
+                corner: Point { x, y: 0.0 },
+                width: half,
+                height,
+            }),
+            divider: [DIVIDER_MARGIN, height - DIVIDER_MARGIN].map(|y| Point { x: half, y }),
+        }
+    }
 }
 
 /// The rectangle in which one system is drawn.
@@ -88,6 +103,7 @@ impl Area {
     fn draw(&self, system: &SystemView, is_partitioned: bool, drawing: &mut Drawing) {
         let sides = shown_sides(system);
         let ring = self.ring(sides.iter().map(|side| side.len()).sum());
+
         self.draw_title(system.name, drawing);
         let borders = ring.draw_servers(&sides, drawing);
         if is_partitioned {
@@ -99,18 +115,25 @@ impl Area {
     }
 
     fn scale(&self) -> f64 {
-        let scale = (self.width / REFERENCE_SIZE.0).min(self.height / REFERENCE_SIZE.1);
-        scale.clamp(0.5, 1.3)
+        let (reference_width, reference_height) = REFERENCE_SIZE;
+        (self.width / reference_width)
+            .min(self.height / reference_height)
+            .clamp(0.5, 1.3)
     }
 
     /// Returns the largest ring of `servers` that leaves space for the text above and below it.
     fn ring(&self, servers: usize) -> Ring {
         let server_radius = (SERVER_RADIUS * self.scale()).max(MIN_SERVER_RADIUS);
         let free = self.height / 2.0 - TEXT_HEIGHT - server_radius;
-        let radius = (self.width * 0.34).min(self.height * 0.28).min(free);
-        let radius = radius.max(20.0);
+        let radius = (self.width * 0.34)
+            .min(self.height * 0.28)
+            .min(free)
+            .max(20.0);
+
+        // On a crowded ring, servers shrink so that neighbors do not touch.
         let step = TAU / servers.max(2) as f64;
         let touching_radius = radius * (step / 2.0).sin();
+
         Ring {
             center: self
                 .corner
@@ -134,6 +157,7 @@ impl Area {
         let edge = ring.radius + ring.server_radius;
         let baselines = [-edge - 10.0 * scale, edge + 10.0 + 14.0 * scale];
         let font_size = (15.0 * scale).max(13.0);
+
         for (response, baseline) in system.responses.iter().zip(baselines) {
             let Some(response) = response else { continue };
             let class = if response.is_violation {
@@ -156,6 +180,7 @@ impl Ring {
     ) -> Vec<Point> {
         // Center the first side at the top.
         let mut angle = -self.step * sides.first().map_or(0, |side| side.len()) as f64 / 2.0;
+
         let mut borders = Vec::new();
         for &side in sides {
             borders.push(self.point(angle, self.radius * 1.3));
@@ -178,11 +203,14 @@ impl Ring {
 /// Returns the servers to draw on each side: its share of [`MAX_SERVERS`], and at least one.
 fn shown_sides(system: &SystemView) -> Vec<&[(ServerId, ComparisonCell)]> {
     let total: usize = system.sides.iter().map(Vec::len).sum();
-    let sides = system.sides.iter().map(|side| {
-        let share = side.len() * MAX_SERVERS / total.max(1);
-        &side[..share.max(1).min(side.len())]
-    });
-    sides.collect()
+    system
+        .sides
+        .iter()
+        .map(|side| {
+            let share = side.len() * MAX_SERVERS / total.max(1);
+            &side[..share.max(1).min(side.len())]
+        })
+        .collect()
 }
 
 /// Draws a server as a circle that contains its name and its value.
@@ -226,8 +254,8 @@ fn partition_path(borders: &[Point], center: Point) -> String {
     if let [left, right] = borders {
         return format!("M{}Q{} {}", at(left), at(&center), at(right));
     }
-    let spokes = borders
+    borders
         .iter()
-        .map(|end| ["M", &at(&center), "L", &at(end)].concat());
-    spokes.collect()
+        .map(|end| ["M", &at(&center), "L", &at(end)].concat())
+        .collect()
 }

@@ -22,6 +22,10 @@ use crate::t;
 const MAX_EVENTS: u64 = 100_000;
 const MAX_REQUESTS: usize = 500;
 
+/// The index of each system in a pair of values.
+const RAFT: usize = 0;
+const CRDTS: usize = 1;
+
 /// Both systems at one point in time.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ComparisonView {
@@ -111,6 +115,7 @@ pub fn comparison(run: &Run) -> Option<CrdtComparison> {
     if dry_run.world().history().records().count() > MAX_REQUESTS {
         return None;
     }
+
     Some(compare(app, replay))
 }
 
@@ -126,8 +131,8 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
         .as_ref()
         .filter(|period| period.from <= now);
     let is_partitioned = partition.is_some_and(|period| period.until.is_none_or(|end| now < end));
-    let has_overpaid =
-        comparison.app == ExampleApp::Bank && !conflicting_servers(comparison, 1, now).is_empty();
+    let has_overpaid = comparison.app == ExampleApp::Bank
+        && !conflicting_servers(comparison, CRDTS, now).is_empty();
 
     let headline = if is_over {
         answer(comparison)
@@ -149,7 +154,7 @@ pub fn view(comparison: &CrdtComparison, now: Time) -> ComparisonView {
     ComparisonView {
         headline,
         explanation,
-        systems: [0, 1].map(|system| system_view(comparison, system, now)),
+        systems: [RAFT, CRDTS].map(|system| system_view(comparison, system, now)),
         is_partitioned,
         is_over,
     }
@@ -189,8 +194,11 @@ fn sides_of(comparison: &CrdtComparison) -> Vec<Vec<ServerId>> {
     if let Some(partition) = &comparison.partition {
         return partition.sides.clone();
     }
-    let values = comparison.histories[1].values.iter();
-    let servers: BTreeSet<ServerId> = values.map(|&(_, server, _)| server).collect();
+    let servers: BTreeSet<ServerId> = comparison.histories[CRDTS]
+        .values
+        .iter()
+        .map(|change| change.server)
+        .collect();
     vec![servers.into_iter().collect()]
 }
 

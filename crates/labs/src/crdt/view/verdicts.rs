@@ -2,7 +2,7 @@
 
 use raftworks_view::i18n;
 
-use super::{ComparisonCell, app_texts, summarize_responses, value_cell};
+use super::{ComparisonCell, RAFT, app_texts, summarize_responses, value_cell};
 use crate::crdt::comparison::{CrdtComparison, RequestCounts, SystemHistory};
 use crate::t;
 
@@ -18,7 +18,7 @@ pub struct ComparisonRow {
 /// Says whether the application's invariant held.
 pub fn answer(comparison: &CrdtComparison) -> String {
     let [raft, crdt] = &comparison.reports;
-    if comparison.histories[0].requests.is_empty() {
+    if comparison.histories[RAFT].requests.is_empty() {
         return t!("crdt-no-requests").to_owned();
     }
     if crdt.final_value < 0 {
@@ -35,6 +35,7 @@ pub fn answer(comparison: &CrdtComparison) -> String {
 pub fn rows(comparison: &CrdtComparison) -> Vec<ComparisonRow> {
     let texts = app_texts(comparison.app);
     let reports = comparison.reports.each_ref();
+
     let invariant = reports.map(|report| ComparisonCell {
         is_violation: !report.invariant_holds,
         ..yes_or_no(Some(report.invariant_holds))

@@ -6,7 +6,8 @@ use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 use super::scale::tick_label;
 use super::{
     AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, LINE_HEIGHT,
-    TICK_FONT, TITLE_POSITION, TOP_MARGIN, ellipsize, text_width,
+    TICK_FONT, TICK_LABEL_OFFSET, TITLE_POSITION, TOP_MARGIN, draw_grid_line, ellipsize,
+    text_width,
 };
 use crate::experiment::labels::metric_labels;
 use crate::experiment::metric::Metric;
@@ -15,8 +16,12 @@ use crate::experiment::statistics::Sample;
 const MAX_POINTS_PER_CURVE: usize = 100;
 /// The quantiles at which a curve's label may be placed.
 const LABEL_QUANTILES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
+/// The horizontal distance between a curve and its label, in CSS pixels.
+const LABEL_GAP: f64 = 12.0;
 /// The part of the right margin that a label may use, in CSS pixels.
 const LABEL_OVERHANG: f64 = 4.0;
+/// The space per tick above which every tick has a label, in CSS pixels.
+const MIN_TICK_SPACING: f64 = 48.0;
 /// The chart width above which there is space for the legend, in CSS pixels.
 const LEGEND_MIN_WIDTH: f64 = 560.0;
 
@@ -43,6 +48,10 @@ impl<'a> CdfCurve<'a> {
             sample,
             published: Vec::new(),
         }
+    }
+
+    fn needs_label(&self) -> bool {
+        !self.name.is_empty() && !self.sample.values().is_empty()
     }
 }
 
@@ -71,30 +80,30 @@ pub fn cdf_chart(
 ) -> Chart {
     let mut plot = CdfPlot::new(scale, size);
     let mut drawing = titles.draw(size);
+
     let has_published = curves.iter().any(|curve| !curve.published.is_empty());
     if has_published {
         plot.draw_with_key(&mut drawing, curves);
     } else {
         plot.draw_with_labels(&mut drawing, curves);
     }
+
     if let [only] = curves
         && only.name.is_empty()
     {
         plot.draw_percentiles(&mut drawing, only.sample);
     }
-    if has_published && size.0 > LEGEND_MIN_WIDTH {
+
+    let (width, _) = size;
+    if has_published && width > LEGEND_MIN_WIDTH {
         let at = Point {
             x: plot.right,
             y: TITLE_POSITION.y,
         };
-        drawing.text(
-            "axis",
-            at,
-            LABEL_FONT,
-            Anchor::End,
-            format!("\u{25cb} {legend}"),
-        );
+        let text = format!("\u{25cb} {legend}");
+        drawing.text("axis", at, LABEL_FONT, Anchor::End, text);
     }
+
     Chart::new(&titles.name(), drawing, size)
 }
 
@@ -132,34 +141,44 @@ impl<'a> CdfPlot<'a> {
         if let [first] | [first, _] = curves {
             self.draw_area(drawing, first.sample);
         }
+
+        // The highlighted curve is drawn last, so that it lies on top.
         for (index, curve) in curves.iter().enumerate().rev() {
-            self.draw_curve(drawing, curve, index == 0);
+            let class = if index == 0 {
+                "curve is-yours"
+            } else {
+                "curve"
+            };
+            self.draw_curve(drawing, curve, class);
         }
         self.draw_labels(drawing, curves);
     }
 
     /// Draws each curve in its own style, and shrinks the plot to fit a key above it.
     fn draw_with_key(&mut self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
-        let widths = curves
+        let name_width = curves
             .iter()
-            .map(|curve| text_width(&curve.name, TICK_FONT));
-        let entry_width = SWATCH_WIDTH + 20.0 + widths.fold(0.0, f64::max);
+            .map(|curve| text_width(&curve.name, TICK_FONT))
+            .fold(0.0, f64::max);
+        let entry_width = SWATCH_WIDTH + 20.0 + name_width;
         let columns = (((self.right - TITLE_POSITION.x) / entry_width) as usize).max(1);
+
         self.top += LINE_HEIGHT * curves.len().div_ceil(columns) as f64;
         self.draw_axes(drawing);
+
         for (index, curve) in curves.iter().enumerate() {
-            let (column, row) = ((index % columns) as f64, (index / columns + 1) as f64);
-            let at = TITLE_POSITION.offset(entry_width * column, LINE_HEIGHT * row);
+            let column = (index % columns) as f64;
+            let row = (index / columns + 1) as f64;
+            let swatch_at = TITLE_POSITION.offset(entry_width * column, LINE_HEIGHT * row);
+            let name_at = swatch_at.offset(SWATCH_WIDTH + 6.0, 4.5);
+
             let dashes = if index < COLORS { "" } else { " is-dashed" };
-            drawing.group(
-                &format!("series color-{}{dashes}", index % COLORS),
-                |drawing| {
-                    self.draw_curve(drawing, curve, false);
-                    drawing.line("swatch", at, at.offset(SWATCH_WIDTH, 0.0));
-                    let at = at.offset(SWATCH_WIDTH + 6.0, 4.5);
-                    drawing.text("name", at, TICK_FONT, Anchor::Start, &curve.name);
-                },
-            );
+            let class = format!("series color-{}{dashes}", index % COLORS);
+            drawing.group(&class, |drawing| {
+                self.draw_curve(drawing, curve, "curve");
+                drawing.line("swatch", swatch_at, swatch_at.offset(SWATCH_WIDTH, 0.0));
+                drawing.text("name", name_at, TICK_FONT, Anchor::Start, &curve.name);
+            });
         }
     }
 
@@ -168,23 +187,19 @@ impl<'a> CdfPlot<'a> {
         let (Some(&min), Some(&max)) = (ticks.first(), ticks.last()) else {
             return;
         };
+
         for percent in [0, 25, 50, 75, 100] {
             let fraction = f64::from(percent) / 100.0;
             let start = self.point(min, fraction);
-            drawing.line("grid", start, self.point(max, fraction));
-            let label = percent.to_string();
-            drawing.text(
-                "axis",
-                start.offset(-10.0, 4.5),
-                TICK_FONT,
-                Anchor::End,
-                label,
-            );
+            let end = self.point(max, fraction);
+            draw_grid_line(drawing, start, end, percent.to_string());
         }
+
         // A narrow chart labels every second tick.
         let spacing = (self.right - self.left) / ticks.len() as f64;
-        for &tick in ticks.iter().step_by(if spacing > 48.0 { 1 } else { 2 }) {
-            let at = self.point(tick, 0.0).offset(0.0, 20.0);
+        let step = if spacing > MIN_TICK_SPACING { 1 } else { 2 };
+        for &tick in ticks.iter().step_by(step) {
+            let at = self.point(tick, 0.0).offset(0.0, TICK_LABEL_OFFSET);
             drawing.text("axis", at, TICK_FONT, Anchor::Middle, tick_label(tick));
         }
     }
@@ -193,8 +208,10 @@ impl<'a> CdfPlot<'a> {
     fn vertices(&self, sample: &Sample) -> Vec<Point> {
         let values = sample.values();
         let step = values.len().div_ceil(MAX_POINTS_PER_CURVE).max(1);
-        let ranked = values.iter().enumerate().step_by(step);
-        ranked
+        values
+            .iter()
+            .enumerate()
+            .step_by(step)
             .map(|(rank, &value)| (value, rank as f64 / values.len() as f64))
             .chain(values.last().map(|&last| (last, 1.0)))
             .take_while(|(value, _)| !self.scale.is_beyond(*value))
@@ -217,92 +234,102 @@ impl<'a> CdfPlot<'a> {
             ("p50", 0.5, Some(sample.quantile(0.5))),
             ("p99", 0.99, sample.p99()),
         ];
+
         for (name, fraction, value) in percentiles {
             let Some(value) = value.filter(|value| value.is_finite()) else {
                 continue;
             };
+
             let at = self.point(value, fraction);
             drawing.line("guide", at, self.point(value, 0.0));
             drawing.circle("dot is-yours", at, 5.5, None);
+
             let label = format!("{name}: {}", self.scale.unit.format(value));
-            let (anchor, dx) = if at.x + 12.0 + text_width(&label, LABEL_FONT) < self.right {
-                (Anchor::Start, 12.0)
+            let fits_right = at.x + LABEL_GAP + text_width(&label, LABEL_FONT) < self.right;
+            let (anchor, dx) = if fits_right {
+                (Anchor::Start, LABEL_GAP)
             } else {
                 (Anchor::End, -8.0)
             };
-            drawing.text(
-                "name is-yours",
-                at.offset(dx, 24.0),
-                LABEL_FONT,
-                anchor,
-                label,
-            );
+            let label_at = at.offset(dx, 24.0);
+            drawing.text("name is-yours", label_at, LABEL_FONT, anchor, label);
         }
     }
 
-    fn draw_curve(&self, drawing: &mut Drawing, curve: &CdfCurve<'_>, is_highlighted: bool) {
+    fn draw_curve(&self, drawing: &mut Drawing, curve: &CdfCurve<'_>, class: &str) {
         let points = self.vertices(curve.sample);
-        let class = if is_highlighted {
-            "curve is-yours"
-        } else {
-            "curve"
-        };
         drawing.path(class, &polyline(points, false), None);
         for &(value, fraction) in &curve.published {
             drawing.circle("dot", self.point(value, fraction), 5.0, None);
         }
     }
 
-    /// Places labels greedily. A label never overlaps another, and if possible is not truncated
-    /// and crosses no other curve. A curve for which there is no space gets no label.
+    /// Places labels greedily. A curve for which there is no space gets no label.
     fn draw_labels(&self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
         let mut placed: Vec<CurveLabel> = Vec::new();
-        let labeled = curves.iter().enumerate();
-        let labeled = labeled
-            .filter(|(_, curve)| !curve.name.is_empty() && !curve.sample.values().is_empty());
-        for (index, curve) in labeled.clone() {
-            let quantiles = LABEL_QUANTILES
-                .iter()
-                .cycle()
-                .skip(index % LABEL_QUANTILES.len());
-            let mut candidates = quantiles
-                .take(LABEL_QUANTILES.len())
-                .flat_map(|&quantile| [true, false].map(|right| self.label(curve, quantile, right)))
-                .filter(|label| !placed.iter().any(|other| label.overlaps(other)));
-            let others = labeled.clone().filter(|(other, _)| *other != index);
-            let is_ideal = |label: &CurveLabel| {
-                label.text == curve.name
-                    && !others.clone().any(|(_, other)| self.crosses(other, label))
-            };
-            let Some(first) = candidates.next() else {
-                continue;
-            };
-            let label = if is_ideal(&first) {
-                first
-            } else {
-                candidates.find(is_ideal).unwrap_or(first)
-            };
-            let class = if index == 0 { "name is-yours" } else { "name" };
-            drawing.text(class, label.at, LABEL_FONT, label.anchor, &*label.text);
-            placed.push(label);
+        for (index, curve) in curves.iter().enumerate() {
+            if curve.needs_label()
+                && let Some(label) = self.place_label(curves, index, &placed)
+            {
+                let class = if index == 0 { "name is-yours" } else { "name" };
+                drawing.text(class, label.at, LABEL_FONT, label.anchor, &*label.text);
+                placed.push(label);
+            }
         }
     }
 
-    /// Lays out a label to the right or to the left of a curve.
-    fn label(&self, curve: &CdfCurve<'_>, quantile: f64, is_right: bool) -> CurveLabel {
+    /// Finds a position for the label of `curves[index]`. It never overlaps a label in `placed`,
+    /// and if possible is not truncated and crosses no other named curve.
+    fn place_label(
+        &self,
+        curves: &[CdfCurve<'_>],
+        index: usize,
+        placed: &[CurveLabel],
+    ) -> Option<CurveLabel> {
+        let curve = &curves[index];
+
+        let mut fallback = None;
+        for attempt in 0..LABEL_QUANTILES.len() {
+            // Consecutive curves start at different heights, which spreads their labels out.
+            let quantile = LABEL_QUANTILES[(index + attempt) % LABEL_QUANTILES.len()];
+            for side in [Side::Right, Side::Left] {
+                let label = self.label(curve, quantile, side);
+                if placed.iter().any(|other| label.overlaps(other)) {
+                    continue;
+                }
+
+                let crosses_another = curves.iter().enumerate().any(|(other_index, other)| {
+                    other_index != index && other.needs_label() && self.crosses(other, &label)
+                });
+                if label.text == curve.name && !crosses_another {
+                    return Some(label);
+                }
+                fallback.get_or_insert(label);
+            }
+        }
+        fallback
+    }
+
+    /// Lays out a label beside a curve, truncated to the space on that side.
+    fn label(&self, curve: &CdfCurve<'_>, quantile: f64, side: Side) -> CurveLabel {
         let on_curve = self.point(curve.sample.quantile(quantile), quantile);
-        let (anchor, offset, space) = if is_right {
-            (
-                Anchor::Start,
-                12.0,
-                self.right + LABEL_OVERHANG - on_curve.x,
-            )
-        } else {
-            (Anchor::End, -12.0, on_curve.x - self.left)
+        let space = match side {
+            Side::Right => self.right + LABEL_OVERHANG - on_curve.x,
+            Side::Left => on_curve.x - self.left,
         };
-        let text = ellipsize(&curve.name, LABEL_FONT, space - 12.0);
-        let (at, width) = (on_curve.offset(offset, 5.0), text_width(&text, LABEL_FONT));
-        let left = if is_right { at.x } else { at.x - width };
+        let text = ellipsize(&curve.name, LABEL_FONT, space - LABEL_GAP);
+        let width = text_width(&text, LABEL_FONT);
+
+        let (anchor, dx) = match side {
+            Side::Right => (Anchor::Start, LABEL_GAP),
+            Side::Left => (Anchor::End, -LABEL_GAP),
+        };
+        let at = on_curve.offset(dx, 5.0);
+        let left = match side {
+            Side::Right => at.x,
+            Side::Left => at.x - width,
+        };
+
         CurveLabel {
             text,
             at,
@@ -313,15 +340,25 @@ impl<'a> CdfPlot<'a> {
         }
     }
 
+    /// Returns whether `curve` passes through `label`.
     fn crosses(&self, curve: &CdfCurve<'_>, label: &CurveLabel) -> bool {
         let half_height = 0.7 * LABEL_FONT / (self.bottom - self.top);
         let x = |fraction: f64| {
-            self.point(curve.sample.quantile(fraction.clamp(0.0, 1.0)), 0.0)
-                .x
+            let value = curve.sample.quantile(fraction.clamp(0.0, 1.0));
+            self.point(value, 0.0).x
         };
+
+        // A CDF never falls, so it is enough to look at the label's lower and upper edges.
         x(label.quantile - half_height) < label.right
             && label.left < x(label.quantile + half_height)
     }
+}
+
+/// The side of its curve on which a label lies.
+#[derive(Clone, Copy)]
+enum Side {
+    Left,
+    Right,
 }
 
 /// A candidate position for the name of a curve.

@@ -26,6 +26,8 @@ const TITLE_POSITION: Point = Point { x: 24.0, y: 22.0 };
 const TOP_MARGIN: f64 = 44.0;
 /// The space below a plot, for the ticks and the axis title, in CSS pixels.
 const BOTTOM_MARGIN: f64 = 56.0;
+/// The distance from the bottom of a plot to the baseline of its tick labels, in CSS pixels.
+const TICK_LABEL_OFFSET: f64 = 20.0;
 
 /// The width and height of a chart, in CSS pixels.
 pub type ChartSize = (f64, f64);
@@ -42,12 +44,13 @@ pub struct AxisTitles {
 impl AxisTitles {
     /// Starts a drawing with the vertical axis's title above the plot and the other one below it.
     fn draw(&self, (width, height): ChartSize) -> Drawing {
-        let mut drawing = Drawing::default();
         let fit = |title| ellipsize(title, TICK_FONT, width - 16.0);
         let below = Point {
             x: width / 2.0,
             y: height - 12.0,
         };
+
+        let mut drawing = Drawing::default();
         drawing.text(
             "title",
             TITLE_POSITION,
@@ -100,6 +103,13 @@ impl Chart {
     }
 }
 
+/// Draws a horizontal grid line, with its label to the left of `start`.
+fn draw_grid_line(drawing: &mut Drawing, start: Point, end: Point, label: String) {
+    drawing.line("grid", start, end);
+    let at = start.offset(-10.0, 4.5);
+    drawing.text("axis", at, TICK_FONT, Anchor::End, label);
+}
+
 /// Estimates the width of a text.
 fn text_width(text: &str, font_size: f64) -> f64 {
     text.chars().count() as f64 * font_size * CHAR_WIDTH
@@ -111,9 +121,12 @@ fn ellipsize(text: &str, font_size: f64, width: f64) -> String {
     if text_width(text, font_size) < width + 0.5 {
         return text.to_owned();
     }
+
     let max_chars = (width / font_size / CHAR_WIDTH) as usize;
-    let kept = text.chars().take(max_chars.saturating_sub(1));
-    kept.chain(['\u{2026}']).collect()
+    text.chars()
+        .take(max_chars.saturating_sub(1))
+        .chain(['\u{2026}'])
+        .collect()
 }
 
 #[cfg(test)]
@@ -147,10 +160,12 @@ mod tests {
         let sample = Sample::new(finite.chain([f64::INFINITY; 10]));
         let scale = AxisScale::fitting(sample.values(), AxisUnit::Milliseconds);
         let curve = |name: &str| CdfCurve::new(name.to_owned(), &sample);
+
         let one = cdf_chart(&titles(), "others", &[curve("")], &scale, SIZE);
         // The 99th percentile is infinite, so it has no place on the axis.
         assert!(one.drawing.contains(">p50: 19") && !one.drawing.contains(">p99"));
         assert_standalone(&one);
+
         let two = [curve("one"), curve("the other, which has a long name")];
         let two = cdf_chart(&titles(), "others", &two, &scale, (300.0, 300.0));
         assert!(!two.drawing.contains(">p50"));

@@ -89,11 +89,14 @@ impl AxisScale {
         if min > 0.0 && max / min > LOG_THRESHOLD {
             return AxisScale::logarithmic(&logarithmic_ticks(min, max), unit);
         }
+
+        // Without any finite value, `min` is still infinite.
         let min = min.min(max);
         let step = round_step((max - min).max(max / 10.0).max(1e-3) / LINEAR_TICKS);
         let first = (min / step).floor();
         let last = (max / step).ceil().max(first + 1.0);
-        let ticks = (0..=(last - first) as u32).map(|n| (first + f64::from(n)) * step);
+        let ticks = (0..=(last - first) as u32).map(|index| (first + f64::from(index)) * step);
+
         AxisScale {
             min: first * step,
             max: last * step,
@@ -142,7 +145,9 @@ pub(super) fn tick_label(value: f64) -> String {
 /// Returns the part of the sequence …, 1, 3, 10, 30, … that covers `min` to `max`.
 fn logarithmic_ticks(min: f64, max: f64) -> Vec<f64> {
     let mut ticks = vec![10_f64.powf(min.log10().floor())];
-    while let Some(last) = ticks.last().copied().filter(|last| *last < max) {
+    while let Some(&last) = ticks.last()
+        && last < max
+    {
         let is_power_of_ten = ticks.len() % 2 == 1;
         ticks.push(if is_power_of_ten {
             last * 3.0
@@ -150,6 +155,8 @@ fn logarithmic_ticks(min: f64, max: f64) -> Vec<f64> {
             last / 3.0 * 10.0
         });
     }
+
+    // Only one tick is needed at or below `min`.
     if ticks.get(1).is_some_and(|second| *second <= min) {
         ticks.remove(0);
     }
@@ -159,9 +166,12 @@ fn logarithmic_ticks(min: f64, max: f64) -> Vec<f64> {
 /// Rounds up to 1, 2 or 5 times a power of ten.
 fn round_step(min_step: f64) -> f64 {
     let power = 10_f64.powf(min_step.log10().floor());
-    let steps = [1.0, 2.0, 5.0].map(|digit| digit * power);
-    let step = steps.into_iter().find(|step| *step >= min_step * 0.999);
-    step.unwrap_or(10.0 * power)
+    // The tolerance keeps a rounding error from selecting the next larger step.
+    [1.0, 2.0, 5.0]
+        .map(|digit| digit * power)
+        .into_iter()
+        .find(|step| *step >= min_step * 0.999)
+        .unwrap_or(10.0 * power)
 }
 
 #[cfg(test)]

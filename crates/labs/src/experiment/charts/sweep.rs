@@ -6,7 +6,7 @@ use raftworks_view::markup::svg::{Anchor, Drawing, Point, polyline};
 use super::scale::tick_label;
 use super::{
     AxisScale, AxisTitles, AxisUnit, BOTTOM_MARGIN, Chart, ChartSize, LABEL_FONT, TICK_FONT,
-    TOP_MARGIN, ellipsize, text_width,
+    TICK_LABEL_OFFSET, TOP_MARGIN, draw_grid_line, ellipsize, text_width,
 };
 use crate::experiment::metric::Metric;
 use crate::experiment::statistics::Sample;
@@ -60,64 +60,22 @@ pub fn sweep_chart(
         x: x_title,
         y: plot.scale.title(quantity),
     };
+
     let mut drawing = titles.draw(size);
     plot.draw_axes(&mut drawing);
-    for (index, point) in points
-        .iter()
-        .enumerate()
-        .filter(|(_, point)| point.value.is_infinite())
-    {
-        let at = plot.point(index, point.value).offset(0.0, -6.0);
-        drawing.text(
-            "name is-yours",
-            at,
-            LABEL_FONT,
-            Anchor::Middle,
-            unit.format(point.value),
-        );
-    }
-    let lower = plot.line(|point| point.interval.0).into_iter();
-    let upper = plot.line(|point| point.interval.1).into_iter();
-    let band: Vec<Point> = lower.chain(upper.rev()).collect();
-    // Too few runs have no confidence interval, and an empty closed path is invalid.
-    if !band.is_empty() {
-        drawing.path("doubt", &polyline(band, true), None);
-    }
-
-    // The lines may coincide, so one is labeled slightly above its end and the other below.
-    let lines = [
-        (
-            "curve",
-            "name",
-            plot.line(|point| point.p99.unwrap_or(f64::NAN)),
-            t!("experiment-p99"),
-            -4.0,
-        ),
-        (
-            "curve is-yours",
-            "name is-yours",
-            plot.line(|point| point.value),
-            t!("experiment-p50"),
-            12.0,
-        ),
-    ];
-    let needs_labels = points.iter().any(|point| point.p99.is_some());
-    for (line_class, label_class, line, label, label_dy) in lines {
-        drawing.path(line_class, &polyline(line.iter().copied(), false), None);
-        for point in &line {
-            drawing.circle("dot", *point, 4.0, None);
-        }
-        if let Some(last) = line.last().filter(|_| needs_labels) {
-            drawing.text(
-                label_class,
-                last.offset(9.0, label_dy),
-                LABEL_FONT,
-                Anchor::Start,
-                label,
-            );
-        }
-    }
+    plot.draw_infinite_values(&mut drawing);
+    plot.draw_confidence_band(&mut drawing);
+    plot.draw_lines(&mut drawing);
     Chart::new(&titles.name(), drawing, size)
+}
+
+struct SweepLine {
+    vertices: Vec<Point>,
+    class: &'static str,
+    label: &'static str,
+    label_class: &'static str,
+    /// The vertical offset of the label from the last vertex, in CSS pixels.
+    label_dy: f64,
 }
 
 /// The plot area of a sweep chart.
@@ -132,16 +90,20 @@ struct SweepPlot<'a> {
 
 impl<'a> SweepPlot<'a> {
     fn new(points: &'a [SweepPoint], unit: AxisUnit, (width, height): ChartSize) -> SweepPlot<'a> {
-        let values = points.iter().flat_map(|point| {
-            let (low, high) = point.interval;
-            [point.value, low, high, point.p99.unwrap_or(point.value)]
-        });
-        let values: Vec<f64> = values.collect();
+        let values: Vec<f64> = points
+            .iter()
+            .flat_map(|point| {
+                let (low, high) = point.interval;
+                [point.value, low, high, point.p99.unwrap_or(point.value)]
+            })
+            .collect();
+
         // On a linear scale, a few large values would flatten the others against the axis.
         let mut scale = AxisScale::fitting(&values, unit);
         if !scale.is_logarithmic {
             scale = AxisScale::from_zero(&values, unit);
         }
+
         SweepPlot {
             points,
             scale,
@@ -157,12 +119,14 @@ impl<'a> SweepPlot<'a> {
         let (Some(first), Some(last)) = (self.points.first(), self.points.last()) else {
             return self.left;
         };
+
         let range = last.x - first.x;
         let fraction = if range > 0.0 {
             (self.points[index].x - first.x) / range
         } else {
             0.5
         };
+
         let padding = (self.right - self.left) / self.points.len() as f64 / 2.0;
         self.left + padding + (self.right - self.left - 2.0 * padding) * fraction
     }
@@ -176,9 +140,11 @@ impl<'a> SweepPlot<'a> {
 
     /// Returns the vertices of a line, skipping values that are not finite.
     fn line(&self, value_of: fn(&SweepPoint) -> f64) -> Vec<Point> {
-        let values = self.points.iter().map(value_of).enumerate();
-        let finite = values.filter(|(_, value)| value.is_finite());
-        finite
+        self.points
+            .iter()
+            .map(value_of)
+            .enumerate()
+            .filter(|(_, value)| value.is_finite())
             .map(|(index, value)| self.point(index, value))
             .collect()
     }
@@ -187,16 +153,9 @@ impl<'a> SweepPlot<'a> {
         for &tick in &self.scale.ticks {
             let y = self.point(0, tick).y;
             let [start, end] = [self.left, self.right].map(|x| Point { x, y });
-            drawing.line("grid", start, end);
-            let label = tick_label(tick);
-            drawing.text(
-                "axis",
-                start.offset(-10.0, 4.5),
-                TICK_FONT,
-                Anchor::End,
-                label,
-            );
+            draw_grid_line(drawing, start, end, tick_label(tick));
         }
+
         // A label that would touch the previous one is skipped.
         let mut free_from = f64::NEG_INFINITY;
         for (index, point) in self.points.iter().enumerate() {
@@ -204,11 +163,65 @@ impl<'a> SweepPlot<'a> {
             let half_width = text_width(&label, TICK_FONT) / 2.0;
             let at = Point {
                 x: self.x(index),
-                y: self.bottom + 20.0,
+                y: self.bottom + TICK_LABEL_OFFSET,
             };
             if at.x - half_width >= free_from {
                 free_from = at.x + half_width + TICK_FONT / 2.0;
                 drawing.text("axis", at, TICK_FONT, Anchor::Middle, label);
+            }
+        }
+    }
+
+    /// Marks the infinite values, which the lines skip, at the top of the plot.
+    fn draw_infinite_values(&self, drawing: &mut Drawing) {
+        for (index, point) in self.points.iter().enumerate() {
+            if point.value.is_infinite() {
+                let at = self.point(index, point.value).offset(0.0, -6.0);
+                let label = self.scale.unit.format(point.value);
+                drawing.text("name is-yours", at, LABEL_FONT, Anchor::Middle, label);
+            }
+        }
+    }
+
+    fn draw_confidence_band(&self, drawing: &mut Drawing) {
+        let lower = self.line(|point| point.interval.0);
+        let upper = self.line(|point| point.interval.1);
+        let band: Vec<Point> = lower.into_iter().chain(upper.into_iter().rev()).collect();
+
+        // Too few runs have no confidence interval, and an empty closed path is invalid.
+        if !band.is_empty() {
+            drawing.path("doubt", &polyline(band, true), None);
+        }
+    }
+
+    fn draw_lines(&self, drawing: &mut Drawing) {
+        // The lines may coincide, so one is labeled slightly above its end and the other below.
+        let p99 = SweepLine {
+            vertices: self.line(|point| point.p99.unwrap_or(f64::NAN)),
+            class: "curve",
+            label: t!("experiment-p99"),
+            label_class: "name",
+            label_dy: -4.0,
+        };
+        let typical = SweepLine {
+            vertices: self.line(|point| point.value),
+            class: "curve is-yours",
+            label: t!("experiment-p50"),
+            label_class: "name is-yours",
+            label_dy: 12.0,
+        };
+        let needs_labels = self.points.iter().any(|point| point.p99.is_some());
+
+        for line in [p99, typical] {
+            let path = polyline(line.vertices.iter().copied(), false);
+            drawing.path(line.class, &path, None);
+            for &vertex in &line.vertices {
+                drawing.circle("dot", vertex, 4.0, None);
+            }
+
+            if needs_labels && let Some(last) = line.vertices.last() {
+                let at = last.offset(9.0, line.label_dy);
+                drawing.text(line.label_class, at, LABEL_FONT, Anchor::Start, line.label);
             }
         }
     }
