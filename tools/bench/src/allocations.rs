@@ -30,7 +30,15 @@ unsafe impl GlobalAlloc for CountingAllocator {
 #[global_allocator]
 static ALLOCATOR: CountingAllocator = CountingAllocator;
 
-/// Returns the number of allocations and the bytes allocated since the program started.
-pub fn totals() -> (u64, u64) {
-    (COUNT.load(Relaxed), BYTES.load(Relaxed))
+/// The allocations since the program started.
+pub struct Totals {
+    pub count: u64,
+    pub bytes: u64,
+}
+
+pub fn totals() -> Totals {
+    Totals {
+        count: COUNT.load(Relaxed),
+        bytes: BYTES.load(Relaxed),
+    }
 }

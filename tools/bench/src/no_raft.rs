@@ -7,11 +7,13 @@ use noraft::{Action, LogPosition, Message, Node, NodeId, Role};
 
 use crate::library::Library;
 
+/// A cluster of `noraft` nodes. The vectors are indexed by slot, which is the server's ID minus 1.
 pub struct NoRaft {
     nodes: Vec<Node>,
     applied_index: Vec<u64>,
     applied: Vec<u64>,
     isolated: Vec<bool>,
+    /// Messages in flight, each with the slot of its receiver.
     queue: VecDeque<(usize, Message)>,
     delivered: u64,
 }
@@ -21,6 +23,7 @@ fn id(slot: usize) -> NodeId {
 }
 
 impl NoRaft {
+    /// Queues a node's messages, and applies its newly committed entries.
     fn drive(&mut self, slot: usize) {
         loop {
             let Some(action) = self.nodes[slot].actions_mut().next() else {
@@ -40,6 +43,7 @@ impl NoRaft {
                 _ => {}
             }
         }
+
         let commit = self.nodes[slot].commit_index();
         for index in self.applied_index[slot] + 1..=commit.get() {
             let entry = self.nodes[slot].log().entries().get_entry(index.into());
@@ -64,6 +68,7 @@ impl Library for NoRaft {
             queue: VecDeque::new(),
             delivered: 0,
         };
+
         let voters: Vec<NodeId> = (0..servers).map(id).collect();
         cluster.nodes[0].create_cluster(&voters);
         cluster.drive(0);
@@ -97,6 +102,7 @@ impl Library for NoRaft {
             if self.isolated[from] || self.isolated[to] {
                 continue;
             }
+
             self.delivered += 1;
             let _ = self.nodes[to].handle_message(&message);
             self.drive(to);

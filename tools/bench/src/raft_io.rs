@@ -7,13 +7,16 @@ use raft_io::{Action, Event, Message, RaftConfig, RaftNode};
 
 use crate::library::Library;
 
+/// A cluster of `raft-io` nodes. The vectors are indexed by slot, which is the server's ID minus 1.
 pub struct RaftIo {
     nodes: Vec<RaftNode>,
     applied: Vec<u64>,
     applied_index: Vec<u64>,
     isolated: Vec<bool>,
+    /// Messages in flight, each with the slots of its sender and its receiver.
     queue: VecDeque<(usize, usize, Message)>,
     delivered: u64,
+    /// Sum of the first byte of each applied command, so that applying reads the payload.
     checksum: u64,
 }
 
@@ -25,6 +28,7 @@ impl RaftIo {
         let Ok(actions) = self.nodes[slot].step(event) else {
             return;
         };
+
         for action in actions {
             match action {
                 Action::Send { to, message } => {
@@ -60,6 +64,7 @@ impl Library for RaftIo {
                 .with_max_batch(4_096);
             RaftNode::new(config)
         };
+
         RaftIo {
             nodes: (1..=servers as u64).map(node).collect(),
             applied: vec![0; servers],
@@ -77,6 +82,7 @@ impl Library for RaftIo {
             self.step(leader, Event::TransferLeadership(id as u64));
             return;
         }
+
         // There is no leader to transfer leadership from, so force a timeout. Tick the other
         // followers once so that they may vote, then tick this server until it campaigns.
         for slot in 0..self.nodes.len() {
@@ -111,6 +117,7 @@ impl Library for RaftIo {
             if self.isolated[from] || self.isolated[to] {
                 continue;
             }
+
             self.delivered += 1;
             self.step(to, Event::Message(message));
         }

@@ -10,6 +10,7 @@ use raft::{Config, RawNode, StateRole};
 
 use crate::library::Library;
 
+/// A cluster of raft-rs nodes. The vectors are indexed by slot, which is the server's ID minus 1.
 pub struct RaftRs {
     nodes: Vec<RawNode<MemStorage>>,
     applied: Vec<u64>,
@@ -17,6 +18,7 @@ pub struct RaftRs {
     isolated: Vec<bool>,
     queue: VecDeque<Message>,
     delivered: u64,
+    /// Sum of the first byte of each applied command, so that applying reads the payload.
     checksum: u64,
 }
 
@@ -31,10 +33,12 @@ impl RaftRs {
         }
     }
 
+    /// Handles a node's `Ready` values until it has none left.
     fn drive(&mut self, slot: usize) {
         while self.nodes[slot].has_ready() {
             let mut ready = self.nodes[slot].ready();
             self.queue.extend(ready.take_messages());
+
             if !ready.snapshot().is_empty() {
                 let snapshot = ready.snapshot().clone();
                 let mut store = self.nodes[slot].raft.raft_log.store.wl();
@@ -42,6 +46,8 @@ impl RaftRs {
             }
             let committed = ready.take_committed_entries();
             self.apply(slot, committed);
+
+            // The block releases the storage's lock, which `advance` needs.
             {
                 let mut store = self.nodes[slot].raft.raft_log.store.wl();
                 if !ready.entries().is_empty() {
@@ -52,6 +58,7 @@ impl RaftRs {
                 }
             }
             self.queue.extend(ready.take_persisted_messages());
+
             let mut light = self.nodes[slot].advance(ready);
             if let Some(commit) = light.commit_index() {
                 let mut store = self.nodes[slot].raft.raft_log.store.wl();
@@ -85,6 +92,7 @@ impl Library for RaftRs {
             };
             RawNode::new(&config, storage, &logger).expect("the configuration is valid")
         };
+
         RaftRs {
             nodes: voters.iter().map(node).collect(),
             applied: vec![0; servers],
@@ -129,10 +137,12 @@ impl Library for RaftRs {
 
     fn deliver_all(&mut self) {
         while let Some(message) = self.queue.pop_front() {
-            let (from, to) = (message.from as usize - 1, message.to as usize - 1);
+            let from = message.from as usize - 1;
+            let to = message.to as usize - 1;
             if self.isolated[from] || self.isolated[to] {
                 continue;
             }
+
             self.delivered += 1;
             let _ = self.nodes[to].step(message);
             self.drive(to);

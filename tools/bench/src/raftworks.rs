@@ -11,6 +11,7 @@ use crate::library::Library;
 
 type Command = Arc<[u8]>;
 
+/// A cluster of servers. The vectors are indexed by slot, which is the server's ID minus 1.
 pub struct Raftworks {
     servers: Vec<Server<Command>>,
     applied: Vec<u64>,
@@ -25,13 +26,15 @@ pub struct Raftworks {
 const HEARTBEAT_US: u64 = 10;
 
 impl Raftworks {
+    /// Handles a server's outputs until it has none left.
     fn drive(&mut self, slot: usize) {
         let server = &mut self.servers[slot];
         while let Some(output) = server.poll() {
             match output {
                 Output::Write(write) => {
-                    let written = server.written(self.now, write.id);
-                    written.expect("the write was issued");
+                    server
+                        .written(self.now, write.id)
+                        .expect("the write was issued");
                 }
                 Output::Send(message) => self.queue.push_back(message),
                 Output::Apply { first, last } => {
@@ -55,6 +58,7 @@ impl Library for Raftworks {
         let voters: Vec<ServerId> = (1..=servers as u64).map(ServerId).collect();
         let server = |id: ServerId| {
             let config = Config {
+                // Long enough that only `campaign` starts an election.
                 election_timeout_min_us: 1_000_000_000,
                 election_timeout_max_us: 2_000_000_000,
                 heartbeat_interval_us: HEARTBEAT_US,
@@ -66,6 +70,7 @@ impl Library for Raftworks {
             Server::new(config, configuration, Saved::default(), id.0, Time(0))
                 .expect("the configuration is valid")
         };
+
         Raftworks {
             servers: voters.iter().map(|&id| server(id)).collect(),
             applied: vec![0; servers],
@@ -85,8 +90,9 @@ impl Library for Raftworks {
     fn propose(&mut self, id: usize, commands: usize, bytes: usize) {
         for _ in 0..commands {
             let command: Command = std::iter::repeat_n(1, bytes).collect();
-            let proposed = self.servers[id - 1].propose(self.now, command);
-            proposed.expect("the leader accepts proposals");
+            self.servers[id - 1]
+                .propose(self.now, command)
+                .expect("the leader accepts proposals");
         }
         self.drive(id - 1);
     }
@@ -101,13 +107,16 @@ impl Library for Raftworks {
 
     fn deliver_all(&mut self) {
         while let Some(message) = self.queue.pop_front() {
-            let (from, to) = (message.from.0 as usize - 1, message.to.0 as usize - 1);
+            let from = message.from.0 as usize - 1;
+            let to = message.to.0 as usize - 1;
             if self.isolated[from] || self.isolated[to] {
                 continue;
             }
+
             self.delivered += 1;
-            let received = self.servers[to].receive(self.now, message);
-            received.expect("the message is valid");
+            self.servers[to]
+                .receive(self.now, message)
+                .expect("the message is valid");
             self.drive(to);
         }
     }

@@ -13,6 +13,13 @@ use crate::raft_rs::RaftRs;
 use crate::raftworks::Raftworks;
 use crate::workload::{self, WORKLOADS, Workload, WorkloadKind};
 
+/// Number of timed samples, of which the median is reported.
+const SAMPLES: u64 = 5;
+/// Factor by which a cost may exceed its budget. It allows for the heartbeat round that occurs
+/// about once per 1,000 commits.
+const BUDGET_TOLERANCE: f64 = 1.005;
+
+/// One library's costs per operation of a workload.
 struct Row {
     library: &'static str,
     instructions: Option<f64>,
@@ -49,46 +56,59 @@ pub fn print() {
     if !valgrind {
         println!("valgrind is not installed: instructions are not counted\n");
     }
+
     for workload in &WORKLOADS {
-        println!("{}", workload.description);
-        println!(
-            "  {:<14} {:>13} {:>7} {:>9} {:>12} {:>10} {:>10} {:>7}",
-            "library",
-            "instructions",
-            "ratio",
-            "messages",
-            "allocations",
-            "bytes",
-            "ns of CPU",
-            "ratio"
-        );
-        let rows = [
-            measure::<Raftworks>(workload, valgrind),
-            measure::<RaftRs>(workload, valgrind),
-            measure::<NoRaft>(workload, valgrind),
-            measure::<RaftIo>(workload, valgrind),
-        ];
-        let baseline = &rows[0];
-        for row in &rows {
-            let instructions = row
-                .instructions
-                .map_or("-".to_owned(), |n| format!("{n:.0}"));
-            let ratio = row.instructions.zip(baseline.instructions);
-            let ratio = ratio.map_or("-".to_owned(), |(a, b)| format!("{:.2}", a / b));
-            println!(
-                "  {:<14} {instructions:>13} {ratio:>7} {:>9.2} {:>12.2} {:>10.0} {:>10.0} {:>7.2}",
-                row.library,
-                row.messages,
-                row.allocations,
-                row.bytes,
-                row.nanoseconds,
-                row.nanoseconds / baseline.nanoseconds
-            );
-        }
-        println!();
+        print_table(workload, valgrind);
     }
     println!("noraft's entries carry no commands, so its results exclude payloads");
     check_budgets();
+}
+
+fn print_table(workload: &Workload, valgrind: bool) {
+    println!("{}", workload.description);
+    println!(
+        "  {:<14} {:>13} {:>7} {:>9} {:>12} {:>10} {:>10} {:>7}",
+        "library",
+        "instructions",
+        "ratio",
+        "messages",
+        "allocations",
+        "bytes",
+        "ns of CPU",
+        "ratio"
+    );
+
+    let rows = [
+        measure::<Raftworks>(workload, valgrind),
+        measure::<RaftRs>(workload, valgrind),
+        measure::<NoRaft>(workload, valgrind),
+        measure::<RaftIo>(workload, valgrind),
+    ];
+    for row in &rows {
+        print_row(row, &rows[0]);
+    }
+    println!();
+}
+
+fn print_row(row: &Row, baseline: &Row) {
+    let instructions = match row.instructions {
+        Some(count) => format!("{count:.0}"),
+        None => "-".to_owned(),
+    };
+    let ratio = match (row.instructions, baseline.instructions) {
+        (Some(count), Some(baseline_count)) => format!("{:.2}", count / baseline_count),
+        _ => "-".to_owned(),
+    };
+
+    println!(
+        "  {:<14} {instructions:>13} {ratio:>7} {:>9.2} {:>12.2} {:>10.0} {:>10.0} {:>7.2}",
+        row.library,
+        row.messages,
+        row.allocations,
+        row.bytes,
+        row.nanoseconds,
+        row.nanoseconds / baseline.nanoseconds
+    );
 }
 
 fn has_valgrind() -> bool {
@@ -97,32 +117,40 @@ fn has_valgrind() -> bool {
 
 fn measure<L: Library>(workload: &Workload, valgrind: bool) -> Row {
     let mut cluster = workload::set_up::<L>(workload);
+
     // Warm up, so that reusable buffers are already allocated.
     let warmup = (workload.iterations / 10).max(1);
     for iteration in 1..=warmup {
         workload::run_iteration(&mut cluster, workload.kind, iteration);
     }
-    let (before, messages) = (allocations::totals(), cluster.messages());
+
+    let per_sample = (workload.iterations / SAMPLES).max(1);
+    let before = allocations::totals();
+    let messages_before = cluster.messages();
     let mut samples: Vec<f64> = Vec::new();
-    for sample in 0..5 {
+    for sample in 0..SAMPLES {
         let start = ThreadTime::now();
-        let per_sample = (workload.iterations / 5).max(1);
         for iteration in 1..=per_sample {
             workload::run_iteration(&mut cluster, workload.kind, sample * per_sample + iteration);
         }
         let elapsed_ns = start.elapsed().as_nanos() as f64;
         samples.push(elapsed_ns / (per_sample * workload.operations) as f64);
     }
-    let operations = ((workload.iterations / 5).max(1) * 5 * workload.operations) as f64;
     let after = allocations::totals();
+
+    let operations = (per_sample * SAMPLES * workload.operations) as f64;
     samples.sort_by(f64::total_cmp);
     Row {
         library: L::NAME,
-        instructions: valgrind.then(|| instructions(L::NAME, workload)).flatten(),
-        messages: (cluster.messages() - messages) as f64 / operations,
-        allocations: (after.0 - before.0) as f64 / operations,
-        bytes: (after.1 - before.1) as f64 / operations,
-        nanoseconds: samples[2],
+        instructions: if valgrind {
+            instructions(L::NAME, workload)
+        } else {
+            None
+        },
+        messages: (cluster.messages() - messages_before) as f64 / operations,
+        allocations: (after.count - before.count) as f64 / operations,
+        bytes: (after.bytes - before.bytes) as f64 / operations,
+        nanoseconds: samples[samples.len() / 2],
     }
 }
 
@@ -130,26 +158,32 @@ fn measure<L: Library>(workload: &Workload, valgrind: bool) -> Row {
 /// as long cancels out the setup cost.
 fn instructions(library: &str, workload: &Workload) -> Option<f64> {
     let short = match workload.kind {
+        WorkloadKind::Idle => 256,
         WorkloadKind::CatchUp { .. } => 1,
         WorkloadKind::Divergent { .. } => 2,
         // Run whole compaction cycles, so that their cost is amortized correctly.
-        WorkloadKind::Commit { batch, .. } => 1_024 / batch as u64,
-        _ => 256,
+        WorkloadKind::Commit { batch, .. } => workload::COMMANDS_PER_COMPACTION / batch as u64,
+        WorkloadKind::Election => workload::ELECTIONS_PER_COMPACTION,
     };
-    let count = |iterations: u64| -> Option<u64> {
-        let program = std::env::current_exe().ok()?;
-        let output = Command::new("valgrind")
-            .args(["--tool=callgrind", "--callgrind-out-file=/dev/null"])
-            .arg(program)
-            .args(["--once", library, workload.name, &iterations.to_string()])
-            .output()
-            .ok()?;
-        let text = String::from_utf8_lossy(&output.stderr).into_owned();
-        let line = text.lines().find(|line| line.contains("Collected :"))?;
-        line.split_whitespace().last()?.parse().ok()
-    };
-    let (base, doubled) = (count(short)?, count(2 * short)?);
-    Some((doubled.saturating_sub(base)) as f64 / (short * workload.operations) as f64)
+
+    let base = run_callgrind(library, workload, short)?;
+    let doubled = run_callgrind(library, workload, 2 * short)?;
+    Some(doubled.saturating_sub(base) as f64 / (short * workload.operations) as f64)
+}
+
+/// Runs this program under Callgrind, and returns its total number of instructions.
+fn run_callgrind(library: &str, workload: &Workload, iterations: u64) -> Option<u64> {
+    let program = std::env::current_exe().ok()?;
+    let output = Command::new("valgrind")
+        .args(["--tool=callgrind", "--callgrind-out-file=/dev/null"])
+        .arg(program)
+        .args(["--once", library, workload.name, &iterations.to_string()])
+        .output()
+        .ok()?;
+
+    let text = String::from_utf8_lossy(&output.stderr);
+    let line = text.lines().find(|line| line.contains("Collected :"))?;
+    line.split_whitespace().last()?.parse().ok()
 }
 
 /// Prints the core's costs next to their budgets. Returns whether all were measured and met.
@@ -159,33 +193,30 @@ pub fn check_budgets() -> bool {
     let (Some(single), Some(batched)) = (find("commit-3-1-16"), find("commit-3-64-16")) else {
         return false;
     };
-    let (single, batched) = (
-        measure::<Raftworks>(single, valgrind),
-        measure::<Raftworks>(batched, valgrind),
-    );
+    let single = measure::<Raftworks>(single, valgrind);
+    let batched = measure::<Raftworks>(batched, valgrind);
+
     println!(
         "\n{:<44} {:>10} {:>8} {:>7}",
         "raftworks budgets for 3 servers", "measured", "budget", "ratio"
     );
     let mut are_met = single.instructions.is_some() && batched.instructions.is_some();
-    let mut line = |description: &str, measured: f64, budget: f64| {
-        // Allow for the heartbeat round that occurs about once per 1,000 commits.
-        let verdict = if measured <= budget * 1.005 {
-            ""
-        } else {
-            are_met = false;
-            "  over budget"
-        };
-        println!(
-            "{description:<44} {measured:>10.2} {budget:>8} {:>7.2}{verdict}",
-            measured / budget
-        );
-    };
     if let (Some(single), Some(batched)) = (single.instructions, batched.instructions) {
-        line("instructions per commit", single, 5_500.0);
-        line("instructions per entry in a batch of 64", batched, 1_200.0);
+        are_met &= check_budget("instructions per commit", single, 5_500.0);
+        are_met &= check_budget("instructions per entry in a batch of 64", batched, 1_200.0);
     }
-    line("messages per commit", single.messages, 4.0);
-    line("allocations per commit", single.allocations, 5.0);
+    are_met &= check_budget("messages per commit", single.messages, 4.0);
+    are_met &= check_budget("allocations per commit", single.allocations, 5.0);
     are_met
+}
+
+/// Prints one cost next to its budget. Returns whether the budget is met.
+fn check_budget(description: &str, measured: f64, budget: f64) -> bool {
+    let is_met = measured <= budget * BUDGET_TOLERANCE;
+    let verdict = if is_met { "" } else { "  over budget" };
+    println!(
+        "{description:<44} {measured:>10.2} {budget:>8} {:>7.2}{verdict}",
+        measured / budget
+    );
+    is_met
 }

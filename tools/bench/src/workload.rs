@@ -3,6 +3,18 @@
 
 use crate::library::Library;
 
+/// Number of committed commands after which the commit workloads compact the logs.
+pub const COMMANDS_PER_COMPACTION: u64 = 1_024;
+/// Number of elections after which the election workloads compact the logs.
+pub const ELECTIONS_PER_COMPACTION: u64 = 256;
+
+/// Shape of the proposals with which a workload fills a log.
+const FILL_BATCH: usize = 100;
+const FILL_COMMAND_BYTES: usize = 16;
+
+const MAX_ELECTION_ATTEMPTS: u32 = 10;
+const MAX_HEARTBEATS_TO_CONVERGE: u32 = 10_000;
+
 /// An operation to benchmark on a cluster of a given size.
 #[derive(Clone, Copy)]
 pub struct Workload {
@@ -131,7 +143,7 @@ pub fn set_up<L: Library>(workload: &Workload) -> L {
 }
 
 fn elect<L: Library>(cluster: &mut L, id: usize) {
-    for _ in 0..10 {
+    for _ in 0..MAX_ELECTION_ATTEMPTS {
         if cluster.is_leader(id) {
             return;
         }
@@ -149,20 +161,17 @@ pub fn run_iteration<L: Library>(cluster: &mut L, kind: WorkloadKind, iteration:
             cluster.propose(1, batch, bytes);
             cluster.deliver_all();
             assert_eq!(cluster.applied(1) - before, batch as u64, "{}", L::NAME);
-            if iteration % (1_024 / batch as u64) == 0 {
-                // Propagate the commit index to the followers, then compact all logs.
-                cluster.tick();
-                cluster.deliver_all();
-                cluster.compact();
+
+            if iteration % (COMMANDS_PER_COMPACTION / batch as u64) == 0 {
+                compact(cluster);
             }
         }
         WorkloadKind::Election => {
             let id = if cluster.is_leader(1) { 2 } else { 1 };
             elect(cluster, id);
-            if iteration % 256 == 0 {
-                cluster.tick();
-                cluster.deliver_all();
-                cluster.compact();
+
+            if iteration % ELECTIONS_PER_COMPACTION == 0 {
+                compact(cluster);
             }
         }
         WorkloadKind::Idle => {
@@ -171,36 +180,46 @@ pub fn run_iteration<L: Library>(cluster: &mut L, kind: WorkloadKind, iteration:
         }
         WorkloadKind::CatchUp { entries } => {
             cluster.isolate(3, true);
-            for _ in 0..entries / 100 {
-                cluster.propose(1, 100, 16);
-                cluster.deliver_all();
-            }
+            fill_log(cluster, 1, entries);
+
             cluster.isolate(3, false);
             converge(cluster, &[1, 3]);
         }
         WorkloadKind::Divergent { entries } => {
             elect(cluster, 1);
             converge(cluster, &[1, 2, 3]);
+
             // Give server 1 entries that are never replicated.
             cluster.isolate(1, true);
-            for _ in 0..entries / 100 {
-                cluster.propose(1, 100, 16);
-                cluster.deliver_all();
-            }
+            fill_log(cluster, 1, entries);
+
             elect(cluster, 2);
-            for _ in 0..entries / 100 {
-                cluster.propose(2, 100, 16);
-                cluster.deliver_all();
-            }
+            fill_log(cluster, 2, entries);
+
             cluster.isolate(1, false);
             converge(cluster, &[2, 1]);
         }
     }
 }
 
+/// Propagates the commit index to the followers, then compacts all logs.
+fn compact<L: Library>(cluster: &mut L) {
+    cluster.tick();
+    cluster.deliver_all();
+    cluster.compact();
+}
+
+/// Proposes `entries` commands to `leader`, and delivers the messages after each batch.
+fn fill_log<L: Library>(cluster: &mut L, leader: usize, entries: usize) {
+    for _ in 0..entries / FILL_BATCH {
+        cluster.propose(leader, FILL_BATCH, FILL_COMMAND_BYTES);
+        cluster.deliver_all();
+    }
+}
+
 /// Sends heartbeats until the given servers have applied the same number of commands.
 fn converge<L: Library>(cluster: &mut L, ids: &[usize]) {
-    for _ in 0..10_000 {
+    for _ in 0..MAX_HEARTBEATS_TO_CONVERGE {
         let first = cluster.applied(ids[0]);
         if ids.iter().all(|&id| cluster.applied(id) == first) {
             return;

@@ -71,7 +71,17 @@ enum Command {
 pub(crate) type TaskResult<T = ()> = Result<T, String>;
 
 fn main() -> ExitCode {
-    let outcome = workspace::enter().and_then(|()| match Arguments::parse().command {
+    match workspace::enter().and_then(|()| run(Arguments::parse().command)) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(message) => {
+            eprintln!("\n{message}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn run(command: Command) -> TaskResult {
+    match command {
         Command::Serve(arguments) => build::serve::run(&arguments),
         Command::Build => build::playground::build(),
         Command::Site(arguments) => build::site::run(&arguments),
@@ -93,12 +103,5 @@ fn main() -> ExitCode {
             build::findings::preprocess()
         }
         Command::WithholdFindings { .. } => Ok(()),
-    });
-    match outcome {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(message) => {
-            eprintln!("\n{message}");
-            ExitCode::FAILURE
-        }
     }
 }

@@ -35,23 +35,26 @@ pub(crate) fn path_with(folders: &[PathBuf]) -> TaskResult<OsString> {
 
 /// Formats a command as it would be typed into a shell.
 pub(crate) fn format_command(command: &Command) -> String {
-    let words = std::iter::once(command.get_program()).chain(command.get_args());
-    let words = words.map(|word| {
-        let word = word.to_string_lossy();
-        if word.contains([' ', '*']) {
-            format!("'{word}'")
-        } else {
-            word.into_owned()
-        }
-    });
-    words.collect::<Vec<_>>().join(" ")
+    let words: Vec<String> = std::iter::once(command.get_program())
+        .chain(command.get_args())
+        .map(quote)
+        .collect();
+    words.join(" ")
+}
+
+fn quote(word: &OsStr) -> String {
+    let word = word.to_string_lossy();
+    if word.contains([' ', '*']) {
+        format!("'{word}'")
+    } else {
+        word.into_owned()
+    }
 }
 
 /// Prints and runs a command. The error message includes the command line.
 pub(crate) fn run(command: &mut Command) -> TaskResult {
     println!("$ {}", format_command(command));
-    let status = command.status();
-    match status {
+    match command.status() {
         Ok(status) if status.success() => Ok(()),
         Ok(_) => Err(format!("failed: {}", format_command(command))),
         Err(error) => Err(format!("cannot run {}: {error}", format_command(command))),
@@ -68,11 +71,11 @@ pub(crate) fn output(command: &mut Command) -> Option<String> {
 /// Returns the host's target triple.
 pub(crate) fn host_triple() -> TaskResult<String> {
     let version = output(command("rustc").arg("-vV")).ok_or("rustc -vV failed")?;
-    let mut lines = version.lines();
-    let host_triple = lines.find_map(|line| line.strip_prefix("host: "));
-    Ok(host_triple
-        .ok_or("cannot find the host triple in the output of `rustc -vV`")?
-        .to_owned())
+    let triple = version
+        .lines()
+        .find_map(|line| line.strip_prefix("host: "))
+        .ok_or("cannot find the host triple in the output of `rustc -vV`")?;
+    Ok(triple.to_owned())
 }
 
 /// Creates a `cargo` command with these arguments.
@@ -104,6 +107,7 @@ pub(crate) fn build_test_programs() -> TaskResult<PathBuf> {
 pub(crate) fn files_in(folder: impl AsRef<Path>) -> TaskResult<Vec<PathBuf>> {
     let folder = folder.as_ref();
     let failed = |error| format!("{}: {error}", folder.display());
+
     let mut files = Vec::new();
     for entry in std::fs::read_dir(folder).map_err(failed)? {
         let path = entry.map_err(failed)?.path();
@@ -113,6 +117,7 @@ pub(crate) fn files_in(folder: impl AsRef<Path>) -> TaskResult<Vec<PathBuf>> {
             files.push(path);
         }
     }
+
     files.sort();
     Ok(files)
 }

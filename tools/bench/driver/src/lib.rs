@@ -35,6 +35,7 @@ fn start() -> Cluster {
         )
         .ok()
     };
+
     Cluster {
         servers: voters.iter().filter_map(server).collect(),
         queue: VecDeque::new(),
@@ -48,39 +49,47 @@ fn start() -> Cluster {
 pub extern "C" fn step(operation: u32, server: u32, value: u64) -> u64 {
     CLUSTER.with_borrow_mut(|cluster| {
         let now = Time(value);
-        let other = ServerId(value % 5 + 1);
         if let Some(server) = cluster.servers.get_mut(server as usize) {
-            let voters = Members::new(vec![ServerId(1), ServerId(2), other]);
-            let change = match operation % 4 {
-                0 => Change::AddLearner(other),
-                1 => Change::Remove(other),
-                2 => Change::AddVoter(other),
-                _ => match voters {
-                    Ok(members) => Change::Replace {
-                        members,
-                        leave: Leave::Automatic,
-                    },
-                    Err(_) => Change::Leave,
-                },
-            };
-            let succeeded = match operation {
-                0 => {
-                    server.advance(now);
-                    true
-                }
-                1 => server.propose(now, value.to_le_bytes().to_vec()).is_ok(),
-                2 => server.read(now, ReadKind::Index).is_ok(),
-                3 => server.read(now, ReadKind::Lease).is_ok(),
-                4 => server.transfer_leadership(now, other).is_ok(),
-                5 => server.snapshot_taken(server.last_applied(), value).is_ok(),
-                6 => server.readmit(other),
-                _ => server.change_configuration(now, change).is_ok(),
-            };
-            cluster.checksum += u64::from(succeeded);
+            cluster.checksum += u64::from(perform(server, operation, now, value));
         }
         deliver_all(cluster, now);
         cluster.checksum
     })
+}
+
+/// Calls one method of the server, and returns whether it succeeded.
+///
+/// The numbers of the operations are arbitrary. They only keep the compiler from knowing which
+/// method is called.
+fn perform(server: &mut Server<Vec<u8>>, operation: u32, now: Time, value: u64) -> bool {
+    let other = ServerId(value % 5 + 1);
+    let voters = Members::new(vec![ServerId(1), ServerId(2), other]);
+    let change = match operation % 4 {
+        0 => Change::AddLearner(other),
+        1 => Change::Remove(other),
+        2 => Change::AddVoter(other),
+        _ => match voters {
+            Ok(members) => Change::Replace {
+                members,
+                leave: Leave::Automatic,
+            },
+            Err(_) => Change::Leave,
+        },
+    };
+
+    match operation {
+        0 => {
+            server.advance(now);
+            true
+        }
+        1 => server.propose(now, value.to_le_bytes().to_vec()).is_ok(),
+        2 => server.read(now, ReadKind::Index).is_ok(),
+        3 => server.read(now, ReadKind::Lease).is_ok(),
+        4 => server.transfer_leadership(now, other).is_ok(),
+        5 => server.snapshot_taken(server.last_applied(), value).is_ok(),
+        6 => server.readmit(other),
+        _ => server.change_configuration(now, change).is_ok(),
+    }
 }
 
 fn deliver_all(cluster: &mut Cluster, now: Time) {
@@ -108,6 +117,7 @@ fn deliver_all(cluster: &mut Cluster, now: Time) {
                 }
             }
         }
+
         let Some(message) = cluster.queue.pop_front() else {
             return;
         };

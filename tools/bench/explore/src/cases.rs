@@ -39,11 +39,13 @@ pub fn cases() -> Vec<Case> {
         max_steps: Some(max_steps),
         ..large(name, bounds)
     };
+
     let first_term = Bounds {
         elected: false,
         terms: 1,
         ..MINIMAL
     };
+
     vec![
         small(
             "all three campaign in the first term",

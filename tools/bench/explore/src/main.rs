@@ -33,11 +33,23 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
+
     let mut passed = true;
     for case in cases().into_iter().filter(|case| all || !case.large) {
         passed &= explore(&case).is_empty();
     }
-    // Positive control: the checker must find a violation if disks acknowledge writes too early.
+    passed &= run_control();
+
+    if passed {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    }
+}
+
+/// Runs the positive control: the checker must find a violation if disks acknowledge writes too
+/// early. Returns whether it does.
+fn run_control() -> bool {
     let control = Case {
         name: "control: disks that acknowledge writes before persisting them",
         bounds: Bounds {
@@ -50,22 +62,19 @@ fn main() -> ExitCode {
         large: false,
         max_steps: None,
     };
-    let control_violations = explore(&control);
-    if !control_violations.contains(&"Election Safety") {
+
+    let is_violated = explore(&control).contains(&"Election Safety");
+    if !is_violated {
         println!("the control failed to violate Election Safety");
-        passed = false;
     }
-    if passed {
-        ExitCode::SUCCESS
-    } else {
-        ExitCode::FAILURE
-    }
+    is_violated
 }
 
 /// Checks one case, prints statistics and returns the names of the violated properties.
 fn explore(case: &Case) -> Vec<&'static str> {
     println!("{}", case.name);
     let start = Instant::now();
+
     let checker = case.bounds.clone().checker();
     let checker = match case.max_steps {
         // A parallel search may first reach a state by a longer path, so a depth limit needs a
@@ -77,6 +86,7 @@ fn explore(case: &Case) -> Vec<&'static str> {
         }
         None => checker.threads(std::thread::available_parallelism().map_or(1, usize::from)),
     };
+
     let checker = checker.spawn_bfs().join();
     println!(
         "  {} states, {} unique, depth {}, in {:.0} s",
@@ -85,12 +95,14 @@ fn explore(case: &Case) -> Vec<&'static str> {
         checker.max_depth(),
         start.elapsed().as_secs_f64(),
     );
+
     let mut violated = Vec::new();
     for (name, path) in checker.discoveries() {
         let always =
             checker.model().properties().iter().any(|property| {
                 property.name == name && property.expectation == Expectation::Always
             });
+
         let steps = path.into_actions();
         if always {
             println!(

@@ -108,9 +108,7 @@ pub struct Cluster {
 
 impl PartialEq for Cluster {
     fn eq(&self, other: &Cluster) -> bool {
-        let keys =
-            |state: &Cluster| -> Vec<u64> { state.nodes.iter().map(|n| n.fingerprint()).collect() };
-        keys(self) == keys(other)
+        self.fingerprints() == other.fingerprints()
             && in_flight(self).eq(in_flight(other))
             && self.counters() == other.counters()
             && self.leaders == other.leaders
@@ -172,6 +170,17 @@ pub enum Transition {
 }
 
 impl Cluster {
+    fn fingerprints(&self) -> Vec<u64> {
+        self.nodes.iter().map(|node| node.fingerprint()).collect()
+    }
+
+    /// Returns the position of the first server that has a pending write.
+    fn first_with_pending_write(&self) -> Option<usize> {
+        self.nodes
+            .iter()
+            .position(|node| node.pending_write_count() > 0)
+    }
+
     /// Returns the counts of the transitions that [`Bounds`] limits.
     fn counters(&self) -> [u8; 5] {
         [
@@ -183,12 +192,14 @@ impl Cluster {
         ]
     }
 
+    /// Replaces the node at `slot`, and adds its effects to the network and the history.
     fn record(&mut self, slot: usize, (node, effects): (Node, Effects)) {
         for message in effects.sent {
             let key = fingerprint_of(&message);
-            let pending = self.network.entry(key).or_insert((Arc::new(message), 0));
-            pending.1 += 1;
+            let (_, copies) = self.network.entry(key).or_insert((Arc::new(message), 0));
+            *copies += 1;
         }
+
         for entry in effects.applied {
             let offset = entry.index.0 as usize - 1;
             match self.applied.get(offset) {
@@ -197,6 +208,7 @@ impl Cluster {
                 None => self.applied.push(entry),
             }
         }
+
         if node.server.is_leader() {
             let id = node.server.id();
             let elected = self.leaders.entry(node.server.term().0).or_insert(id);
@@ -213,23 +225,18 @@ impl Bounds {
         let Some(cache) = &self.recoverable else {
             return true;
         };
+
         // Skip states with pending writes. The state in which they have completed is checked
         // instead.
-        if cluster
-            .nodes
-            .iter()
-            .any(|node| node.pending_write_count() > 0)
-        {
+        if cluster.first_with_pending_write().is_some() {
             return true;
         }
-        let keys: Vec<u64> = cluster
-            .nodes
-            .iter()
-            .map(|node| node.fingerprint())
-            .collect();
+
+        let keys = cluster.fingerprints();
         if cache.lock().is_ok_and(|cache| cache.contains(&keys)) {
             return true;
         }
+
         // A leader that commits its own removal steps down, so a second server may have to campaign.
         let slots = 0..cluster.nodes.len();
         let recovers = slots.clone().any(|first| {
@@ -240,6 +247,7 @@ impl Bounds {
                     .clone()
                     .any(|second| self.takes_over(&mut trial.clone(), second))
         });
+
         if recovers && let Ok(mut cache) = cache.lock() {
             cache.insert(keys);
         }
@@ -270,16 +278,18 @@ impl Bounds {
                 (None, Transition::TimeOut(_)) => return,
                 (None, other) => unreachable!("{other:?} cannot happen"),
             }
-            let writes = cluster
-                .nodes
-                .iter()
-                .position(|node| node.pending_write_count() > 0);
-            let message = cluster.network.keys().next().copied();
-            let deliver = |message| Transition::Deliver {
-                message,
-                duplicate: false,
+
+            step = match cluster.first_with_pending_write() {
+                Some(slot) => Some(Transition::Written(slot)),
+                None => cluster
+                    .network
+                    .keys()
+                    .next()
+                    .map(|&message| Transition::Deliver {
+                        message,
+                        duplicate: false,
+                    }),
             };
-            step = writes.map(Transition::Written).or(message.map(deliver));
         }
     }
 }
@@ -307,6 +317,7 @@ impl Model for Bounds {
             applied_conflict: false,
             second_leader: false,
         };
+
         if self.elected {
             // Elect server 1 and replicate its first entry to all servers.
             self.run_to_quiescence(&mut cluster, Transition::TimeOut(0));
@@ -334,6 +345,7 @@ impl Model for Bounds {
             {
                 steps.push(Transition::TimeOut(slot));
             }
+
             if node.pending_write_count() > 0 {
                 steps.push(Transition::Written(slot));
             }
@@ -342,6 +354,7 @@ impl Model for Bounds {
                 steps.extend(kept.map(|kept| Transition::Crash(slot, kept)));
             }
         }
+
         for &message in state.network.keys() {
             let duplicate = false;
             steps.push(Transition::Deliver { message, duplicate });
@@ -373,6 +386,7 @@ impl Model for Bounds {
             Transition::Change(slot) => {
                 let change = self.changes.get(usize::from(state.changes))?.clone();
                 state.changes += 1;
+
                 let mut is_refused = false;
                 let next = last.nodes[slot].step(|server| {
                     is_refused = server.change_configuration(Time(0), change).is_err();
@@ -394,16 +408,18 @@ impl Model for Bounds {
                 let (message, copies) = last.network.get(&key)?;
                 let slot = message.to.0 as usize - 1;
                 let node = &last.nodes[slot];
-                let next = node.step(|server| {
+                let (receiver, effects) = node.step(|server| {
                     let result = server.receive(Time(0), RaftMessage::clone(message));
                     let refused = result.is_err() && self.expects_valid_messages();
                     assert!(!refused, "{message:?}: {result:?}");
                 });
+
                 // Prune deliveries without an effect. They are equivalent to losing or delaying the
                 // message.
-                if next.0.fingerprint() == node.fingerprint() && next.1.is_empty() {
+                if receiver.fingerprint() == node.fingerprint() && effects.is_empty() {
                     return None;
                 }
+
                 if duplicate {
                     state.duplicates += 1;
                 } else if *copies > 1 {
@@ -411,7 +427,7 @@ impl Model for Bounds {
                 } else {
                     state.network.remove(&key);
                 }
-                state.record(slot, next);
+                state.record(slot, (receiver, effects));
             }
         }
         Some(state)

@@ -124,6 +124,7 @@ impl Node {
             }
         }
         node.pending_writes.clear();
+
         node.server = start(node.server.config().clone(), &node.members, &node.disk);
         let effects = node.drain();
         (node, effects)
@@ -137,6 +138,23 @@ impl Node {
         }
     }
 
+    /// Completes or queues a write, depending on the [`DiskMode`].
+    fn start_write(&mut self, write: PendingWrite) {
+        let id = write.id;
+        if self.disk_mode == DiskMode::Instant {
+            self.persist(&write);
+        } else {
+            self.pending_writes.push_back(write);
+        }
+
+        if self.disk_mode != DiskMode::Slow {
+            self.server
+                .written(Time(0), id)
+                .expect("the write was issued");
+        }
+    }
+
+    /// Handles all outputs of the server, and updates the fingerprint.
     fn drain(&mut self) -> Effects {
         let mut effects = Effects::default();
         while let Some(output) = self.server.poll() {
@@ -146,22 +164,11 @@ impl Node {
                         let entries = self.server.log().range(log.first, log.last);
                         (log.first, entries.cloned().collect())
                     });
-                    let write = PendingWrite {
+                    self.start_write(PendingWrite {
                         id: write.id,
                         hard_state: write.hard_state,
                         log,
-                    };
-                    let id = write.id;
-                    if self.disk_mode == DiskMode::Instant {
-                        self.persist(&write);
-                    } else {
-                        self.pending_writes.push_back(write);
-                    }
-                    if self.disk_mode != DiskMode::Slow {
-                        self.server
-                            .written(Time(0), id)
-                            .expect("the write was issued");
-                    }
+                    });
                 }
                 Output::Send(message) => effects.sent.push(message),
                 Output::Apply { first, last } => {
@@ -171,6 +178,7 @@ impl Node {
                 other => unreachable!("unexpected output: {other:?}"),
             }
         }
+
         let state = (&self.server, &self.disk, &self.pending_writes);
         self.fingerprint = match self.disk_mode {
             // No write is ever pending, so write IDs cannot affect future behavior.
@@ -182,8 +190,8 @@ impl Node {
 }
 
 fn start(config: Config, members: &Configuration, disk: &Saved<Command>) -> Server<Command> {
-    let server = Server::new(config, members.clone(), disk.clone(), 1, Time(0));
-    server.expect("the persisted state is valid")
+    Server::new(config, members.clone(), disk.clone(), 1, Time(0))
+        .expect("the persisted state is valid")
 }
 
 /// Hashes a value's `Debug` output, except for settings and times.
@@ -228,6 +236,7 @@ struct DebugHasher {
 enum SkipState {
     Nothing,
     Digits,
+    /// Everything until this many open braces have been closed.
     Braces(usize),
 }
 
@@ -250,6 +259,7 @@ impl DebugHasher {
         }
         let end = pack(rest);
         self.mix(end | (rest.len() as u64) << 56);
+
         self.recent_bytes = match text.last_chunk::<8>() {
             Some(&last) => u64::from_be_bytes(last),
             None => self.recent_bytes << (8 * rest.len()) | end,
@@ -266,6 +276,7 @@ impl DebugHasher {
         const TIME: [u64; 3] = [pack(b"Time("), pack(b"ut_us: "), pack(b"draws: ")];
         const WRITE: u64 = pack(b"WriteId(");
         const CONFIG: u64 = pack(b"onfig { ");
+
         let last = |bytes: u32| self.recent_bytes & (u64::MAX >> (64 - 8 * bytes));
         match self.recent_bytes as u8 {
             b'(' if last(5) == TIME[0] => SkipState::Digits,
@@ -303,6 +314,7 @@ impl fmt::Write for DebugHasher {
         if rest.is_empty() {
             return Ok(());
         }
+
         self.add(rest.as_bytes());
         self.skip = self.next_skip_state();
         Ok(())

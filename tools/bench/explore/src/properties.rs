@@ -11,29 +11,32 @@ use crate::node::Node;
 
 fn positions(node: &Node) -> Vec<Position> {
     let log = node.server.log();
-    let all = log.range(log.base().index.next(), log.last().index);
-    all.map(Entry::position).collect()
+    log.range(log.base().index.next(), log.last().index)
+        .map(Entry::position)
+        .collect()
 }
 
 /// Log Matching: two logs with an entry of the same index and term are identical up to that entry.
 pub(crate) fn log_matching(state: &Cluster) -> bool {
-    let logs: Vec<&Arc<Node>> = state.nodes.iter().collect();
-    logs.iter().enumerate().all(|(slot, a)| {
-        logs[..slot].iter().all(|b| {
-            let (a, b) = (a.server.log(), b.server.log());
-            let first = a.base().index.next();
-            let left: Vec<_> = a.range(first, a.last().index).collect();
-            let right: Vec<_> = b.range(first, b.last().index).collect();
-            let mut pairs = left.iter().zip(&right);
-            let last_match = pairs.rposition(|(a, b)| a.term == b.term);
-            last_match.is_none_or(|last_match| {
-                left[..=last_match]
-                    .iter()
-                    .zip(&right[..=last_match])
-                    .all(|(a, b)| a == b)
-            })
-        })
+    state.nodes.iter().enumerate().all(|(slot, node)| {
+        state.nodes[..slot]
+            .iter()
+            .all(|other| logs_match(node, other))
     })
+}
+
+fn logs_match(node: &Node, other: &Node) -> bool {
+    let log = node.server.log();
+    let other_log = other.server.log();
+    let first = log.base().index.next();
+    let left: Vec<_> = log.range(first, log.last().index).collect();
+    let right: Vec<_> = other_log.range(first, other_log.last().index).collect();
+
+    // If the logs are identical up to the last match, they are so up to every earlier one.
+    left.iter()
+        .zip(&right)
+        .rposition(|(ours, theirs)| ours.term == theirs.term)
+        .is_none_or(|last_match| left[..=last_match] == right[..=last_match])
 }
 
 /// Leader Completeness: the leader of the latest term has every applied entry.
@@ -56,27 +59,39 @@ pub(crate) fn committed_is_durable(bounds: &Bounds, state: &Cluster) -> bool {
         let Some(last) = positions(node).into_iter().take(commit).next_back() else {
             return true;
         };
-        let stores_entry =
-            |node: &&Arc<Node>| node.durable_log().iter().any(|e| e.position() == last);
+
+        let stores_entry = |node: &&Arc<Node>| {
+            node.durable_log()
+                .iter()
+                .any(|entry| entry.position() == last)
+        };
         let holders: Vec<ServerId> = state
             .nodes
             .iter()
             .filter(stores_entry)
             .map(|node| node.server.id())
             .collect();
+
         let is_quorum = |members: &Configuration| members.is_quorum(|id| holders.contains(&id));
-        let mut configurations = state.nodes.iter().map(|node| node.server.configuration());
-        is_quorum(&bounds.members()) || configurations.any(is_quorum)
+        is_quorum(&bounds.members())
+            || state
+                .nodes
+                .iter()
+                .any(|node| is_quorum(node.server.configuration()))
     })
 }
 
+/// Returns whether some log conflicts with that of the first server that is a leader.
 pub(crate) fn has_conflict(state: &Cluster) -> bool {
     let Some(leader) = state.nodes.iter().find(|node| node.server.is_leader()) else {
         return false;
     };
-    let log = positions(leader);
+
+    let leader_log = positions(leader);
     state.nodes.iter().any(|node| {
-        let pairs = positions(node).into_iter().zip(&log);
-        pairs.into_iter().any(|(a, b)| a != *b)
+        positions(node)
+            .iter()
+            .zip(&leader_log)
+            .any(|(ours, leaders)| ours != leaders)
     })
 }

@@ -13,16 +13,18 @@ use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::{SwarmProfile, swarm};
 
 fn main() -> ExitCode {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let numbers: Vec<u64> = arguments
-        .iter()
+    let numbers: Vec<u64> = std::env::args()
+        .skip(1)
         .filter_map(|argument| argument.parse().ok())
         .collect();
     let &[first_seed, count] = &numbers[..] else {
         eprintln!("usage: fuzzer FIRST-SEED COUNT");
         return ExitCode::from(2);
     };
+
+    // A panic is reported like any other failure, so silence its message.
     std::panic::set_hook(Box::new(|_| {}));
+
     let start = ProcessTime::now();
     for seed in first_seed..first_seed.saturating_add(count) {
         let outcome = catch_unwind(|| swarm::run(seed, &SwarmProfile::default()));
@@ -30,6 +32,7 @@ fn main() -> ExitCode {
             Ok(outcome) => ShrinkTarget::from_swarm_result(outcome).map(ShrinkTarget::name),
             Err(_) => Some("a panic"),
         };
+
         let elapsed = start.elapsed().as_secs_f64();
         if let Some(name) = failure {
             println!("{seed} {elapsed:.2} {name}");

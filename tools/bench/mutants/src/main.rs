@@ -13,10 +13,11 @@ use std::process::ExitCode;
 use subtle::Suite;
 
 fn main() -> ExitCode {
-    let arguments = std::env::args().skip(1);
-    let (options, names): (Vec<String>, Vec<String>) =
-        arguments.partition(|argument| argument.starts_with("--"));
+    let (options, names): (Vec<String>, Vec<String>) = std::env::args()
+        .skip(1)
+        .partition(|argument| argument.starts_with("--"));
     let has = |name: &str| options.iter().any(|option| option == name);
+
     let suite = match options.first().map(String::as_str) {
         Some("--check") => return exit_code(root().and_then(subtle::check)),
         Some("--subtle") => Suite::Subtle,
@@ -43,6 +44,9 @@ fn exit_code(outcome: project::Outcome) -> ExitCode {
 }
 
 fn root() -> Result<&'static Path, String> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3);
-    root.ok_or_else(|| "cannot find the repository root".to_owned())
+    // This crate is in `tools/bench/mutants`.
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .ancestors()
+        .nth(3)
+        .ok_or_else(|| "cannot find the repository root".to_owned())
 }

@@ -28,25 +28,34 @@ pub fn copy(root: &Path, folder: &Path, members: &[&str]) -> Outcome {
         let _ = fs::remove_dir_all(folder.join(member));
         copy_folder(&root.join(member), &folder.join(member))?;
     }
-    let manifest = read(&root.join("Cargo.toml"))?;
-    let members_line = format!("members = {members:?}");
-    let lines = manifest.lines().filter_map(|line| {
-        if line.starts_with("members = ") {
-            return Some(members_line.as_str());
-        }
-        (!line.starts_with("exclude = ") && !line.starts_with("default-members")).then_some(line)
-    });
-    let lines: Vec<&str> = lines.collect();
-    write(&folder.join("Cargo.toml"), &lines.join("\n"))?;
+
+    let manifest = with_members(&read(&root.join("Cargo.toml"))?, members);
+    write(&folder.join("Cargo.toml"), &manifest)?;
     write(&folder.join("Cargo.lock"), &read(&root.join("Cargo.lock"))?)?;
+
     let library = folder.join("core/src/lib.rs");
     let text = read(&library)?;
     write(&library, &(text + SWITCH))
 }
 
+/// Rewrites a workspace manifest so that it lists only `members`.
+fn with_members(manifest: &str, members: &[&str]) -> String {
+    let members_line = format!("members = {members:?}");
+    let mut lines = Vec::new();
+    for line in manifest.lines() {
+        if line.starts_with("members = ") {
+            lines.push(members_line.as_str());
+        } else if !line.starts_with("exclude = ") && !line.starts_with("default-members") {
+            lines.push(line);
+        }
+    }
+    lines.join("\n")
+}
+
 pub fn copy_folder(from: &Path, to: &Path) -> Outcome {
     let failed = |error: std::io::Error| format!("{}: {error}", from.display());
     fs::create_dir_all(to).map_err(failed)?;
+
     for entry in fs::read_dir(from).map_err(failed)? {
         let path = entry.map_err(failed)?.path();
         let Some(name) = path.file_name() else {

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
-use crate::heartbeats::{HEARTBEAT_INTERVAL, LATENCY, NODES};
+use crate::heartbeats::{HEARTBEAT_INTERVAL, MAX_LATENCY, MIN_LATENCY, NODES};
 
 /// Size of a Raft heartbeat.
 const MESSAGE_BYTES: usize = 48;
@@ -21,11 +21,13 @@ pub fn madsim(simulated: Duration) -> u64 {
     use madsim::runtime::Runtime;
 
     const TAG: u64 = 1;
+
     let address = |node: usize| SocketAddr::from(([10, 0, 0, node as u8 + 1], 1));
     let mut config = madsim::Config::default();
-    config.net.send_latency = LATENCY.0..LATENCY.1;
+    config.net.send_latency = MIN_LATENCY..MAX_LATENCY;
     let runtime = Runtime::with_seed_and_config(1, config);
     let received = Arc::new(AtomicU64::new(0));
+
     for node in 1..NODES {
         let received = Arc::clone(&received);
         let host = runtime.create_node().ip(address(node).ip()).build();
@@ -40,6 +42,7 @@ pub fn madsim(simulated: Duration) -> u64 {
             }
         });
     }
+
     let leader = runtime.create_node().ip(address(0).ip()).build();
     let responses = Arc::clone(&received);
     leader.spawn(async move {
@@ -48,6 +51,7 @@ pub fn madsim(simulated: Duration) -> u64 {
                 .await
                 .expect("the address is free"),
         );
+
         let receiver = Arc::clone(&socket);
         madsim::task::spawn(async move {
             let mut buffer = [0; MESSAGE_BYTES];
@@ -55,6 +59,7 @@ pub fn madsim(simulated: Duration) -> u64 {
                 responses.fetch_add(1, Relaxed);
             }
         });
+
         let mut clock = madsim::time::interval(HEARTBEAT_INTERVAL);
         loop {
             clock.tick().await;
@@ -65,6 +70,7 @@ pub fn madsim(simulated: Duration) -> u64 {
             }
         }
     });
+
     runtime.block_on(async move { madsim::time::sleep(simulated).await });
     received.load(Relaxed)
 }
@@ -81,16 +87,18 @@ pub fn turmoil(simulated: Duration) -> u64 {
     use turmoil::net::UdpSocket;
 
     const PORT: u16 = 1_234;
+
     let any_address = SocketAddr::from((IpAddr::V4(Ipv4Addr::UNSPECIFIED), PORT));
     let mut simulation = turmoil::Builder::new()
         .simulation_duration(simulated + Duration::from_secs(1))
         .tick_duration(Duration::from_millis(1))
-        .min_message_latency(LATENCY.0)
-        .max_message_latency(LATENCY.1)
+        .min_message_latency(MIN_LATENCY)
+        .max_message_latency(MAX_LATENCY)
         .rng_seed(1)
         .build();
     let received = Rc::new(Cell::new(0_u64));
     let count = |received: &Cell<u64>| received.set(received.get() + 1);
+
     for node in 1..NODES {
         let received = Rc::clone(&received);
         simulation.host(format!("node-{node}"), move || {
@@ -106,6 +114,7 @@ pub fn turmoil(simulated: Duration) -> u64 {
             }
         });
     }
+
     let responses = Rc::clone(&received);
     simulation.client("leader", async move {
         let socket = UdpSocket::bind(any_address).await?;
@@ -128,6 +137,7 @@ pub fn turmoil(simulated: Duration) -> u64 {
         }
         Ok(())
     });
+
     simulation.run().expect("the simulation succeeds");
     received.get()
 }

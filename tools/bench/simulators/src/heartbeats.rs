@@ -12,10 +12,15 @@ use crate::{baselines, raftworks};
 pub const NODES: usize = 5;
 /// Time between the leader's broadcasts.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(50);
-/// Minimum and maximum one-way latency.
-pub const LATENCY: (Duration, Duration) = (Duration::from_millis(8), Duration::from_millis(12));
+/// Minimum one-way latency.
+pub const MIN_LATENCY: Duration = Duration::from_millis(8);
+/// Maximum one-way latency.
+pub const MAX_LATENCY: Duration = Duration::from_millis(12);
 
+/// Number of timed rounds. Round 0, the warm-up, precedes them.
 const ROUNDS: usize = 5;
+/// Largest accepted deviation from the expected number of messages.
+const TOLERANCE_PERCENT: u128 = 2;
 
 struct Row {
     name: &'static str,
@@ -36,8 +41,6 @@ fn measure(
     simulated: Duration,
     run: impl Fn(Duration) -> u64,
 ) -> Result<Row, String> {
-    // One request and one response per follower and interval.
-    let expected = simulated.as_micros() / HEARTBEAT_INTERVAL.as_micros() * 2 * (NODES as u128 - 1);
     let mut messages = 0;
     let mut times = Vec::new();
     for round in 0..=ROUNDS {
@@ -47,12 +50,16 @@ fn measure(
             times.push(start.elapsed());
         }
     }
+
+    // One request and one response per follower and interval.
+    let expected = simulated.as_micros() / HEARTBEAT_INTERVAL.as_micros() * 2 * (NODES as u128 - 1);
     let deviation = u128::from(messages).abs_diff(expected);
-    if deviation * 50 > expected {
+    if deviation * 100 > expected * TOLERANCE_PERCENT {
         return Err(format!(
             "{name}: {messages} messages arrived instead of about {expected}"
         ));
     }
+
     times.sort();
     Ok(Row {
         name,
@@ -70,8 +77,9 @@ pub fn print() -> Result<(), String> {
         "{:<44} {:>10} {:>14} {:>14} {:>8}",
         "simulator", "messages", "messages/s", "x real time", "ratio"
     );
+
     let hour = Duration::from_secs(3_600);
-    let minutes = Duration::from_secs(300);
+    let five_minutes = Duration::from_secs(300);
     let ours = if cfg!(feature = "monitor") {
         "raftworks: Raft, disks, all checks"
     } else {
@@ -82,10 +90,11 @@ pub fn print() -> Result<(), String> {
         measure("madsim 0.2.34: messages only", hour, baselines::madsim)?,
         measure(
             "turmoil 0.7.2: UDP messages only",
-            minutes,
+            five_minutes,
             baselines::turmoil,
         )?,
     ];
+
     for row in &rows {
         println!(
             "{:<44} {:>10} {:>14.0} {:>14.0} {:>8.2}",

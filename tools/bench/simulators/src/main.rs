@@ -17,12 +17,10 @@ fn main() -> ExitCode {
         eprintln!("build with RUSTFLAGS='--cfg madsim', or run `cargo xtask bench --libraries`");
         return ExitCode::FAILURE;
     }
-    match heartbeats::print() {
-        Ok(()) => {}
-        Err(error) => {
-            eprintln!("{error}");
-            return ExitCode::FAILURE;
-        }
+
+    if let Err(error) = heartbeats::print() {
+        eprintln!("{error}");
+        return ExitCode::FAILURE;
     }
     raftworks::print_commits();
     memory::print();

@@ -30,7 +30,7 @@ unsafe impl GlobalAlloc for CountingAllocator {
 #[global_allocator]
 static ALLOCATOR: CountingAllocator = CountingAllocator;
 
-const SEEKS: u64 = 200;
+const SEEKS: usize = 200;
 
 fn busy() -> Arc<Scenario> {
     let scenario = Scenario::parse(include_str!(
@@ -46,28 +46,40 @@ pub fn print() {
         "{:>10} {:>16} {:>18} {:>12} {:>12}",
         "events", "memory", "bytes per event", "seek p50", "seek p99"
     );
+
     for events in [100_000, 1_000_000] {
         let before = IN_USE.load(Relaxed);
         let mut run = Run::new(busy(), 1);
         run.seek(events);
         let bytes = IN_USE.load(Relaxed) - before;
-        let mut rng_state = 12_345_u64;
-        let mut times: Vec<f64> = (0..SEEKS)
-            .map(|_| {
-                rng_state = rng_state
-                    .wrapping_mul(6_364_136_223_846_793_005)
-                    .wrapping_add(1);
-                let start = ThreadTime::now();
-                run.seek((rng_state >> 33) % events);
-                start.elapsed().as_secs_f64() * 1e3
-            })
-            .collect();
-        times.sort_by(f64::total_cmp);
-        let (p50, p99) = (times[SEEKS as usize / 2], times[SEEKS as usize * 99 / 100]);
+
+        let times_ms = seek_times_ms(&mut run, events);
+        let p50 = times_ms[SEEKS / 2];
+        let p99 = times_ms[SEEKS * 99 / 100];
         println!(
             "{events:>10} {:>13.1} MB {:>18.1} {p50:>9.2} ms {p99:>9.2} ms",
             bytes as f64 / 1e6,
             bytes as f64 / events as f64,
         );
     }
+}
+
+/// Seeks to random positions among the first `events`, and returns the sorted CPU times.
+fn seek_times_ms(run: &mut Run, events: u64) -> Vec<f64> {
+    let mut rng_state = 12_345_u64;
+    let mut times_ms = Vec::with_capacity(SEEKS);
+    for _ in 0..SEEKS {
+        // A linear congruential generator, whose low bits are not random enough to use.
+        rng_state = rng_state
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1);
+        let position = (rng_state >> 33) % events;
+
+        let start = ThreadTime::now();
+        run.seek(position);
+        times_ms.push(start.elapsed().as_secs_f64() * 1e3);
+    }
+
+    times_ms.sort_by(f64::total_cmp);
+    times_ms
 }

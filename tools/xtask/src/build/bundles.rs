@@ -28,6 +28,7 @@ pub(crate) fn build() -> TaskResult {
     if modified_at("node_modules/.package-lock.json") < modified_at("package-lock.json") {
         run(npm_install("ci").current_dir(PACKAGE))?;
     }
+
     run(command("npm")
         .args(["run", "--silent", "bundle"])
         .current_dir(PACKAGE))
@@ -35,11 +36,13 @@ pub(crate) fn build() -> TaskResult {
 
 /// Returns the time of the latest change to the sources of the bundles.
 pub(crate) fn last_change() -> Option<SystemTime> {
-    let paths = std::fs::read_dir(PACKAGE).ok()?.flatten();
-    let files = paths
+    std::fs::read_dir(PACKAGE)
+        .ok()?
+        .flatten()
         .map(|entry| entry.path())
-        .filter(|path| path.is_file());
-    files.filter_map(|file| modified(&file)).max()
+        .filter(|path| path.is_file())
+        .filter_map(|file| modified(&file))
+        .max()
 }
 
 /// Returns whether the file is one of the bundles, which are already optimized.

@@ -37,6 +37,7 @@ pub(crate) fn split_module(tools: &tools::BuildTools) -> TaskResult {
         .arg(parts)
         .args(["--out-name", NAME])
         .env("PATH", &tools.path))?;
+
     run(command("wasm-bindgen")
         .arg(parts.join(format!("{NAME}.wasm")))
         .args([
@@ -48,16 +49,18 @@ pub(crate) fn split_module(tools: &tools::BuildTools) -> TaskResult {
         ])
         .args(["--out-dir", DIST])
         .env("PATH", &tools.path))?;
+
     publish(parts).map_err(|error| format!("cannot copy the lazy modules: {error}"))
 }
 
 /// Copies the lazy modules under names that contain their hash, so that a tab opened before
 /// an update never loads a module of another build.
 fn publish(parts: &Path) -> std::io::Result<()> {
-    for old in lazy_modules(Path::new(DIST))? {
+    let folder = Path::new(DIST);
+    for old in lazy_modules(folder)? {
         std::fs::remove_file(old)?;
     }
-    let folder = Path::new(DIST);
+
     let mut loader = std::fs::read_to_string(parts.join(LOADER))?;
     for part in lazy_modules(parts)? {
         let bytes = std::fs::read(&part)?;
@@ -78,21 +81,25 @@ pub(crate) fn hashed(name: &str, bytes: &[u8]) -> String {
 
 /// Lists the lazy modules in a folder.
 pub(crate) fn lazy_modules(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let files = std::fs::read_dir(folder)?;
-    let paths = files.filter_map(|file| Some(file.ok()?.path()));
-    let is_lazy = |path: &PathBuf| {
-        let name = path.file_name().and_then(|name| name.to_str());
-        name.is_some_and(|name| LAZY_PREFIXES.iter().any(|start| name.starts_with(start)))
-    };
-    let mut parts: Vec<PathBuf> = paths.filter(is_lazy).collect();
-    parts.sort();
-    Ok(parts)
+    let mut modules: Vec<PathBuf> = std::fs::read_dir(folder)?
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(|path| is_lazy_module(path))
+        .collect();
+    modules.sort();
+    Ok(modules)
+}
+
+fn is_lazy_module(path: &Path) -> bool {
+    path.file_name()
+        .and_then(|name| name.to_str())
+        .is_some_and(|name| LAZY_PREFIXES.iter().any(|prefix| name.starts_with(prefix)))
 }
 
 /// Returns the file names of a split point's module and of the chunks that it shares with others.
 pub(crate) fn modules_of(split_point: &str) -> TaskResult<Vec<String>> {
-    let loader = std::fs::read_to_string(Path::new(DIST).join(LOADER));
-    let loader = loader.map_err(|error| format!("{LOADER}: {error}"))?;
+    let loader = std::fs::read_to_string(Path::new(DIST).join(LOADER))
+        .map_err(|error| format!("{LOADER}: {error}"))?;
     modules_in_loader(&loader, split_point)
         .ok_or_else(|| format!("{LOADER} does not load the split point {split_point}"))
 }

@@ -99,6 +99,7 @@ pub(crate) fn write_manifest() -> TaskResult {
         }
         lists.insert(entry.name, files);
     }
+
     std::fs::write(MANIFEST, format!("{:#}\n", serde_json::json!(lists)))
         .map_err(|error| format!("{MANIFEST}: {error}"))
 }

@@ -20,8 +20,10 @@ const NOTICE: &str = "# Findings\n\nThis page will list bugs in other Raft libra
 pub(crate) fn preprocess() -> TaskResult {
     let (_context, mut book): (Value, Value) = serde_json::from_reader(std::io::stdin().lock())
         .map_err(|error| format!("cannot read the book: {error}"))?;
-    let mut items = book["items"].as_array_mut().into_iter().flatten();
-    let page = items
+    let page = book["items"]
+        .as_array_mut()
+        .into_iter()
+        .flatten()
         .find(|item| item["Chapter"]["path"] == PAGE)
         .ok_or_else(|| format!("the book has no top-level page {PAGE}"))?;
 
@@ -58,7 +60,9 @@ fn telltale_phrases(page: &str) -> Vec<&str> {
         } else if let Some(tests) = line.strip_prefix("- Test") {
             // Later code spans on the line can name a library's types.
             phrases.extend(tests.split('`').nth(1));
-        } else if let Some((_, link)) = line.split_once("](#").filter(|_| line.starts_with('|')) {
+        } else if line.starts_with('|')
+            && let Some((_, link)) = line.split_once("](#")
+        {
             phrases.extend(link.split(')').next());
         }
     }

@@ -19,14 +19,9 @@ pub(crate) fn collect(program: &str, target: &str) -> TaskResult<String> {
     tree.args(["--edges", "normal,no-proc-macro", "--prefix", "none"]);
     let linked = output(&mut tree).ok_or("cargo tree failed")?;
 
-    let mut metadata = cargo(&[
-        "metadata",
-        "--locked",
-        "--all-features",
-        "--format-version=1",
-    ]);
-    let metadata = output(&mut metadata).ok_or("cargo metadata failed")?;
-    let metadata: Value = serde_json::from_str(&metadata).map_err(|error| error.to_string())?;
+    let mut command = cargo(&["metadata", "--locked", "--all-features"]);
+    let json = output(command.arg("--format-version=1")).ok_or("cargo metadata failed")?;
+    let metadata: Value = serde_json::from_str(&json).map_err(|error| error.to_string())?;
 
     let mut notices = "Raftworks includes the following third-party software.\n".to_owned();
     for package in metadata["packages"].as_array().into_iter().flatten() {
@@ -35,28 +30,33 @@ pub(crate) fn collect(program: &str, target: &str) -> TaskResult<String> {
         let is_linked = linked
             .lines()
             .any(|line| line.split(" (").next() == Some(&id));
-        if !is_linked || package["source"].is_null() {
-            continue;
+        // A crate without a source is a path dependency, and so one of ours.
+        if is_linked && !package["source"].is_null() {
+            append_notice(&mut notices, &id, package)?;
         }
-
-        // Some crates ship no license file, so name their authors and source too.
-        let _ = writeln!(
-            notices,
-            "\n==== {id} ({})\n{}",
-            field("license"),
-            field("repository")
-        );
-        for author in package["authors"].as_array().into_iter().flatten() {
-            let _ = writeln!(notices, "{}", author.as_str().unwrap_or_default());
-        }
-        let texts = license_texts(&Path::new(field("manifest_path")).with_file_name(""))?;
-        if texts.is_empty() {
-            notices += standard_terms(field("license"))
-                .ok_or_else(|| format!("{id} has no license file"))?;
-        }
-        notices += &texts;
     }
     Ok(notices)
+}
+
+/// Appends the license of one package from `cargo metadata`.
+fn append_notice(notices: &mut String, id: &str, package: &Value) -> TaskResult {
+    let field = |name: &str| package[name].as_str().unwrap_or_default();
+    let license = field("license");
+
+    // Some crates ship no license file, so name their authors and source too.
+    let _ = writeln!(notices, "\n==== {id} ({license})\n{}", field("repository"));
+    for author in package["authors"].as_array().into_iter().flatten() {
+        let _ = writeln!(notices, "{}", author.as_str().unwrap_or_default());
+    }
+
+    let texts = license_texts(&Path::new(field("manifest_path")).with_file_name(""))?;
+    if texts.is_empty() {
+        let terms = standard_terms(license).ok_or_else(|| format!("{id} has no license file"))?;
+        notices.push_str(terms);
+    } else {
+        notices.push_str(&texts);
+    }
+    Ok(())
 }
 
 /// Refers to the license files that accompany the notices, for a crate that ships none.

@@ -50,6 +50,7 @@ pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<PathBuf> {
     require(&[NPM])?;
     let staging = &staging_folder();
     create_empty(staging)?;
+
     let assets = files_in(DIST)?.into_iter().filter(|path| is_asset(path));
     for path in SOURCES.into_iter().map(PathBuf::from).chain(assets) {
         let copy = staging.join(path.file_name().unwrap_or_default());
@@ -57,12 +58,11 @@ pub(crate) fn pack(base_url: Option<&str>) -> TaskResult<PathBuf> {
     }
     copy_folder(Path::new(DIST).join(FIGURES), &staging.join(FIGURES))?;
 
-    let (built, packed) = (
-        Path::new(DIST).join("embed.html"),
-        staging.join("embed.html"),
-    );
+    let built = Path::new(DIST).join("embed.html");
+    let packed = staging.join("embed.html");
     let html = fs::read_to_string(&built).map_err(with_path(&built))?;
     fs::write(&packed, link_to_playground(&html, base_url)?).map_err(with_path(&packed))?;
+
     run(command("npm")
         .args(["pack", "--silent", "--pack-destination", DIST])
         .arg(staging))?;
@@ -79,30 +79,39 @@ pub(crate) fn staging_folder() -> PathBuf {
 pub(crate) fn test() -> TaskResult {
     playground::build()?;
     pack(None)?;
-    let typescript =
-        tools::npm_package("typescript", TYPESCRIPT, "needed to type-check the package");
-    let (typescript, esbuild) = typescript
+
+    let reason = "needed to type-check the package";
+    let (typescript, esbuild) = tools::npm_package("typescript", TYPESCRIPT, reason)
         .zip(tools::esbuild())
         .ok_or("the package tests need npm; install Node and try again")?;
-    let [plain, react] = [install("plain")?, install("react")?];
+
+    let plain = install("plain")?;
+    let react = install("react")?;
     for project in [&plain, &react] {
         run(command(typescript.join(".bin/tsc")).current_dir(project))?;
     }
+
+    render_react_app(&react, &esbuild)?;
+    let mut test = playground::end_to_end(Browser::Chromium)?;
+    test.args(["test", "--filter", "react_app"]);
+    run(test.env("REACT_APP", &react))
+}
+
+/// Bundles the React app in `project`, and renders its `index.html` in Node.
+fn render_react_app(project: &Path, esbuild_folder: &Path) -> TaskResult {
     let esbuild = |arguments: &[&str]| {
-        let mut command = command(esbuild.join("esbuild"));
+        let mut command = command(esbuild_folder.join("esbuild"));
         command.args(["--bundle", "--format=esm", "--log-level=warning"]);
-        run(command.args(arguments).current_dir(&react))
+        run(command.args(arguments).current_dir(project))
     };
     // The packages stay external, so that Node itself imports the element.
     esbuild(&["server.tsx", "--packages=external", "--outfile=server.js"])?;
     esbuild(&["client.tsx", "--outfile=client.js"])?;
-    let html = output(command("node").arg("server.js").current_dir(&react));
-    let html = html.ok_or(format!("failed: node server.js in {}", react.display()))?;
-    let index = react.join("index.html");
-    fs::write(&index, html).map_err(with_path(&index))?;
-    let mut test = playground::end_to_end(Browser::Chromium)?;
-    test.args(["test", "--filter", "react_app"]);
-    run(test.env("REACT_APP", &react))
+
+    let html = output(command("node").arg("server.js").current_dir(project))
+        .ok_or_else(|| format!("failed: node server.js in {}", project.display()))?;
+    let index = project.join("index.html");
+    fs::write(&index, html).map_err(with_path(&index))
 }
 
 /// Copies a project from `embed/tests` and installs the tarball in it. Returns its folder.
@@ -110,6 +119,7 @@ fn install(name: &str) -> TaskResult<PathBuf> {
     let project = target("raft-playground-tests").join(name);
     create_empty(&project)?;
     copy_folder(Path::new("embed/tests").join(name), &project)?;
+
     let mut npm = npm_install("install");
     npm.args(["--no-package-lock", "--prefer-offline"]);
     run(npm.arg(tarball()?).current_dir(&project))?;
@@ -127,16 +137,22 @@ fn tarball() -> TaskResult<PathBuf> {
 }
 
 fn is_asset(path: &Path) -> bool {
-    let is_in = |list: &[&str], part: Option<&OsStr>| {
-        list.iter().any(|item| part == Some(OsStr::new(item)))
-    };
+    if path.parent() != Some(Path::new(DIST)) {
+        return false;
+    }
+
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    path.parent() == Some(Path::new(DIST))
-        && !bundles::belongs_to_build_tab(&name)
-        && (is_in(&ASSETS, path.extension()) || name == notices::FILE)
-        && !PLAYGROUND_ONLY
+    let is_playground_only = PLAYGROUND_ONLY
+        .iter()
+        .any(|prefix| name.starts_with(prefix));
+    if is_playground_only || bundles::belongs_to_build_tab(&name) {
+        return false;
+    }
+
+    name == notices::FILE
+        || ASSETS
             .iter()
-            .any(|prefix| name.starts_with(prefix))
+            .any(|extension| path.extension() == Some(OsStr::new(extension)))
 }
 
 /// Points `embed.html` at the hosted playground, or at none.

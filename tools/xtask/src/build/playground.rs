@@ -24,12 +24,14 @@ const FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 pub(crate) fn build() -> TaskResult {
     let tools = tools::for_playground(true)?;
     bundles::build()?;
+
     let mut trunk = command("trunk");
     trunk.args(["build", "--release"]).env("PATH", &tools.path);
     // Cargo would use either of these instead of our flags.
     trunk
         .env_remove("RUSTFLAGS")
         .env_remove("CARGO_ENCODED_RUSTFLAGS");
+
     if tools.splitter {
         trunk.args(["--features", code_splitting::FEATURE]);
         run(trunk.env(FLAGS, remap_paths() + code_splitting::LINK_FLAGS))?;
@@ -39,6 +41,7 @@ pub(crate) fn build() -> TaskResult {
         run(trunk.env(FLAGS, remap_paths()))?;
         println!("Built without code splitting; the initial download will be larger.");
     }
+
     minify(&tools)?;
     write_build_hash()?;
     write_licenses()?;
@@ -51,26 +54,25 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
     if !tools.wasm_opt || !tools.esbuild {
         println!("wasm-opt or esbuild is missing; the download will be larger.");
     }
+
     let mut files = files_in(DIST)?;
     files.retain(|file| !bundles::is_bundle(file));
-    let with_extension = |wanted: &'static [&str]| {
-        let matches = move |file: &&PathBuf| {
-            wanted
-                .iter()
-                .any(|extension| file.extension() == Some(extension.as_ref()))
-        };
-        files.iter().filter(matches)
-    };
-    for module in with_extension(&["wasm"]).filter(|_| tools.wasm_opt) {
-        // Functions with similar names have similar code, which compresses better in sequence.
-        run(command("wasm-opt")
-            .args(["-Oz", "--reorder-functions-by-name", "--strip-debug"])
-            .args(["--strip-producers", "--strip-target-features"])
-            .args([module.as_path(), Path::new("-o"), module.as_path()])
-            .env("PATH", &tools.path))?;
+
+    if tools.wasm_opt {
+        for module in files.iter().filter(|file| has_extension(file, "wasm")) {
+            // Functions with similar names have similar code, which compresses better in sequence.
+            run(command("wasm-opt")
+                .args(["-Oz", "--reorder-functions-by-name", "--strip-debug"])
+                .args(["--strip-producers", "--strip-target-features"])
+                .args([module.as_path(), Path::new("-o"), module.as_path()])
+                .env("PATH", &tools.path))?;
+        }
     }
+
     if tools.esbuild {
-        let texts = with_extension(&["js", "css"]);
+        let texts = files
+            .iter()
+            .filter(|file| has_extension(file, "js") || has_extension(file, "css"));
         run(command("esbuild")
             .args(["--minify", "--allow-overwrite", "--log-level=error"])
             .args(texts)
@@ -80,22 +82,17 @@ fn minify(tools: &tools::BuildTools) -> TaskResult {
     Ok(())
 }
 
+fn has_extension(file: &Path, extension: &str) -> bool {
+    file.extension() == Some(extension.as_ref())
+}
+
 /// Writes a hash of the modules into the scripts that load them.
 ///
 /// `boot.js` uses it to notice a deployment. `embed.js` adds it to the main module's URL, or else a
 /// sandboxed player could combine the scripts of this build with a cached module of an earlier one.
 /// The element reads it from `embed.html`, to request that URL early.
 fn write_build_hash() -> TaskResult {
-    let lazy_modules = code_splitting::lazy_modules(Path::new(DIST));
-    let mut modules = lazy_modules.map_err(|error| format!("{DIST}: {error}"))?;
-    modules.push(PathBuf::from(MODULE));
-    let mut bytes = Vec::new();
-    for module in modules {
-        let contents = std::fs::read(&module);
-        bytes.extend(contents.map_err(|error| format!("{}: {error}", module.display()))?);
-    }
-    let build = code_splitting::hashed("build", &bytes);
-
+    let build = build_hash()?;
     for path in HASHED_FILES {
         let fail = |error: std::io::Error| format!("{path}: {error}");
         let script = std::fs::read_to_string(path).map_err(fail)?;
@@ -107,23 +104,38 @@ fn write_build_hash() -> TaskResult {
     Ok(())
 }
 
+/// Returns a name for this build, which contains a hash of all its modules.
+fn build_hash() -> TaskResult<String> {
+    let mut modules = code_splitting::lazy_modules(Path::new(DIST))
+        .map_err(|error| format!("{DIST}: {error}"))?;
+    modules.push(PathBuf::from(MODULE));
+
+    let mut bytes = Vec::new();
+    for module in modules {
+        let contents =
+            std::fs::read(&module).map_err(|error| format!("{}: {error}", module.display()))?;
+        bytes.extend(contents);
+    }
+    Ok(code_splitting::hashed("build", &bytes))
+}
+
 /// Adds our licenses and those of the linked crates. The bundles bring their own.
 fn write_licenses() -> TaskResult {
     let dist = Path::new(DIST);
     for name in ["LICENSE-APACHE", "LICENSE-MIT"] {
         std::fs::copy(name, dist.join(name)).map_err(|error| format!("{name}: {error}"))?;
     }
-    std::fs::write(
-        dist.join(notices::FILE),
-        notices::collect(NAME, tools::WASM)?,
-    )
-    .map_err(|error| format!("{}: {error}", notices::FILE))
+
+    let third_party = notices::collect(NAME, tools::WASM)?;
+    std::fs::write(dist.join(notices::FILE), third_party)
+        .map_err(|error| format!("{}: {error}", notices::FILE))
 }
 
 /// Returns the flag that keeps the build machine's folders out of panic messages.
 fn remap_paths() -> String {
-    let home = std::env::var("CARGO_HOME").ok();
-    let home = home.or_else(|| std::env::var("HOME").ok().map(|home| home + "/.cargo"));
+    let home = std::env::var("CARGO_HOME")
+        .ok()
+        .or_else(|| std::env::var("HOME").ok().map(|home| home + "/.cargo"));
     match home {
         // Cargo splits the flags at spaces, and has no way to quote one.
         Some(home) if !home.contains(' ') => format!("--remap-path-prefix={home}/registry/src="),

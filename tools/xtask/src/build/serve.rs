@@ -22,6 +22,8 @@ const BOOK_PLACEHOLDER: &str = "<!doctype html><html lang=en><meta http-equiv=re
     <title>Raftworks</title><p>The book is being built. The terminal shows the progress.";
 /// The address in `Trunk.toml`.
 const HOST: &str = "127.0.0.1";
+/// Number of ports to try above the requested one.
+const FALLBACK_PORTS: u16 = 50;
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Options of `cargo xtask serve`.
@@ -108,6 +110,7 @@ fn start_server(serve: &mut Command, port: u16) -> TaskResult<Child> {
             return Err("trunk serve stopped before it had built the playground".to_owned());
         }
     }
+
     if !index.is_file() {
         let _ = trunk.kill();
         let _ = trunk.wait();
@@ -150,6 +153,7 @@ fn write_placeholders(book: &Path) -> TaskResult {
     let pages = sources
         .iter()
         .filter_map(|file| file.strip_prefix("docs").ok());
+
     for page in pages.chain([Path::new("index")]) {
         let file = book.join(page).with_extension("html");
         std::fs::create_dir_all(file.parent().unwrap_or(book))
@@ -163,9 +167,12 @@ fn write_placeholders(book: &Path) -> TaskResult {
 /// the Build tab, so the server continues.
 fn bundle_if_changed(bundled_at: &mut Option<SystemTime>) {
     let changed_at = bundles::last_change();
-    if std::mem::replace(bundled_at, changed_at) != changed_at
-        && let Err(error) = bundles::build()
-    {
+    if *bundled_at == changed_at {
+        return;
+    }
+
+    *bundled_at = changed_at;
+    if let Err(error) = bundles::build() {
         println!("{error}");
     }
 }
@@ -182,7 +189,7 @@ fn is_still_running(trunk: &mut Child) -> TaskResult<bool> {
 fn free_port(wanted: u16) -> TaskResult<u16> {
     // On macOS, binding succeeds even if another program listens on all addresses.
     let is_free = |&port: &u16| !has_listener(port) && TcpListener::bind((HOST, port)).is_ok();
-    (wanted..=wanted.saturating_add(50))
+    (wanted..=wanted.saturating_add(FALLBACK_PORTS))
         .find(is_free)
         .ok_or_else(|| format!("no free port at or above {wanted}; choose another with --port"))
 }

@@ -2,6 +2,7 @@
 //! (`api/`) and the npm tarball.
 
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use clap::Args;
 
@@ -67,6 +68,7 @@ pub(crate) fn run(arguments: &SiteArguments) -> TaskResult {
     } else {
         playground::build()?;
     }
+
     build(&BookOptions {
         base_url: arguments.base_url.as_deref(),
         cli_folder: None,
@@ -145,6 +147,7 @@ pub(crate) fn check_links() -> TaskResult {
     // The fragment of a link to the playground is a share link, not an anchor.
     lychee.args(["--exclude", r"/dist/index\.html#"]);
     lychee.args(["--exclude", "/dist/?#"]);
+
     let folders = ["book", "learn", "questions", "raft-in-ten-minutes"];
     lychee.args(folders.map(|folder| format!("{DIST}/{folder}/**/*.html")));
     run_command(lychee.env("PATH", tools::lychee()?))
@@ -154,30 +157,39 @@ pub(crate) fn check_links() -> TaskResult {
 pub(crate) fn book(folder: &Path, options: &BookOptions<'_>) -> TaskResult {
     let mut mdbook = command("mdbook");
     mdbook.args(["build", "docs", "--dest-dir"]).arg(folder);
-
-    // The preprocessors are found through `PATH`, because mdBook splits their commands at spaces.
-    let mut programs = vec![tools::mdbook()?];
-    if let Some(cli_folder) = &options.cli_folder {
-        programs.push(cli_folder.clone());
-        mdbook.env(
-            "MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND",
-            "raftworks mdbook",
-        );
-    }
-    if options.findings == Findings::Withheld {
-        let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
-        programs.extend(xtask.parent().map(Path::to_owned));
-        mdbook.env(
-            "MDBOOK_PREPROCESSOR__FINDINGS__COMMAND",
-            "xtask withhold-findings",
-        );
-    }
-    run_command(mdbook.env("PATH", path_with(&programs)?))?;
+    set_up_preprocessors(&mut mdbook, options)?;
+    run_command(&mut mdbook)?;
 
     match options.base_url {
         Some(url) => fill_in_base_url(folder, url),
         None => Ok(()),
     }
+}
+
+/// Chooses the book's preprocessors, and sets a `PATH` that has them and mdBook.
+///
+/// They are found through `PATH`, because mdBook splits their commands at spaces.
+fn set_up_preprocessors(mdbook: &mut Command, options: &BookOptions<'_>) -> TaskResult {
+    let mut folders = vec![tools::mdbook()?];
+    if let Some(cli_folder) = &options.cli_folder {
+        folders.push(cli_folder.clone());
+        mdbook.env(
+            "MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND",
+            "raftworks mdbook",
+        );
+    }
+
+    if options.findings == Findings::Withheld {
+        let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
+        folders.extend(xtask.parent().map(Path::to_owned));
+        mdbook.env(
+            "MDBOOK_PREPROCESSOR__FINDINGS__COMMAND",
+            "xtask withhold-findings",
+        );
+    }
+
+    mdbook.env("PATH", path_with(&folders)?);
+    Ok(())
 }
 
 fn fill_in_base_url(folder: &Path, url: &str) -> TaskResult {
@@ -222,6 +234,7 @@ mod tests {
         let page = book.join("chapters/page.html");
         std::fs::create_dir_all(book.join("chapters")).unwrap();
         std::fs::write(&page, format!("{PLACEHOLDER_URL}a {PLACEHOLDER_URL}b")).unwrap();
+
         fill_in_base_url(&book, "https://raft.test/").unwrap();
         let text = std::fs::read_to_string(&page).unwrap();
         assert_eq!(text, "https://raft.test/a https://raft.test/b");

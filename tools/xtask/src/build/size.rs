@@ -64,22 +64,29 @@ impl Sizes {
 
 fn size_of(path: &Path) -> TaskResult<Size> {
     let bytes = std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
-    let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
-    let gzip = gzip.write_all(&bytes).and_then(|()| gzip.finish());
-    let gzip = gzip.map_err(|error| error.to_string())?;
+    Ok(Size {
+        raw: bytes.len(),
+        gzip: gzip_size(&bytes).map_err(|error| error.to_string())?,
+        brotli: brotli_size(&bytes).map_err(|error| error.to_string())?,
+    })
+}
+
+fn gzip_size(bytes: &[u8]) -> std::io::Result<usize> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
+    encoder.write_all(bytes)?;
+    Ok(encoder.finish()?.len())
+}
+
+fn brotli_size(mut bytes: &[u8]) -> std::io::Result<usize> {
+    // The highest quality and the largest window of standard brotli.
     let parameters = brotli::enc::BrotliEncoderParams {
         quality: 11,
         lgwin: 24,
         ..Default::default()
     };
     let mut compressed = Vec::new();
-    brotli::BrotliCompress(&mut bytes.as_slice(), &mut compressed, &parameters)
-        .map_err(|error| error.to_string())?;
-    Ok(Size {
-        raw: bytes.len(),
-        gzip: gzip.len(),
-        brotli: compressed.len(),
-    })
+    brotli::BrotliCompress(&mut bytes, &mut compressed, &parameters)?;
+    Ok(compressed.len())
 }
 
 fn print_row(name: &str, size: Size) {
@@ -95,28 +102,9 @@ pub(crate) fn check() -> TaskResult {
         "{:<32} {:>9} {:>9} {:>9}",
         "Download (bytes)", "raw", "gzip", "brotli"
     );
-    let mut sizes = Sizes::default();
-    let first_animation = sizes.total(&SHELL)?.plus(sizes.total(&PAGE)?);
-    let mut rows = vec![("first animation", first_animation, FIRST_ANIMATION_LIMIT)];
-    for entry in ENTRY_POINTS {
-        rows.push((entry.name, sizes.total(&entry.downloads()?)?, entry.limit));
-    }
-    rows.extend([
-        (ELEMENT, sizes.total(&[ELEMENT])?, ELEMENT_LIMIT),
-        (
-            "Build: editor",
-            sizes.total(&bundles::EDITOR)?,
-            EDITOR_LIMIT,
-        ),
-        (
-            "Build: engine",
-            sizes.total(&bundles::ENGINE)?,
-            ENGINE_LIMIT,
-        ),
-    ]);
 
     let mut exceeded = Vec::new();
-    for (name, size, limit) in rows {
+    for Download { name, size, limit } in limited_downloads()? {
         print_row(name, size);
         println!(
             "    limit {limit} (brotli), ratio {:.2}",
@@ -126,26 +114,45 @@ pub(crate) fn check() -> TaskResult {
             exceeded.push(format!("{name}: {} bytes, limit {limit}", size.brotli));
         }
     }
+
     if exceeded.is_empty() {
         return Ok(());
     }
     Err(format!("download too large: {}", exceeded.join("; ")))
 }
 
+/// A group of files with a limit on their total size after brotli compression.
+struct Download {
+    name: &'static str,
+    size: Size,
+    limit: usize,
+}
+
+/// Measures every download that has a limit.
+fn limited_downloads() -> TaskResult<Vec<Download>> {
+    let mut sizes = Sizes::default();
+    let mut downloads = Vec::new();
+    let mut add = |name, size, limit| downloads.push(Download { name, size, limit });
+
+    let first_animation = sizes.total(&SHELL)?.plus(sizes.total(&PAGE)?);
+    add("first animation", first_animation, FIRST_ANIMATION_LIMIT);
+    for entry in ENTRY_POINTS {
+        add(entry.name, sizes.total(&entry.downloads()?)?, entry.limit);
+    }
+    add(ELEMENT, sizes.total(&[ELEMENT])?, ELEMENT_LIMIT);
+
+    let editor = sizes.total(&bundles::EDITOR)?;
+    let engine = sizes.total(&bundles::ENGINE)?;
+    add("Build: editor", editor, EDITOR_LIMIT);
+    add("Build: engine", engine, ENGINE_LIMIT);
+    Ok(downloads)
+}
+
 /// Like [`check`], but also prints the sizes of the lazy modules and of the core.
 pub(crate) fn print() -> TaskResult {
     let within_limits = check();
-    println!("Loaded on first use");
-    for module in
-        code_splitting::lazy_modules(Path::new(DIST)).map_err(|error| error.to_string())?
-    {
-        let file = module.file_name().unwrap_or_default().to_string_lossy();
-        print_row(
-            file.split('-').next().unwrap_or_default(),
-            size_of(&module)?,
-        );
-    }
-    core()?;
+    print_lazy_modules()?;
+    print_core()?;
 
     let host = Host::current();
     if !host.has(ReferenceRust) {
@@ -158,24 +165,31 @@ pub(crate) fn print() -> TaskResult {
     within_limits
 }
 
+fn print_lazy_modules() -> TaskResult {
+    println!("Loaded on first use");
+    let modules =
+        code_splitting::lazy_modules(Path::new(DIST)).map_err(|error| error.to_string())?;
+    for module in modules {
+        let file = module.file_name().unwrap_or_default().to_string_lossy();
+        let without_hash = file.split('-').next().unwrap_or_default();
+        print_row(without_hash, size_of(&module)?);
+    }
+    Ok(())
+}
+
 /// Prints the WebAssembly size of the core, linked with a driver that uses all of its features.
-fn core() -> TaskResult {
+fn print_core() -> TaskResult {
     tools::rustup(
         "target",
         tools::WASM,
         "needed to measure the size of the core",
     )?;
-    let mut build = cargo(&[
-        "build",
-        "--quiet",
-        "--profile",
-        "small",
-        "--package",
-        "driver",
-    ]);
-    build.args(["--target", tools::WASM]);
+
+    let mut build = cargo(&["build", "--quiet", "--profile", "small"]);
+    build.args(["--package", "driver", "--target", tools::WASM]);
     build.arg("--target-dir").arg(target("bench"));
     run(build.args(["--manifest-path", "tools/bench/Cargo.toml"]))?;
+
     let module = target("bench").join(tools::WASM).join("small/driver.wasm");
     let size = size_of(&module)?;
     let ratio = size.raw as f64 / CORE_TARGET as f64;

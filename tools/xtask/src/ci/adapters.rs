@@ -28,6 +28,7 @@ pub(crate) fn check_formatting() -> TaskResult {
 /// Tests the Go clients, and the adapters for etcd/raft and PySyncObj.
 pub(crate) fn test_clients() -> TaskResult {
     build_etcd()?;
+
     run(command("go")
         .args(["test", "."])
         .current_dir("crates/go/client"))?;
@@ -35,8 +36,10 @@ pub(crate) fn test_clients() -> TaskResult {
         .args(["vet", "./..."])
         .current_dir("crates/cli/templates/go"))?;
     run_ignored_cli_tests("stages::go_")?;
+
     run(&mut go_in_etcd(&["vet", "."]))?;
     run(&mut go_in_etcd(&["test", "."]))?;
+
     test_pysyncobj()
 }
 
@@ -58,14 +61,9 @@ pub(crate) fn go_full() -> TaskResult {
 /// Runs the ignored Go tests whose name contains `filter`, with an optimized CLI.
 pub(crate) fn run_go_tests_optimized(filter: &str) -> TaskResult {
     require_recent_go()?;
-    let mut test = cargo(&[
-        "test",
-        "--release",
-        "--package",
-        "raftworks",
-        "--test",
-        "all",
-    ]);
+
+    let mut test = cargo(&["test", "--release", "--package", "raftworks"]);
+    test.args(["--test", "all"]);
     // The benchmark measures time, so it must not compete for a CPU core.
     run(test.args(["--", "--ignored", "--nocapture", "--test-threads=1", filter]))
 }
@@ -134,16 +132,8 @@ pub(crate) fn bench() -> TaskResult {
 
 fn fuzz_etcd(options: &[&str], adapter_options: &[&str]) -> TaskResult {
     let adapter = build_etcd()?;
-    let mut fuzz = cargo(&[
-        "run",
-        "--release",
-        "--quiet",
-        "--package",
-        "raftworks",
-        "--",
-        "fuzz",
-    ]);
-    run(fuzz
+    run(cargo(&["run", "--release", "--quiet"])
+        .args(["--package", "raftworks", "--", "fuzz"])
         .args(options)
         .arg("--")
         .arg(adapter)
@@ -174,10 +164,11 @@ fn adapter_command(subcommand: &str, manifest: &Path) -> Command {
 /// Returns the manifests in the subfolders of `folder`, sorted.
 fn manifests(folder: &str) -> TaskResult<Vec<PathBuf>> {
     let entries = std::fs::read_dir(folder).map_err(|error| format!("{folder}: {error}"))?;
-    let manifests = entries
+    let mut manifests: Vec<PathBuf> = entries
         .flatten()
-        .map(|entry| entry.path().join("Cargo.toml"));
-    let mut manifests: Vec<PathBuf> = manifests.filter(|manifest| manifest.exists()).collect();
+        .map(|entry| entry.path().join("Cargo.toml"))
+        .filter(|manifest| manifest.exists())
+        .collect();
     manifests.sort();
     Ok(manifests)
 }

@@ -6,7 +6,7 @@
 //! run in that directory, and any other block is appended to that file.
 
 use std::ffi::OsStr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use serde_json::json;
@@ -50,14 +50,7 @@ const BUILDS: [(&str, &str); 6] = [
 /// Builds every recipe and checks it in a browser.
 pub(crate) fn check() -> TaskResult {
     playground::build()?;
-    let absolute = |path: &Path| std::path::absolute(path).map_err(|error| error.to_string());
-    let folder = absolute(&Path::new(DIST).join("recipes"))?;
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
-    let package = npm_package::pack(None)?;
-    let copy = folder.join(package.file_name().unwrap_or_default());
-    std::fs::copy(&package, copy).map_err(|error| error.to_string())?;
-
+    let folder = create_folder_with_package()?;
     let path = path_with(&[
         build_test_programs()?,
         tools::python(&PYTHON, "needed to build the recipes")?,
@@ -67,10 +60,12 @@ pub(crate) fn check() -> TaskResult {
     follow_page(&folder, &path)?;
     let notebook = notebook(&folder.join("jupyter/cell.py"))?;
     write(&folder.join("jupyter/raft.ipynb"), &notebook)?;
+
     for (directory, command) in BUILDS {
         shell(command, &folder.join(directory), &path)?;
     }
     docusaurus(&folder.join("docusaurus"))?;
+
     let mut test = playground::end_to_end(Browser::Chromium)?;
     test.args(["test", "--filter", "every_recipe_shows_a_cluster"]);
     let result = run_command(test.env("RECIPES", "1"));
@@ -81,6 +76,19 @@ pub(crate) fn check() -> TaskResult {
     result
 }
 
+/// Creates the folder of the recipes, with only the npm tarball in it. Returns its absolute path.
+fn create_folder_with_package() -> TaskResult<PathBuf> {
+    let folder =
+        std::path::absolute(Path::new(DIST).join("recipes")).map_err(|error| error.to_string())?;
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
+
+    let package = npm_package::pack(None)?;
+    let copy = folder.join(package.file_name().unwrap_or_default());
+    std::fs::copy(&package, copy).map_err(|error| error.to_string())?;
+    Ok(folder)
+}
+
 /// Runs the page's commands and writes its files, in order.
 fn follow_page(folder: &Path, path: &OsStr) -> TaskResult {
     let page = std::fs::read_to_string(PAGE).map_err(|error| format!("{PAGE}: {error}"))?;
@@ -89,10 +97,12 @@ fn follow_page(folder: &Path, path: &OsStr) -> TaskResult {
         let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else {
             continue;
         };
+
         let mut block = String::new();
         while let Some(Event::Text(text)) = events.next() {
             block.push_str(&text);
         }
+
         match info.split_once(' ') {
             None => {}
             Some(("raft", _)) => write(&folder.join("lesson.raft"), &block)?,
@@ -112,9 +122,8 @@ fn follow_page(folder: &Path, path: &OsStr) -> TaskResult {
 
 fn shell(script: &str, directory: &Path, path: &OsStr) -> TaskResult {
     std::fs::create_dir_all(directory).map_err(|error| error.to_string())?;
-    let mut shell = command("sh");
     run_command(
-        shell
+        command("sh")
             .args(["-ec", script])
             .current_dir(directory)
             .env("PATH", path),
@@ -143,8 +152,10 @@ fn docusaurus(folder: &Path) -> TaskResult {
     let text = std::fs::read_to_string(&settings).map_err(|error| error.to_string())?;
     let here = r#"baseUrl: "/unprotected/recipes/docusaurus/build/""#;
     write(&settings, &text.replace(r#"baseUrl: "/""#, here))?;
+
     write(&folder.join("package.json"), "{ \"private\": true }\n")?;
     run_command(npm_install("install").args(DOCUSAURUS).current_dir(folder))?;
+
     let mut build = command(folder.join("node_modules/.bin/docusaurus"));
     build.env("DOCUSAURUS_DISABLE_TELEMETRY", "1");
     run_command(build.args(["build"]).current_dir(folder))
@@ -153,10 +164,19 @@ fn docusaurus(folder: &Path) -> TaskResult {
 /// Returns a Jupyter notebook whose only cell is the file `cell`.
 fn notebook(cell: &Path) -> TaskResult<String> {
     let source = std::fs::read_to_string(cell).map_err(|error| error.to_string())?;
-    let cell = json!({"cell_type": "code", "id": "raft", "source": source, "metadata": {}, "outputs": [], "execution_count": null});
-    let kernel = json!({"kernelspec": {"name": "python3", "display_name": "Python 3"}});
-    Ok(
-        json!({"cells": [cell], "metadata": kernel, "nbformat": 4, "nbformat_minor": 5})
-            .to_string(),
-    )
+    let cell = json!({
+        "cell_type": "code",
+        "id": "raft",
+        "source": source,
+        "metadata": {},
+        "outputs": [],
+        "execution_count": null,
+    });
+    let notebook = json!({
+        "cells": [cell],
+        "metadata": {"kernelspec": {"name": "python3", "display_name": "Python 3"}},
+        "nbformat": 4,
+        "nbformat_minor": 5,
+    });
+    Ok(notebook.to_string())
 }

@@ -38,6 +38,7 @@ pub(crate) fn check() -> TaskResult {
         return Err("this step needs root to install Slurm and create namespaces".to_owned());
     }
     require(&PROGRAMS)?;
+
     let linters = tools::python(
         &LINTERS,
         "needed to lint the Dockerfile and the Kubernetes Jobs",
@@ -63,14 +64,15 @@ fn lint(linters: &Path) -> TaskResult {
 
 /// Runs the Dockerfile's `RUN` command on the host and returns the binary that it would copy.
 fn build_like_the_dockerfile() -> TaskResult<PathBuf> {
-    let dockerfile = std::fs::read_to_string("deploy/Dockerfile");
-    let dockerfile = dockerfile.map_err(|error| format!("deploy/Dockerfile: {error}"))?;
+    let dockerfile = std::fs::read_to_string("deploy/Dockerfile")
+        .map_err(|error| format!("deploy/Dockerfile: {error}"))?;
     let after = |prefix: &str| {
-        let rest = dockerfile
+        dockerfile
             .lines()
-            .find_map(|line| line.strip_prefix(prefix));
-        rest.ok_or_else(|| format!("deploy/Dockerfile has no line that starts with `{prefix}`"))
+            .find_map(|line| line.strip_prefix(prefix))
+            .ok_or_else(|| format!("deploy/Dockerfile has no line that starts with `{prefix}`"))
     };
+
     run(command("sh").args(["-c", after("RUN ")?]))?;
     let source = after("COPY --from=build /src/target/")?.split(' ').next();
     Ok(target(source.unwrap_or_default()))
@@ -82,6 +84,7 @@ fn run_sandboxed(binary: &Path, python: PathBuf, work: &Path) -> TaskResult {
     std::fs::create_dir_all(&bin)
         .and_then(|()| std::fs::copy(binary, bin.join("raftworks")))
         .map_err(|error| format!("cannot copy {}: {error}", binary.display()))?;
+
     let mut test = command("timeout");
     test.args(["--foreground", "--signal=KILL", TIMEOUT, "unshare"]);
     test.args(["--pid", "--mount-proc", "--net", "--uts", "--kill-child"]);

@@ -26,6 +26,7 @@ pub(crate) fn check() -> TaskResult {
         let graph = ImportGraph::read(&root)?;
         cycles.extend(graph.cycles().iter().map(Cycle::to_string));
     }
+
     if cycles.is_empty() {
         return Ok(());
     }
@@ -37,11 +38,13 @@ fn crate_roots() -> TaskResult<Vec<PathBuf>> {
     let mut command = cargo(&["metadata", "--format-version", "1", "--no-deps"]);
     let text = output(&mut command).ok_or("cargo metadata failed")?;
     let metadata: Value = serde_json::from_str(&text).map_err(|error| error.to_string())?;
+
     let mut roots = Vec::new();
     for package in metadata["packages"].as_array().into_iter().flatten() {
         if package["name"] == EXEMPT_CRATE {
             continue;
         }
+
         let manifest = Path::new(package["manifest_path"].as_str().unwrap_or_default());
         // In a package that has both, the modules belong to the library.
         let candidates = ["src/lib.rs", "src/main.rs"].map(|file| manifest.with_file_name(file));
@@ -88,6 +91,7 @@ impl ImportGraph {
         let mut graph = ImportGraph::new(&read_tokens(root)?);
         let folder = root.parent().unwrap_or(root);
         let workspace = std::env::current_dir().map_err(|error| error.to_string())?;
+
         for file in files_in(folder)? {
             if let Some(module) = module_path(file.strip_prefix(folder).unwrap_or(&file)) {
                 let name = file.strip_prefix(&workspace).unwrap_or(&file);
@@ -104,11 +108,13 @@ impl ImportGraph {
             let Some(first) = path.segments.first() else {
                 continue;
             };
+
             // An item of the root or of another crate imports nothing here, so it closes no cycle.
             let to = self.root_names.get(first).unwrap_or(first);
             if to == from || self.imports_of(from).any(|import| import.to == *to) {
                 continue;
             }
+
             self.imports.push(Import {
                 from: from.clone(),
                 to: to.clone(),
@@ -118,8 +124,9 @@ impl ImportGraph {
     }
 
     fn imports_of(&self, module: &str) -> impl Iterator<Item = &Import> {
-        let imports = self.imports.iter();
-        imports.filter(move |import| import.from == module)
+        self.imports
+            .iter()
+            .filter(move |import| import.from == module)
     }
 
     /// Returns a shortest cycle through each module that is on one, unless an earlier cycle already
@@ -187,11 +194,14 @@ fn module_path(file: &Path) -> Option<Vec<String>> {
     if file.extension()? != "rs" {
         return None;
     }
-    let path = file.with_extension("");
-    let segments = path.iter().filter(|segment| *segment != "mod");
-    let module: Vec<String> = segments
+
+    let module: Vec<String> = file
+        .with_extension("")
+        .iter()
+        .filter(|segment| *segment != "mod")
         .map(|segment| segment.display().to_string())
         .collect();
+
     // A top-level `tests` is checked like any other module, because in `e2e` it is one.
     let (top_level, nested) = module.split_first()?;
     if top_level == "lib" || top_level == "main" || nested.iter().any(|name| name == "tests") {
@@ -237,6 +247,7 @@ fn expand_path(tokens: &[TokenTree], mut segments: Vec<String>) -> Vec<ExpandedP
             .flat_map(|branch| expand_path(branch, segments.clone()))
             .collect();
     }
+
     match first.to_string().as_str() {
         "crate" => segments.clear(),
         "super" => drop(segments.pop()),
@@ -246,6 +257,7 @@ fn expand_path(tokens: &[TokenTree], mut segments: Vec<String>) -> Vec<ExpandedP
     if let Some(rest) = strip_separator(rest) {
         return expand_path(rest, segments);
     }
+
     let name = match rest {
         [keyword, alias, ..] if is_ident(keyword, "as") => alias.to_string(),
         _ => segments.last().cloned().unwrap_or_default(),
@@ -283,14 +295,16 @@ fn strip_separator(tokens: &[TokenTree]) -> Option<&[TokenTree]> {
 }
 
 fn read_tokens(file: &Path) -> TaskResult<Vec<TokenTree>> {
-    let source = std::fs::read_to_string(file).map_err(|error| error.to_string());
-    let tokens = source.and_then(|source| tokenize(&source));
-    tokens.map_err(|error| format!("{}: {error}", file.display()))
+    std::fs::read_to_string(file)
+        .map_err(|error| error.to_string())
+        .and_then(|source| tokenize(&source))
+        .map_err(|error| format!("{}: {error}", file.display()))
 }
 
 fn tokenize(source: &str) -> Result<Vec<TokenTree>, String> {
-    let stream = source.parse::<TokenStream>();
-    let stream = stream.map_err(|error| error.to_string())?;
+    let stream = source
+        .parse::<TokenStream>()
+        .map_err(|error| error.to_string())?;
     Ok(stream.into_iter().collect())
 }
 

@@ -33,6 +33,7 @@ impl Registry for DefaultRegistry {
         // `cargo xtask campaign --only crates` has already built every crate from its package.
         let mut command = cargo(&["publish", "--locked", "--no-verify"]);
         command.args(names.iter().flat_map(|name| ["--package", name]));
+
         println!("$ {}", format_command(&command));
         let result = command.output().map_err(|error| error.to_string())?;
         let messages = String::from_utf8_lossy(&result.stderr).into_owned();
@@ -49,7 +50,7 @@ impl Registry for DefaultRegistry {
     }
 }
 
-/// Publishes the crates that the registry does not have yet, so that it can be run again after a failure.
+/// Publishes the crates that the registry does not have yet. After a failure, a second run resumes.
 pub(crate) fn run() -> TaskResult {
     publish_missing(&mut DefaultRegistry, &published_crates()?)
 }
@@ -57,11 +58,15 @@ pub(crate) fn run() -> TaskResult {
 fn publish_missing(registry: &mut impl Registry, crates: &[String]) -> TaskResult {
     // Each wait admits at least one crate.
     for _ in 0..=crates.len() {
-        let names = crates.iter().map(String::as_str);
-        let missing: Vec<&str> = names.filter(|name| !registry.has(name)).collect();
+        let missing: Vec<&str> = crates
+            .iter()
+            .map(String::as_str)
+            .filter(|name| !registry.has(name))
+            .collect();
         if missing.is_empty() {
             return Ok(());
         }
+
         match registry.publish(&missing) {
             Err(messages) if messages.contains("429 Too Many Requests") => registry.wait(),
             outcome => return outcome,
@@ -132,6 +137,7 @@ mod tests {
         };
         let outcome = publish_missing(&mut registry, &names());
         assert_eq!((outcome, registry.waits), (Err("status 500".to_owned()), 0));
+
         registry.broken = None;
         assert_eq!(publish_missing(&mut registry, &names()), Ok(()));
         assert_eq!(registry.crates, names());

@@ -26,6 +26,7 @@ pub(crate) fn package_crates() -> TaskResult {
     // caches them by that path and their version. Reusing a path would verify stale code.
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
     let folder = target(format!("package-{}", now.unwrap_or_default().as_secs()));
+
     let mut package = package_command(&members);
     package.arg("--target-dir").arg(&folder);
     let outcome = run(package.env("CARGO_PROFILE_DEV_DEBUG", "0"));
@@ -50,10 +51,7 @@ pub(crate) fn test_packaged_core() -> TaskResult {
 
 /// Runs only the digest tests, since no other result could differ in a release build.
 pub(crate) fn test_optimized_digests() -> TaskResult {
-    run(&mut cargo(&[
-        "test",
-        "--quiet",
-        "--release",
+    run(cargo(&["test", "--quiet", "--release"]).args([
         "--package",
         "raftworks-scenario",
         "--test",
@@ -76,6 +74,7 @@ fn check_no_warnings(members: &[Member]) -> TaskResult {
     package.args(["--no-verify", "--color", "never"]);
     let packaged = package.output().map_err(|error| error.to_string())?;
     let messages = String::from_utf8_lossy(&packaged.stderr);
+
     // Cargo also warns about each test that a manifest excludes on purpose.
     let is_problem =
         |line: &str| line.starts_with("warning") && !line.starts_with("warning: ignoring test `");
@@ -99,9 +98,10 @@ struct Member {
 }
 
 fn members() -> TaskResult<Vec<Member>> {
-    let mut metadata = cargo(&["metadata", "--no-deps", "--format-version", "1"]);
-    let text = output(&mut metadata).ok_or("cargo metadata failed")?;
-    let metadata: Value = serde_json::from_str(&text).map_err(|error| error.to_string())?;
+    let mut command = cargo(&["metadata", "--no-deps", "--format-version", "1"]);
+    let json = output(&mut command).ok_or("cargo metadata failed")?;
+    let metadata: Value = serde_json::from_str(&json).map_err(|error| error.to_string())?;
+
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let packages = metadata["packages"].as_array().into_iter().flatten();
     let members = packages.map(|package| Member {
@@ -124,11 +124,12 @@ fn check_self_contained(member: &Member) -> TaskResult {
     let mut list = cargo(&["package", "--list", "--allow-dirty", "--package"]);
     list.arg(&member.name);
     let files = output(&mut list).ok_or_else(|| format!("failed: {}", format_command(&list)))?;
+
     let is_rust = |file: &&Path| file.extension().is_some_and(|extension| extension == "rs");
     for file in files.lines().map(Path::new).filter(is_rust) {
         let path = Path::new(&member.manifest).with_file_name(file);
-        let source = std::fs::read_to_string(&path);
-        let source = source.map_err(|error| format!("{}: {error}", path.display()))?;
+        let source = std::fs::read_to_string(&path)
+            .map_err(|error| format!("{}: {error}", path.display()))?;
         if let Some(index) = source.lines().position(|line| leaves_crate(file, line)) {
             return Err(format!(
                 "{}:{}: refers to a file outside the package {}\n\
@@ -144,6 +145,7 @@ fn check_self_contained(member: &Member) -> TaskResult {
 
 /// Returns whether a line of `file` (relative to its crate) names a path outside the crate.
 fn leaves_crate(file: &Path, line: &str) -> bool {
+    // `CARGO_MANIFEST_DIR` is the crate's folder, but an include is relative to `file`.
     let depth = if line.contains("CARGO_MANIFEST_DIR") {
         0
     } else if line.contains("include_str!") || line.contains("include_bytes!") {

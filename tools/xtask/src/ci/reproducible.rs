@@ -10,7 +10,9 @@ use crate::workspace::target;
 
 /// Builds two clones of the last commit in different folders, and compares the results.
 pub(crate) fn check() -> TaskResult {
-    let (first, second) = (build("first")?, build("second-clone")?);
+    let first = build("first")?;
+    let second = build("second-clone")?;
+
     let names = first
         .keys()
         .chain(second.keys().filter(|name| !first.contains_key(*name)));
@@ -20,6 +22,7 @@ pub(crate) fn check() -> TaskResult {
     if !different.is_empty() {
         return Err(format!("two clean builds differ in {different:?}"));
     }
+
     println!("Two clean builds are identical: {} files.", first.len());
     Ok(())
 }
@@ -29,13 +32,16 @@ fn build(name: &str) -> TaskResult<BTreeMap<PathBuf, Vec<u8>>> {
     let clone = target("reproducible").join(name);
     let _ = std::fs::remove_dir_all(&clone);
     run(command("git").args(["clone", "--quiet", "."]).arg(&clone))?;
+
     run(cargo(&["xtask", "build"])
         .current_dir(&clone)
         .env("CARGO_TARGET_DIR", clone.join("target")))?;
+
     let dist = clone.join(DIST);
-    let read = |file: PathBuf| {
+    let mut contents = BTreeMap::new();
+    for file in files_in(&dist)? {
         let bytes = std::fs::read(&file).map_err(|error| format!("{}: {error}", file.display()))?;
-        Ok((file.strip_prefix(&dist).unwrap_or(&file).to_owned(), bytes))
-    };
-    files_in(&dist)?.into_iter().map(read).collect()
+        contents.insert(file.strip_prefix(&dist).unwrap_or(&file).to_owned(), bytes);
+    }
+    Ok(contents)
 }

@@ -17,15 +17,13 @@ pub(crate) fn rustfmt() -> TaskResult {
 
 /// Checks the formatting of style sheets, scripts and JSON files.
 pub(crate) fn prettier() -> TaskResult {
-    let mut prettier = command(tools::prettier()?);
-    run(prettier.args(["--check", "**/*.{css,js,mjs,ts,tsx,json}"]))
+    run(command(tools::prettier()?).args(["--check", "**/*.{css,js,mjs,ts,tsx,json}"]))
         .map_err(|error| format!("{error}\nTo format the files, replace --check with --write."))
 }
 
 /// Lints JavaScript and TypeScript.
 pub(crate) fn oxlint() -> TaskResult {
-    let mut oxlint = command(tools::oxlint()?);
-    run(oxlint.args(["--deny-warnings", "--ignore-path", ".prettierignore"]))
+    run(command(tools::oxlint()?).args(["--deny-warnings", "--ignore-path", ".prettierignore"]))
 }
 
 /// Lints Python, and checks its formatting.
@@ -38,8 +36,8 @@ pub(crate) fn ruff() -> TaskResult {
 /// Checks the formatting of Go.
 pub(crate) fn gofmt() -> TaskResult {
     // `gofmt` lists the files that it would change, but still succeeds.
-    let files = output(command("gofmt").args(["-l", "adapters", "crates"]));
-    let files = files.ok_or("failed: gofmt -l adapters crates")?;
+    let files = output(command("gofmt").args(["-l", "adapters", "crates"]))
+        .ok_or("failed: gofmt -l adapters crates")?;
     if !files.is_empty() {
         return Err(format!("run `gofmt -w` on these files:\n{files}"));
     }
@@ -50,39 +48,19 @@ pub(crate) fn gofmt() -> TaskResult {
 pub(crate) fn clippy() -> TaskResult {
     tools::rustup("component", "clippy", "needed to run the lints")?;
     tools::wasm_target()?;
-    run(&mut cargo(&[
-        "clippy",
-        "--workspace",
-        "--all-targets",
-        "--quiet",
-        "--",
-        "-D",
-        "warnings",
-    ]))?;
-    let for_page = [
-        "clippy",
-        "--package",
-        "raftworks-web",
-        "--all-targets",
-        "--target",
-        tools::WASM,
-    ];
-    run(cargo(&for_page).args(["--quiet", "--", "-D", "warnings"]))
+
+    let deny_warnings = ["--quiet", "--", "-D", "warnings"];
+    run(cargo(&["clippy", "--workspace", "--all-targets"]).args(deny_warnings))?;
+    run(cargo(&["clippy", "--package", "raftworks-web"])
+        .args(["--all-targets", "--target", tools::WASM])
+        .args(deny_warnings))
 }
 
 /// Builds the API documentation with warnings denied.
 pub(crate) fn docs() -> TaskResult {
-    let docs = [
-        "doc",
-        "--workspace",
-        "--no-deps",
-        "--quiet",
-        "--exclude",
-        "xtask",
-        "--exclude",
-        "e2e",
-    ];
-    run(cargo(&docs).env("RUSTDOCFLAGS", "-D warnings"))
+    run(cargo(&["doc", "--workspace", "--no-deps", "--quiet"])
+        .args(["--exclude", "xtask", "--exclude", "e2e"])
+        .env("RUSTDOCFLAGS", "-D warnings"))
 }
 
 /// Checks the formatting of `bench/`, which is a separate workspace.

@@ -8,18 +8,16 @@ use pulldown_cmark::{Event, Options, Parser};
 use crate::TaskResult;
 use crate::process::{command, output};
 
-/// Returns the markers that must not be committed. They are split up so that this file passes the
-/// check.
-fn forbidden_words() -> Vec<String> {
-    let words = [
-        ("todo", "!"),
-        ("unimplemented", "!"),
-        ("dbg", "!"),
-        ("FIX", "ME"),
-        ("XX", "X"),
-    ];
-    words.iter().map(|(a, b)| format!("{a}{b}")).collect()
-}
+/// Markers that must not be committed. They are split up so that this file passes the check.
+const FORBIDDEN_WORDS: [&str; 5] = [
+    concat!("todo", "!"),
+    concat!("unimplemented", "!"),
+    concat!("dbg", "!"),
+    concat!("FIX", "ME"),
+    concat!("XX", "X"),
+];
+
+const HOME_DIRECTORIES: [&str; 3] = ["/home/", "/root/", "/Users/"];
 
 /// The code whose results must be the same on every machine.
 const DETERMINISTIC_SOURCES: [&str; 5] = [
@@ -38,17 +36,15 @@ pub(crate) fn check() -> TaskResult {
     let mut list = command("git");
     list.args(["ls-files", "--cached", "--others", "--exclude-standard"]);
     let files = output(&mut list).ok_or("failed to list files with git")?;
-    let existing: Vec<&str> = files
-        .lines()
-        .filter(|file| Path::new(file).is_file())
-        .collect();
+
     let mut problems = Vec::new();
-    for file in existing {
+    for file in files.lines().filter(|file| Path::new(file).is_file()) {
         let Ok(text) = std::fs::read_to_string(file) else {
             continue;
         };
         check_file(file, &text, &mut problems);
     }
+
     if problems.is_empty() {
         println!("tidy: {} files", files.lines().count());
         return Ok(());
@@ -59,12 +55,16 @@ pub(crate) fn check() -> TaskResult {
 /// Returns whether `file` is a test that is missing from both the adjacent `all.rs` and the crate's
 /// manifest, and so never runs.
 fn is_unregistered_test(file: &Path) -> bool {
-    let folder = file.parent().filter(|_| file.ends_with("main.rs"));
-    let file = folder.unwrap_or(file);
+    // The test in `NAME/main.rs` is named after its folder.
+    let file = match file.parent() {
+        Some(folder) if file.ends_with("main.rs") => folder,
+        _ => file,
+    };
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
+
     let lacks = |other: &str, line: String| {
-        let text = std::fs::read_to_string(file.with_file_name(other));
-        text.is_ok_and(|text| !text.lines().any(|other_line| other_line == line))
+        std::fs::read_to_string(file.with_file_name(other))
+            .is_ok_and(|text| !text.lines().any(|other_line| other_line == line))
     };
     lacks("all.rs", format!("mod {name};")) && lacks("../Cargo.toml", format!("name = \"{name}\""))
 }
@@ -81,13 +81,21 @@ fn check_copies(text: &str, report: &mut impl FnMut(usize, String)) {
                 "a code host cannot show an include; copy the file".to_owned(),
             );
         }
-        let path = line.strip_prefix("<!-- Copy of ");
-        let Some(path) = path.and_then(|rest| rest.strip_suffix(" -->")) else {
+
+        let Some(path) = line
+            .strip_prefix("<!-- Copy of ")
+            .and_then(|rest| rest.strip_suffix(" -->"))
+        else {
             continue;
         };
-        let rest = lines.by_ref().map(|(line, _)| line);
-        let block = rest.skip_while(|line| !line.starts_with("```")).skip(1);
-        let copy: Vec<&str> = block.take_while(|line| *line != "```").collect();
+        let copy: Vec<&str> = lines
+            .by_ref()
+            .map(|(line, _)| line)
+            .skip_while(|line| !line.starts_with("```"))
+            .skip(1)
+            .take_while(|line| *line != "```")
+            .collect();
+
         let original = std::fs::read_to_string(path).unwrap_or_default();
         if copy.is_empty() || !original.lines().collect::<Vec<_>>().ends_with(&copy) {
             report(number, format!("the code block differs from {path}"));
@@ -107,62 +115,60 @@ fn wrapped_lines(markdown: &str) -> Vec<usize> {
 fn check_file(file: &str, text: &str, problems: &mut Vec<String>) {
     let mut report =
         |line: usize, message: String| problems.push(format!("{file}:{line}: {message}"));
+    let extension = Path::new(file).extension();
+    let is_rust = extension == Some("rs".as_ref());
+
     if file.starts_with("docs/") {
         check_copies(text, &mut report);
     }
-    if Path::new(file).extension() == Some("md".as_ref()) {
+    if extension == Some("md".as_ref()) {
         for line in wrapped_lines(text) {
             report(line, "write each paragraph on one line".to_owned());
         }
     }
-    let is_rust = Path::new(file)
-        .extension()
-        .is_some_and(|extension| extension == "rs");
+
     for (line, number) in text.lines().zip(1..) {
-        if ["/home/", "/root/", "/Users/"]
-            .iter()
-            .any(|home| line.contains(home))
-            && !file.ends_with("tidy.rs")
-        {
+        // This file has to spell out the directories that it looks for.
+        if HOME_DIRECTORIES.iter().any(|home| line.contains(home)) && !file.ends_with("tidy.rs") {
             report(
                 number,
                 "contains an absolute path to a home directory".to_owned(),
             );
         }
-        if !is_rust {
-            continue;
-        }
-        for word in forbidden_words()
-            .iter()
-            .filter(|word| line.contains(word.as_str()))
-        {
-            report(number, format!("`{word}` must not be committed"));
-        }
-        let must_be_deterministic = DETERMINISTIC_SOURCES
-            .iter()
-            .any(|prefix| file.starts_with(prefix));
-        for word in NONDETERMINISTIC
-            .iter()
-            .filter(|word| must_be_deterministic && line.contains(**word))
-        {
-            report(
-                number,
-                format!("`{word}` is nondeterministic and not allowed in this crate"),
-            );
+        if is_rust {
+            check_rust_line(file, line, |message| report(number, message));
         }
     }
-    if is_rust {
-        if !text.starts_with("//!") {
-            report(
-                1,
-                "missing module documentation (`//!`) at the top of the file".to_owned(),
-            );
+
+    if is_rust && !text.starts_with("//!") {
+        report(
+            1,
+            "missing module documentation (`//!`) at the top of the file".to_owned(),
+        );
+    }
+    if is_rust && is_unregistered_test(Path::new(file)) {
+        report(
+            1,
+            "test file is not listed in all.rs, so it never runs".to_owned(),
+        );
+    }
+}
+
+fn check_rust_line(file: &str, line: &str, mut report: impl FnMut(String)) {
+    for word in FORBIDDEN_WORDS {
+        if line.contains(word) {
+            report(format!("`{word}` must not be committed"));
         }
-        if is_unregistered_test(Path::new(file)) {
-            report(
-                1,
-                "test file is not listed in all.rs, so it never runs".to_owned(),
-            );
+    }
+
+    let must_be_deterministic = DETERMINISTIC_SOURCES
+        .iter()
+        .any(|prefix| file.starts_with(prefix));
+    for word in NONDETERMINISTIC {
+        if must_be_deterministic && line.contains(word) {
+            report(format!(
+                "`{word}` is nondeterministic and not allowed in this crate"
+            ));
         }
     }
 }
@@ -187,6 +193,7 @@ mod tests {
         let original = std::fs::read_to_string("Cargo.toml").unwrap();
         let page =
             |code: &str| format!("Text\n<!-- Copy of Cargo.toml -->\n\n```toml\n{code}```\n");
+
         assert_eq!(lines_with_problems(&page(&original)), [0; 0]);
         assert_eq!(
             lines_with_problems(&page(&original.replace("name", "title"))),

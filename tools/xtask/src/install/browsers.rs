@@ -66,6 +66,7 @@ fn geckodriver() -> TaskResult<PathBuf> {
     if let Ok(driver) = find_driver("geckodriver") {
         return Ok(driver);
     }
+
     let reason = "needed for the Firefox tests";
     let folder = install_crate(
         "geckodriver",
@@ -78,6 +79,7 @@ fn geckodriver() -> TaskResult<PathBuf> {
 }
 
 fn find_driver(program: &str) -> TaskResult<PathBuf> {
-    let driver = Host::current().find(&[program]);
-    driver.ok_or_else(|| format!("cannot find {program} in PATH"))
+    Host::current()
+        .find(&[program])
+        .ok_or_else(|| format!("cannot find {program} in PATH"))
 }

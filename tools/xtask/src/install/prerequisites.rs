@@ -150,6 +150,7 @@ impl Host {
             folders.push("/Applications".into());
             folders.extend(std::env::home_dir().map(|home| home.join("Applications")));
         }
+
         let is_root = output(command("id").arg("-u")).is_some_and(|id| id.trim() == "0");
         Host {
             folders,
@@ -161,8 +162,11 @@ impl Host {
     /// Returns the first of these paths that exists.
     pub(crate) fn find(&self, paths: &[&str]) -> Option<PathBuf> {
         let in_folders = |path| self.folders.iter().map(move |folder| folder.join(path));
-        let mut files = paths.iter().map(Path::new).flat_map(in_folders);
-        files.find(|file| file.is_file())
+        paths
+            .iter()
+            .map(Path::new)
+            .flat_map(in_folders)
+            .find(|file| file.is_file())
     }
 
     /// Installs the missing prerequisites if possible, and returns those that are still missing.
@@ -172,6 +176,7 @@ impl Host {
             .iter()
             .filter_map(|prerequisite| prerequisite.debian_package())
             .collect();
+
         if !packages.is_empty()
             && self.can_use_apt()
             && let Err(error) = apt_install(&packages)
@@ -204,6 +209,7 @@ impl Host {
                 );
             }
         };
+
         if self.is_macos {
             return format!("{name} is missing; {macos_help}");
         }
@@ -246,6 +252,7 @@ fn apt_install(packages: &[&str]) -> TaskResult {
         apt_get.env("DEBIAN_FRONTEND", "noninteractive");
         apt_get
     };
+
     run(apt_get().arg("update"))?;
     run(apt_get()
         .args(["install", "--yes", "--no-install-recommends"])

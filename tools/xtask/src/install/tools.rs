@@ -27,11 +27,11 @@ const RUFF: &str = "ruff==0.17.8";
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
 fn cache_dir() -> TaskResult<PathBuf> {
-    let base = std::env::var_os("XDG_CACHE_HOME").filter(|base| !base.is_empty());
-    let base = base.map(PathBuf::from);
-    let home = || std::env::var_os("HOME").map(|home| Path::new(&home).join(".cache"));
-    let base = base.or_else(home);
-    let base = base.ok_or("cannot find a cache directory for tools; set XDG_CACHE_HOME")?;
+    let base = std::env::var_os("XDG_CACHE_HOME")
+        .filter(|base| !base.is_empty())
+        .map(PathBuf::from)
+        .or_else(|| std::env::var_os("HOME").map(|home| Path::new(&home).join(".cache")))
+        .ok_or("cannot find a cache directory for tools; set XDG_CACHE_HOME")?;
     Ok(base.join("raftworks"))
 }
 
@@ -125,6 +125,7 @@ pub(crate) fn rustup(kind: &str, name: &str, reason: &str) -> TaskResult {
     if installed.lines().any(|line| line.starts_with(name)) {
         return Ok(());
     }
+
     println!("Adding the {kind} {name}: {reason}.");
     run(command("rustup").args([kind, "add", name]))
 }
@@ -132,6 +133,7 @@ pub(crate) fn rustup(kind: &str, name: &str, reason: &str) -> TaskResult {
 /// Installs the WebAssembly target if it is missing, and checks that the compiler has it.
 pub(crate) fn wasm_target() -> TaskResult {
     rustup("target", WASM, "needed to build the playground")?;
+
     let folder = output(command("rustc").args(["--print", "target-libdir", "--target", WASM]));
     if folder.is_some_and(|folder| Path::new(folder.trim()).is_dir()) {
         return Ok(());
@@ -149,13 +151,18 @@ pub(crate) fn npm_package(name: &str, version: &str, reason: &str) -> Option<Pat
     if folder.join(name).is_dir() {
         return Some(folder);
     }
+
     output(command("npm").arg("--version"))?;
     println!("Installing {name} {version}: {reason}.");
+
     let mut npm = npm_install("install");
     npm.arg("--prefix").arg(&root);
     npm.arg(format!("{name}@{version}"));
-    let installed = run(&mut npm).inspect_err(|error| println!("{error}"));
-    installed.ok().map(|()| folder)
+    if let Err(error) = run(&mut npm) {
+        println!("{error}");
+        return None;
+    }
+    Some(folder)
 }
 
 /// Installs Python packages into a cached virtual environment, and returns its `bin` directory.
@@ -163,15 +170,17 @@ pub(crate) fn python(packages: &[&str], reason: &str) -> TaskResult<PathBuf> {
     let name = packages.join("-").replace("==", "-");
     let root = cache_dir()?.join(format!("python-{name}"));
     let folder = root.join("bin");
+
+    // This marker is written last, so that an interrupted installation is repeated.
     let done = root.join("done");
     if done.is_file() {
         return Ok(folder);
     }
+
     println!("Installing {}: {reason}.", packages.join(", "));
     require(&[PythonVenv])?;
     run(command("python3").args(["-m", "venv"]).arg(&root))?;
-    let mut install = command(folder.join("python"));
-    run(install
+    run(command(folder.join("python"))
         .args(["-m", "pip", "install", "--quiet"])
         .args(packages))?;
     std::fs::write(&done, "").map_err(|error| error.to_string())?;
@@ -196,23 +205,23 @@ pub(crate) fn esbuild() -> Option<PathBuf> {
 /// Installs the axe accessibility checker, and returns the path of its script.
 pub(crate) fn axe() -> TaskResult<PathBuf> {
     let reason = "needed for the accessibility tests";
-    let folder = npm_package("axe-core", AXE, reason);
-    let folder = folder.ok_or("the accessibility tests need npm; install Node and try again")?;
+    let folder = npm_package("axe-core", AXE, reason)
+        .ok_or("the accessibility tests need npm; install Node and try again")?;
     Ok(folder.join("axe-core").join("axe.min.js"))
 }
 
 /// Installs Prettier, and returns the path of its program.
 pub(crate) fn prettier() -> TaskResult<PathBuf> {
-    let folder = npm_package("prettier", PRETTIER, "needed to check formatting");
-    Ok(folder
-        .ok_or("cannot install Prettier")?
-        .join(".bin/prettier"))
+    let folder = npm_package("prettier", PRETTIER, "needed to check formatting")
+        .ok_or("cannot install Prettier")?;
+    Ok(folder.join(".bin/prettier"))
 }
 
 /// Installs Oxlint, and returns the path of its program.
 pub(crate) fn oxlint() -> TaskResult<PathBuf> {
-    let folder = npm_package("oxlint", OXLINT, "needed to lint JavaScript");
-    Ok(folder.ok_or("cannot install Oxlint")?.join(".bin/oxlint"))
+    let folder = npm_package("oxlint", OXLINT, "needed to lint JavaScript")
+        .ok_or("cannot install Oxlint")?;
+    Ok(folder.join(".bin/oxlint"))
 }
 
 /// Installs Ruff, and returns the path of its program.
@@ -229,9 +238,10 @@ pub(crate) fn mdbook() -> TaskResult<PathBuf> {
 fn splitter() -> Option<PathBuf> {
     let reason = "needed for code splitting";
     let options = ["--locked", "--features", "build-binary"];
-    let (name, binary) = ("wasm_split_cli_support", "wasm-split-cli");
-    let folder = install_crate(name, SPLITTER, binary, reason, &options);
-    folder.inspect_err(|error| println!("{error}")).ok()
+    let name = "wasm_split_cli_support";
+    install_crate(name, SPLITTER, "wasm-split-cli", reason, &options)
+        .inspect_err(|error| println!("{error}"))
+        .ok()
 }
 
 /// Installs lychee with pip or, failing that, with Cargo. Returns a `PATH` that has it.
@@ -275,19 +285,24 @@ pub(crate) fn for_wasm_tests() -> TaskResult<PathBuf> {
 
 /// Installs the tools for building the playground. `optimized` adds the minifiers and the splitter.
 pub(crate) fn for_playground(optimized: bool) -> TaskResult<BuildTools> {
-    let bindgen = for_wasm_tests()?;
-    let trunk = install_pinned(&pinned::TRUNK)?;
-    let wasm_opt = || npm_tool("binaryen", BINARYEN, "wasm-opt");
-    let wasm_opt = optimized.then(wasm_opt).flatten();
-    let esbuild = optimized.then(esbuild).flatten();
-    let splitter = if optimized { splitter() } else { None };
-    let (has_wasm_opt, has_esbuild) = (wasm_opt.is_some(), esbuild.is_some());
-    let optional = [wasm_opt, esbuild, splitter.clone()].into_iter().flatten();
-    let folders: Vec<PathBuf> = [bindgen, trunk].into_iter().chain(optional).collect();
+    let mut folders = vec![for_wasm_tests()?, install_pinned(&pinned::TRUNK)?];
+
+    let mut wasm_opt_folder = None;
+    let mut esbuild_folder = None;
+    let mut splitter_folder = None;
+    if optimized {
+        wasm_opt_folder = npm_tool("binaryen", BINARYEN, "wasm-opt");
+        esbuild_folder = esbuild();
+        splitter_folder = splitter();
+    }
+    folders.extend(wasm_opt_folder.clone());
+    folders.extend(esbuild_folder.clone());
+    folders.extend(splitter_folder.clone());
+
     Ok(BuildTools {
         path: path_with(&folders)?,
-        wasm_opt: has_wasm_opt,
-        esbuild: has_esbuild,
-        splitter: splitter.is_some(),
+        wasm_opt: wasm_opt_folder.is_some(),
+        esbuild: esbuild_folder.is_some(),
+        splitter: splitter_folder.is_some(),
     })
 }

@@ -36,10 +36,13 @@ const ARCHIVES: [(&str, &str); 4] = [
 /// download fails.
 pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
     let host = host_triple().unwrap_or_default();
-    let archive = ARCHIVES.iter().find(|(triple, _)| *triple == host);
-    let Some((_, digest)) = archive.filter(|_| (name, version) == ("trunk", TRUNK)) else {
+    let Some((_, digest)) = ARCHIVES.iter().find(|(triple, _)| *triple == host) else {
         return false;
     };
+    if name != "trunk" || version != TRUNK {
+        return false;
+    }
+
     let releases = "https://github.com/trunk-rs/trunk/releases/download";
     let url = format!("{releases}/v{version}/trunk-{host}.tar.gz");
     download(&url).is_some_and(|archive| unpack(&archive, digest, folder))
@@ -75,13 +78,11 @@ fn unpack(archive: &[u8], digest: &str, folder: &Path) -> bool {
 }
 
 fn sha256(bytes: &[u8]) -> String {
-    let digits = |mut text: String, byte: u8| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    };
-    Sha256::digest(bytes)
-        .into_iter()
-        .fold(String::new(), digits)
+    let mut hex = String::new();
+    for byte in Sha256::digest(bytes) {
+        let _ = write!(hex, "{byte:02x}");
+    }
+    hex
 }
 
 #[cfg(test)]
@@ -105,6 +106,7 @@ mod tests {
         let bin = folder.join("bin");
         assert!(!unpack(&archive, ARCHIVES[0].1, &bin));
         assert!(!bin.exists());
+
         assert!(unpack(&archive, &sha256(&archive), &bin));
         assert_eq!(
             std::fs::read_to_string(bin.join("tool")).unwrap(),

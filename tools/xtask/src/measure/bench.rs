@@ -46,14 +46,10 @@ pub(crate) fn run(arguments: &BenchArguments) -> TaskResult {
 
 /// Runs the benchmarks whose results `docs/benchmarks.md` quotes.
 fn run_benchmarks() -> TaskResult {
-    let mut events = cargo(&[
-        "run",
-        "--profile=dist",
-        "--quiet",
-        "--package",
-        "raftworks-scenario",
-    ]);
-    run_command(events.args(["--example", "events"]))?;
+    let mut events = cargo(&["run", "--profile=dist", "--quiet"]);
+    events.args(["--package", "raftworks-scenario", "--example", "events"]);
+    run_command(&mut events)?;
+
     playground::build()?;
     size::print()?;
     run_command(playground::end_to_end(Browser::Chromium)?.arg("figures"))?;
@@ -81,6 +77,7 @@ pub(crate) fn compile() -> TaskResult {
     for suite in ["--subtle", "--unseen"] {
         mutants::handwritten(&[suite.to_owned(), "--list".to_owned()])?;
     }
+
     let mut check = cargo(&["check", "--workspace", "--quiet"]);
     check.args(["--manifest-path", "tools/bench/Cargo.toml"]);
     check.arg("--target-dir").arg(target("bench-simulators"));

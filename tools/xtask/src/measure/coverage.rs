@@ -7,8 +7,8 @@ use crate::process::{command, run};
 const CARGO_LLVM_COV: &str = "0.8.5";
 const OTHER_CRATES: &str = "/(crates|scenarios|fuzzer|registry|rustc|rustlib)/";
 
-/// Fuzzes `COVERAGE_SEEDS` seeds (3,000 by default), then prints the line coverage of each file of the
-/// core and the lines that were not reached.
+/// Fuzzes `COVERAGE_SEEDS` seeds (3,000 by default), then prints the line coverage of each file of
+/// the core and the lines that were not reached.
 pub(crate) fn measure() -> TaskResult {
     let reason = "needed to measure coverage";
     // `cargo llvm-cov` takes the LLVM tools from these variables, or else from rustup.
@@ -17,15 +17,11 @@ pub(crate) fn measure() -> TaskResult {
     }
     let name = "cargo-llvm-cov";
     let folder = tools::install_crate(name, CARGO_LLVM_COV, name, reason, &["--locked"])?;
+
     let seeds = std::env::var("COVERAGE_SEEDS").unwrap_or_else(|_| "3000".to_owned());
     let mut command = command(folder.join(name));
-    command.args([
-        "llvm-cov",
-        "run",
-        "--show-missing-lines",
-        "--package",
-        "fuzzer",
-    ]);
+    command.args(["llvm-cov", "run", "--show-missing-lines"]);
+    command.args(["--package", "fuzzer"]);
     command.args(["--manifest-path", "tools/bench/Cargo.toml"]);
     // Instrument every crate, because the core's generic code is compiled into the simulator.
     command.args(["--no-rustc-wrapper", "--no-default-ignore-filename-regex"]);

@@ -46,14 +46,18 @@ pub(crate) fn run(arguments: &MutantsArguments) -> TaskResult {
     if !arguments.subtle && !arguments.unseen {
         return generated(&arguments.options);
     }
+
     let flags = [
         ("--subtle", arguments.subtle),
         ("--unseen", arguments.unseen),
         ("--witnesses", arguments.witnesses),
         ("--list", arguments.list),
     ];
-    let flags = flags.into_iter().filter(|&(_, is_set)| is_set);
-    let mut forwarded: Vec<String> = flags.map(|(flag, _)| flag.to_owned()).collect();
+    let mut forwarded: Vec<String> = flags
+        .into_iter()
+        .filter(|&(_, is_set)| is_set)
+        .map(|(flag, _)| flag.to_owned())
+        .collect();
     forwarded.extend_from_slice(&arguments.names);
     handwritten(&forwarded)
 }
@@ -63,13 +67,16 @@ pub(crate) fn generated(options: &[String]) -> TaskResult {
     let name = "cargo-mutants";
     let reason = "needed for mutation testing";
     let folder = tools::install_crate(name, CARGO_MUTANTS, name, reason, &["--locked"])?;
+
     let mut command = command(folder.join(name));
     command.args(["mutants", "--package", "raftworks-core"]);
     command.args(options);
     let line = format_command(&command);
     println!("$ {line}");
-    let status = command.status();
-    let status = status.map_err(|error| format!("cannot run {line}: {error}"))?;
+    let status = command
+        .status()
+        .map_err(|error| format!("cannot run {line}: {error}"))?;
+
     match status.code() {
         Some(0) => Ok(()),
         // Some mutants do not change behavior, so a survivor needs a review and is no failure.

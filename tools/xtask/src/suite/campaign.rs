@@ -38,6 +38,11 @@ const STAGE_SHARDS: [(&str, &str); 4] = [
     ("last", "strength::the_last_stage"),
 ];
 
+/// Number of shards of the steps `claims`, `seeds` and `mutants`.
+const CLAIM_SHARDS: u64 = 5;
+const SEED_SHARDS: u64 = 5;
+const MUTANT_SHARDS: u64 = 32;
+
 /// Runs `cargo xtask campaign`.
 pub(crate) fn run(selection: &Selection) -> TaskResult {
     let mut all = packaging_steps();
@@ -156,6 +161,7 @@ fn implementation_steps() -> TaskResult<Vec<Step>> {
         )
         .needs(&[GO, PYTHON]),
     ];
+
     for manifest in adapters::all_manifests()? {
         let folder = manifest.parent().unwrap_or(&manifest).display().to_string();
         let description = "known bugs are found, and long searches find no others";
@@ -163,11 +169,13 @@ fn implementation_steps() -> TaskResult<Vec<Step>> {
             Step::new(folder, description, move || adapters::test(&manifest)).needs(&[PROTOC]),
         );
     }
+
     for (shard, filter) in GO_SHARDS {
         let description = "`raftworks go` finds bugs, and passes correct code with 5,000 seeds";
         let run = move || adapters::run_go_tests_optimized(filter);
         steps.push(Step::new(format!("go/{shard}"), description, run).needs(&[GO]));
     }
+
     for (shard, filter) in STAGE_SHARDS {
         let description = "safe designs pass every stage, and each bug fails in its stage";
         steps.push(Step::new(
@@ -196,7 +204,7 @@ fn oracle_steps() -> Vec<Step> {
     steps.extend(shards(
         "claims",
         "every statement about 100,000 random runs is true",
-        5,
+        CLAIM_SHARDS,
         claims,
     ));
     steps
@@ -239,13 +247,13 @@ fn core_steps() -> Vec<Step> {
     steps.extend(shards(
         "seeds",
         "fuzzing of a million seeds with all fault types",
-        5,
+        SEED_SHARDS,
         seeds,
     ));
     steps.extend(shards(
         "mutants",
         "mutation testing of the core with cargo-mutants",
-        32,
+        MUTANT_SHARDS,
         mutants,
     ));
     steps
@@ -295,10 +303,14 @@ fn webkit() -> TaskResult {
 /// Fuzzes a shard of a million seeds. The range depends on the date, so each day covers new seeds
 /// and a rerun on the same day resumes.
 fn seeds(shard: Shard) -> TaskResult {
-    let today = SystemTime::now().duration_since(UNIX_EPOCH);
-    let day = today.map_or(0, |since| since.as_secs() / (24 * 60 * 60));
+    const SEEDS_PER_DAY: u64 = 1_000_000;
+
+    let day = SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .map_or(0, |since| since.as_secs() / (24 * 60 * 60));
     let results = target(format!("seeds-{day}-{}.jsonl", shard.index));
-    let seeds = shard.seeds(day * 1_000_000, 1_000_000);
+    let seeds = shard.seeds(day * SEEDS_PER_DAY, SEEDS_PER_DAY);
+
     let mut fuzz = cargo(&["run", "--profile=dist", "--package", "raftworks", "--"]);
     fuzz.args(["fuzz", "--seeds", &seeds, "--resume"]);
     run_command(fuzz.arg("--json-lines").arg(results))
@@ -311,9 +323,10 @@ fn run_extended_test(
     filter: &str,
     variable: (&str, &str),
 ) -> TaskResult {
-    let mut command = cargo(&["test", "--release", "--package", package, "--test", test]);
     let (name, value) = variable;
     println!("{name}={value}");
+
+    let mut command = cargo(&["test", "--release", "--package", package, "--test", test]);
     run_command(command.args([filter, "--", "--nocapture"]).env(name, value))
 }
 

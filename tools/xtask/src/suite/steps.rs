@@ -167,23 +167,20 @@ fn run_one(step: &Step) -> Status {
 
 /// Prints a line for each step and the totals. Fails if a step has failed.
 fn summarize(task: &str, outcomes: &[Outcome<'_>]) -> TaskResult {
+    println!();
+
     let mut passed = 0;
     let mut failed = Vec::new();
-    println!();
-    for &Outcome {
-        name,
-        status,
-        seconds,
-    } in outcomes
-    {
-        match status {
+    for outcome in outcomes {
+        let name = outcome.name;
+        match outcome.status {
             Status::Passed => {
                 passed += 1;
-                println!("{name:<24} passed {seconds:>5} s");
+                println!("{name:<24} passed {:>5} s", outcome.seconds);
             }
             Status::Failed => {
                 failed.push(name);
-                println!("{name:<24} FAILED {seconds:>5} s");
+                println!("{name:<24} FAILED {:>5} s", outcome.seconds);
             }
             Status::Skipped => println!("{name:<24} skipped"),
         }
@@ -194,6 +191,7 @@ fn summarize(task: &str, outcomes: &[Outcome<'_>]) -> TaskResult {
         "\nxtask: {passed} passed, {} failed, {skipped} skipped",
         failed.len()
     );
+
     if failed.is_empty() {
         return Ok(());
     }
@@ -231,6 +229,7 @@ mod tests {
             statuses(&outcomes),
             [Failed, Skipped, Skipped, Passed, Passed]
         );
+
         let error = summarize("test", &outcomes).unwrap_err();
         assert!(error.ends_with("cargo xtask test --only build"), "{error}");
     }

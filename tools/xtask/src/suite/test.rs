@@ -204,6 +204,7 @@ fn no_std() -> TaskResult {
             target,
             "needed to check that the core builds as no_std",
         )?;
+
         // Deny warnings: without the `ablation` feature some code may be unused, and users of the
         // crate would see that.
         run_command(

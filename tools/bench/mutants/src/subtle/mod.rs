@@ -7,7 +7,7 @@ mod catalog;
 mod unseen;
 mod witnesses;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -21,6 +21,8 @@ const SEED_LIMIT: u64 = 20_000;
 const HANG_SECONDS: u64 = 600;
 /// Share of the unseen mutants that the fuzzer must find.
 const REQUIRED_PERCENT: usize = 90;
+/// The mutant ID that selects the unmutated core.
+const NO_MUTANT: u32 = 0;
 
 /// Manifest of a workspace that contains only the fuzzer, so that it builds quickly.
 const FUZZER_WORKSPACE: &str = r#"
@@ -48,63 +50,91 @@ struct Detection {
     failure: String,
 }
 
+impl Detection {
+    /// Parses the output of [`fuzz`].
+    fn parse(output: &str) -> Option<Detection> {
+        let mut words = output.trim().splitn(3, ' ');
+        Some(Detection {
+            seed: words.next()?.parse().ok()?,
+            seconds: words.next()?.parse().ok()?,
+            failure: words.next().unwrap_or_default().to_owned(),
+        })
+    }
+}
+
 /// Fuzzes the named mutants, or all of them if `names` is empty. With `list`, only prints them.
 ///
-/// Fails if a mutant goes undetected. Of the unseen
-/// mutants, only [`REQUIRED_PERCENT`] must be detected.
+/// Fails if a mutant goes undetected. Of the unseen mutants, only [`REQUIRED_PERCENT`] must be
+/// detected.
 pub fn run(root: &Path, suite: Suite, names: &[String], list: bool) -> Outcome {
     let all: &[HandwrittenMutant] = match suite {
         Suite::Subtle => &MUTANTS,
         Suite::Unseen | Suite::WitnessesOnly => unseen::UNSEEN,
     };
-    if let Some(name) = names
-        .iter()
-        .find(|name| all.iter().all(|m| m.name != **name))
-    {
-        return Err(format!(
-            "unknown mutant {name}; use --list to see all names"
-        ));
-    }
+    let mutants = select(all, names)?;
     let files = mutated_sources(root, all)?;
-    let is_selected =
-        |mutant: &HandwrittenMutant| names.is_empty() || names.iter().any(|n| n == mutant.name);
-    let mutants = (1..).zip(all).filter(|(_, mutant)| is_selected(mutant));
     if list {
-        mutants.for_each(|(_, mutant)| println!("{:<35} {}", mutant.name, mutant.description));
+        for (_, mutant) in &mutants {
+            println!("{:<35} {}", mutant.name, mutant.description);
+        }
         return Ok(());
     }
+
     let folder = copy_sources(root, &files)?;
     if suite != Suite::Subtle {
-        witnesses::verify(&folder, mutants.clone())?;
+        witnesses::verify(&folder, &mutants)?;
     }
     if suite == Suite::WitnessesOnly {
         return Ok(());
     }
+
     let program = build(root, &folder)?;
-    let total = mutants.clone().count();
-    let mut missed = Vec::new();
-    for (id, mutant) in mutants {
-        let found = search(&program, id)?;
-        let outcome = match &found {
-            Some(Detection { seed, failure, .. }) => format!("{failure}, seed {seed}"),
-            None => "NOT FOUND".to_owned(),
-        };
-        let seconds = found
-            .as_ref()
-            .map(|found| format!("{:.1} s", found.seconds));
-        let seconds = seconds.unwrap_or_default();
-        println!("{:<35} {seconds:>6}  {outcome}", mutant.name);
-        if found.is_none() {
-            missed.push(mutant.name);
-        }
-    }
+    let missed = search_all(&program, &mutants)?;
     if suite == Suite::Unseen {
-        check_detection_rate(total - missed.len(), total)
+        check_detection_rate(mutants.len() - missed.len(), mutants.len())
     } else if missed.is_empty() {
         Ok(())
     } else {
         Err(format!("not found: {}", missed.join(", ")))
     }
+}
+
+/// Returns the named mutants with their IDs, or all of them if `names` is empty.
+fn select<'a>(
+    all: &'a [HandwrittenMutant],
+    names: &[String],
+) -> Outcome<Vec<(u32, &'a HandwrittenMutant)>> {
+    for name in names {
+        if !all.iter().any(|mutant| name == mutant.name) {
+            return Err(format!(
+                "unknown mutant {name}; use --list to see all names"
+            ));
+        }
+    }
+
+    let selected = (1..)
+        .zip(all)
+        .filter(|(_, mutant)| names.is_empty() || names.iter().any(|name| name == mutant.name));
+    Ok(selected.collect())
+}
+
+/// Fuzzes each mutant and prints the result. Returns the names of those that were not detected.
+fn search_all(program: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome<Vec<&'static str>> {
+    let mut missed = Vec::new();
+    for &(id, mutant) in mutants {
+        let Some(found) = search(program, id)? else {
+            println!("{:<35} {:>6}  NOT FOUND", mutant.name, "");
+            missed.push(mutant.name);
+            continue;
+        };
+
+        let time = format!("{:.1} s", found.seconds);
+        println!(
+            "{:<35} {time:>6}  {}, seed {}",
+            mutant.name, found.failure, found.seed
+        );
+    }
+    Ok(missed)
 }
 
 /// Checks that every mutant's text still occurs exactly once in the core, without compiling it.
@@ -129,15 +159,13 @@ fn mutated_sources(
     all: &[HandwrittenMutant],
 ) -> Outcome<BTreeMap<&'static str, String>> {
     let mut files = BTreeMap::new();
-    for first in all {
-        let (file, original) = (first.file, first.original);
-        let same = |(_, other): &(u32, &HandwrittenMutant)| {
-            (other.file, other.original) == (file, original)
-        };
-        let alternatives: Vec<(u32, &HandwrittenMutant)> = (1..).zip(all).filter(same).collect();
-        if !std::ptr::eq(alternatives[0].1, first) {
+    let mut replaced = BTreeSet::new();
+    for mutant in all {
+        let HandwrittenMutant { file, original, .. } = *mutant;
+        if !replaced.insert((file, original)) {
             continue;
         }
+
         if !files.contains_key(file) {
             files.insert(file, project::read(&source(root, file))?);
         }
@@ -146,18 +174,24 @@ fn mutated_sources(
         if occurrences != 1 {
             return Err(format!(
                 "cannot apply mutant {}: `{original}` occurs {occurrences} times in core/src/{file}.rs",
-                first.name
+                mutant.name
             ));
         }
-        let arms = alternatives
-            .iter()
-            .map(|(id, mutant)| format!("{id} => {{ {} }}", mutant.replacement));
-        let arms: String = arms.collect();
-        let switch =
-            format!("{{ match crate::mutant::active() {{ {arms} _ => {{ {original} }} }} }}");
-        *text = text.replacen(original, &switch, 1);
+
+        *text = text.replacen(original, &switch(all, file, original), 1);
     }
     Ok(files)
+}
+
+/// Returns an expression that evaluates the active mutant's replacement for `original` in `file`,
+/// or `original` itself if that mutant has none.
+fn switch(all: &[HandwrittenMutant], file: &str, original: &str) -> String {
+    let arms: String = (1_u32..)
+        .zip(all)
+        .filter(|(_, mutant)| mutant.file == file && mutant.original == original)
+        .map(|(id, mutant)| format!("{id} => {{ {} }}", mutant.replacement))
+        .collect();
+    format!("{{ match crate::mutant::active() {{ {arms} _ => {{ {original} }} }} }}")
 }
 
 fn source(root: &Path, file: &str) -> PathBuf {
@@ -176,12 +210,14 @@ fn copy_sources(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf>
         "scenarios",
     ];
     project::copy(root, &folder, &members)?;
+
     for (file, text) in files {
         project::write(&source(&folder, file), text)?;
     }
     Ok(folder)
 }
 
+/// Builds the fuzzer against the mutated core in `folder`, and returns its path.
 fn build(root: &Path, folder: &Path) -> Outcome<PathBuf> {
     let workspace = folder.join("tools/bench");
     project::copy_folder(&root.join("tools/bench/fuzzer"), &workspace.join("fuzzer"))?;
@@ -190,6 +226,7 @@ fn build(root: &Path, folder: &Path) -> Outcome<PathBuf> {
         &workspace.join("Cargo.lock"),
         &project::read(&root.join("tools/bench/Cargo.lock"))?,
     )?;
+
     let target = folder.join("target");
     let status = Command::new("cargo")
         .args(["build", "--release", "--quiet", "--package", "fuzzer"])
@@ -207,26 +244,18 @@ fn build(root: &Path, folder: &Path) -> Outcome<PathBuf> {
 /// Fuzzes a mutant until a seed fails or time runs out. Returns an error if that seed also fails
 /// without the mutant.
 fn search(program: &Path, id: u32) -> Outcome<Option<Detection>> {
-    let text = fuzz(program, id, 0, SEED_LIMIT)?;
-    let mut words = text.trim().splitn(3, ' ');
-    let mut next = || words.next().unwrap_or_default();
-    let (Ok(seed), Ok(seconds), failure) = (next().parse(), next().parse(), next().to_owned())
-    else {
+    let Some(detection) = Detection::parse(&fuzz(program, id, 0, SEED_LIMIT)?) else {
         return Ok(None);
     };
-    let control = fuzz(program, 0, seed, 1)?;
-    if control.is_empty() {
-        Ok(Some(Detection {
-            seed,
-            seconds,
-            failure,
-        }))
-    } else {
-        Err(format!(
+
+    let control = fuzz(program, NO_MUTANT, detection.seed, 1)?;
+    if !control.is_empty() {
+        return Err(format!(
             "the unmutated core fails too: seed {}",
             control.trim()
-        ))
+        ));
     }
+    Ok(Some(detection))
 }
 
 /// Runs the fuzzer and returns its output: `SEED SECONDS FAILURE`, or nothing if all seeds passed.
@@ -240,6 +269,7 @@ fn fuzz(program: &Path, id: u32, first: u64, count: u64) -> Outcome<String> {
         .env("RAFTWORKS_MUTANT", id.to_string())
         .output()
         .map_err(|error| format!("sh: {error}"))?;
+
     if output.status.success() {
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     } else {

@@ -5,6 +5,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
+use super::NO_MUTANT;
 use super::catalog::HandwrittenMutant;
 use crate::project::{self, Outcome};
 
@@ -28,27 +29,25 @@ debug = false
 
 /// Checks that all witnesses pass without a mutant, and that each of `mutants` fails its own.
 /// `folder` contains the mutated core.
-pub fn verify<'a>(
-    folder: &Path,
-    mutants: impl Iterator<Item = (u32, &'a HandwrittenMutant)>,
-) -> Outcome {
+pub fn verify(folder: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome {
     let program = build(folder)?;
-    let baseline = run(&program, 0, None)?;
+    let baseline = run(&program, NO_MUTANT, None)?;
     if !baseline.status.success() {
         let report = String::from_utf8_lossy(&baseline.stdout);
         return Err(format!("a witness fails without any mutant:\n{report}"));
     }
-    let mut verified = 0;
+
     let mut unverified = Vec::new();
-    for (id, mutant) in mutants {
+    for &(id, mutant) in mutants {
+        // A missing witness succeeds too, because the filter then selects no test.
         let witness = mutant.name.replace('-', "_");
         if run(&program, id, Some(&witness))?.status.success() {
             unverified.push(mutant.name);
-        } else {
-            verified += 1;
         }
     }
-    let total = verified + unverified.len();
+
+    let total = mutants.len();
+    let verified = total - unverified.len();
     println!("{verified} of {total} witnesses verified");
     if unverified.is_empty() {
         Ok(())
@@ -58,10 +57,12 @@ pub fn verify<'a>(
     }
 }
 
+/// Builds the test program with the witnesses, and returns its path.
 fn build(folder: &Path) -> Outcome<PathBuf> {
     let package = folder.join("witnesses");
     std::fs::create_dir_all(&package).map_err(|error| format!("{}: {error}", package.display()))?;
     project::write(&package.join("Cargo.toml"), MANIFEST)?;
+
     let output = Command::new("cargo")
         .args(["test", "--lib", "--no-run", "--quiet"])
         .args(["--message-format", "json-render-diagnostics"])
@@ -71,13 +72,17 @@ fn build(folder: &Path) -> Outcome<PathBuf> {
         .stderr(Stdio::inherit())
         .output()
         .map_err(|error| format!("cargo: {error}"))?;
-    let executable = |line: &str| {
-        let message: Value = serde_json::from_str(line).ok()?;
-        message["executable"].as_str().map(PathBuf::from)
-    };
-    let messages = String::from_utf8_lossy(&output.stdout);
-    let program = messages.lines().find_map(executable);
-    program.ok_or_else(|| "the witnesses do not compile with these mutants".to_owned())
+
+    String::from_utf8_lossy(&output.stdout)
+        .lines()
+        .find_map(executable)
+        .ok_or_else(|| "the witnesses do not compile with these mutants".to_owned())
+}
+
+/// Returns the program that one of Cargo's JSON messages announces, if any.
+fn executable(line: &str) -> Option<PathBuf> {
+    let message: Value = serde_json::from_str(line).ok()?;
+    message["executable"].as_str().map(PathBuf::from)
 }
 
 /// Runs one witness, or all of them, with mutant `id` active.

@@ -25,9 +25,12 @@ pub(super) fn questions(folder: &Path) -> TaskResult<Vec<Page>> {
 
 /// Returns the book's glossary itself, followed by its terms.
 pub(super) fn glossary(markdown: &str) -> Vec<Page> {
-    let sections = markdown.trim_start_matches("# ").split("\n### ");
-    let terms = sections.filter_map(|section| section.split_once('\n'));
-    terms.map(|(title, body)| term(title, body)).collect()
+    markdown
+        .trim_start_matches("# ")
+        .split("\n### ")
+        .filter_map(|section| section.split_once('\n'))
+        .map(|(title, body)| term(title, body))
+        .collect()
 }
 
 fn term(title: &str, body: &str) -> Page {

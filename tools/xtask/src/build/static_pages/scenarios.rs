@@ -8,52 +8,75 @@ use crate::process::files_in;
 /// The keywords that make a line a step of its chapter.
 const CAPTIONS: [&str; 3] = ["say", "ask", "takeaway"];
 
+/// A scenario file and the page that describes it.
+struct ScenarioFile {
+    /// The number at the start of the file name, or 0.
+    number: u32,
+    text: String,
+    page: Page,
+}
+
 /// Returns the chapters and their steps.
 pub(super) fn course() -> TaskResult<(Vec<Page>, Vec<Page>)> {
-    let (mut chapters, texts) = folder("chapters", "learn", "tab=learn&v=2&play=1&scenario=")?;
+    let files = read_folder("chapters", "learn", "tab=learn&v=2&play=1&scenario=")?;
+
+    let mut chapters = Vec::new();
     let mut steps = Vec::new();
-    for (number, (chapter, text)) in (1..).zip(chapters.iter_mut().zip(texts)) {
+    for (number, file) in (1..).zip(files) {
+        let mut chapter = file.page;
         chapter.section = format!("Chapter {number}");
-        for (step, caption) in (1..).zip(text.lines().filter_map(caption)) {
-            let plain = caption.replace("**", "");
-            let end = [". ", "? "].iter().filter_map(|end| plain.find(end)).min();
-            let (headline, details) = plain.split_at(end.map_or(plain.len(), |end| end + 1));
-            // A term is bold in the step that defines it.
-            let terms = caption.split("**").skip(1).step_by(2);
-            steps.push(Page {
-                url: format!("#{}&step={step}", chapter.fragment),
-                title: headline.to_owned(),
-                section: format!("Chapter {number}, step {step}"),
-                text: details.trim().to_owned(),
-                aliases: terms.map(str::to_owned).collect(),
-                ..Page::default()
-            });
+        for (step, caption) in (1..).zip(file.text.lines().filter_map(caption)) {
+            steps.push(step_page(&chapter, step, &caption));
         }
+        chapters.push(chapter);
     }
     Ok((chapters, steps))
 }
 
 pub(super) fn challenges() -> TaskResult<Vec<Page>> {
     let fragment = "tab=explore&v=2&scenario=challenge-";
-    Ok(folder("challenges", "challenge", fragment)?.0)
+    let files = read_folder("challenges", "challenge", fragment)?;
+    Ok(files.into_iter().map(|file| file.page).collect())
 }
 
 pub(super) fn rules() -> TaskResult<Vec<Page>> {
-    Ok(folder("rules", "rule", "tab=break-it&rule=")?.0)
+    let files = read_folder("rules", "rule", "tab=break-it&rule=")?;
+    Ok(files.into_iter().map(|file| file.page).collect())
+}
+
+/// Returns the page of a chapter's step. The first sentence of the caption is its title.
+fn step_page(chapter: &Page, step: u32, caption: &str) -> Page {
+    let plain = caption.replace("**", "");
+    let end = [". ", "? "].iter().filter_map(|end| plain.find(end)).min();
+    let (headline, details) = plain.split_at(end.map_or(plain.len(), |end| end + 1));
+
+    // A term is bold in the step that defines it.
+    let terms = caption.split("**").skip(1).step_by(2);
+    Page {
+        url: format!("#{}&step={step}", chapter.fragment),
+        title: headline.to_owned(),
+        section: format!("{}, step {step}", chapter.section),
+        text: details.trim().to_owned(),
+        aliases: terms.map(str::to_owned).collect(),
+        ..Page::default()
+    }
 }
 
 /// Returns the first string in `scenario` that follows `keyword`.
 fn quoted(scenario: &str, keyword: &str) -> Option<String> {
-    let mut lines = scenario.lines().filter(|line| !line.starts_with('#'));
-    let (_, rest) = lines.find_map(|line| line.split_once(&format!("{keyword} \"")))?;
-    let mut quotes = rest.match_indices('"');
-    let (end, _) = quotes.find(|(end, _)| !rest[..*end].ends_with('\\'))?;
+    let (_, rest) = scenario
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .find_map(|line| line.split_once(&format!("{keyword} \"")))?;
+    let (end, _) = rest
+        .match_indices('"')
+        .find(|(end, _)| !rest[..*end].ends_with('\\'))?;
     Some(rest[..end].replace("\\\"", "\""))
 }
 
-/// Returns the pages and the texts of the scenarios in a folder. Each name completes `fragment`.
-fn folder(folder: &str, section: &str, fragment: &str) -> TaskResult<(Vec<Page>, Vec<String>)> {
-    let mut found = Vec::new();
+/// Reads the scenarios in a folder, in the order of their numbers. Each name completes `fragment`.
+fn read_folder(folder: &str, section: &str, fragment: &str) -> TaskResult<Vec<ScenarioFile>> {
+    let mut scenarios = Vec::new();
     for file in files_in(format!("scenarios/{folder}"))? {
         // Chapters and challenges are numbered, but their addresses are not.
         let stem = file.file_stem().unwrap_or_default().to_string_lossy();
@@ -66,8 +89,12 @@ fn folder(folder: &str, section: &str, fragment: &str) -> TaskResult<(Vec<Page>,
         let (title, about) = quoted(&text, "title")
             .zip(quoted(&text, "about"))
             .ok_or_else(|| format!("{} needs a title and a description", file.display()))?;
-        let goals = text.lines().filter_map(|line| quoted(line, "goal"));
-        let goals = goals.collect::<Vec<_>>().join(" ");
+        let goals = text
+            .lines()
+            .filter_map(|line| quoted(line, "goal"))
+            .collect::<Vec<_>>()
+            .join(" ");
+
         let page = Page {
             name: name.to_owned(),
             url: format!("{section}/{name}/"),
@@ -76,10 +103,11 @@ fn folder(folder: &str, section: &str, fragment: &str) -> TaskResult<(Vec<Page>,
             fragment: format!("{fragment}{name}"),
             ..Page::default()
         };
-        found.push((number, (page, text)));
+        scenarios.push(ScenarioFile { number, text, page });
     }
-    found.sort_by_key(|(number, _)| *number);
-    Ok(found.into_iter().map(|(_, pair)| pair).unzip())
+
+    scenarios.sort_by_key(|scenario| scenario.number);
+    Ok(scenarios)
 }
 
 /// Returns the caption on a line, followed by the explanation if it is a question.
