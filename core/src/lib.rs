@@ -268,6 +268,7 @@
 //! [dissertation]: https://github.com/ongardie/dissertation
 
 #![no_std]
+#![warn(clippy::missing_errors_doc)]
 #![cfg_attr(
     not(test),
     deny(

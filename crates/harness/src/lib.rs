@@ -13,6 +13,8 @@
 //!
 //! The chapter "Test your Raft library" of the Raftworks book explains how to write an adapter.
 
+#![warn(clippy::missing_errors_doc)]
+
 mod adapter;
 mod conformance;
 mod declared;
