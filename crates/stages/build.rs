@@ -17,9 +17,11 @@ fn main() -> Result<(), String> {
 fn write_stage_files() -> Result<(), String> {
     println!("cargo::rerun-if-changed={SOURCE}");
     let out_dir = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
+
     let source = fs::read_to_string(SOURCE).map_err(|error| format!("{SOURCE}: {error}"))?;
     let files = stage_files::generate(&source)
         .map_err(|error| format!("{SOURCE}:{}: {}", error.line, error.message))?;
+
     for (name, text) in files {
         let path = out_dir.join(name);
         fs::write(&path, text).map_err(|error| format!("{}: {error}", path.display()))?;

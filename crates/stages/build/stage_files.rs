@@ -8,6 +8,7 @@
 use std::ops::Range;
 
 const STAGES: usize = 8;
+/// Each stage has a starting file and a solution.
 const FILES: usize = 2 * STAGES;
 
 /// A mistake in the annotations.
@@ -22,8 +23,9 @@ pub(crate) struct AnnotationError {
 pub(crate) fn generate(source: &str) -> Result<Vec<(String, String)>, AnnotationError> {
     let mut generator = Generator::default();
     for (text, line) in source.lines().zip(1..) {
-        let outcome = generator.read_line(text, line);
-        outcome.map_err(|message| AnnotationError { line, message })?;
+        generator
+            .read_line(text, line)
+            .map_err(|message| AnnotationError { line, message })?;
     }
     if let Some(block) = generator.blocks.last() {
         return Err(AnnotationError {
@@ -31,6 +33,7 @@ pub(crate) fn generate(source: &str) -> Result<Vec<(String, String)>, Annotation
             message: "this block has no `//@ end`".to_owned(),
         });
     }
+
     let names = (1..=STAGES)
         .flat_map(|stage| [format!("{stage}-start.js"), format!("{stage}-solution.js")]);
     Ok(names.zip(generator.files).collect())
@@ -67,6 +70,7 @@ impl Generator {
             let first_file = self.first_file(directive.trim())?;
             return self.append(code.trim_end(), first_file..FILES);
         }
+
         if content.starts_with("// TODO") {
             let rest = content.strip_prefix("// TODO(");
             let Some((stage, task)) = rest.and_then(|rest| rest.split_once("): ")) else {
@@ -80,6 +84,7 @@ impl Generator {
         {
             return self.append_todo(text, file);
         }
+
         self.append(text, 0..FILES)
     }
 
@@ -91,12 +96,14 @@ impl Generator {
             }
             return Ok(());
         }
+
         if let Some(rest) = directive.strip_prefix("until ") {
             let Some((stage, code)) = rest.split_once(": ") else {
                 return Err("expected `//@ until N: CODE`".to_owned());
             };
             return self.append(&format!("{indent}{code}"), 0..solution_file(stage)?);
         }
+
         let first_file = self.first_file(directive)?;
         self.blocks.push(Block { line, first_file });
         Ok(())
@@ -136,6 +143,7 @@ impl Generator {
                 ));
             }
         }
+
         for file in &mut self.files[files] {
             file.push_str(text);
             file.push('\n');

@@ -9,6 +9,9 @@
   const MAX_REPLY_CHARS = 300000;
   const MAX_PRINTS = 20;
   const MAX_TEXT_CHARS = 300;
+  // The number of items and of nested levels that are shown of a value.
+  const MAX_ITEMS = 100;
+  const MAX_DEPTH = 2;
   // The number of top-level statements that are searched for an unclosed bracket.
   const MAX_STATEMENTS = 100;
   const VARIABLES = [
@@ -71,6 +74,7 @@
     effects += effects ? `,${json}` : json;
   }
 
+  // Returns whether `state` has `votedFor: undefined`, which JSON would drop.
   function clearsVote(state) {
     return state?.votedFor === undefined && "votedFor" in Object(state);
   }
@@ -79,9 +83,10 @@
     if (typeof value === "string") return depth ? stringify(value) : value;
     if (typeof value === "function") return "[Function]";
     if (value === null || typeof value !== "object" || value instanceof Error) return String(value);
-    if (depth > 2) return "…";
+    if (depth > MAX_DEPTH) return "…";
+
     const inner = (item) => format(item, depth + 1);
-    const list = (items, describe) => items.slice(0, 100).map(describe).join(", ");
+    const list = (items, describe) => items.slice(0, MAX_ITEMS).map(describe).join(", ");
     const field = ([key, item]) => `${String(key)}: ${inner(item)}`;
     if (Array.isArray(value)) return `[${list(value, inner)}]`;
     if (value instanceof Set) return `Set {${list([...value], inner)}}`;
@@ -89,6 +94,7 @@
     return `{${list(Object.entries(value), field)}}`;
   }
 
+  // Prints up to `MAX_PRINTS` lines per call, and then one ellipsis.
   function print(...values) {
     if (!node.trace || prints++ > MAX_PRINTS) return;
     const text = prints > MAX_PRINTS ? "…" : values.map((value) => format(value)).join(" ");
@@ -105,6 +111,7 @@
     if (typeof value === "function") throw new TypeError("a function cannot be cloned");
     if (value === null || typeof value !== "object") return value;
     if (copies.has(value)) return copies.get(value);
+
     const type = [Array, Map, Set].find((candidate) => value instanceof candidate) ?? Object;
     const copy = value instanceof Date ? new Date(value) : new type();
     copies.set(value, copy);
@@ -146,11 +153,14 @@
     apply: (index, command) => effect("apply", [index, command]),
     answer: (read) => effect("answer", [read]),
   });
+
   // These would run the learner's code inside every error, or hide its line.
   delete Error.prepareStackTrace;
   delete Error.stackTraceLimit;
+
   // Only the native build has this.
   delete globalThis.Atomics;
+
   // A long chain of these iterators would crash the engine, because they call each other without
   // checking the stack. A call to a JavaScript function does check it.
   for (const iterator of [[].values().drop(0), Iterator.from({ next() {} })]) {
@@ -162,6 +172,7 @@
       };
     }
   }
+
   // `instanceof` follows a chain of native bound functions in the same way.
   Function.prototype.bind = function (self, ...first) {
     const target = this;
@@ -249,11 +260,13 @@
   function findSyntaxError(source) {
     const error = parseError(source);
     if (!error) return undefined;
+
     const lines = source.split("\n");
     const errorInFirst = (count) => parseError(lines.slice(0, count).join("\n"));
     if (!(error.column > 0)) {
       // An invalid regular expression has no position. Bisect for the first line that has the error.
-      let [low, high] = [1, lines.length];
+      let low = 1;
+      let high = lines.length;
       while (low < high) {
         const middle = (low + high) >> 1;
         const found = errorInFirst(middle);
@@ -262,8 +275,10 @@
       }
       return { line: low, column: lines[low - 1].search(/\S/) + 1, message: error.message };
     }
+
     // Only an error at the end of the file moves when a line is appended.
     if (parseError(`${source}\n`).line === error.line) return error;
+
     const statements = [...lines.keys()].filter((index) => /^\w/.test(lines[index]));
     const unclosed = statements.slice(-MAX_STATEMENTS).findLast((index) => !errorInFirst(index));
     const advice = `; is a bracket missing in the code that starts on line ${unclosed + 1}?`;
@@ -275,6 +290,7 @@
     const blank = (text) => text.replace(/\S/g, " ");
     const blanked = file.replace(EXPORT, blank);
     if (blanked === file) return file;
+
     // An `@` breaks the syntax unless it is in a comment or string.
     const isCode = (offset) => parseError(`${blanked.slice(0, offset)}@${blanked.slice(offset)}`);
     return file.replace(EXPORT, (text, offset) => (isCode(offset) ? blank(text) : text));
@@ -284,12 +300,14 @@
     // `#!` is valid only at the very start of a script, and the file will be inside a function.
     const source = withoutExports(file.startsWith("#!") ? `//${file.slice(2)}` : file);
     sourceLines = source.split("\n");
+
     const syntax = findSyntaxError(source.trimEnd());
     // A pattern could take long on a minified file, which has no types anyway.
     const isTyped =
       syntax && TYPESCRIPT.test(sourceLines[syntax.line - 1]?.slice(0, MAX_TEXT_CHARS));
     if (isTyped) return stringify({ type: "typescript", line: syntax.line });
     if (syntax) return stringify({ type: "syntax", ...syntax });
+
     // The replacement breaks the syntax unless the keyword is in a comment or string.
     const keyword = /\basync(?=\s*(function\b|\(|\*?\s*[\w$]+\s*(=>|\()))/g;
     const changed = source.replace(keyword, "@sync");
@@ -320,8 +338,8 @@
     const known = node.log;
     if (known?.length !== log.length) return false;
     for (let i = log.length - 1; i >= 0; i--) {
-      const entry = log[i],
-        old = known[i];
+      const entry = log[i];
+      const old = known[i];
       if (entry?.term !== old.term || entry.command !== old.command) return false;
     }
     return true;
@@ -332,6 +350,7 @@
     if (!isArray(log)) return `"log":${stringify(log) ?? null},`;
     if (isKnownLog(log)) return "";
     if (log.length > MAX_REPLY_CHARS) fail({ type: "limit", limit: "output" });
+
     const copy = (entry) => ({ term: entry.term, command: entry.command });
     node.log = log.map((entry) => (entry && typeof entry === "object" ? copy(entry) : entry));
     return member("log", node.log);
@@ -341,16 +360,17 @@
   function votesMember(votes) {
     if (!node.trace || votes === undefined) return "";
     try {
-      return member("votes", clip(format(votes, 2)));
+      return member("votes", clip(format(votes, MAX_DEPTH)));
     } catch {
       return "";
     }
   }
 
   function stateMember() {
-    const state = node.read(),
-      old = node.state;
+    const state = node.read();
     const { role, currentTerm, votedFor, commitIndex, matchIndex, nextIndex } = state;
+
+    const old = node.state;
     const isKnown =
       old &&
       role === old.role &&
@@ -365,6 +385,7 @@
         member("commitIndex", commitIndex) +
         `"role":${stringify(role) ?? null}`;
     }
+
     const toObject = (value) => (value instanceof Map ? Object.fromEntries(value) : value);
     const progress =
       role !== "leader"
@@ -379,6 +400,7 @@
       nodes[input.node] = node = { __proto__: null, trace };
       ({ 0: node.handlers, 1: node.read } = create(me, Object.freeze(peers), timing));
     }
+
     // `abort` has discarded the node to free its memory.
     node = nodes[input.node] ?? fail({ type: "limit", limit: "memory" });
     const handler = node.handlers[input.handler];
@@ -398,6 +420,7 @@
     const text = sourceLines[line - 1] ?? "";
     const constant = /^'(.+)' is read-only$/.exec(message)?.[1];
     if (constant) return text.includes(constant) ? line : undefined;
+
     const unpacks = /^(Cannot convert undefined or null to object|value is not iterable)$/;
     const canUnpack = /[}\]]\s*=[^=]|\(\s*[{[]|\.\.\.|\b(of|new|Object)\b/;
     return unpacks.test(message) && !canUnpack.test(text) ? undefined : line;
@@ -430,6 +453,7 @@
     effectCount = prints = draws = 0;
     failure = undefined;
     input = parse(json);
+
     try {
       const members = invoke();
       if (!failure) return reply(members);

@@ -110,8 +110,10 @@ pub(crate) struct Recorder {
 
 impl Recorder {
     pub(crate) fn new(program: Rc<dyn Program>) -> Recorder {
-        let replies = RefCell::default();
-        Recorder { program, replies }
+        Recorder {
+            program,
+            replies: RefCell::default(),
+        }
     }
 
     pub(crate) fn take_transcript(&self) -> Transcript {
@@ -140,10 +142,9 @@ pub(crate) struct Playback {
 
 impl Playback {
     pub(crate) fn new(transcript: Transcript) -> Playback {
-        let position = Cell::new(0);
         Playback {
             transcript,
-            position,
+            position: Cell::new(0),
         }
     }
 }
@@ -151,8 +152,11 @@ impl Playback {
 impl Program for Playback {
     fn call(&self, _: &Invocation<'_>) -> Result<String, ProgramError> {
         let position = self.position.replace(self.position.get() + 1);
-        let reply = self.transcript.0.get(position).cloned();
-        reply.ok_or_else(|| ProgramError::Failed("the transcript ends too early".to_owned()))
+        self.transcript
+            .0
+            .get(position)
+            .cloned()
+            .ok_or_else(|| ProgramError::Failed("the transcript ends too early".to_owned()))
     }
 
     fn drop_node(&self, _: u64) {}

@@ -57,8 +57,10 @@ impl Replay {
     pub fn new(trial: Trial, transcript: Transcript, name: &str) -> Result<Replay, ReplayError> {
         let plan = trial.plan().ok_or(ReplayError)?;
         let program: Rc<dyn Program> = Rc::new(Playback::new(transcript));
+        let is_traced = true;
         let (plan, outcome) =
-            run_to_premise(&plan, &program, name, true).map_err(|_| ReplayError)?;
+            run_to_premise(&plan, &program, name, is_traced).map_err(|_| ReplayError)?;
+
         Ok(Replay {
             recording: Recording::from_world(&outcome.world).ok_or(ReplayError)?,
             trial,
@@ -116,14 +118,15 @@ fn run_to_premise<'a>(
     is_traced: bool,
 ) -> Result<(Cow<'a, Plan>, Outcome), ProgramError> {
     let cluster = || Cluster::new(Rc::clone(program), name, plan.stage, is_traced);
-    let outcome = Runner::run(plan, cluster())?;
+    let outcome = Runner::new(plan, cluster()).run()?;
+
     if outcome.verdict == Verdict::Inconclusive
         && !plan.has_premise(&outcome.calls)
         && let Some(patient) = plan.patient()
     {
         // The first run's servers would count toward the program's memory limit.
         drop(outcome);
-        let outcome = Runner::run(&patient, cluster())?;
+        let outcome = Runner::new(&patient, cluster()).run()?;
         return Ok((Cow::Owned(patient), outcome));
     }
     Ok((Cow::Borrowed(plan), outcome))
@@ -134,7 +137,7 @@ pub(crate) fn shrink(
     plan: &Plan,
     program: &Rc<dyn Program>,
 ) -> Result<Option<Arc<Scenario>>, ProgramError> {
-    let first = run(plan, program, false)?;
+    let first = plan.run(program)?;
     let Some(target) = &first.failure else {
         return Ok(None);
     };
@@ -142,45 +145,71 @@ pub(crate) fn shrink(
     if target.problem.is_limit() {
         return Ok(None);
     }
+
     // The shrinker chooses its passes by whether there is an implementation.
     let scenario = Scenario {
         implementation: first.world.scenario().implementation.clone(),
         ..plan.faults.clone()
     };
     let mut search = Search::new(Arc::new(scenario), failure_point(target));
-    let mut calls = 0;
-    while !search.is_done() && calls < SHRINK_BUDGET_CALLS {
+    let mut tester = CandidateTester {
+        stage: plan.stage,
+        program,
+        target: &target.problem,
+        calls: 0,
+        error: None,
+    };
+
+    while !search.is_done() && tester.calls < SHRINK_BUDGET_CALLS {
         let best = Arc::clone(search.best());
-        let mut program_error = None;
-        search.try_next(&mut |candidate, _| {
-            // Another seed alone would not make the run easier to read.
-            if candidate.seed != best.seed && candidate.cluster.servers >= best.cluster.servers {
-                return None;
-            }
-            let plan = Plan::with_faults(plan.stage, Scenario::clone(candidate))?;
-            let outcome = match run(&plan, program, false) {
-                Ok(outcome) => outcome,
-                Err(error) => {
-                    program_error = Some(error);
-                    return None;
-                }
-            };
-            calls += outcome.calls.len();
-            let failure = outcome.failure?;
-            if failure.problem.is_like(&target.problem) {
-                return Some(failure_point(&failure));
-            }
-            // An endless loop takes long in few calls, so the budget would not bound its time.
-            if failure.problem.is_limit() {
-                calls = SHRINK_BUDGET_CALLS;
-            }
-            None
-        });
-        if let Some(error) = program_error {
+        search.try_next(&mut |candidate, _| tester.test(candidate, &best));
+        if let Some(error) = tester.error.take() {
             return Err(error);
         }
     }
     Ok(Some(Arc::clone(search.best())))
+}
+
+/// Runs the scenarios that the shrinker proposes.
+struct CandidateTester<'a> {
+    stage: Stage,
+    program: &'a Rc<dyn Program>,
+    /// The problem that a candidate must reproduce.
+    target: &'a Problem,
+    /// The part of [`SHRINK_BUDGET_CALLS`] that is spent.
+    calls: usize,
+    /// A failure of the program itself, which the shrinker's callback cannot return.
+    error: Option<ProgramError>,
+}
+
+impl CandidateTester<'_> {
+    /// Returns the point at which `candidate` fails like the target, if it may replace `best`.
+    fn test(&mut self, candidate: &Scenario, best: &Scenario) -> Option<FailurePoint> {
+        // Another seed alone would not make the run easier to read.
+        if candidate.seed != best.seed && candidate.cluster.servers >= best.cluster.servers {
+            return None;
+        }
+
+        let plan = Plan::with_faults(self.stage, candidate.clone())?;
+        let outcome = match plan.run(self.program) {
+            Ok(outcome) => outcome,
+            Err(error) => {
+                self.error = Some(error);
+                return None;
+            }
+        };
+        self.calls += outcome.calls.len();
+
+        let failure = outcome.failure?;
+        if failure.problem.is_like(self.target) {
+            return Some(failure_point(&failure));
+        }
+        // An endless loop takes long in few calls, so the budget would not bound its time.
+        if failure.problem.is_limit() {
+            self.calls = SHRINK_BUDGET_CALLS;
+        }
+        None
+    }
 }
 
 fn failure_point(failure: &Failure) -> FailurePoint {
@@ -195,6 +224,7 @@ fn failure_point(failure: &Failure) -> FailurePoint {
     }
 }
 
+/// Simulates a plan event by event, and checks the cluster after each.
 struct Runner<'a> {
     plan: &'a Plan,
     cluster: Cluster,
@@ -209,13 +239,13 @@ struct Runner<'a> {
     failure: Option<Failure>,
 }
 
-impl Runner<'_> {
-    fn run(plan: &Plan, cluster: Cluster) -> Result<Outcome, ProgramError> {
+impl<'a> Runner<'a> {
+    fn new(plan: &'a Plan, cluster: Cluster) -> Runner<'a> {
         let scenario = Arc::new(Scenario {
             implementation: Some(cluster.implementation()),
             ..plan.to_scenario()
         });
-        let mut runner = Runner {
+        Runner {
             plan,
             cluster,
             steps_left: scenario.steps.len(),
@@ -226,26 +256,38 @@ impl Runner<'_> {
             goal: None,
             has_elected: false,
             failure: None,
+        }
+    }
+
+    fn run(mut self) -> Result<Outcome, ProgramError> {
+        self.world.omit_packets();
+
+        // The servers have started before the first event, so the first check precedes it too.
+        let mut verdict = loop {
+            if let Some(verdict) = self.observe()? {
+                break verdict;
+            }
+            self.step();
         };
-        runner.world.omit_packets();
-        loop {
-            if let Some(mut verdict) = runner.observe()? {
-                if verdict == Verdict::Passed && !plan.has_premise(&runner.calls) {
-                    verdict = Verdict::Inconclusive;
-                    runner.failure = None;
-                }
-                return Ok(Outcome {
-                    verdict,
-                    failure: runner.failure,
-                    calls: runner.calls,
-                    world: runner.world,
-                });
-            }
-            runner.hold_elections();
-            let kind = runner.world.step().map(|event| &event.kind);
-            if matches!(kind, Some(EventKind::Acted { .. })) {
-                runner.steps_left -= 1;
-            }
+
+        // A pass shows nothing if the situation that the scenario tests has not come about.
+        if verdict == Verdict::Passed && !self.plan.has_premise(&self.calls) {
+            verdict = Verdict::Inconclusive;
+            self.failure = None;
+        }
+        Ok(Outcome {
+            verdict,
+            failure: self.failure,
+            calls: self.calls,
+            world: self.world,
+        })
+    }
+
+    fn step(&mut self) {
+        self.hold_elections();
+        let kind = self.world.step().map(|event| &event.kind);
+        if matches!(kind, Some(EventKind::Acted { .. })) {
+            self.steps_left -= 1;
         }
     }
 
@@ -295,6 +337,7 @@ impl Runner<'_> {
                 return Some(self.fail(Problem::Error(error.clone()), Some(position), line));
             }
         };
+
         if let Some(goal) = &mut self.goal {
             goal.on_call(call);
         }
@@ -310,10 +353,16 @@ impl Runner<'_> {
         if was_leader == (after.role == Role::Leader) {
             return None;
         }
+        self.check_leader_change()
+    }
+
+    /// Ends a run whose leader changes in a stage that cannot handle a second one.
+    fn check_leader_change(&mut self) -> Option<Verdict> {
         if !self.has_elected {
             self.has_elected = true;
             return None;
         }
+
         // A leader may step down by itself (CheckQuorum), and its successor needs log repair. A
         // steady scenario has no faults to excuse that, so its goal reports the change.
         if self.plan.stage.has_one_leader() && !self.plan.is_steady() {
@@ -324,10 +373,12 @@ impl Runner<'_> {
 
     fn problem_of(&self, mistake: Mistake) -> Problem {
         // The loss of a committed entry is the more serious way to describe the same removal.
-        let mut violations = self.world.violations().iter();
         if matches!(mistake, Mistake::AcknowledgedEntryRemoved(_))
-            && let Some(violation) =
-                violations.find(|violation| violation.property == Property::NoCommittedTruncation)
+            && let Some(violation) = self
+                .world
+                .violations()
+                .iter()
+                .find(|violation| violation.property == Property::NoCommittedTruncation)
         {
             return Problem::Violation(violation.clone());
         }
@@ -357,10 +408,12 @@ impl Runner<'_> {
             problem = Problem::Mistake(Mistake::OldTermCommitted(index));
             needs_restriction = true;
         }
+
         // The learner has not been asked for the rules of §5.4 yet.
         if needs_restriction && self.plan.stage < Stage::Restriction {
             return Some(Verdict::Inconclusive);
         }
+
         let line = call.and_then(|call| line_at_fault(call, violation.detail));
         Some(self.fail(problem, position, line))
     }
@@ -399,6 +452,7 @@ impl Runner<'_> {
         if self.plan.faults.cluster.link.duplicate_ppm == 0 {
             return false;
         }
+
         let mut catch_ups = 0;
         let mut heartbeats = 0;
         for call in &self.calls {
@@ -414,6 +468,7 @@ impl Runner<'_> {
                 }
             }
         }
+
         catch_ups > heartbeats
     }
 
@@ -426,10 +481,12 @@ impl Runner<'_> {
             }
             return Some(Verdict::Passed);
         }
+
         // The last steps may still isolate a server or send the client's request.
         if self.steps_left > 0 {
             return None;
         }
+
         let start = || GoalChecker::new(self.plan, &self.world);
         match self.goal.get_or_insert_with(start).status(&self.world) {
             GoalStatus::Pending => None,
@@ -468,8 +525,12 @@ impl Runner<'_> {
     /// Holds back the elections that the scenario or the stage rules out.
     fn hold_elections(&self) {
         let select = |is_held: fn(&Self, &Host) -> bool| {
-            let held = self.world.hosts().iter().filter(|host| is_held(self, host));
-            held.map(Host::id).collect()
+            self.world
+                .hosts()
+                .iter()
+                .filter(|host| is_held(self, host))
+                .map(Host::id)
+                .collect()
         };
         self.cluster
             .hold_elections(select(Self::is_postponed), select(Self::is_barred));
@@ -499,6 +560,7 @@ impl Runner<'_> {
         if self.plan.stage != Stage::Repair || !can_reach_newer_log(&self.world, host) {
             return false;
         }
+
         // Some designs refuse all candidates until their own election timer has fired.
         let goal = self.goal.as_ref();
         !goal.is_some_and(|goal| goal.is_election_overdue(&self.world))
@@ -528,6 +590,8 @@ fn can_reach_newer_log(world: &ScenarioWorld, host: &Host) -> bool {
             .link(host.id(), other.id())
             .is_some_and(|link| !link.cut)
     };
-    let mut others = world.hosts().iter();
-    others.any(|other| can_reach(other) && last(other) > last(host))
+    world
+        .hosts()
+        .iter()
+        .any(|other| can_reach(other) && last(other) > last(host))
 }

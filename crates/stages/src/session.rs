@@ -38,7 +38,7 @@ pub struct Session {
     results: Vec<Option<JobResult>>,
     /// The number of leading trials that have finished without a failure or an error.
     done: usize,
-    /// The job that the session's [`Report::Error`] comes from.
+    /// The result of the job that has caused a [`Report::Error`].
     aborted: Option<JobResult>,
     phase: Phase,
 }
@@ -158,8 +158,8 @@ pub struct Totals {
     /// The hand-written scenarios that were inconclusive.
     pub inconclusive_scenarios: Vec<Trial>,
     /// The run to show, with its transcript for a [`Replay`](crate::Replay). For a pass, it is the
-    /// run of the first note that has steps, or else the stage's [example](Trial::example). Otherwise, it is the first
-    /// of the inconclusive runs that were not replaced.
+    /// run of the first note that has steps, or else the stage's [example](Trial::example).
+    /// Otherwise, it is the first of the inconclusive runs that were not replaced.
     pub example: (Trial, Transcript),
 }
 
@@ -213,10 +213,12 @@ impl Session {
         if let Task::Test(position) = result.job.task {
             return self.finish_test(position, result);
         }
+
         let summary = match result.summary.clone() {
             Ok(summary) => summary,
             Err(error) => return self.abort(error, result),
         };
+
         let Job { task, trial } = result.job;
         let has_failed = summary.verdict == Verdict::Failed;
         self.phase = match task {
@@ -303,6 +305,7 @@ impl Session {
                 Err(error) => job.fail(error.clone()),
             });
         }
+
         match self.phase {
             Phase::Done(report) => report,
             _ => unreachable!("a session has jobs until it is done"),
@@ -311,10 +314,14 @@ impl Session {
 
     fn next_test(&mut self) -> Option<Job> {
         // Only an earlier trial could still take the place of a known failure.
-        let mut finished = self.results[self.done..].iter().flatten();
-        if finished.any(JobResult::ends_tests) {
+        if self.results[self.done..]
+            .iter()
+            .flatten()
+            .any(JobResult::ends_tests)
+        {
             return None;
         }
+
         let position = self.results.len();
         let trial = self.trials.get(position)?.clone();
         self.results.push(None);
@@ -367,8 +374,10 @@ impl Session {
     /// Returns the result of each of the stage's own trials, with the summary of its last run.
     fn finished_tests(&self) -> impl Iterator<Item = (&JobResult, Summary)> {
         assert_eq!(self.done, self.trials.len(), "a trial is unfinished");
-        let results = self.results[self.retried..].iter().flatten();
-        results.filter_map(|result| Some((result, *result.summary.as_ref().ok()?)))
+        self.results[self.retried..]
+            .iter()
+            .flatten()
+            .filter_map(|result| Some((result, *result.summary.as_ref().ok()?)))
     }
 
     fn verdicts(&self) -> VerdictCounts {
@@ -381,17 +390,22 @@ impl Session {
 
     /// Returns the trial of [`Totals::example`].
     fn example(&self) -> Trial {
-        let notable = if self.verdicts().verdict() == Verdict::Passed {
-            let first = self.notes().pop_first();
-            first.and_then(|(note, trial)| note.has_steps().then_some(trial))
-        } else {
-            let mut tests = self.finished_tests();
-            let first = tests.find(|(_, summary)| summary.verdict == Verdict::Inconclusive);
-            first.map(|(result, _)| result.job.trial.clone())
-        };
-        notable.unwrap_or_else(|| Trial::example(self.stage))
+        if self.verdicts().verdict() == Verdict::Passed {
+            if let Some((note, trial)) = self.notes().pop_first()
+                && note.has_steps()
+            {
+                return trial;
+            }
+        } else if let Some((result, _)) = self
+            .finished_tests()
+            .find(|(_, summary)| summary.verdict == Verdict::Inconclusive)
+        {
+            return result.job.trial.clone();
+        }
+        Trial::example(self.stage)
     }
 
+    /// Returns each note with the first trial that has it.
     fn notes(&self) -> BTreeMap<Note, Trial> {
         let mut notes = BTreeMap::new();
         for (result, _) in self.finished_tests() {
@@ -417,6 +431,7 @@ impl Session {
             inconclusive_scenarios: Vec::new(),
             example,
         };
+
         let mut digests = Vec::new();
         for (result, last) in self.finished_tests() {
             let trial = &result.job.trial;
@@ -433,6 +448,7 @@ impl Session {
             }
         }
         totals.digest = Rng::new(&digests).bits();
+
         match totals.verdicts.verdict() {
             Verdict::Passed => Report::Passed(totals),
             Verdict::Inconclusive => Report::Inconclusive(totals),
@@ -502,20 +518,23 @@ impl Job {
     }
 
     fn run_once(self, program: &Rc<dyn Program>) -> JobResult {
-        let is_traced = matches!(self.task, Task::RecordFailure | Task::RecordExample);
-        let recorder = Rc::new(Recorder::new(Rc::clone(program)));
-        let recorded: Rc<dyn Program> = recorder.clone();
         let plan = match self.plan() {
             Ok(plan) => plan,
             Err(error) => return self.fail(error),
         };
+
+        let is_traced = matches!(self.task, Task::RecordFailure | Task::RecordExample);
+        let recorder = Rc::new(Recorder::new(Rc::clone(program)));
+        let recorded: Rc<dyn Program> = recorder.clone();
         let outcome = run::run(&plan, &recorded, is_traced);
+
         let notes = match &outcome {
             Ok(outcome) if outcome.verdict == Verdict::Passed => {
                 Note::find(&plan, &outcome.calls, outcome.failure.as_ref())
             }
             _ => BTreeSet::new(),
         };
+
         // A program that has stopped working is not run again, which could take another timeout.
         let transcript = if is_traced || outcome.is_err() {
             recorder.take_transcript()

@@ -147,15 +147,18 @@ pub fn with_missing_stubs(source: &str, stage: Stage) -> String {
     if source.trim().is_empty() {
         return stage.starting_file().to_owned();
     }
+
     let code = without_comments_and_strings(source);
     let is_separator =
         |character: char| !(character.is_alphanumeric() || character == '_' || character == '$');
     let lacks = |name: &str| !code.split(is_separator).any(|word| word == name);
+
     let mut needed = HANDLERS.to_vec();
     // The stub of `onStart` calls this helper.
     if lacks("onStart") {
         needed.push(("resetElectionTimer", Stage::Election));
     }
+
     let mut file = source.to_owned();
     for (name, first) in needed {
         if first > stage || !lacks(name) {
@@ -213,10 +216,11 @@ fn without_comments_and_strings(source: &str) -> String {
 /// Returns the length of the string at the start of `text`, with both quotation marks.
 fn string_length(text: &str, quote: char) -> Option<usize> {
     let mut chars = text.char_indices().skip(1);
-    while let Some((position, char)) = chars.next() {
-        if char == quote {
+    while let Some((position, character)) = chars.next() {
+        if character == quote {
             return Some(position + 1);
-        } else if char == '\\' {
+        }
+        if character == '\\' {
             chars.next();
         }
     }

@@ -27,10 +27,16 @@ use crate::program::{Invocation, Program, ProgramError, Server, Timing};
 use crate::random::Rng;
 use crate::stage::Stage;
 
-/// The limits on the time and the calls that one forced timeout may skip ahead.
+/// The time that one forced timeout may skip.
 const MAX_SKIPPED_US: u64 = 1_500_000;
+/// The number of timers that one forced timeout may fire early.
 const MAX_SKIPPED_CALLS: u32 = 200;
+/// The time by which an election timer is postponed while it is held back.
+const POSTPONE_US: u64 = 150_000;
+/// The extra delay per server ID, so that released timers do not cause a split vote.
+const STAGGER_US: u64 = 27_000;
 
+/// The next [`Invocation::node`].
 static NEXT_NODE: AtomicU64 = AtomicU64::new(1);
 
 /// The servers that run one program. Use it only on the thread that created it.
@@ -146,6 +152,7 @@ impl Implementation for Adapter {
             clock_offset_us: 0,
             fast_forward: None,
         });
+
         let result = node.call(setup.now_us, Trigger::Start, 0)?;
         Ok((node, result))
     }
@@ -168,6 +175,7 @@ impl fmt::Debug for Message {
     }
 }
 
+/// One server, from a start to the next crash.
 struct HandlerNode {
     shared: SendWrapper<Rc<Shared>>,
     number: u64,
@@ -198,18 +206,16 @@ impl Node for HandlerNode {
             Input::Message { message, .. } => message.get::<Message>(),
             _ => None,
         };
-        match self.trigger(now_us, input, message) {
-            Some(trigger) => self.call(
-                now_us,
-                trigger,
-                message.map_or(0, |message| message.incarnation),
-            ),
-            None => Ok(StepResult {
+        let Some(trigger) = self.trigger(now_us, input, message) else {
+            return Ok(StepResult {
                 outputs: self.wake_up(now_us).into_iter().collect(),
                 status: Some(self.status()),
                 log: None,
-            }),
-        }
+            });
+        };
+
+        let incarnation = message.map_or(0, |message| message.incarnation);
+        self.call(now_us, trigger, incarnation)
     }
 }
 
@@ -248,6 +254,7 @@ impl HandlerNode {
                     self.last_request_us = now_us;
                     return Some(Trigger::Request { from, request });
                 };
+
                 // A server that has restarted no longer knows the request.
                 if message.incarnation != self.setup.incarnation {
                     return None;
@@ -274,22 +281,23 @@ impl HandlerNode {
             return None;
         }
         self.fast_forward = Some(progress);
+
+        // Deadlines are in the simulator's time, so they come closer as the server's clock jumps.
         self.clock_offset_us += skip_us;
         let deadlines = [&mut self.election_at_us, &mut self.heartbeat_at_us];
         for at_us in deadlines.into_iter().flatten() {
             *at_us -= skip_us;
         }
-        if self
-            .heartbeat_at_us
-            .take_if(|at_us| *at_us <= now_us)
-            .is_some()
-        {
+
+        if self.heartbeat_at_us.is_some_and(|at_us| at_us <= now_us) {
+            self.heartbeat_at_us = None;
             return Some(Trigger::HeartbeatTimeout);
         }
         self.election_at_us = None;
         Some(Trigger::ElectionTimeout { is_forced: true })
     }
 
+    /// Fires a timer that is due, unless it is held back. The heartbeat timer goes first.
     fn expire_timer(&mut self, now_us: u64, is_barred: bool) -> Option<Trigger> {
         let is_due = |at_us: &mut u64| *at_us <= now_us;
         if self.heartbeat_at_us.take_if(is_due).is_some() {
@@ -299,10 +307,10 @@ impl HandlerNode {
             }
             return Some(Trigger::HeartbeatTimeout);
         }
+
         self.election_at_us.take_if(is_due)?;
         if is_barred || self.shared.postponed.borrow().contains(&self.id()) {
-            // The delays differ, so that released timers do not cause a split vote.
-            self.election_at_us = Some(now_us + 150_000 + 27_000 * self.setup.id);
+            self.election_at_us = Some(now_us + POSTPONE_US + STAGGER_US * self.setup.id);
             return None;
         }
         Some(Trigger::ElectionTimeout { is_forced: false })
@@ -331,6 +339,7 @@ impl HandlerNode {
             self.shared.error.borrow_mut().get_or_insert(error);
             NodeError::new(NodeErrorKind::Process, message)
         })?;
+
         let result = match &call.after {
             Ok(after) => Ok(self.accept(now_us, &call, after, incarnation)),
             Err(error) => Err(NodeError::new(
@@ -342,6 +351,7 @@ impl HandlerNode {
         result
     }
 
+    /// Runs the handler for `trigger` in the program, and decodes its reply.
     fn invoke(&self, now_us: u64, trigger: Trigger) -> Result<Call, ProgramError> {
         let key = [self.setup.seed, self.state.term, self.calls_in_term];
         let server = (trigger == Trigger::Start).then(|| self.server());
@@ -354,8 +364,10 @@ impl HandlerNode {
             args: &arguments(&trigger, last.as_ref()),
             server: server.as_ref(),
         })?;
+
         let bytes = &self.shared.reply_bytes;
         bytes.set(bytes.get().saturating_add(reply.len()));
+
         let mut call = Call {
             moment: 0,
             time: Time(0),
@@ -373,11 +385,14 @@ impl HandlerNode {
 
     fn server(&self) -> Server {
         let setup = &self.setup;
-        let me = self.setup.id;
-        let ids = setup.voters.iter().copied();
         Server {
-            me,
-            peers: ids.filter(|&id| id != me).collect(),
+            me: setup.id,
+            peers: setup
+                .voters
+                .iter()
+                .copied()
+                .filter(|&id| id != setup.id)
+                .collect(),
             timing: Timing {
                 election_min: setup.election_timeout_min_us / 1_000,
                 election_max: setup.election_timeout_max_us / 1_000,
@@ -401,11 +416,24 @@ impl HandlerNode {
             self.calls_in_term = 0;
         }
         self.state = Arc::clone(after);
+        self.update_timers(now_us, call, after);
+
+        let mut outputs = self.outputs(call, after, incarnation);
+        outputs.extend(self.wake_up(now_us));
+        StepResult {
+            outputs,
+            status: Some(self.status()),
+            log: log_change(&call.before, after),
+        }
+    }
+
+    fn update_timers(&mut self, now_us: u64, call: &Call, after: &State) {
         // A leader has no election to start, even if this call has made it step down.
         let has_campaigned = after.term > call.before.term || call.sent().next().is_some();
         if has_campaigned || call.before.role == Role::Leader {
             self.fast_forward = None;
         }
+
         // A timer that the call has not set keeps its deadline.
         if let Some(delay_us) = call.timer_delay_us(Timer::Election) {
             self.election_at_us = Some(now_us + delay_us);
@@ -413,30 +441,27 @@ impl HandlerNode {
         if let Some(delay_us) = call.timer_delay_us(Timer::Heartbeat) {
             self.heartbeat_at_us = Some(now_us + delay_us);
         }
-        // The call is atomic, so the disk is written before anything leaves the server.
-        let has_saved = call
-            .effects
-            .iter()
-            .any(|effect| effect.kind == EffectKind::Save);
+    }
+
+    /// Translates the effects and the return value of `call` for the simulator.
+    fn outputs(&self, call: &Call, after: &State, incarnation: u32) -> Vec<Output> {
         let mut outputs = Vec::new();
-        if has_saved
+
+        // The call is atomic, so the disk is written before anything leaves the server.
+        if call.saves()
             && self.shared.stage >= Stage::Persistence
             && let Some(saved) = &after.saved
         {
             outputs.push(Output::Save(Opaque::new(Arc::clone(saved))));
         }
+
         outputs.extend(
             call.effects
                 .iter()
                 .filter_map(|effect| self.output(&effect.kind)),
         );
         outputs.extend(response(call, incarnation));
-        outputs.extend(self.wake_up(now_us));
-        StepResult {
-            outputs,
-            status: Some(self.status()),
-            log: log_change(&call.before, after),
-        }
+        outputs
     }
 
     fn output(&self, effect: &EffectKind) -> Option<Output> {
@@ -451,10 +476,13 @@ impl HandlerNode {
     }
 
     fn next_deadline_us(&self) -> Option<u64> {
-        let deadlines = self.election_at_us.into_iter().chain(self.heartbeat_at_us);
-        deadlines.min()
+        self.election_at_us
+            .into_iter()
+            .chain(self.heartbeat_at_us)
+            .min()
     }
 
+    /// Sets the simulator's timer to the earlier deadline, or to now during a forced timeout.
     fn wake_up(&mut self, now_us: u64) -> Option<Output> {
         let Some(deadline_us) = self.next_deadline_us() else {
             self.fast_forward = None;
@@ -477,6 +505,7 @@ impl HandlerNode {
                 .find(|(server, _)| *server == id)
                 .map(|&(_, index)| index),
         };
+
         Status {
             term: state.term,
             role: match state.role {
@@ -550,6 +579,7 @@ fn describe(rpc: &Rpc, reply: Option<&Reply>) -> MessageInfo {
         Some(term) if reply.is_positive => term,
         _ => reply.term,
     };
+
     match (rpc, reply) {
         (Rpc::RequestVote(request), None) => MessageInfo::RequestVote {
             term: request.term,
@@ -582,7 +612,9 @@ fn log_change(before: &State, after: &State) -> Option<LogChange> {
         term: entry.term,
         kind: entry.command.map_or(EntryKind::Noop, EntryKind::Command),
     };
-    let entries = after.log.entries()[first as usize - 1..].iter();
-    let entries = entries.map(describe).collect();
+    let entries = after.log.entries()[first as usize - 1..]
+        .iter()
+        .map(describe)
+        .collect();
     Some(LogChange { first, entries })
 }

@@ -27,6 +27,8 @@ const MAX_EFFECTS: usize = 1_000;
 const MAX_TEXT_CHARS: usize = 300;
 /// The length at which an invalid value is cut off.
 const MAX_VALUE_CHARS: usize = 60;
+/// The length of the longest name of an RPC.
+const MAX_RPC_NAME_BYTES: usize = 40;
 /// The fields of a reply's `state`.
 const VARIABLES: [&str; 8] = [
     "role",
@@ -118,11 +120,10 @@ struct Envelope {
 impl Envelope {
     fn parse(reply: &str) -> Result<Envelope, String> {
         let envelope: Envelope = serde_json::from_str(reply).map_err(|error| error.to_string())?;
-        let is_unknown = |name: &&String| !VARIABLES.contains(&name.as_str());
-        if let Some(name) = envelope
-            .state
-            .as_object()
-            .and_then(|fields| fields.keys().find(is_unknown))
+        if let Some(fields) = envelope.state.as_object()
+            && let Some(name) = fields
+                .keys()
+                .find(|name| !VARIABLES.contains(&name.as_str()))
         {
             return Err(format!("unknown field `{name}` in `state`"));
         }
@@ -159,6 +160,7 @@ pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), P
         call.after = Err(too_much);
         return Ok(());
     }
+
     let mut envelope = Envelope::parse(reply).map_err(|error| {
         let handler = call.trigger.handler();
         let error = printable(&error, MAX_TEXT_CHARS);
@@ -168,13 +170,18 @@ pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), P
         call.after = Err(too_much);
         return Ok(());
     }
-    let me = call.server;
-    let saved = call.before.saved.clone();
-    let mut decoder = Decoder { me, servers, saved };
+
+    let mut decoder = Decoder {
+        me: call.server,
+        servers,
+        saved: call.before.saved.clone(),
+    };
     let state = decoder.state(&envelope.state, &call.before.log);
+    // Without a valid state, the end of the log is unknown, so `apply` accepts any index above 0.
     let last_index = state
         .as_ref()
         .map_or(MAX_NUMBER, |state| state.log.last_index());
+
     // Keep the valid effects even after an error, so that the console output is complete.
     let mut first_error = None;
     for effect in envelope.effects {
@@ -186,6 +193,7 @@ pub(super) fn decode(call: &mut Call, reply: &str, servers: u64) -> Result<(), P
             }
         }
     }
+
     call.result = envelope.result.take();
     call.after = match (first_error, envelope.failure) {
         (Some(invalid), _) => Err(CallError::Invalid(invalid)),
@@ -212,21 +220,19 @@ fn finish(
             call.reply = reply(&request.rpc, &call.result)?;
         }
     }
-    let is_unchanged = state == *call.before;
-    Ok(if is_unchanged {
-        Arc::clone(&call.before)
-    } else {
-        Arc::new(state)
-    })
+
+    if state == *call.before {
+        return Ok(Arc::clone(&call.before));
+    }
+    Ok(Arc::new(state))
 }
 
 /// Decodes a reply. A custom RPC need not have one.
 fn reply(rpc: &Rpc, value: &Value) -> Result<Option<Reply>, Invalid> {
     let json = Arc::new(value.clone());
-    let verdict = match rpc {
+    let flag = match rpc {
         Rpc::RequestVote(_) => "voteGranted",
         Rpc::AppendEntries(_) => "success",
-        // The learner's own RPCs need no reply.
         Rpc::Custom if value.is_null() => return Ok(None),
         Rpc::Custom => {
             return Ok(Some(Reply {
@@ -236,15 +242,17 @@ fn reply(rpc: &Rpc, value: &Value) -> Result<Option<Reply>, Invalid> {
             }));
         }
     };
+
     let at = Place(&Source::Reply);
     at.check("reply", value, Expected::Object, Value::as_object)?;
     Ok(Some(Reply {
         json,
         term: at.number("term", &value["term"])?,
-        is_positive: at.check(verdict, &value[verdict], Expected::Boolean, Value::as_bool)?,
+        is_positive: at.check(flag, &value[flag], Expected::Boolean, Value::as_bool)?,
     }))
 }
 
+/// Decodes the state and the effects of one call.
 struct Decoder {
     me: ServerId,
     servers: u64,
@@ -265,6 +273,7 @@ impl Decoder {
         })?;
         let log = state.get("log").map(|log| at.log(log)).transpose()?;
         let is_leader = role == Role::Leader;
+
         Ok(State {
             role,
             term: at.number("currentTerm", &state["currentTerm"])?,
@@ -289,27 +298,31 @@ impl Decoder {
     }
 
     fn server(&self, value: &Value) -> Option<ServerId> {
-        let id = whole_number(value).filter(|id| (1..=self.servers).contains(id));
-        id.map(ServerId)
+        whole_number(value)
+            .filter(|id| (1..=self.servers).contains(id))
+            .map(ServerId)
     }
 
     /// Reads an index per peer, if `value` is evidently keyed by server ID. Other layouts are ignored.
     fn indexes(&self, value: Option<&Value>) -> Vec<(ServerId, u64)> {
-        let of = |id: u64| match value? {
+        let index_of = |id: u64| match value? {
             Value::Object(fields) if !fields.contains_key("0") => fields.get(&id.to_string()),
             Value::Array(items) if items.first() == Some(&Value::Null) => items.get(id as usize),
             _ => None,
         };
-        let peers = (1..=self.servers).filter(|&id| id != self.me.0);
-        let known = peers.filter_map(|id| Some((ServerId(id), whole_number(of(id)?)?)));
-        known.collect()
+        (1..=self.servers)
+            .filter(|&id| id != self.me.0)
+            .filter_map(|id| Some((ServerId(id), whole_number(index_of(id)?)?)))
+            .collect()
     }
 
     fn effect(&mut self, mut effect: RawEffect, last_index: u64) -> Result<EffectKind, Invalid> {
+        // No function has more than three arguments, and a missing one counts as `null`.
         effect.args.resize(3, Value::Null);
         let third = effect.args[2].take();
         let first = &effect.args[0];
         let second = &effect.args[1];
+
         Ok(match effect.call {
             Function::Send => self.send(first, second, third)?,
             Function::SetTimer => set_timer(first, second)?,
@@ -321,8 +334,7 @@ impl Decoder {
                 let in_log =
                     |value| whole_number(value).filter(|index| (1..=last_index).contains(index));
                 let at = Place(&Source::Argument("apply"));
-                let expected = Expected::LogIndex;
-                let index = at.check("index", first, expected(last_index), in_log)?;
+                let index = at.check("index", first, Expected::LogIndex(last_index), in_log)?;
                 EffectKind::Apply(index, command(second))
             }
             Function::Answer => {
@@ -342,6 +354,7 @@ impl Decoder {
         let to = at.check("peer", peer, Expected::Peer, is_peer)?;
         let name = at.check("name", name, Expected::RpcName, rpc_name)?;
         at.check("request", &json, Expected::Object, Value::as_object)?;
+
         let rpc = rpc(name, &json)?;
         let name = name.to_owned();
         Ok(EffectKind::Send(to, Arc::new(Request { name, json, rpc })))
@@ -351,12 +364,19 @@ impl Decoder {
     fn save(&mut self, state: &Value) -> Result<(), Invalid> {
         let at = Place(&Source::Argument("save"));
         let fields = at.check("state", state, Expected::Object, Value::as_object)?;
+
         let empty = json!({ "currentTerm": 0, "votedFor": null, "log": [{ "term": 0 }] });
         let old = self.saved.as_ref().map_or(&empty, |saved| &saved.json);
-        let kept = old.as_object().into_iter().flatten();
-        let kept = kept.filter(|(name, _)| !fields.contains_key(*name));
-        let all = kept.chain(fields).map(|(k, v)| (k.clone(), v.clone()));
-        let json = Value::Object(all.collect::<Map<_, _>>());
+        let merged: Map<_, _> = old
+            .as_object()
+            .into_iter()
+            .flatten()
+            .filter(|(name, _)| !fields.contains_key(*name))
+            .chain(fields)
+            .map(|(name, value)| (name.clone(), value.clone()))
+            .collect();
+        let json = Value::Object(merged);
+
         self.saved = Some(Arc::new(Saved {
             term: at.number("currentTerm", &json["currentTerm"])?,
             voted_for: self.vote(at, json.get("votedFor"))?,
@@ -376,6 +396,7 @@ fn set_timer(name: &Value, ms: &Value) -> Result<EffectKind, Invalid> {
             _ => None,
         }
     })?;
+
     let is_delay = |value: &Value| value.as_f64().filter(|&ms| ms >= 1.0);
     let ms = at.check("ms", ms, Expected::Delay, is_delay)?;
     let delay_us = (ms.min(MAX_DELAY_MS) * 1_000.0).round() as u64;
@@ -386,7 +407,7 @@ fn set_timer(name: &Value, ms: &Value) -> Result<EffectKind, Invalid> {
 fn rpc_name(value: &Value) -> Option<&str> {
     const RESERVED: [&str; 5] = ["Start", "Timeout", "Reply", "ClientRequest", "ClientRead"];
     value.as_str().filter(|name| {
-        name.len() <= 40
+        name.len() <= MAX_RPC_NAME_BYTES
             && name.starts_with(|first: char| first.is_ascii_uppercase())
             && name.bytes().all(|byte| byte.is_ascii_alphanumeric())
             && !RESERVED.iter().any(|ending| name.ends_with(ending))
@@ -420,9 +441,12 @@ fn rpc(name: &str, request: &Value) -> Result<Rpc, Invalid> {
 
 /// Returns whether `request` has a flag such as `preVote: true` or `is_pre_vote: true`.
 fn is_pre_vote(request: &Value) -> bool {
-    let fields = request.as_object().into_iter().flatten();
-    let mut flags = fields.filter(|(_, value)| **value == true);
-    flags.any(|(name, _)| name.replace('_', "").to_lowercase().ends_with("prevote"))
+    request
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter(|(_, value)| **value == true)
+        .any(|(name, _)| name.replace('_', "").to_lowercase().ends_with("prevote"))
 }
 
 /// Validates the values from one source.
@@ -468,6 +492,7 @@ impl Place<'_> {
             }
             None => Err(self.invalid(&format!("{path}[{index}]"), item, Expected::Entry)),
         };
+
         items.iter().enumerate().map(entry).collect()
     }
 
@@ -513,6 +538,8 @@ fn printable(text: &str, max_chars: usize) -> String {
         }
     });
     let mut shown: String = chars.by_ref().take(max_chars).collect();
-    shown.extend(chars.next().map(|_| '…'));
+    if chars.next().is_some() {
+        shown.push('…');
+    }
     shown
 }

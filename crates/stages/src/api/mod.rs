@@ -5,9 +5,11 @@
 //!
 //! - `decode`: validates a program's reply.
 //! - `adapter`: presents the handlers to the simulator as an external implementation.
+//! - `message_id`: links the call that handles a message to the call that sent it.
 
 mod adapter;
 mod decode;
+mod message_id;
 
 use std::borrow::Cow;
 use std::fmt;
@@ -16,6 +18,7 @@ use std::sync::Arc;
 pub use adapter::Cluster;
 pub(crate) use decode::STOPPED_US;
 pub use decode::{Expected, Invalid, Source};
+pub(crate) use message_id::MessageId;
 use raftworks_sim::{Role, ServerId, Time};
 use serde::Deserialize;
 use serde_json::Value;
@@ -287,12 +290,26 @@ impl Call {
         })
     }
 
+    /// Returns whether the call grants a vote or reports success.
+    pub(crate) fn agrees(&self) -> bool {
+        self.reply.as_ref().is_some_and(|reply| reply.is_positive)
+    }
+
+    /// Returns whether the call writes to the disk.
+    pub(crate) fn saves(&self) -> bool {
+        self.effects
+            .iter()
+            .any(|effect| effect.kind == EffectKind::Save)
+    }
+
     /// Returns the message with which the call's `error` aborts a run.
     pub(crate) fn error_message(&self, error: &CallError) -> String {
-        let line = error.line().map(|line| format!(" on line {line}"));
         let handler = self.trigger.handler();
-        let line = line.unwrap_or_default();
-        format!("{handler}: {error}{line}")
+        let position = error
+            .line()
+            .map(|line| format!(" on line {line}"))
+            .unwrap_or_default();
+        format!("{handler}: {error}{position}")
     }
 
     /// Returns the delay in microseconds that the call last set `timer` to.
@@ -383,9 +400,11 @@ impl Log {
 
 impl Default for Log {
     fn default() -> Log {
-        let term = 0;
-        let command = None;
-        Log(Arc::new([Entry { term, command }]))
+        let placeholder = Entry {
+            term: 0,
+            command: None,
+        };
+        Log(Arc::new([placeholder]))
     }
 }
 

@@ -81,6 +81,7 @@ impl Requests {
             }
             _ => {}
         }
+
         for effect in &call.effects {
             match (&effect.kind, &call.after) {
                 (EffectKind::Answer(read), _) => self.has_answered |= self.reads.contains(read),
@@ -129,8 +130,10 @@ impl GoalChecker {
         let is_over = world.next_time().is_none_or(|time| time > self.deadline);
         if let Some((leader, term)) = self.steady {
             if self.is_challenged(world, leader, term) {
-                let term = term.0;
-                return GoalStatus::Unstable(Problem::Unstable { leader, term });
+                return GoalStatus::Unstable(Problem::Unstable {
+                    leader,
+                    term: term.0,
+                });
             }
             return if is_over {
                 GoalStatus::Reached
@@ -138,6 +141,7 @@ impl GoalChecker {
                 GoalStatus::Pending
             };
         }
+
         match self.check(world) {
             Ok(leader) if self.is_steady => {
                 self.steady = Some((leader.id(), leader.node().term()));
@@ -154,11 +158,13 @@ impl GoalChecker {
         if self.is_led_from_outside(world) {
             return GoalStatus::Excused;
         }
+
         // The leader that responded to the client was replaced before it announced the commit.
         // Its successor cannot commit that entry without a new one (§5.4.2).
         if matches!(unmet, Unmet::Append { .. }) && self.requests.has_applied {
             return GoalStatus::Excused;
         }
+
         let servers = self.servers.clone();
         GoalStatus::Stuck(self.deadline, Problem::Stuck { servers, unmet })
     }
@@ -172,14 +178,17 @@ impl GoalChecker {
     /// Returns whether a leader that hears nothing still reaches the majority, and has not been
     /// replaced. Only CheckQuorum would end its term, which no stage requires.
     fn is_led_from_outside(&self, world: &ScenarioWorld) -> bool {
-        let mut leaders = world.hosts().iter().filter(|host| host.is_leader());
-        leaders.any(|leader| {
-            let follows = |host: &Host| {
-                let link = world.link(leader.id(), host.id());
-                host.node().term() == leader.node().term() && link.is_some_and(|link| !link.cut)
-            };
-            !self.servers.contains(&leader.id()) && self.hosts(world).all(follows)
-        })
+        world
+            .hosts()
+            .iter()
+            .filter(|host| host.is_leader())
+            .any(|leader| {
+                let follows = |host: &Host| {
+                    let link = world.link(leader.id(), host.id());
+                    host.node().term() == leader.node().term() && link.is_some_and(|link| !link.cut)
+                };
+                !self.servers.contains(&leader.id()) && self.hosts(world).all(follows)
+            })
     }
 
     fn hosts<'a>(&self, world: &'a ScenarioWorld) -> impl Iterator<Item = &'a Host> {
@@ -187,8 +196,8 @@ impl GoalChecker {
     }
 
     fn is_challenged(&self, world: &ScenarioWorld, leader: ServerId, term: Term) -> bool {
-        let mut hosts = self.hosts(world);
-        hosts.any(|host| host.node().term() != term || host.is_leader() != (host.id() == leader))
+        self.hosts(world)
+            .any(|host| host.node().term() != term || host.is_leader() != (host.id() == leader))
     }
 
     /// Returns the leader if the goal is reached.
@@ -228,6 +237,7 @@ impl GoalChecker {
         Ok(())
     }
 
+    /// Checks that all servers have the awaited entry and, from stage 4, have applied it.
     fn check_command(&self, world: &ScenarioWorld, leader_host: &Host) -> Result<(), Unmet> {
         let leader = leader_host.id();
         let Some(entry @ (_, index)) = self.awaited_entry(leader_host) else {
@@ -244,6 +254,7 @@ impl GoalChecker {
                 index,
             });
         }
+
         if self.goal < Stage::Commit {
             return Ok(());
         }
@@ -265,6 +276,7 @@ impl GoalChecker {
     fn awaited_entry(&self, leader: &Host) -> Option<EntryId> {
         let node = leader.node();
         let appended = &self.requests.appended;
+
         // Without faults, a command must not wait for the client's retry to push it through.
         if self.is_steady
             && let Some(&newest) = appended.last()
@@ -272,6 +284,7 @@ impl GoalChecker {
         {
             return Some(newest);
         }
+
         let stored = || {
             appended
                 .iter()
@@ -281,11 +294,13 @@ impl GoalChecker {
         if let Some(committed) = stored().find(|&(_, index)| Index(index) <= node.commit_index()) {
             return Some(committed);
         }
+
         // An entry from an earlier term may never be committed (§5.4.2). The client retries until
         // it gets a response, so this leader appends the command again.
         if let Some(current) = stored().find(|&(term, _)| Term(term) == node.term()) {
             return Some(current);
         }
+
         // No client writes in a quiet scenario, so the existing log must spread.
         if self.is_quiet {
             let last = node.log().last();

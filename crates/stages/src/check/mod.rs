@@ -14,6 +14,8 @@ mod notes;
 mod reads;
 mod rules;
 
+use std::mem::discriminant;
+
 pub(crate) use goal::{GoalChecker, GoalStatus};
 pub use goal::{RECOVERY_LIMIT_US, Unmet};
 pub use notes::Note;
@@ -176,7 +178,6 @@ pub enum Persistent {
 impl Problem {
     /// Returns whether both problems have the same kind, so that one may be shrunk to the other.
     pub(crate) fn is_like(&self, other: &Problem) -> bool {
-        use std::mem::discriminant;
         match (self, other) {
             (Problem::Mistake(ours), Problem::Mistake(theirs)) => {
                 discriminant(ours) == discriminant(theirs)
@@ -187,13 +188,16 @@ impl Problem {
             (Problem::Stuck { unmet: ours, .. }, Problem::Stuck { unmet: theirs, .. }) => {
                 discriminant(ours) == discriminant(theirs)
             }
-            (Problem::Error(CallError::Invalid(ours)), Problem::Error(CallError::Invalid(its))) => {
-                (&ours.source, discriminant(&ours.expected))
-                    == (&its.source, discriminant(&its.expected))
+            (
+                Problem::Error(CallError::Invalid(ours)),
+                Problem::Error(CallError::Invalid(theirs)),
+            ) => {
+                ours.source == theirs.source
+                    && discriminant(&ours.expected) == discriminant(&theirs.expected)
             }
             (Problem::Error(CallError::Crash(ours)), Problem::Error(CallError::Crash(theirs))) => {
                 let line = |crash: &Crash| CallError::Crash(crash.clone()).line();
-                (discriminant(ours), line(ours)) == (discriminant(theirs), line(theirs))
+                discriminant(ours) == discriminant(theirs) && line(ours) == line(theirs)
             }
             _ => self == other,
         }

@@ -31,11 +31,13 @@ impl Note {
     /// Returns the notes on a run that has passed, possibly with a `tolerated` failure.
     pub(crate) fn find(plan: &Plan, calls: &[Call], tolerated: Option<&Failure>) -> BTreeSet<Note> {
         let mut notes: BTreeSet<Note> = calls.iter().filter_map(Note::of_call).collect();
-        match tolerated.map(|failure| &failure.problem) {
-            Some(Problem::Mistake(Mistake::VoteKeptTimer(_))) => notes.insert(Note::VoteKeptTimer),
-            Some(_) => notes.insert(Note::ElectionBlocked),
-            None => false,
-        };
+        if let Some(failure) = tolerated {
+            notes.insert(match failure.problem {
+                Problem::Mistake(Mistake::VoteKeptTimer(_)) => Note::VoteKeptTimer,
+                _ => Note::ElectionBlocked,
+            });
+        }
+
         let cluster = &plan.faults.cluster;
         let min_us = cluster.election_timeout.min_us;
         if (1..=cluster.servers).any(|id| reuses_timeout(calls, ServerId(id), min_us)) {
@@ -54,6 +56,7 @@ impl Note {
         if after.commit_index < call.before.commit_index {
             return Some(Note::CommitIndexDecreased);
         }
+
         // The decoder accepts no other missing reply to an RPC of Figure 2.
         if let Trigger::Request { request, .. } = &call.trigger
             && request.rpc.term().is_some()
@@ -81,5 +84,6 @@ fn reuses_timeout(calls: &[Call], server: ServerId, min_us: u64) -> bool {
             elections += 1;
         }
     }
+
     elections >= EQUAL_TIMEOUTS && delays_us.len() == 1 && delays_us.first() >= Some(&min_us)
 }

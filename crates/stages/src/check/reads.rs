@@ -1,7 +1,7 @@
 //! Checks that a server has a reason to believe that its answer to a read is current (§8).
 //!
-//! As in the harness, a [`VectorClock`] tells which servers confirm a read. Build understands every
-//! message, so it also knows their terms and how long a lease may last.
+//! As in the harness, a [`VectorClock`] tells which servers confirm a read. This checker
+//! understands the messages, so it also knows their terms and how long a lease may last.
 //!
 //! With a lease, the majority may date from up to one election timeout earlier (dissertation
 //! §6.4.1). That holds only if followers refuse to vote for so long, so each vote that comes sooner
@@ -13,7 +13,7 @@ use std::sync::Arc;
 use raftworks_check::safety::{Stamp, VectorClock};
 use raftworks_sim::{Role, ServerId, Time};
 
-use crate::api::{Call, EffectKind, Entry, Rpc, State, Timer, Trigger};
+use crate::api::{Call, Entry, MessageId, Rpc, State, Timer, Trigger};
 
 /// The state of a message's sender after the call that sent it.
 struct Origin {
@@ -24,8 +24,9 @@ struct Origin {
 /// The flow of information in a run.
 pub(super) struct ReadChecker {
     servers: BTreeMap<ServerId, ServerRecord>,
-    /// The origin of each message, by the address that it shares with its duplicates.
-    messages: BTreeMap<usize, Arc<Origin>>,
+    /// The origin of each message that has been sent.
+    messages: BTreeMap<MessageId, Arc<Origin>>,
+    /// The number of servers.
     size: usize,
     election_timeout_min_us: u64,
     /// The shortest delay that any server has given its election timer.
@@ -34,6 +35,7 @@ pub(super) struct ReadChecker {
     shortest_promise_us: u64,
 }
 
+/// The knowledge of one server since its latest start.
 #[derive(Default)]
 struct ServerRecord {
     clock: VectorClock,
@@ -42,6 +44,7 @@ struct ServerRecord {
     reads: BTreeMap<u64, PendingRead>,
 }
 
+/// A read, and the evidence that its server has gathered for an answer.
 struct PendingRead {
     arrival: Stamp,
     /// The server's term at the arrival.
@@ -65,9 +68,8 @@ impl ReadChecker {
         }
     }
 
-    /// Records a call that has ended in `after`. All calls must stay alive until the run ends.
+    /// Records a call that has ended in `after`.
     pub(super) fn observe(&mut self, call: &Call, after: &State) {
-        let term = after.term;
         self.observe_promise(call);
         let lease_us = self.lease_us();
         let now = Stamp {
@@ -75,39 +77,34 @@ impl ReadChecker {
             time: call.time,
         };
         let record = self.servers.entry(call.server).or_default();
+
         if let Trigger::ClientRead(read) = call.trigger {
             let leased = record.clock.confirmers(now, lease_us);
             let pending = PendingRead {
                 arrival: now,
-                term,
+                term: after.term,
                 confirmed_by: leased.chain([call.server]).collect(),
                 is_confirmed_in_term: false,
                 created: BTreeMap::new(),
             };
             record.reads.insert(read, pending);
         }
-        if let Some((sender, address)) = received(call)
-            && let Some(origin) = self.messages.get(&address)
+
+        if let Trigger::Request { from, .. } | Trigger::Reply { from, .. } = call.trigger
+            && let Some(message) = MessageId::received_by(call)
+            && let Some(origin) = self.messages.get(&message)
         {
-            record.receive(sender, origin, call.before.term, lease_us);
+            record.receive(from, origin, call.before.term, lease_us);
         }
         record.clock.advance(call.server, now);
-        let next_index = call.before.log.last_index() + 1;
-        for read in record.reads.values_mut() {
-            if after.role == Role::Leader && after.log.last_index() >= next_index {
-                read.created.entry(term).or_insert(next_index);
-            }
-            if read.term == term {
-                let confirmers = record.clock.confirmers(read.arrival, 0);
-                let heard = 1 + confirmers.filter(|&id| id != call.server).count();
-                read.is_confirmed_in_term = 2 * heard > self.size;
-            }
-        }
+        record.update_reads(call, after, self.size);
 
-        let clock = record.clock.clone();
-        let origin = Arc::new(Origin { clock, term });
-        for address in sent(call) {
-            self.messages.insert(address, Arc::clone(&origin));
+        let origin = Arc::new(Origin {
+            clock: record.clock.clone(),
+            term: after.term,
+        });
+        for message in MessageId::sent_by(call) {
+            self.messages.insert(message, Arc::clone(&origin));
         }
     }
 
@@ -126,17 +123,23 @@ impl ReadChecker {
         state: &State,
     ) -> Option<u64> {
         let pending = self.pending(leader, read)?;
+
         // Entries of later terms are newer than a read that was confirmed in its own term. Whether
         // the answer covers the older ones is left to the check for stale reads.
         if pending.is_confirmed_in_term && pending.term < state.term {
             return None;
         }
+
         // An entry that is newer than the read is followed only by newer ones.
-        let created = pending.created.iter();
-        let kept = created.filter(|&(&term, &index)| state.log.term_at(index) == Some(term));
-        let end = kept.map(|(_, &index)| index).min();
+        let first_newer = pending
+            .created
+            .iter()
+            .filter(|&(&term, &index)| state.log.term_at(index) == Some(term))
+            .map(|(_, &index)| index)
+            .min()
+            .unwrap_or(state.log.last_index() + 1);
         let is_inherited = |entry: Entry| entry.term < state.term && entry.command.is_some();
-        (state.commit_index + 1..end.unwrap_or(state.log.last_index() + 1))
+        (state.commit_index + 1..first_newer)
             .find(|&index| state.log.get(index).is_some_and(is_inherited))
     }
 
@@ -147,29 +150,34 @@ impl ReadChecker {
     /// Returns the longest lease that the servers' behavior so far could justify.
     fn lease_us(&self) -> u64 {
         // A design may use longer timeouts than ours, or a short timer that only polls.
-        let timeout_us = self.shortest_timeout_us.unwrap_or_default();
-        let timeout_us = timeout_us.max(self.election_timeout_min_us);
-        timeout_us.min(self.shortest_promise_us)
+        self.shortest_timeout_us
+            .unwrap_or_default()
+            .max(self.election_timeout_min_us)
+            .min(self.shortest_promise_us)
     }
 
+    /// Records the evidence in `call` on how long servers refuse to vote after a leader's request.
     fn observe_promise(&mut self, call: &Call) {
         if let Some(delay_us) = call.timer_delay_us(Timer::Election) {
             let shortest_us = self.shortest_timeout_us.get_or_insert(delay_us);
             *shortest_us = delay_us.min(*shortest_us);
         }
+
         let record = self.servers.entry(call.server).or_default();
-        let agrees = call.reply.as_ref().is_some_and(|reply| reply.is_positive);
         match &call.trigger {
             Trigger::Start => *record = ServerRecord::default(),
             // The test has cut this promise short, not the server.
             Trigger::ElectionTimeout { is_forced: true } => record.promise = None,
-            Trigger::Request { from, request } if agrees => match (&request.rpc, record.promise) {
-                (Rpc::AppendEntries(_), _) => record.promise = Some((*from, call.time)),
-                (Rpc::RequestVote(_), Some((leader, since))) if leader != *from => {
-                    self.shortest_promise_us = self.shortest_promise_us.min(call.time.0 - since.0);
+            Trigger::Request { from, request } if call.agrees() => {
+                match (&request.rpc, record.promise) {
+                    (Rpc::AppendEntries(_), _) => record.promise = Some((*from, call.time)),
+                    (Rpc::RequestVote(_), Some((leader, since))) if leader != *from => {
+                        self.shortest_promise_us =
+                            self.shortest_promise_us.min(call.time.0 - since.0);
+                    }
+                    _ => {}
                 }
-                _ => {}
-            },
+            }
             _ => {}
         }
     }
@@ -179,6 +187,7 @@ impl ServerRecord {
     /// Records a message from `sender`, which arrives while the server is in `term`.
     fn receive(&mut self, sender: ServerId, origin: &Origin, term: u64, lease_us: u64) {
         self.clock.merge(&origin.clock);
+
         // A server in a later term may have elected another leader.
         let counts = |&id: &ServerId| id != sender || origin.term <= term;
         for read in self.reads.values_mut() {
@@ -186,26 +195,24 @@ impl ServerRecord {
             read.confirmed_by.extend(confirmers.filter(counts));
         }
     }
-}
 
-/// Returns the sender and the address of the message that `call` handles.
-fn received(call: &Call) -> Option<(ServerId, usize)> {
-    match &call.trigger {
-        Trigger::Request { from, request } => Some((*from, Arc::as_ptr(request).addr())),
-        Trigger::Reply { from, reply, .. } => Some((*from, Arc::as_ptr(&reply.json).addr())),
-        _ => None,
+    /// Updates each read after `call`, in a cluster of `size` servers.
+    fn update_reads(&mut self, call: &Call, after: &State, size: usize) {
+        let next_index = call.before.log.last_index() + 1;
+        let has_created_entry = after.role == Role::Leader && after.log.last_index() >= next_index;
+
+        for read in self.reads.values_mut() {
+            if has_created_entry {
+                read.created.entry(after.term).or_insert(next_index);
+            }
+            if read.term == after.term {
+                let peers = self
+                    .clock
+                    .confirmers(read.arrival, 0)
+                    .filter(|&id| id != call.server)
+                    .count();
+                read.is_confirmed_in_term = 2 * (1 + peers) > size;
+            }
+        }
     }
-}
-
-/// Returns the addresses of the requests and the reply that `call` sends.
-fn sent(call: &Call) -> impl Iterator<Item = usize> {
-    let requests = call.effects.iter().filter_map(|effect| match &effect.kind {
-        EffectKind::Send(_, request) => Some(Arc::as_ptr(request).addr()),
-        _ => None,
-    });
-    requests.chain(
-        call.reply
-            .iter()
-            .map(|reply| Arc::as_ptr(&reply.json).addr()),
-    )
 }

@@ -102,21 +102,12 @@ impl RuleChecker {
         if let Some(reads) = &mut self.reads {
             reads.observe(call, after);
         }
-        self.check_trigger(call, after)
-            .map_err(|mistake| (mistake, None))?;
-        check_vote_kept(call, after).map_err(|mistake| (mistake, None))?;
-        self.check_vote_timer(call, after)
-            .map_err(|mistake| (mistake, None))?;
-        self.check_former_leader_timer(call, after)
+
+        self.check_transition(call, after)
             .map_err(|mistake| (mistake, None))?;
         for effect in &call.effects {
-            let result = match effect.kind {
-                EffectKind::Send(to, ref request) => self.check_send(call, after, to, &request.rpc),
-                EffectKind::Apply(index, command) => self.check_apply(call, after, index, command),
-                EffectKind::Answer(read) => self.check_answer(call, after, read),
-                _ => Ok(()),
-            };
-            result.map_err(|mistake| (mistake, effect.line))?;
+            self.check_effect(call, after, &effect.kind)
+                .map_err(|mistake| (mistake, effect.line))?;
         }
         self.check_commit_saved(call, after)
             .map_err(|mistake| (mistake, None))
@@ -132,6 +123,7 @@ impl RuleChecker {
         if after.log.term_at(index)? >= after.term {
             return None;
         }
+
         // Without a majority, the bug is in the counting, and the entry's term is beside the point.
         let has_entry = |record: &&ServerRecord| record.acknowledged >= (after.term, index);
         let replicas = 1 + self.servers.iter().filter(has_entry).count();
@@ -156,8 +148,9 @@ impl RuleChecker {
     /// Returns whether the server's lease would be valid if no election timeout had been forced.
     /// That is a jump of the clock, which leases do not tolerate (dissertation §6.4.1).
     pub(crate) fn has_broken_lease(&self, call: &Call) -> bool {
-        let lease = self.record(call).broken_lease;
-        lease.is_some_and(|(term, until)| term == call.before.term && call.time < until)
+        self.record(call)
+            .broken_lease
+            .is_some_and(|(term, until)| term == call.before.term && call.time < until)
     }
 
     fn is_majority(&self, count: usize) -> bool {
@@ -175,6 +168,14 @@ impl RuleChecker {
 
 /// The handling of each trigger.
 impl RuleChecker {
+    /// Checks the new state, the reply and the timers, for which no single effect is to blame.
+    fn check_transition(&mut self, call: &Call, after: &State) -> Result<(), Mistake> {
+        self.check_trigger(call, after)?;
+        check_vote_kept(call, after)?;
+        self.check_vote_timer(call, after)?;
+        self.check_former_leader_timer(call, after)
+    }
+
     fn check_trigger(&mut self, call: &Call, after: &State) -> Result<(), Mistake> {
         match (&call.trigger, &call.reply) {
             (Trigger::Start, _) => {
@@ -213,6 +214,7 @@ impl RuleChecker {
             }
             _ => {}
         }
+
         check_created_entries(call, after)
     }
 
@@ -225,6 +227,7 @@ impl RuleChecker {
         let record = self.record_mut(call);
         record.is_following = false;
         let until = record.promised_until;
+
         // A forced timeout may come before the end of the promise that a lease relies on.
         if is_forced && let Some((term, leader)) = record.leader {
             let lease = &mut self.servers[leader.0 as usize - 1].broken_lease;
@@ -247,17 +250,17 @@ impl RuleChecker {
             || call.time < record.promised_until
             || record
                 .leader
-                .is_some_and(|leader| leader.0 == call.before.term);
+                .is_some_and(|(term, _)| term == call.before.term);
         if reply.is_positive || !has_leader {
             check_adopted(call, after, request.term)?;
         }
+
         check_reply_term(call, after, request.term, reply)?;
         self.check_term_saved(after)?;
         if reply.is_positive {
-            self.check_voted_for(after, candidate)
-        } else {
-            Ok(())
+            self.check_voted_for(after, candidate)?;
         }
+        Ok(())
     }
 
     /// Checks that a follower that has just voted gives the candidate time to win (§5.2).
@@ -269,12 +272,12 @@ impl RuleChecker {
         {
             return Err(Mistake::VoteKeptTimer(candidate));
         }
-        let is_granted = call.reply.as_ref().is_some_and(|reply| reply.is_positive);
+
         if call.timer_delay_us(Timer::Election).is_some() {
             self.record_mut(call).volatile.untimed_vote = None;
         } else if let Trigger::Request { from, request } = &call.trigger
             && matches!(request.rpc, Rpc::RequestVote(_))
-            && is_granted
+            && call.agrees()
             && self.checks_vote_timer
         {
             self.record_mut(call).volatile.untimed_vote = Some((*from, call.time));
@@ -285,20 +288,17 @@ impl RuleChecker {
     /// Checks that a former leader can still start an election (§5.2). The liveness check notices
     /// only if no other server can win.
     fn check_former_leader_timer(&mut self, call: &Call, after: &State) -> Result<(), Mistake> {
-        // Whether the call leaves `timer` running, or `None` if it does not affect it.
-        let runs = |timer, has_fired: bool| match call.timer_delay_us(timer) {
-            Some(delay_us) => Some(delay_us != STOPPED_US),
-            None => has_fired.then_some(false),
-        };
         let is_timeout = matches!(call.trigger, Trigger::ElectionTimeout { .. });
+        let is_tick = call.trigger == Trigger::HeartbeatTimeout;
         let volatile = &mut self.record_mut(call).volatile;
-        if let Some(runs) = runs(Timer::Election, is_timeout) {
+        if let Some(is_running) = is_running_after(call, Timer::Election, is_timeout) {
             let state = if is_timeout { &call.before } else { after };
-            volatile.lost_election_timer = !runs && state.role == Role::Leader;
+            volatile.lost_election_timer = !is_running && state.role == Role::Leader;
         }
-        if let Some(runs) = runs(Timer::Heartbeat, call.trigger == Trigger::HeartbeatTimeout) {
-            volatile.has_heartbeat_timer = runs;
+        if let Some(is_running) = is_running_after(call, Timer::Heartbeat, is_tick) {
+            volatile.has_heartbeat_timer = is_running;
         }
+
         // Some designs start their elections from the heartbeat timer.
         let has_no_timer = volatile.lost_election_timer && !volatile.has_heartbeat_timer;
         if has_no_timer && after.role != Role::Leader && self.stage >= Stage::Heartbeats {
@@ -321,26 +321,35 @@ impl RuleChecker {
             return Err(Mistake::StayedCandidate(leader));
         }
         check_appended_entries(call, after, request, reply)?;
-        let (term, acknowledged) = self.record(call).acknowledged;
-        // The leader of this term may have counted those entries toward a commit (§5.3). The
-        // safety checks object to the removal itself only if they are committed.
-        if term == after.term
-            && let Some(index) = after.log.first_difference(&call.before.log)
-            && index <= acknowledged
-        {
-            return Err(Mistake::AcknowledgedEntryRemoved(index));
-        }
+        self.check_acknowledged_kept(call, after)?;
         self.check_term_saved(after)?;
+
         if request.term == after.term {
             let record = self.record_mut(call);
             record.leader = Some((request.term, leader));
             record.is_following = true;
             self.renew_promise(call);
         }
+
         if reply.is_positive {
             let record = self.record_mut(call);
             record.acknowledged = record.acknowledged.max((after.term, request.last_index()));
             self.check_log_saved(after, request.last_index())?;
+        }
+        Ok(())
+    }
+
+    /// Checks that a follower keeps the entries that it has acknowledged in its current term.
+    ///
+    /// The leader may have counted them toward a commit (§5.3). The safety checks object to the
+    /// removal itself only if they are committed.
+    fn check_acknowledged_kept(&self, call: &Call, after: &State) -> Result<(), Mistake> {
+        let (term, acknowledged) = self.record(call).acknowledged;
+        if term == after.term
+            && let Some(index) = after.log.first_difference(&call.before.log)
+            && index <= acknowledged
+        {
+            return Err(Mistake::AcknowledgedEntryRemoved(index));
         }
         Ok(())
     }
@@ -361,6 +370,7 @@ impl RuleChecker {
             let acknowledgments = &mut self.record_mut(call).volatile.acknowledgments;
             acknowledgments.entry(key).or_insert(call.time);
         }
+
         // A reply may be dropped unread if its request is from another term or role.
         let is_awaited = match rpc {
             Rpc::RequestVote(_) => call.before.role == Role::Candidate,
@@ -375,8 +385,12 @@ impl RuleChecker {
     }
 
     fn check_command(&mut self, call: &Call, after: &State, command: u64) -> Result<(), Mistake> {
-        let mut entries = after.log.entries().iter().rev();
-        let is_appended = entries.any(|entry| entry.command == Some(command));
+        let is_appended = after
+            .log
+            .entries()
+            .iter()
+            .rev()
+            .any(|entry| entry.command == Some(command));
         let is_accepted = call.result == true;
         if is_accepted && !is_appended {
             return Err(Mistake::CommandNotAppended);
@@ -384,6 +398,7 @@ impl RuleChecker {
         if is_appended && !is_accepted {
             return Err(Mistake::CommandNotAccepted);
         }
+
         // The client gets its response when this server applies the command.
         if is_accepted {
             self.record_mut(call).volatile.commands.insert(command);
@@ -394,6 +409,20 @@ impl RuleChecker {
 
 /// Effects.
 impl RuleChecker {
+    fn check_effect(
+        &mut self,
+        call: &Call,
+        after: &State,
+        effect: &EffectKind,
+    ) -> Result<(), Mistake> {
+        match *effect {
+            EffectKind::Send(to, ref request) => self.check_send(call, after, to, &request.rpc),
+            EffectKind::Apply(index, command) => self.check_apply(call, after, index, command),
+            EffectKind::Answer(read) => self.check_answer(call, after, read),
+            _ => Ok(()),
+        }
+    }
+
     fn check_send(
         &self,
         call: &Call,
@@ -417,6 +446,7 @@ impl RuleChecker {
         }
     }
 
+    /// Checks that `request` does not start with an entry that `follower` acknowledged long ago.
     fn check_not_resent(
         &self,
         call: &Call,
@@ -425,9 +455,12 @@ impl RuleChecker {
     ) -> Result<(), Mistake> {
         let term = request.term;
         let index = request.prev_log_index + 1;
-        let acknowledgments = &self.record(call).volatile.acknowledgments;
-        let mut times = acknowledgments.range((term, follower, index)..=(term, follower, u64::MAX));
-        let is_old = times.any(|(_, time)| time.after_us(RESEND_LIMIT_US) < call.time);
+        let is_old = self
+            .record(call)
+            .volatile
+            .acknowledgments
+            .range((term, follower, index)..=(term, follower, u64::MAX))
+            .any(|(_, time)| time.after_us(RESEND_LIMIT_US) < call.time);
         if is_old && !request.entries.is_empty() {
             Err(Mistake::EntryResent { follower, index })
         } else {
@@ -447,11 +480,13 @@ impl RuleChecker {
         if index > after.commit_index.max(call.before.commit_index) {
             return Err(Mistake::AppliedUncommitted(index));
         }
+
         // This argument may be any value. The safety checks never see one that no client proposed,
         // because the simulator rejects it as an error of the adapter.
         if command != after.log.get(index).and_then(|entry| entry.command) {
             return Err(Mistake::AppliedWrongCommand(index));
         }
+
         let volatile = &mut self.record_mut(call).volatile;
         volatile.applied = index;
         if let Some(command) = command {
@@ -467,8 +502,10 @@ impl RuleChecker {
     /// check notices an early answer only if the key of the read has changed.
     fn check_answer(&mut self, call: &Call, after: &State, read: u64) -> Result<(), Mistake> {
         let volatile = &self.record(call).volatile;
-        let required = volatile.reads.get(&read);
-        let acknowledged = *required.ok_or(Mistake::ReadNotAccepted(read))?;
+        let acknowledged = *volatile
+            .reads
+            .get(&read)
+            .ok_or(Mistake::ReadNotAccepted(read))?;
         if volatile.applied < acknowledged {
             return Err(Mistake::StaleRead {
                 read,
@@ -476,7 +513,10 @@ impl RuleChecker {
                 acknowledged,
             });
         }
+
+        // Later reads must observe at least what this answer has revealed.
         self.acknowledged = self.acknowledged.max(volatile.applied_command);
+
         let Some(reads) = &self.reads else {
             return Ok(());
         };
@@ -537,6 +577,7 @@ impl RuleChecker {
         if after.role != Role::Leader || index <= call.before.commit_index {
             return Ok(());
         }
+
         let has_saved = |record: &&ServerRecord| {
             first_unsaved(record.saved.as_deref(), &after.log).is_none_or(|first| first > index)
         };
@@ -548,6 +589,16 @@ impl RuleChecker {
     }
 }
 
+/// Returns whether `call` leaves `timer` running, or `None` if it does not affect that timer.
+fn is_running_after(call: &Call, timer: Timer, has_fired: bool) -> Option<bool> {
+    match call.timer_delay_us(timer) {
+        Some(delay_us) => Some(delay_us != STOPPED_US),
+        None if has_fired => Some(false),
+        None => None,
+    }
+}
+
+/// Returns the first index at which `log` differs from the disk.
 fn first_unsaved(saved: Option<&Saved>, log: &Log) -> Option<u64> {
     match saved {
         Some(saved) => saved.log.first_difference(log),
@@ -617,10 +668,11 @@ fn check_reply_term(call: &Call, after: &State, term: u64, reply: &Reply) -> Res
 /// Returns the indexes whose entries the call has added or replaced.
 fn new_indexes<'a>(call: &'a Call, after: &'a State) -> impl Iterator<Item = u64> {
     let first = after.log.first_difference(&call.before.log);
-    let indexes = first.unwrap_or(u64::MAX)..=after.log.last_index();
-    indexes.filter(|&index| after.log.get(index) != call.before.log.get(index))
+    (first.unwrap_or(u64::MAX)..=after.log.last_index())
+        .filter(|&index| after.log.get(index) != call.before.log.get(index))
 }
 
+/// Checks that only a leader creates entries, and only with its own term (§5.3).
 fn check_created_entries(call: &Call, after: &State) -> Result<(), Mistake> {
     let is_own = |index| after.role == Role::Leader && after.log.term_at(index) == Some(after.term);
     if let Some(index) = new_indexes(call, after).find(|&index| !is_own(index)) {
@@ -642,6 +694,7 @@ fn check_appended_entries(
     if !has_previous && (reply.is_positive || new_indexes(call, after).next().is_some()) {
         return Err(Mistake::MismatchAccepted);
     }
+
     let sent = |index: u64| {
         let offset = index.checked_sub(request.prev_log_index + 1)?;
         request.entries.get(offset as usize).copied()
@@ -650,14 +703,18 @@ fn check_appended_entries(
     {
         return Err(Mistake::MisplacedEntry(index));
     }
-    let mut entries = request.indexed_entries();
-    match entries.find(|&(index, entry)| after.log.get(index) != Some(entry)) {
-        Some((index, _)) if reply.is_positive => Err(Mistake::EntryNotStored(index)),
-        _ => Ok(()),
+
+    if reply.is_positive
+        && let Some((index, _)) = request
+            .indexed_entries()
+            .find(|&(index, entry)| after.log.get(index) != Some(entry))
+    {
+        return Err(Mistake::EntryNotStored(index));
     }
+    Ok(())
 }
 
-/// Returns the first field, given as `(name, found, expected)`, whose values differ.
+/// Checks the fields of a request, each given as `(name, found, expected)`.
 fn check_fields<const N: usize>(
     rpc: &'static str,
     fields: [(&'static str, u64, u64); N],
@@ -700,6 +757,7 @@ fn check_append_request(
     let commit = request.leader_commit;
     let previous = request.prev_log_index;
     let previous_term = state.log.term_at(previous).unwrap_or_default();
+
     // A leader may send a lower `prevLogIndex` or `leaderCommit` than its own, but no higher one.
     let fields = [
         ("term", request.term, state.term),
@@ -713,6 +771,7 @@ fn check_append_request(
         ("leaderCommit", commit, commit.min(state.commit_index)),
     ];
     check_fields("AppendEntries", fields)?;
+
     for (index, entry) in request.indexed_entries() {
         if state.log.get(index) != Some(entry) {
             return Err(Mistake::SentWrongEntry(index));

@@ -10,9 +10,12 @@ use super::reports::grouped;
 use super::story::{Cause, Story, Target, cause, story};
 use super::text::escape;
 use super::{SourceLanguage, stuck};
-use crate::api::{CallError, Crash, Expected, Invalid, Limit, Rpc, Source, Trigger};
+use crate::api::{AppendEntries, CallError, Crash, Expected, Invalid, Limit, Rpc, Source, Trigger};
 use crate::javascript::{MAX_MEMORY_BYTES, MAX_STEPS};
 use crate::t;
+
+/// The length of the longest name from the program that an explanation repeats.
+const MAX_NAME_BYTES: usize = 40;
 
 pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -> Story {
     let story = describe(call, error);
@@ -25,7 +28,8 @@ pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -
             if message == "object is not extensible" {
                 story.because(cause!("cause-frozen"))
             } else if has_any(&["undefined", "null", "None", "nil ", "out of range"]) {
-                missing_value(history, call, story, has_any(&["'term'", "out of range"]))
+                let is_entry = has_any(&["'term'", "out of range"]);
+                missing_value(history, call, story, is_entry)
             } else {
                 story
             }
@@ -33,8 +37,9 @@ pub(super) fn explain(history: &History<'_>, call: &Record, error: &CallError) -
         (CallError::Crash(Crash::MissingHandler), Trigger::Request { from, request })
             if request.rpc == Rpc::Custom =>
         {
-            let story = story.because(cause!("cause-custom-rpc", from, rpc = request.name));
-            story.after(history.sender(call))
+            story
+                .because(cause!("cause-custom-rpc", from, rpc = request.name))
+                .after(history.sender(call))
         }
         (CallError::Invalid(invalid), Trigger::Start)
             if invalid.source == Source::Variable
@@ -90,9 +95,9 @@ pub(super) fn describe(call: &Record, error: &CallError) -> Story {
 fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>) -> Story {
     // Only a plausible type name may become part of the headline.
     let is_type = |name: &&str| {
-        name.len() <= 40
-            && name.starts_with(|c: char| c.is_ascii_uppercase())
-            && name.chars().all(|c| c.is_ascii_alphanumeric())
+        name.len() <= MAX_NAME_BYTES
+            && name.starts_with(|first: char| first.is_ascii_uppercase())
+            && name.bytes().all(|byte| byte.is_ascii_alphanumeric())
     };
     let exception = match name.filter(is_type) {
         Some(name) => {
@@ -101,6 +106,7 @@ fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>
         }
         None => t!("phrase-exception").to_owned(),
     };
+
     let has_line = line.is_some();
     let line = line.unwrap_or_default();
     let mut story = story!(
@@ -115,59 +121,56 @@ fn exception(call: &Record, name: Option<&str>, message: &str, line: Option<u32>
         t!("question-undeclared").clone_into(&mut story.question);
         story.rule = t!("rule-declarations");
     }
-    story.quote = Some(message.to_owned()).filter(|quote| !quote.is_empty());
+
+    if !message.is_empty() {
+        story.quote = Some(message.to_owned());
+    }
     story
 }
 
 /// Adds the unusual circumstance of a call that has accessed a missing value, if there is one.
 /// `is_entry` tells whether that value seems to be a log entry.
 fn missing_value(history: &History<'_>, call: &Record, story: Story, is_entry: bool) -> Story {
-    let server = call.server;
-    let last = call.before.log.last_index();
     if let Some((_, request)) = call.append_request() {
-        let index = request.prev_log_index;
-        let commit = request.leader_commit;
-        let end = last.max(request.last_index());
-        return if index > last {
-            let story = story.because(cause!("cause-beyond-log", index, server, last));
-            story.with_rule(t!("rule-consistency")).with_context()
-        } else if commit > end {
-            let story = story.because(cause!("cause-commit-beyond-log", commit, last = end));
-            story.with_rule(t!("rule-follower-commit")).with_context()
-        } else if let Some(index) = call.conflict() {
-            let story = story.because(cause!("cause-conflict", index));
-            story.with_rule(t!("rule-truncate")).with_context()
-        } else {
-            story
-        };
+        return unusual_append(call, request, story);
     }
+
     if call.trigger == Trigger::Start && call.before.saved.is_none() {
         return story.because(cause!("cause-nothing-saved"));
     }
-    let start = history
+    if let Some(start) = history
         .up_to(call)
-        .find(|record| record.trigger == Trigger::Start);
-    if let Some(start) = start.filter(|start| start.after.role == Role::Leader) {
-        let story = story.because(cause!("cause-restarted-as-leader"));
-        let story = story.with_rule(t!("rule-restore"));
-        return story.after_outcome(start, t!("outcome-leads"));
+        .find(|record| record.trigger == Trigger::Start)
+        && start.after.role == Role::Leader
+    {
+        return story
+            .because(cause!("cause-restarted-as-leader"))
+            .with_rule(t!("rule-restore"))
+            .after_outcome(start, t!("outcome-leads"));
     }
+
     let calls = history.in_term(call);
     let term = call.before.term;
-    let votes = history.quorum(
-        calls
-            .iter()
-            .copied()
-            .filter(|reply| reply.receives_vote(term)),
-    );
-    if call.before.role == Role::Candidate && call.receives_vote(term) && votes.is_some() {
-        let story = story.because(cause!("cause-new-leader"));
-        return story.with_rule(t!("rule-leader-state"));
+    let votes = calls
+        .iter()
+        .copied()
+        .filter(|reply| reply.receives_vote(term));
+    let has_won = history.quorum(votes).is_some();
+    if call.before.role == Role::Candidate && call.receives_vote(term) && has_won {
+        return story
+            .because(cause!("cause-new-leader"))
+            .with_rule(t!("rule-leader-state"));
     }
-    if let Some((_, old, _)) = call.append_reply().filter(|reply| reply.1.term < term) {
-        let story = story.because(cause!("cause-match-old-term", old = old.term, term));
-        return story.with_rule(t!("rule-back-off")).with_context();
+    if let Some((_, old)) = call.append_reply()
+        && old.term < term
+    {
+        return story
+            .because(cause!("cause-match-old-term", old = old.term, term))
+            .with_rule(t!("rule-back-off"))
+            .with_context();
     }
+
+    // The remaining causes concern the handlers that do a leader's work.
     let is_client = matches!(
         call.trigger,
         Trigger::ClientRequest(_) | Trigger::ClientRead(_)
@@ -175,15 +178,43 @@ fn missing_value(history: &History<'_>, call: &Record, story: Story, is_entry: b
     if !is_client && !call.is_tick() && call.append_reply().is_none() {
         story
     } else if call.before.role != Role::Leader {
-        story.because(cause!("cause-not-the-leader", server))
+        story.because(cause!("cause-not-the-leader", server = call.server))
     } else if let Some(higher) = call.message_term().filter(|&seen| seen > term) {
-        let story = story.because(cause!("cause-higher-term", higher));
-        story.with_rule(t!("rule-terms")).with_context()
+        story
+            .because(cause!("cause-higher-term", higher))
+            .with_rule(t!("rule-terms"))
+            .with_context()
     } else if is_entry {
         wrong_next_index(history, &calls, call, story)
     } else {
         story
     }
+}
+
+/// Adds the way in which `request` does not fit the follower's log, if there is one.
+fn unusual_append(call: &Record, request: &AppendEntries, story: Story) -> Story {
+    let server = call.server;
+    let last = call.before.log.last_index();
+    let index = request.prev_log_index;
+    let commit = request.leader_commit;
+    let end = last.max(request.last_index());
+
+    let (cause, rule) = if index > last {
+        (
+            cause!("cause-beyond-log", index, server, last),
+            t!("rule-consistency"),
+        )
+    } else if commit > end {
+        (
+            cause!("cause-commit-beyond-log", commit, last = end),
+            t!("rule-follower-commit"),
+        )
+    } else if let Some(index) = call.conflict() {
+        (cause!("cause-conflict", index), t!("rule-truncate"))
+    } else {
+        return story;
+    };
+    story.because(cause).with_rule(rule).with_context()
 }
 
 /// Adds the reply that may have moved `nextIndex` out of the log. `calls` are those of the leader's
@@ -194,40 +225,54 @@ fn wrong_next_index(
     call: &Record,
     story: Story,
 ) -> Story {
-    let mut answers = calls.iter().rev().filter_map(|reply| history.sender(reply));
-    if let Some(refusal) = answers.find(|answer| answer.refuses_match()) {
+    let wrong_refusal = calls
+        .iter()
+        .rev()
+        .filter_map(|reply| history.sender(reply))
+        .find(|responder| responder.refuses_match());
+    if let Some(refusal) = wrong_refusal {
         return story
             .because(cause!("cause-wrong-refusal", peer = refusal.server))
             .with_rule(t!("rule-consistency"))
             .after_outcome(refusal, t!("outcome-refuses"));
     }
+
     if let Some((cause, steps)) = outdated_refusal(calls) {
-        let story = story.because(cause).with_rule(t!("rule-back-off"));
-        return story.after(steps).with_context();
+        return story
+            .because(cause)
+            .with_rule(t!("rule-back-off"))
+            .after(steps)
+            .with_context();
     }
     if let Some((cause, steps)) = overlapping_acks(calls) {
-        let story = story.because(cause).with_rule(t!("rule-progress"));
-        return story.after(steps);
+        return story
+            .because(cause)
+            .with_rule(t!("rule-progress"))
+            .after(steps);
     }
-    match (call.append_reply(), pending_reply(calls)) {
-        (Some((peer, request, false)), _) => {
-            let index = request.prev_log_index;
-            let last = call.before.log.last_index();
-            let cause = match large_hint(history, call) {
-                Some(hint) => cause!("cause-large-hint", peer, hint, last),
-                None => cause!("cause-refusal", peer, index, last),
-            };
-            story
-                .because(cause)
-                .with_rule(t!("rule-back-off"))
-                .after(history.sender(call))
-        }
-        (None, Some((reply, peer))) => story
+
+    if let Some((peer, request)) = call.append_refusal() {
+        let index = request.prev_log_index;
+        let last = call.before.log.last_index();
+        let cause = match large_hint(history, call) {
+            Some(hint) => cause!("cause-large-hint", peer, hint, last),
+            None => cause!("cause-refusal", peer, index, last),
+        };
+        return story
+            .because(cause)
+            .with_rule(t!("rule-back-off"))
+            .after(history.sender(call));
+    }
+
+    if call.append_reply().is_none()
+        && let Some((reply, peer)) = pending_reply(calls)
+    {
+        return story
             .because(cause!("cause-last-reply", peer))
             .with_rule(t!("rule-progress"))
-            .after([reply]),
-        _ => story,
+            .after([reply]);
     }
+    story
 }
 
 /// Returns an extra field of the reply that `call` handles, if it could be a `nextIndex` in the
@@ -238,8 +283,12 @@ fn large_hint(history: &History<'_>, call: &Record) -> Option<String> {
     let Trigger::Reply { reply, .. } = &call.trigger else {
         return None;
     };
+
     for (name, value) in reply.json.as_object()? {
-        let is_name = name.len() <= 40 && name.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
+        let is_name = name.len() <= MAX_NAME_BYTES
+            && name
+                .bytes()
+                .all(|byte| byte.is_ascii_alphabetic() || byte == b'_');
         let is_index = is_name && !name.to_lowercase().contains("term");
         if is_index && value.as_u64().is_some_and(|index| beyond.contains(&index)) {
             return Some(format!("{name}: {value}"));
@@ -252,7 +301,7 @@ fn large_hint(history: &History<'_>, call: &Record) -> Option<String> {
 fn pending_reply<'r>(calls: &[&'r Record]) -> Option<(&'r Record, ServerId)> {
     let mut pending = BTreeMap::new();
     for &call in calls {
-        pending.extend(call.append_reply().map(|(peer, ..)| (peer, call)));
+        pending.extend(call.append_reply().map(|(peer, _)| (peer, call)));
         pending.retain(|&peer, _| call.append_to(peer).is_none());
     }
     pending.pop_first().map(|(peer, call)| (call, peer))
@@ -265,12 +314,11 @@ fn overlapping_acks<'r>(calls: &[&'r Record]) -> Option<(Cause, [&'r Record; 2])
         Some(call) if call.append_reply().is_some() => call,
         _ => pending_reply(calls)?.0,
     };
-    let (peer, request, true) = latest.append_reply()? else {
-        return None;
-    };
-    let index = request.indexed_entries().next()?.0;
-    let acknowledges = |call: &&Record| match call.append_reply() {
-        Some((from, other, true)) if from == peer && call.position < latest.position => {
+    let (peer, request) = latest.append_success()?;
+    let (index, _) = request.indexed_entries().next()?;
+
+    let acknowledges = |call: &&Record| match call.append_success() {
+        Some((from, other)) if from == peer && call.position < latest.position => {
             other.indexed_entries().any(|(sent, _)| sent == index)
         }
         _ => false,
@@ -286,28 +334,73 @@ fn overlapping_acks<'r>(calls: &[&'r Record]) -> Option<(Cause, [&'r Record; 2])
 /// follower another request. `calls` are those of the leader's term.
 fn outdated_refusal<'r>(calls: &[&'r Record]) -> Option<(Cause, Vec<&'r Record>)> {
     for (position, call) in calls.iter().enumerate().rev() {
-        let Some((peer, request, false)) = call.append_reply() else {
+        let Some((peer, request)) = call.append_refusal() else {
             continue;
         };
-        let index = request.prev_log_index;
-        let covers = |reply: &&&Record| match reply.append_reply() {
-            Some((from, other, _)) if from != peer || other.term != request.term => false,
-            Some((_, other, true)) => other.last_index() >= index,
-            Some((_, other, false)) => other.prev_log_index <= index,
-            None => false,
-        };
         let (earlier, later) = calls.split_at(position);
-        let covering: Vec<_> = earlier.iter().rev().filter(covers).take(2).collect();
         let is_pending = later.iter().all(|record| record.append_to(peer).is_none());
-        if request.term == call.before.term && !covering.is_empty() && is_pending {
-            let steps = covering.into_iter().copied().chain([*call]).collect();
-            return Some((cause!("cause-outdated-refusal", peer, index), steps));
+        if request.term != call.before.term || !is_pending {
+            continue;
+        }
+
+        let mut steps: Vec<&Record> = earlier
+            .iter()
+            .copied()
+            .rev()
+            .filter(|reply| supersedes(reply, peer, request))
+            .take(2)
+            .collect();
+        if !steps.is_empty() {
+            steps.push(*call);
+            let cause = cause!(
+                "cause-outdated-refusal",
+                peer,
+                index = request.prev_log_index
+            );
+            return Some((cause, steps));
         }
     }
     None
 }
 
+/// Returns whether `reply` has already told the leader whether the log of `peer` matches at the
+/// `prevLogIndex` of `refused`.
+fn supersedes(reply: &Record, peer: ServerId, refused: &AppendEntries) -> bool {
+    let Some((from, request)) = reply.append_reply() else {
+        return false;
+    };
+    if from != peer || request.term != refused.term {
+        return false;
+    }
+
+    if reply.receives_agreement() {
+        request.last_index() >= refused.prev_log_index
+    } else {
+        request.prev_log_index <= refused.prev_log_index
+    }
+}
+
 fn invalid(call: &Record, invalid: &Invalid) -> Story {
+    let mut story = invalid_source(call, invalid);
+    if matches!(
+        invalid.source,
+        Source::Argument("send") | Source::Request(_)
+    ) {
+        story = story.marking(Target::Sent(invalid.path.clone()));
+    }
+
+    match (invalid.expected, invalid.found.as_deref()) {
+        (Expected::RpcName, Some(name)) if name.ends_with("Reply\"") => story
+            .because(cause!("cause-reply-sent"))
+            .with_rule(t!("rule-replies")),
+        (Expected::LogIndex(_), Some("0")) => story.because(cause!("cause-placeholder")),
+        (Expected::Entry, _) => story.because(cause!("cause-not-an-entry")),
+        _ => story,
+    }
+}
+
+/// Describes an invalid value by the place where it occurred.
+fn invalid_source(call: &Record, invalid: &Invalid) -> Story {
     let path = &invalid.path;
     let expected = expectation(invalid.expected);
     let problem = match &invalid.found {
@@ -316,7 +409,8 @@ fn invalid(call: &Record, invalid: &Invalid) -> Story {
         None if invalid.expected == Expected::Vote => t!("invalid-undefined", path, expected),
         None => t!("invalid-nothing", path, expected),
     };
-    let story = match &invalid.source {
+
+    match &invalid.source {
         Source::Variable => {
             let is_start = call.trigger == Trigger::Start;
             story!(
@@ -329,21 +423,22 @@ fn invalid(call: &Record, invalid: &Invalid) -> Story {
             )
         }
         Source::Argument(function) => {
-            let story = story!(
+            let rule = match *function {
+                "setTimer" => t!("rule-timers"),
+                "save" => t!("rule-save"),
+                "apply" => t!("rule-apply"),
+                "answer" => t!("rule-accept-read"),
+                _ => t!("rule-send"),
+            };
+            story!(
                 call,
                 "invalid-argument",
                 "rule-send",
                 function,
                 path,
                 problem
-            );
-            story.with_rule(match *function {
-                "setTimer" => t!("rule-timers"),
-                "save" => t!("rule-save"),
-                "apply" => t!("rule-apply"),
-                "answer" => t!("rule-accept-read"),
-                _ => t!("rule-send"),
-            })
+            )
+            .with_rule(rule)
         }
         Source::Request(rpc) => {
             let story = story!(
@@ -363,18 +458,6 @@ fn invalid(call: &Record, invalid: &Invalid) -> Story {
             story!(call, "missing-reply", "rule-replies")
         }
         Source::Reply => story!(call, "invalid-reply", "rule-replies", path, problem),
-    };
-    let story = match invalid.source {
-        Source::Argument("send") | Source::Request(_) => story.marking(Target::Sent(path.clone())),
-        _ => story,
-    };
-    match (invalid.expected, invalid.found.as_deref()) {
-        (Expected::RpcName, Some(name)) if name.ends_with("Reply\"") => story
-            .because(cause!("cause-reply-sent"))
-            .with_rule(t!("rule-replies")),
-        (Expected::LogIndex(_), Some("0")) => story.because(cause!("cause-placeholder")),
-        (Expected::Entry, _) => story.because(cause!("cause-not-an-entry")),
-        _ => story,
     }
 }
 
@@ -398,34 +481,52 @@ fn expectation(expected: Expected) -> String {
     text.to_owned()
 }
 
-/// Blames the handler that has run and sent the most. Answering a request is no fault.
-pub(super) fn flood(history: &History<'_>) -> Story {
-    let mut totals = BTreeMap::new();
-    for call in &history.calls {
-        let (calls, sent, last) = totals
-            .entry((call.server, call.handler()))
-            .or_insert((0, 0, call));
-        *calls += 1;
-        *sent += call.sent().count() as u64;
-        *last = call;
+/// The activity of one handler of one server.
+struct Activity<'r> {
+    calls: u64,
+    sent: u64,
+    last_call: &'r Record,
+}
+
+impl Activity<'_> {
+    /// Returns the handler's share of the blame for a flood. Answering a request is no fault.
+    fn weight(&self) -> u64 {
+        match self.last_call.trigger {
+            Trigger::Request { .. } => self.sent,
+            _ => self.sent + self.calls,
+        }
     }
-    let weight = |&(calls, sent, call): &(u64, u64, &Record)| {
-        let is_answer = matches!(call.trigger, Trigger::Request { .. });
-        sent + if is_answer { 0 } else { calls }
-    };
-    let Some((calls, sent, call)) = totals.into_values().max_by_key(weight) else {
+}
+
+/// Blames the handler that has run and sent the most.
+pub(super) fn flood(history: &History<'_>) -> Story {
+    let mut activities = BTreeMap::new();
+    for call in &history.calls {
+        let activity = activities
+            .entry((call.server, call.handler()))
+            .or_insert(Activity {
+                calls: 0,
+                sent: 0,
+                last_call: call,
+            });
+        activity.calls += 1;
+        activity.sent += call.sent().count() as u64;
+        activity.last_call = call;
+    }
+    let Some(busiest) = activities.into_values().max_by_key(Activity::weight) else {
         return Story::default();
     };
-    let calls = grouped(calls);
-    let sent = grouped(sent);
+
+    let call = busiest.last_call;
+    let calls = grouped(busiest.calls);
+    let sent = grouped(busiest.sent);
     let time = duration(history.failure.time.0);
     let story = story!(call, "flood", "rule-flood", calls, sent, time);
-    let refusals = match call.append_reply() {
-        Some((peer, _, false)) => stuck::endless_refusals(history, call.server, peer),
-        _ => None,
-    };
-    match refusals {
-        Some(cause) => cause.under(story.headline),
-        None => story,
+
+    if let Some((peer, _)) = call.append_refusal()
+        && let Some(diagnosis) = stuck::endless_refusals(history, call.server, peer)
+    {
+        return diagnosis.under(story.headline);
     }
+    story
 }

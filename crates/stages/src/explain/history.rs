@@ -6,12 +6,12 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use raftworks_scenario::ScenarioWorld;
-use raftworks_sim::{Action, EventKind, Role, ServerId, Time};
+use raftworks_sim::{Action, EventKind, Host, Role, ServerId, Time};
 
 use super::SourceLanguage;
 use crate::Replay;
 use crate::api::{
-    AppendEntries, Call, EffectKind, Entry, Reply, RequestVote, Rpc, State, Timer, Trigger,
+    AppendEntries, Call, EffectKind, Entry, MessageId, RequestVote, Rpc, State, Timer, Trigger,
 };
 use crate::check::Failure;
 
@@ -26,7 +26,7 @@ pub(super) struct History<'a> {
     pub(super) calls: Vec<Record>,
 }
 
-/// A call and its place in the run.
+/// A call and its position in the run.
 pub(super) struct Record {
     call: Call,
     pub(super) position: usize,
@@ -56,29 +56,21 @@ pub(super) enum FaultKind {
 
 impl<'a> History<'a> {
     pub(super) fn new(replay: &'a Replay, failure: &'a Failure, language: SourceLanguage) -> Self {
-        // A message shares its allocation with the call that sent it, and with its duplicates.
         let mut senders = BTreeMap::new();
         let mut calls = Vec::new();
         for (position, call) in replay.calls.iter().enumerate() {
-            for effect in &call.effects {
-                if let EffectKind::Send(_, request) = &effect.kind {
-                    senders.insert(Arc::as_ptr(request).addr(), position);
-                }
+            for message in MessageId::sent_by(call) {
+                senders.insert(message, position);
             }
-            let reply = call.reply.as_ref();
-            senders.extend(reply.map(|reply| (Arc::as_ptr(&reply.json).addr(), position)));
-            let address = match &call.trigger {
-                Trigger::Request { request, .. } => Some(Arc::as_ptr(request).addr()),
-                Trigger::Reply { reply, .. } => Some(Arc::as_ptr(&reply.json).addr()),
-                _ => None,
-            };
+            let sender =
+                MessageId::received_by(call).and_then(|message| senders.get(&message).copied());
             calls.push(Record {
-                call: call.clone(),
                 position,
-                after: Arc::clone(call.after.as_ref().unwrap_or(&call.before)),
-                sender: address.and_then(|address| senders.get(&address).copied()),
+                sender,
+                ..Record::alone(call)
             });
         }
+
         History {
             replay,
             failure,
@@ -117,17 +109,21 @@ impl<'a> History<'a> {
     /// Returns `call` and the earlier calls of its server, latest first.
     pub(super) fn up_to(&self, call: &Record) -> impl Iterator<Item = &Record> + use<'_> {
         let server = call.server;
-        let all = self.calls[..=call.position].iter().rev();
-        all.filter(move |call| call.server == server)
+        self.calls[..=call.position]
+            .iter()
+            .rev()
+            .filter(move |call| call.server == server)
     }
 
     /// Returns the calls of the server of `call` from its latest start up to `call`, in order.
     pub(super) fn since_start(&self, call: &Record) -> Vec<&Record> {
         let mut calls: Vec<&Record> = self.up_to(call).collect();
-        let start = calls
+        if let Some(start) = calls
             .iter()
-            .position(|record| record.trigger == Trigger::Start);
-        calls.truncate(start.map_or(usize::MAX, |position| position + 1));
+            .position(|record| record.trigger == Trigger::Start)
+        {
+            calls.truncate(start + 1);
+        }
         calls.reverse();
         calls
     }
@@ -148,6 +144,22 @@ impl<'a> History<'a> {
         })
     }
 
+    /// Returns the latest call, up to `call`, in which its server became the leader.
+    pub(super) fn election(&self, call: &Record) -> Option<&Record> {
+        self.up_to(call).find(|record| record.is_elected())
+    }
+
+    /// Returns the call, up to `call`, in which `read` arrived at its server.
+    pub(super) fn read_arrival(&self, call: &Record, read: u64) -> Option<&Record> {
+        self.up_to(call)
+            .find(|record| record.trigger == Trigger::ClientRead(read))
+    }
+
+    /// Returns the call that sent the request whose reply `call` handles.
+    pub(super) fn requester(&self, call: &Record) -> Option<&Record> {
+        self.sender(self.sender(call)?)
+    }
+
     /// Returns the call that sent the message which `call` handles.
     pub(super) fn sender(&self, call: &Record) -> Option<&Record> {
         self.calls.get(call.sender?)
@@ -165,10 +177,18 @@ impl<'a> History<'a> {
     /// Returns whether the network has already delivered a copy of the message of `call`.
     pub(super) fn is_duplicate(&self, call: &Record) -> bool {
         let is_copy = |record: &Record| match (&record.trigger, &call.trigger) {
-            (Trigger::Request { request: a, .. }, Trigger::Request { request: b, .. })
-            | (Trigger::Reply { request: a, .. }, Trigger::Reply { request: b, .. }) => {
-                Arc::ptr_eq(a, b) && record.trigger == call.trigger
-            }
+            (
+                Trigger::Request {
+                    request: earlier, ..
+                },
+                Trigger::Request { request, .. },
+            )
+            | (
+                Trigger::Reply {
+                    request: earlier, ..
+                },
+                Trigger::Reply { request, .. },
+            ) => Arc::ptr_eq(earlier, request) && record.trigger == call.trigger,
             _ => false,
         };
         self.up_to(call).skip(1).any(is_copy)
@@ -177,30 +197,36 @@ impl<'a> History<'a> {
     /// Returns the servers whose log has `entry` at `index` after `call`.
     pub(super) fn holders(&self, call: &Record, index: u64, entry: Entry) -> Vec<ServerId> {
         let has_entry = |&server: &ServerId| {
-            let mut calls = self.calls[..=call.position].iter();
-            let latest = calls.rfind(|record| record.server == server);
-            latest.is_some_and(|record| record.after.log.get(index) == Some(entry))
+            self.calls[..=call.position]
+                .iter()
+                .rfind(|record| record.server == server)
+                .is_some_and(|record| record.after.log.get(index) == Some(entry))
         };
-        let servers = (1..=self.size() as u64).map(ServerId);
-        servers.filter(has_entry).collect()
+        (1..=self.size() as u64)
+            .map(ServerId)
+            .filter(has_entry)
+            .collect()
     }
 
     /// Returns whether the code measures its election timeout itself, with a timer that only wakes
     /// it up. The delays that it passes to `setTimer` are then not its timeouts.
     pub(super) fn polls_timeout(&self) -> bool {
+        // The states in which a server has ignored its election timer.
         let mut idle = BTreeSet::new();
-        self.calls.iter().any(|call| {
-            let state = (
-                call.server,
-                call.before.term,
-                call.before.role == Role::Candidate,
-            );
+        for call in &self.calls {
+            let is_candidate = call.before.role == Role::Candidate;
+            let state = (call.server, call.before.term, is_candidate);
             let is_idle = call.before == call.after && call.sent().next().is_none();
             if call.is_timeout() && is_idle && call.before.role != Role::Leader {
                 idle.insert(state);
             }
-            call.is_campaign() && (call.is_tick() || (call.is_timeout() && idle.contains(&state)))
-        })
+
+            let is_poll = call.is_tick() || (call.is_timeout() && idle.contains(&state));
+            if is_poll && call.is_campaign() {
+                return true;
+            }
+        }
+        false
     }
 
     /// Returns the first of `replies` from each server, until those servers and the receiver are a
@@ -210,10 +236,11 @@ impl<'a> History<'a> {
         replies: impl IntoIterator<Item = &'r Record>,
     ) -> Option<Vec<&'r Record>> {
         let mut peers = BTreeSet::new();
-        let distinct = replies
+        let quorum: Vec<_> = replies
             .into_iter()
-            .filter(|reply| peers.insert(reply.peer()));
-        let quorum: Vec<_> = distinct.take(self.majority() - 1).collect();
+            .filter(|reply| peers.insert(reply.peer()))
+            .take(self.majority() - 1)
+            .collect();
         if quorum.len() + 1 < self.majority() {
             return None;
         }
@@ -225,6 +252,7 @@ impl<'a> History<'a> {
         let recording = &self.replay.recording;
         let mut world = ScenarioWorld::new(recording.scenario(), recording.seed());
         let mut faults: Vec<Fault> = Vec::new();
+
         while world.events() < moment {
             let Some(event) = world.step() else { break };
             let EventKind::Acted {
@@ -237,18 +265,20 @@ impl<'a> History<'a> {
                 continue;
             };
             let kind = FaultKind::new(action, groups);
+
             let moment = world.events();
             let time = world.now();
-            for fault in faults
-                .iter_mut()
-                .filter(|fault| !fault.kind.is_active(&world))
-            {
-                fault.end.get_or_insert(time);
+            for fault in &mut faults {
+                if !fault.kind.is_active(&world) {
+                    fault.end.get_or_insert(time);
+                }
             }
             if let Some(kind) = kind.filter(|kind| kind.is_active(&world)) {
                 add_fault(&mut faults, moment, time, kind);
             }
         }
+
+        // A cut that is restored at once is not worth a step, but any crash loses state.
         faults.retain(|fault| {
             fault.end != Some(fault.time) || matches!(fault.kind, FaultKind::Crash(_))
         });
@@ -267,6 +297,7 @@ fn add_fault(faults: &mut Vec<Fault>, moment: u64, time: Time, kind: FaultKind) 
         earlier.end = None;
         return;
     }
+
     if let Some(last) = faults.last_mut().filter(|fault| fault.time == time)
         && let (FaultKind::Cut(senders, old_to), FaultKind::Cut(from, to)) = (&mut last.kind, &kind)
         && old_to == to
@@ -275,6 +306,7 @@ fn add_fault(faults: &mut Vec<Fault>, moment: u64, time: Time, kind: FaultKind) 
         last.moment = moment;
         return;
     }
+
     faults.push(Fault {
         moment,
         time,
@@ -298,18 +330,25 @@ impl FaultKind {
 
     fn is_active(&self, world: &ScenarioWorld) -> bool {
         let is_cut = |from, to| from == to || world.link(from, to).is_some_and(|link| link.cut);
-        let are_cut = |from: &[ServerId], to: &[ServerId]| {
-            from.iter().all(|&a| to.iter().all(|&b| is_cut(a, b)))
+        let are_cut = |senders: &[ServerId], receivers: &[ServerId]| {
+            senders
+                .iter()
+                .all(|&from| receivers.iter().all(|&to| is_cut(from, to)))
         };
+
         match self {
-            FaultKind::Crash(servers) => {
-                let mut hosts = servers.iter().filter_map(|&id| world.host(id));
-                hosts.all(|host| !host.is_up())
-            }
+            FaultKind::Crash(servers) => servers
+                .iter()
+                .filter_map(|&id| world.host(id))
+                .all(|host| !host.is_up()),
             FaultKind::Cut(from, to) => are_cut(from, to),
             FaultKind::Partition(side) => {
-                let all = world.hosts().iter().map(raftworks_sim::Host::id);
-                let rest: Vec<_> = all.filter(|id| !side.contains(id)).collect();
+                let rest: Vec<_> = world
+                    .hosts()
+                    .iter()
+                    .map(Host::id)
+                    .filter(|id| !side.contains(id))
+                    .collect();
                 !rest.is_empty() && are_cut(side, &rest) && are_cut(&rest, side)
             }
         }
@@ -373,15 +412,17 @@ impl Record {
         }
     }
 
-    fn received_reply(&self) -> Option<(ServerId, &Rpc, &Reply)> {
+    /// Returns the sender of the reply, and the request that it answers.
+    fn answered_request(&self) -> Option<(ServerId, &Rpc)> {
         match &self.trigger {
-            Trigger::Reply {
-                from,
-                request,
-                reply,
-            } => Some((*from, &request.rpc, reply)),
+            Trigger::Reply { from, request, .. } => Some((*from, &request.rpc)),
             _ => None,
         }
+    }
+
+    /// Returns whether the call handles a reply whose `voteGranted` or `success` is `true`.
+    pub(super) fn receives_agreement(&self) -> bool {
+        matches!(&self.trigger, Trigger::Reply { reply, .. } if reply.is_positive)
     }
 
     /// Returns the sender and arguments of `onRequestVote`.
@@ -400,31 +441,56 @@ impl Record {
         }
     }
 
-    /// Returns the sender, request and `voteGranted` of `onRequestVoteReply`.
-    pub(super) fn vote_reply(&self) -> Option<(ServerId, &RequestVote, bool)> {
-        match self.received_reply()? {
-            (from, Rpc::RequestVote(request), reply) => Some((from, request, reply.is_positive)),
+    /// Returns the request of `onRequestVoteReply`.
+    pub(super) fn vote_reply(&self) -> Option<&RequestVote> {
+        match self.answered_request()? {
+            (_, Rpc::RequestVote(request)) => Some(request),
             _ => None,
         }
     }
 
-    /// Returns the sender, request and `success` of `onAppendEntriesReply`.
-    pub(super) fn append_reply(&self) -> Option<(ServerId, &AppendEntries, bool)> {
-        match self.received_reply()? {
-            (from, Rpc::AppendEntries(request), reply) => Some((from, request, reply.is_positive)),
+    /// Returns the sender and request of `onAppendEntriesReply`.
+    pub(super) fn append_reply(&self) -> Option<(ServerId, &AppendEntries)> {
+        match self.answered_request()? {
+            (from, Rpc::AppendEntries(request)) => Some((from, request)),
             _ => None,
         }
+    }
+
+    /// Like [`Record::append_reply`], but only if the reply reports success.
+    pub(super) fn append_success(&self) -> Option<(ServerId, &AppendEntries)> {
+        if !self.receives_agreement() {
+            return None;
+        }
+        self.append_reply()
+    }
+
+    /// Like [`Record::append_reply`], but only if the reply is a refusal.
+    pub(super) fn append_refusal(&self) -> Option<(ServerId, &AppendEntries)> {
+        if self.receives_agreement() {
+            return None;
+        }
+        self.append_reply()
     }
 
     /// Returns whether the call receives a vote for `term`.
     pub(super) fn receives_vote(&self, term: u64) -> bool {
-        matches!(self.vote_reply(), Some((_, request, true)) if request.term == term)
+        self.receives_agreement()
+            && self
+                .vote_reply()
+                .is_some_and(|request| request.term == term)
     }
 
     /// Returns whether the call receives a success for its own term that covers `index`.
     pub(super) fn receives_ack(&self, index: u64) -> bool {
-        matches!(self.append_reply(), Some((_, request, true))
-            if request.term == self.before.term && request.last_index() >= index)
+        self.append_success().is_some_and(|(_, request)| {
+            request.term == self.before.term && request.last_index() >= index
+        })
+    }
+
+    /// Returns whether the call receives any success for its own term.
+    pub(super) fn receives_confirmation(&self) -> bool {
+        self.receives_ack(0)
     }
 
     /// Returns the first index at which the request's entry has another term than the log's.
@@ -439,11 +505,6 @@ impl Record {
             }
         }
         None
-    }
-
-    /// Returns whether the call grants a vote or reports success.
-    pub(super) fn agrees(&self) -> bool {
-        self.reply.as_ref().is_some_and(|reply| reply.is_positive)
     }
 
     /// Returns whether the call refuses AppendEntries that Figure 2 requires it to accept.
@@ -474,12 +535,6 @@ impl Record {
         self.trigger == Trigger::HeartbeatTimeout
     }
 
-    pub(super) fn saves(&self) -> bool {
-        self.effects
-            .iter()
-            .any(|effect| effect.kind == EffectKind::Save)
-    }
-
     pub(super) fn sets(&self, timer: Timer) -> bool {
         self.timer_delay_us(timer).is_some()
     }
@@ -501,9 +556,12 @@ impl Record {
 
     /// Returns the first AppendEntries request that the call sends to `follower`.
     pub(super) fn append_to(&self, follower: ServerId) -> Option<&AppendEntries> {
-        let mut sent = self.sent_appends();
-        let (_, request) = sent.find(|&(to, _)| to == follower)?;
+        let (_, request) = self.sent_appends().find(|&(to, _)| to == follower)?;
         Some(request)
+    }
+
+    pub(super) fn applies(&self, index: u64) -> bool {
+        self.applied().any(|applied| applied == index)
     }
 
     /// Returns the indexes that the call applies.

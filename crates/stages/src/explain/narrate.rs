@@ -13,7 +13,7 @@ pub(super) struct MessageName {
     /// With an indefinite article, as the object of a sentence.
     pub(super) any: String,
     /// As the object of a sentence, after a step has said that the network delays it.
-    old: &'static str,
+    pub(super) old: &'static str,
     /// For an arrow in the cluster view.
     pub(super) label: &'static str,
 }
@@ -29,6 +29,7 @@ pub(super) fn message(call: &Record) -> Option<MessageName> {
             }
         };
     }
+
     Some(match &call.trigger {
         Trigger::Request { request, .. } => match &request.rpc {
             Rpc::RequestVote(_) => name!("message-vote-request"),
@@ -62,7 +63,7 @@ pub(super) fn entries(first: u64, last: u64) -> String {
 }
 
 /// Describes the trigger of `call`. The server is the subject, so that "It" may follow.
-pub(super) fn trigger(history: &History<'_>, call: &Record, is_old: bool) -> String {
+pub(super) fn trigger(history: &History<'_>, call: &Record) -> String {
     let server = call.server;
     let Some((from, name)) = call.peer().zip(message(call)) else {
         let is_first = history.up_to(call).nth(1).is_none();
@@ -75,11 +76,14 @@ pub(super) fn trigger(history: &History<'_>, call: &Record, is_old: bool) -> Str
             _ => t!("step-heartbeat-due", server),
         };
     };
-    let is_notable = |term: &u64| *term != call.before.term || call.vote_request().is_some();
+
     let message = name.any;
+    if history.is_duplicate(call) {
+        return t!("step-receives-again", server, message, from);
+    }
+
+    let is_notable = |term: &u64| *term != call.before.term || call.vote_request().is_some();
     match call.message_term().filter(is_notable) {
-        _ if history.is_duplicate(call) => t!("step-receives-again", server, message, from),
-        _ if is_old => t!("step-receives-old", server, message = name.old),
         Some(term) => t!("step-receives-term", server, message, from, term),
         None => t!("step-receives", server, message, from),
     }
@@ -100,8 +104,8 @@ pub(super) fn call(history: &History<'_>, call: &Record) -> String {
             t!("step-writes", server, index, term)
         }
         _ => match outcome(call) {
-            Some(outcome) => format!("{} {outcome}", trigger(history, call, false)),
-            None => trigger(history, call, false),
+            Some(outcome) => format!("{} {outcome}", trigger(history, call)),
+            None => trigger(history, call),
         },
     }
 }
@@ -111,10 +115,10 @@ fn outcome(call: &Record) -> Option<String> {
     let before = &call.before;
     let after = &call.after;
     let last = after.log.last_index();
-    let retry = match call.append_reply() {
-        Some((peer, _, false)) => call.append_to(peer),
-        _ => None,
-    };
+    let retry = call
+        .append_refusal()
+        .and_then(|(peer, _)| call.append_to(peer));
+
     Some(match (after.log.first_difference(&before.log), retry) {
         _ if call.trigger == Trigger::Start => return None,
         (Some(index), _) if index > before.log.last_index() => {
@@ -142,6 +146,7 @@ pub(super) fn fault(fault: &Fault) -> String {
     let duration_us = fault.end.map_or(0, |end| end.0 - fault.time.0);
     let is_over = duration_us > 0;
     let time = duration(duration_us);
+
     match &fault.kind {
         FaultKind::Crash(ids) => t!(
             "fault-crash",

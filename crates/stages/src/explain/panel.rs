@@ -7,7 +7,7 @@ use raftworks_view::markup::shorten;
 use serde_json::Value;
 
 use super::{SourceLanguage, Text};
-use crate::api::{Call, EffectKind, Entry, Log, Rpc, State, Timer, Trigger, command_text};
+use crate::api::{Call, EffectKind, Rpc, State, Timer, Trigger, command_text};
 use crate::{Replay, t};
 
 /// The number of a server's latest console lines that a panel has.
@@ -30,6 +30,17 @@ const FIELD_ORDER: [&str; 12] = [
     "currentTerm",
     "votedFor",
     "log",
+];
+/// The variables that a panel may show, in order.
+const VARIABLES: [&str; 8] = [
+    "role",
+    "currentTerm",
+    "votedFor",
+    "votes",
+    "log",
+    "commitIndex",
+    "matchIndex",
+    "nextIndex",
 ];
 
 /// One call of a handler, ready for display.
@@ -121,8 +132,10 @@ pub fn server_panel(
     moment: u64,
     language: SourceLanguage,
 ) -> Option<CallPanel> {
-    let mut calls = replay.calls.iter();
-    let position = calls.rposition(|call| call.server == server && call.moment <= moment)?;
+    let position = replay
+        .calls
+        .iter()
+        .rposition(|call| call.server == server && call.moment <= moment)?;
     CallPanel::new(replay, position, None, language)
 }
 
@@ -165,6 +178,7 @@ impl CallPanel {
         let server = call.server;
         let handler = call.trigger.handler();
         let title = t!("panel-title", server, handler, time = millis(call.time));
+
         let mut rows = arguments(call);
         rows.push(effects(call));
         rows.retain(|row| !row.fields.is_empty());
@@ -175,6 +189,7 @@ impl CallPanel {
                 field.value = language.name(&field.value);
             }
         }
+
         Some(CallPanel {
             position,
             server,
@@ -234,13 +249,13 @@ fn arguments(call: &Call) -> Vec<PanelRow> {
         _ => row(label, fields(&call.result)),
     };
     let peer = |id: &ServerId| row(t!("panel-peer"), vec![plain(id.to_string())]);
+
     match &call.trigger {
         Trigger::Start => {
             let saved = call.before.saved.as_ref().map(|saved| &saved.json);
             vec![row(t!("panel-disk"), fields(saved.unwrap_or(&Value::Null)))]
         }
         Trigger::ElectionTimeout { .. } | Trigger::HeartbeatTimeout => Vec::new(),
-        // A request of Figure 2 names its sender.
         Trigger::Request { from, request } => {
             let request_row = row(t!("panel-request"), fields(&request.json));
             let mut rows = vec![request_row, result(t!("panel-reply"))];
@@ -274,44 +289,59 @@ fn arguments(call: &Call) -> Vec<PanelRow> {
 fn effects(call: &Call) -> PanelRow {
     let mut parts: Vec<String> = Vec::new();
     for effect in &call.effects {
-        let part = match &effect.kind {
-            EffectKind::Send(_, request) => {
-                let same = call.sent().filter(|(_, sent, _)| sent.name == request.name);
-                let mut peers: Vec<ServerId> = same.map(|(to, ..)| to).collect();
-                peers.sort_unstable();
-                peers.dedup();
-                let servers = describe::servers(&peers);
-                t!("panel-sent", rpc = request.name, servers)
-            }
-            EffectKind::SetTimer(Timer::Election, us) => {
-                t!("panel-election-timer", delay = duration(*us))
-            }
-            EffectKind::SetTimer(Timer::Heartbeat, us) => {
-                t!("panel-heartbeat-timer", delay = duration(*us))
-            }
-            EffectKind::Save => t!("panel-saved").to_owned(),
-            EffectKind::Apply(index, _) => t!("panel-applied", index),
-            EffectKind::Answer(read) => t!("panel-answered", read),
-            EffectKind::Print(_) => continue,
+        let Some(part) = describe_effect(call, &effect.kind) else {
+            continue;
         };
         if parts.len() == MAX_FIELDS {
             parts.push("…".to_owned());
             break;
-        } else if !parts.contains(&part) {
+        }
+        if !parts.contains(&part) {
             parts.push(part);
         }
     }
+
     let fields = parts.into_iter().map(plain).collect();
     row(t!("panel-effects"), fields)
+}
+
+/// Describes an effect other than console output. All requests with one name get the same text,
+/// which lists their recipients.
+fn describe_effect(call: &Call, effect: &EffectKind) -> Option<String> {
+    Some(match effect {
+        EffectKind::Send(_, request) => {
+            let mut peers: Vec<ServerId> = call
+                .sent()
+                .filter(|(_, sent, _)| sent.name == request.name)
+                .map(|(to, ..)| to)
+                .collect();
+            peers.sort_unstable();
+            peers.dedup();
+            let servers = describe::servers(&peers);
+            t!("panel-sent", rpc = request.name, servers)
+        }
+        EffectKind::SetTimer(Timer::Election, delay_us) => {
+            t!("panel-election-timer", delay = duration(*delay_us))
+        }
+        EffectKind::SetTimer(Timer::Heartbeat, delay_us) => {
+            t!("panel-heartbeat-timer", delay = duration(*delay_us))
+        }
+        EffectKind::Save => t!("panel-saved").to_owned(),
+        EffectKind::Apply(index, _) => t!("panel-applied", index),
+        EffectKind::Answer(read) => t!("panel-answered", read),
+        EffectKind::Print(_) => return None,
+    })
 }
 
 fn fields(value: &Value) -> Vec<Field> {
     let Some(object) = value.as_object().filter(|object| !object.is_empty()) else {
         return vec![plain(display(value))];
     };
+
     let mut all: Vec<_> = object.iter().collect();
     let rank = |name: &str| FIELD_ORDER.iter().position(|field| *field == name);
     all.sort_by_key(|(name, _)| rank(name).unwrap_or(usize::MAX));
+
     let field = |(name, value): &(&String, &Value)| Field {
         name: Some(printable(name)),
         value: display(value),
@@ -339,30 +369,55 @@ fn printable(text: &str) -> String {
     shorten(text, MAX_VALUE_CHARS).replace(char::is_control, " ")
 }
 
+/// Returns the latest console lines of `server`, oldest first. The last of `calls` is the panel's.
 fn console(calls: &[Call], server: ServerId) -> Vec<ConsoleLine> {
-    let latest_first = calls.iter().rev().enumerate();
-    let own = latest_first.filter(|(_, call)| call.server == server);
-    let lines = own.flat_map(|(age, call)| {
-        let effects = call.effects.iter().rev();
-        effects.filter_map(move |effect| match &effect.kind {
-            EffectKind::Print(text) => Some(ConsoleLine {
-                moment: call.moment,
-                time: millis(call.time),
-                text: text.clone(),
-                is_current: age == 0,
-            }),
-            _ => None,
+    let mut lines: Vec<_> = calls
+        .iter()
+        .rev()
+        .enumerate()
+        .filter(|(_, call)| call.server == server)
+        .flat_map(|(age, call)| {
+            call.effects
+                .iter()
+                .rev()
+                .filter_map(move |effect| match &effect.kind {
+                    EffectKind::Print(text) => Some(ConsoleLine {
+                        moment: call.moment,
+                        time: millis(call.time),
+                        text: text.clone(),
+                        is_current: age == 0,
+                    }),
+                    _ => None,
+                })
         })
-    });
-    let mut lines: Vec<_> = lines.take(MAX_CONSOLE_LINES).collect();
+        .take(MAX_CONSOLE_LINES)
+        .collect();
     lines.reverse();
     lines
 }
 
-/// Lists the variables. The votes and a leader's indexes appear only where they matter.
+/// Lists the variables that matter in `call`, and the `wrong` one.
 fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<StateRow> {
     let before = (call.trigger != Trigger::Start).then_some(&*call.before);
     let after = call.after.as_deref().ok();
+
+    let mut rows = Vec::new();
+    for name in VARIABLES {
+        let row = StateRow {
+            name: language.name(name),
+            before: before.map(|state| variable(state, name, language)),
+            after: after.map(|state| variable(state, name, language)),
+            is_wrong: wrong == Some(name),
+        };
+        if row.is_wrong || is_relevant(call, name, &row) {
+            rows.push(row);
+        }
+    }
+    rows
+}
+
+/// Returns whether to show `row`, which has the variable that JavaScript calls `name`.
+fn is_relevant(call: &Call, name: &str, row: &StateRow) -> bool {
     let is_election = match &call.trigger {
         Trigger::ElectionTimeout { .. } => true,
         // The name also covers a pre-vote, which is decoded as a custom RPC.
@@ -374,50 +429,27 @@ fn state(call: &Call, wrong: Option<&str>, language: SourceLanguage) -> Vec<Stat
     let is_request = matches!(call.trigger, Trigger::Request { .. });
     let is_append_reply = matches!(&call.trigger, Trigger::Reply { request, .. }
         if matches!(request.rpc, Rpc::AppendEntries(_)));
-    let names = [
-        "role",
-        "currentTerm",
-        "votedFor",
-        "votes",
-        "log",
-        "commitIndex",
-        "matchIndex",
-        "nextIndex",
-    ];
-    let rows = names.into_iter().filter_map(|name| {
-        let row = StateRow {
-            name: language.name(name),
-            before: before.map(|state| variable(state, name, language)),
-            after: after.map(|state| variable(state, name, language)),
-            is_wrong: wrong == Some(name),
-        };
-        let is_relevant = match name {
-            "votedFor" => is_election || before.is_none() || row.has_changed(),
-            "votes" => {
-                is_election && !is_request && after.is_some_and(|state| state.votes.is_some())
-            }
-            "matchIndex" => is_append_reply && !call.before.match_index.is_empty(),
-            "nextIndex" => is_append_reply && !call.before.next_index.is_empty(),
-            _ => true,
-        };
-        (is_relevant || row.is_wrong).then_some(row)
-    });
-    rows.collect()
+    let has_votes = call.after.as_ref().is_ok_and(|state| state.votes.is_some());
+
+    match name {
+        "votedFor" => is_election || row.before.is_none() || row.has_changed(),
+        "votes" => is_election && !is_request && has_votes,
+        "matchIndex" => is_append_reply && !call.before.match_index.is_empty(),
+        "nextIndex" => is_append_reply && !call.before.next_index.is_empty(),
+        _ => true,
+    }
 }
 
 fn variable(state: &State, name: &str, language: SourceLanguage) -> StateValue {
-    let terms = |log: &Log| {
-        log.entries()
-            .iter()
-            .map(|entry: &Entry| entry.term)
-            .collect()
-    };
     StateValue::Text(match name {
         "role" => role_value(state.role).to_owned(),
         "currentTerm" => state.term.to_string(),
         "votedFor" => language.name(&vote_value(state.voted_for)),
         "votes" => printable(state.votes.as_deref().unwrap_or("undefined")),
-        "log" => return StateValue::Log(terms(&state.log)),
+        "log" => {
+            let terms = state.log.entries().iter().map(|entry| entry.term).collect();
+            return StateValue::Log(terms);
+        }
         "commitIndex" => state.commit_index.to_string(),
         _ if state.role != Role::Leader => t!("panel-not-leader").to_owned(),
         "nextIndex" => indexes(&state.next_index),

@@ -71,21 +71,8 @@ impl PassSummary {
             (pass.calls, t!("pass-calls").to_owned()),
             (0, t!("pass-violations").to_owned()),
         ];
-        let mut notes: Vec<String> = pass.notes.iter().map(note).collect();
-        let count = pass.inconclusive_scenarios.len();
-        if count > 0 {
-            let quoted = |trial| t!("pass-quoted", title = trial_title(trial));
-            let titles = join(pass.inconclusive_scenarios.iter().map(quoted), ", ");
-            notes.push(t!("pass-inconclusive-scenarios", count, titles));
-        }
-        let count = pass.verdicts.inconclusive - count as u64 + pass.replaced;
-        if count > 0 {
-            let mut note = t!("pass-inconclusive", count, stage = pass.stage);
-            if pass.replaced > 0 {
-                note = format!("{note} {}", t!("pass-replaced", count = pass.replaced));
-            }
-            notes.push(note);
-        }
+        let notes = pass_notes(pass);
+
         PassSummary {
             headline: t!("pass-headline", stage = pass.stage),
             details: Text::new(details, language),
@@ -129,6 +116,7 @@ impl Notice {
         if totals.replaced > 0 {
             details.push(t!("notice-inconclusive-replaced", count = totals.replaced));
         }
+
         let advice = match stage {
             Stage::Replication | Stage::Commit => t!("notice-inconclusive-leader"),
             Stage::Repair => t!("notice-inconclusive-restriction"),
@@ -230,6 +218,29 @@ pub fn scenario_title(key: &str) -> &str {
         "extra-entry" "late-request" "newer-conflict" "silent-candidate" "expired-timers"
         "long-repair" "inherited-entry" "repeated-election" "slow-successor" "restarted-follower"
     )
+}
+
+/// Describes the notes of `pass`, followed by its inconclusive scenarios and seeds.
+fn pass_notes(pass: &Totals) -> Vec<String> {
+    let mut notes: Vec<String> = pass.notes.iter().map(note).collect();
+
+    let scenarios = pass.inconclusive_scenarios.len();
+    if scenarios > 0 {
+        let quoted = |trial| t!("pass-quoted", title = trial_title(trial));
+        let titles = join(pass.inconclusive_scenarios.iter().map(quoted), ", ");
+        notes.push(t!("pass-inconclusive-scenarios", count = scenarios, titles));
+    }
+
+    // The verdicts leave out the seeds that were replaced.
+    let seeds = pass.verdicts.inconclusive - scenarios as u64 + pass.replaced;
+    if seeds > 0 {
+        let mut note = t!("pass-inconclusive", count = seeds, stage = pass.stage);
+        if pass.replaced > 0 {
+            note = format!("{note} {}", t!("pass-replaced", count = pass.replaced));
+        }
+        notes.push(note);
+    }
+    notes
 }
 
 fn note((note, trial): (&Note, &Trial)) -> String {

@@ -36,6 +36,27 @@ const NAMES: &[&str] = &[
     "timing.heartbeat",
 ];
 
+/// The opening and the closing delimiter of a comment or string.
+type Delimiters = (&'static str, &'static str);
+
+/// The delimiters of JavaScript, which also cover Go.
+const JAVASCRIPT_DELIMITERS: &[Delimiters] = &[
+    ("//", "\n"),
+    ("/*", "*/"),
+    ("`", "`"),
+    ("\"", "\""),
+    ("'", "'"),
+];
+
+/// The delimiters of Python. The first match counts, so triple quotes precede single ones.
+const PYTHON_DELIMITERS: &[Delimiters] = &[
+    ("#", "\n"),
+    ("\"\"\"", "\"\"\""),
+    ("'''", "'''"),
+    ("\"", "\""),
+    ("'", "'"),
+];
+
 /// The programming language of the learner's code, which determines the names in messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum SourceLanguage {
@@ -52,10 +73,11 @@ impl SourceLanguage {
     /// Translates the JavaScript name of a handler, variable or function of our API. Any other text
     /// is returned unchanged.
     pub fn name(self, name: &str) -> String {
-        let event = name.strip_prefix("on");
-        let is_handler =
-            event.is_some_and(|event| event.starts_with(|c: char| c.is_ascii_uppercase()));
+        let is_handler = name
+            .strip_prefix("on")
+            .is_some_and(|event| event.starts_with(|first: char| first.is_ascii_uppercase()));
         let is_ours = is_handler || NAMES.contains(&name);
+
         match (self, name) {
             (SourceLanguage::Python, "null") => "None".to_owned(),
             (SourceLanguage::Python, "true") => "True".to_owned(),
@@ -89,14 +111,22 @@ fn snake_case(name: &str) -> String {
 ///
 /// This is a scan and not a parser, so that it also works while the file has a syntax error.
 pub fn handler_lines(source: &str, handler: &str) -> Option<RangeInclusive<u32>> {
+    // Of the three languages, only Python names its handlers in snake case.
     let is_python = handler.contains('_');
-    let code = blank_out_text(source, is_python);
+    let delimiters = if is_python {
+        PYTHON_DELIMITERS
+    } else {
+        JAVASCRIPT_DELIMITERS
+    };
+    let code = blank_out_text(source, delimiters);
     let lines: Vec<&str> = code.split('\n').collect();
+
     // A later definition replaces an earlier one, but a nested one does not.
-    let definitions = (0..lines.len()).filter(|&index| defines(lines[index], handler));
-    let first = definitions
+    let first = (0..lines.len())
+        .filter(|&index| defines(lines[index], handler))
         .rev()
         .min_by_key(|&index| indentation(lines[index]))?;
+
     let length = if is_python {
         indented_block(&lines[first..])
     } else {
@@ -108,9 +138,10 @@ pub fn handler_lines(source: &str, handler: &str) -> Option<RangeInclusive<u32>>
 /// Returns the line that starts with `name` in the JavaScript call to `send` that includes `line`,
 /// or else the first line of that call. QuickJS itself reports the line of the last argument.
 pub(super) fn argument_line(source: &str, line: u32, name: &str) -> u32 {
-    let code = blank_out_text(source, false);
+    let code = blank_out_text(source, JAVASCRIPT_DELIMITERS);
     let lines: Vec<&str> = code.split('\n').collect();
     let line = (line as usize).min(lines.len());
+
     let first = lines[..line]
         .iter()
         .rposition(|text| text.contains("send("));
@@ -118,6 +149,7 @@ pub(super) fn argument_line(source: &str, line: u32, name: &str) -> u32 {
     let Some(call) = call.filter(|call| line <= call.end) else {
         return line as u32;
     };
+
     let has_name = |&index: &usize| {
         let rest = lines[index].trim_start().strip_prefix(name);
         rest.is_some_and(|rest| !rest.starts_with(is_word))
@@ -129,6 +161,7 @@ fn is_word(c: char) -> bool {
     c.is_alphanumeric() || c == '_' || c == '$'
 }
 
+/// Returns whether `line` starts a definition of the function `name`.
 fn defines(line: &str, name: &str) -> bool {
     line.match_indices(name).any(|(at, _)| {
         let before = &line[..at];
@@ -161,14 +194,19 @@ fn nesting(line: &str) -> i32 {
 /// Returns the number of lines up to the one that closes all brackets, or 1 if none does.
 fn bracketed_block(lines: &[&str]) -> usize {
     let mut depth = 0;
-    let last = (0..lines.len()).find(|&index| {
-        depth += nesting(lines[index]);
-        let mut rest = lines[index + 1..].iter().map(|line| line.trim_start());
-        depth <= 0
-            && !lines[index].trim_end().ends_with(['=', '>'])
-            && !rest.next().is_some_and(|next| next.starts_with('{'))
-    });
-    last.map_or(1, |index| index + 1)
+    for (index, line) in lines.iter().enumerate() {
+        depth += nesting(line);
+
+        // The body may start on the next line, after `=` or `=>`, or with its opening brace.
+        let continues = line.trim_end().ends_with(['=', '>'])
+            || lines
+                .get(index + 1)
+                .is_some_and(|next| next.trim_start().starts_with('{'));
+        if depth <= 0 && !continues {
+            return index + 1;
+        }
+    }
+    1
 }
 
 /// Returns the number of lines up to the last one that is indented more than the first.
@@ -189,27 +227,18 @@ fn indented_block(lines: &[&str]) -> usize {
 }
 
 /// Replaces comments and strings with spaces, and keeps the line breaks.
-fn blank_out_text(source: &str, is_python: bool) -> String {
-    let delimiters: &[(&str, &str)] = if is_python {
-        &[("#", "\n"), ("\"\"\"", "\"\"\""), ("'''", "'''")]
-    } else {
-        &[("//", "\n"), ("/*", "*/"), ("`", "`")]
-    };
-    let delimiters = [delimiters, &[("\"", "\""), ("'", "'")]].concat();
+fn blank_out_text(source: &str, delimiters: &[Delimiters]) -> String {
     let mut code = String::new();
     let mut rest = source;
     while let Some(next) = rest.chars().next() {
-        let opening = delimiters.iter().find(|(open, _)| rest.starts_with(open));
-        let length = opening.map_or(next.len_utf8(), |(open, close)| {
-            open.len() + text_length(&rest[open.len()..], close)
-        });
-        let blank = |c| {
-            if c == '\n' || opening.is_none() {
-                c
-            } else {
-                ' '
-            }
+        let Some((open, close)) = delimiters.iter().find(|(open, _)| rest.starts_with(open)) else {
+            code.push(next);
+            rest = &rest[next.len_utf8()..];
+            continue;
         };
+
+        let length = open.len() + text_length(&rest[open.len()..], close);
+        let blank = |character| if character == '\n' { '\n' } else { ' ' };
         code.extend(rest[..length].chars().map(blank));
         rest = &rest[length..];
     }
@@ -220,13 +249,16 @@ fn blank_out_text(source: &str, is_python: bool) -> String {
 fn text_length(text: &str, close: &str) -> usize {
     let is_comment = matches!(close, "\n" | "*/");
     let is_one_line = matches!(close, "\"" | "'");
+
     let mut chars = text.char_indices();
-    while let Some((at, c)) = chars.next() {
+    while let Some((at, character)) = chars.next() {
         if text[at..].starts_with(close) {
             return at + close.len();
-        } else if c == '\n' && is_one_line {
+        }
+        if character == '\n' && is_one_line {
             return at;
-        } else if c == '\\' && !is_comment {
+        }
+        if character == '\\' && !is_comment {
             chars.next();
         }
     }

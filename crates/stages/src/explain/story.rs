@@ -133,6 +133,7 @@ impl Story {
         let values = [&implicit[..], values].concat();
         let [headline, details, step, mark, question] =
             parts.map(|index| catalog.format(index, names, &values));
+
         Story {
             call: Some(call.position),
             headline,
@@ -189,6 +190,7 @@ impl Story {
     /// Adds a step with the trigger of `call`, followed by `outcome`.
     pub(super) fn after_outcome(mut self, call: &Record, outcome: impl Into<String>) -> Story {
         let step = KeyStep::Outcome(call.position, outcome.into());
+        // Only the first key step of each call is shown, and this text must win over the usual one.
         self.key_steps.insert(0, step);
         self
     }
@@ -201,9 +203,13 @@ impl Story {
         entry: Option<Entry>,
     ) -> Story {
         let Some(entry) = entry else { return self };
-        let earlier = history.calls.iter().take(self.call.unwrap_or(usize::MAX));
-        let mut stores = earlier.filter(|call| call.stores(index, entry));
+        let mut stores = history
+            .calls
+            .iter()
+            .take(self.call.unwrap_or(usize::MAX))
+            .filter(|call| call.stores(index, entry));
         self = self.after(stores.next());
+
         if let Some(last) = stores.next_back() {
             let holders = history.holders(last, index, entry);
             let servers = capitalize(&servers(&holders));
@@ -220,10 +226,12 @@ impl Story {
         let text = |message: &str| Text::new(message, language);
         let call = self.call.and_then(|position| history.calls.get(position));
         let steps = self.steps(history, call);
+
         let mut label = RunLabel::new(replay);
         if replay.trial.shrunk.is_some() {
             label.status = t!("label-shrunk", count = steps.len());
         }
+
         // The names of the supporting invariants are ours, and tell a learner nothing.
         let details = match self.property.filter(|property| property.is_theorem()) {
             Some(property) => {
@@ -232,6 +240,7 @@ impl Story {
             }
             None => text(&self.details),
         };
+
         Explanation {
             headline: text(&self.headline),
             details,
@@ -255,31 +264,43 @@ impl Story {
             _ => None,
         };
         let is_old = delayed.is_some_and(|call| Some(call.position) == self.call);
-        let failing = match call {
-            Some(call) => {
-                let trigger = narrate::trigger(history, call, is_old);
-                Draft::new(call, format!("{trigger} {}", self.step))
-            }
-            None => Draft {
-                moment: history.failure.moment,
-                time: history.failure.time,
-                call: None,
-                text: self.step.clone(),
-            },
-        };
+
         let mut drafts = self.key_drafts(history);
         if let Some(delay) = delayed.and_then(|call| Draft::delay(history, call)) {
             drafts.push(delay);
         }
-        drafts.push(failing);
+        drafts.push(self.failing_draft(history, call, is_old));
         if self.has_context {
             add_context(history, &mut drafts);
         }
+
         let mut steps = merge(history, drafts);
         if let Some((step, call)) = steps.last_mut().zip(call) {
             step.highlights = highlights(call, &self.mark, is_old);
         }
         steps
+    }
+
+    /// Describes the failing step. `is_old` tells whether a step before it delays its message.
+    fn failing_draft(&self, history: &History<'_>, call: Option<&Record>, is_old: bool) -> Draft {
+        let Some(call) = call else {
+            return Draft {
+                moment: history.failure.moment,
+                time: history.failure.time,
+                call: None,
+                text: self.step.clone(),
+            };
+        };
+
+        let trigger = match narrate::message(call) {
+            Some(name) if is_old => t!(
+                "step-receives-old",
+                server = call.server,
+                message = name.old
+            ),
+            _ => narrate::trigger(history, call),
+        };
+        Draft::new(call, format!("{trigger} {}", self.step))
     }
 
     /// Describes the key steps that precede the failing call, at most one for each call.
@@ -293,11 +314,12 @@ impl Story {
             if !is_new || self.call.is_some_and(|last| position >= last) {
                 continue;
             }
+
             let call = &history.calls[position];
             let text = match step {
                 KeyStep::Call(_) => narrate::call(history, call),
                 KeyStep::Outcome(_, outcome) => {
-                    format!("{} {outcome}", narrate::trigger(history, call, false))
+                    format!("{} {outcome}", narrate::trigger(history, call))
                 }
                 KeyStep::Text(_, text) => text.clone(),
             };
@@ -353,19 +375,29 @@ fn add_context(history: &History<'_>, drafts: &mut Vec<Draft>) {
     let moments = || drafts.iter().map(|draft| draft.moment);
     let first = moments().min().unwrap_or(0);
     let last = moments().max().unwrap_or(0);
+
+    // Each kind is listed latest first, so that a lack of room drops its oldest steps.
     let faults = history.faults(last.saturating_sub(1));
-    let faults = faults.iter().rev().map(|fault| Draft {
+    let fault_drafts = faults.iter().rev().map(|fault| Draft {
         moment: fault.moment,
         time: fault.time,
         call: None,
         text: narrate::fault(fault),
     });
-    let elections = history.calls.iter().rev();
-    let elections = elections.filter(|call| call.moment < last && call.is_elected());
-    let elections = elections.map(|call| Draft::new(call, narrate::call(history, call)));
+    let election_drafts = history
+        .calls
+        .iter()
+        .rev()
+        .filter(|call| call.moment < last && call.is_elected())
+        .map(|call| Draft::new(call, narrate::call(history, call)));
+
     let is_told = |draft: &Draft| drafts.iter().any(|other| other.text.contains(&draft.text));
-    let all = faults.chain(elections).filter(|draft| !is_told(draft));
-    let (mut earlier, mut between): (Vec<_>, Vec<_>) = all.partition(|draft| draft.moment <= first);
+    let (mut earlier, mut between): (Vec<_>, Vec<_>) = fault_drafts
+        .chain(election_drafts)
+        .filter(|draft| !is_told(draft))
+        .partition(|draft| draft.moment <= first);
+
+    // Leading steps are folded, so context between the key steps must not push one out of view.
     between.truncate(MAX_VISIBLE_STEPS.saturating_sub(drafts.len()));
     earlier.sort_by_key(|draft| std::cmp::Reverse(draft.moment));
     earlier.truncate(MAX_STEPS.saturating_sub(drafts.len() + between.len()));
@@ -383,14 +415,17 @@ fn merge(history: &History<'_>, mut drafts: Vec<Draft>) -> Vec<Step> {
         }
         is_same_event
     });
-    let steps = drafts.into_iter().map(|draft| Step {
-        moment: draft.moment,
-        time: draft.time,
-        call: draft.call,
-        text: Text::new(&draft.text, history.language),
-        highlights: Highlights::default(),
-    });
-    steps.collect()
+
+    drafts
+        .into_iter()
+        .map(|draft| Step {
+            moment: draft.moment,
+            time: draft.time,
+            call: draft.call,
+            text: Text::new(&draft.text, history.language),
+            highlights: Highlights::default(),
+        })
+        .collect()
 }
 
 fn highlights(call: &Record, label: &str, is_old: bool) -> Highlights {
@@ -415,22 +450,36 @@ fn highlights(call: &Record, label: &str, is_old: bool) -> Highlights {
 
 fn mark(history: &History<'_>, call: &Record, target: &Target, source: Option<&str>) -> Mark {
     let handler = history.language.name(&call.handler());
-    let is_failing = history.failure.call == Some(call.position);
-    // The line comes from the program, so it may be anything.
-    let lines = source.map_or(u32::MAX, |source| source.lines().count() as u32);
-    let line = history.failure.line;
-    let line = line.filter(|line| is_failing && (1..=lines).contains(line));
     Mark {
-        line: match (target, source) {
-            (Target::Handler, _) => None,
-            (Target::Sent(name), Some(source))
-                if history.language == SourceLanguage::JavaScript =>
-            {
-                line.map(|line| argument_line(source, line, name))
-            }
-            _ => line,
-        },
+        line: marked_line(history, call, target, source),
         handler_lines: source.and_then(|source| handler_lines(source, &handler)),
         handler,
+    }
+}
+
+fn marked_line(
+    history: &History<'_>,
+    call: &Record,
+    target: &Target,
+    source: Option<&str>,
+) -> Option<u32> {
+    // A diagnosis may blame another call than the one that the failure's line belongs to.
+    if history.failure.call != Some(call.position) {
+        return None;
+    }
+
+    // The line comes from the program, so it may be anything.
+    let line = history.failure.line?;
+    let last_line = source.map_or(u32::MAX, |source| source.lines().count() as u32);
+    if !(1..=last_line).contains(&line) {
+        return None;
+    }
+
+    match (target, source) {
+        (Target::Handler, _) => None,
+        (Target::Sent(name), Some(source)) if history.language == SourceLanguage::JavaScript => {
+            Some(argument_line(source, line, name))
+        }
+        _ => Some(line),
     }
 }

@@ -30,14 +30,17 @@ pub enum Span {
 impl Text {
     /// Parses a message, and translates the names of our API to `language`.
     pub fn new(message: &str, language: SourceLanguage) -> Text {
-        let parts = message.split('`').enumerate();
-        let spans = parts
+        // Every second part is between two backticks.
+        let spans = message
+            .split('`')
+            .enumerate()
             .filter(|(_, part)| !part.is_empty())
             .map(|(index, part)| {
                 let part = part.replace(LITERAL_BACKTICK, "`");
-                match index % 2 {
-                    0 => Span::Plain(part),
-                    _ => Span::Code(language.name(&part)),
+                if index % 2 == 0 {
+                    Span::Plain(part)
+                } else {
+                    Span::Code(language.name(&part))
                 }
             });
         Text(spans.collect())

@@ -10,7 +10,7 @@ use super::mistakes::{old_term_commit, removal};
 use super::narrate::entries;
 use super::panel::role_value;
 use super::story::{Cause, Story, cause, story};
-use crate::api::Trigger;
+use crate::api::{State, Trigger};
 use crate::t;
 
 pub(super) fn explain(history: &History<'_>, violation: &Violation) -> Story {
@@ -61,15 +61,18 @@ fn observation(call: Option<&Record>, violation: &Violation) -> Story {
 
 /// Finds a server that is a leader, or has committed entries, before the first event.
 fn wrong_start(history: &History<'_>) -> Option<Story> {
-    let mut starts = history.calls.iter().take_while(|call| call.moment == 0);
-    starts.find_map(|call| {
-        let (name, value) = match (call.after.role, call.after.commit_index) {
-            (Role::Leader, _) => ("role", "\"leader\"".to_owned()),
-            (_, 0) => return None,
-            (_, index) => ("commitIndex", index.to_string()),
-        };
-        Some(story!(call, "wrong-start", "rule-variables", name, value).flagging(name))
-    })
+    history
+        .calls
+        .iter()
+        .take_while(|call| call.moment == 0)
+        .find_map(|call| {
+            let (name, value) = match (call.after.role, call.after.commit_index) {
+                (Role::Leader, _) => ("role", "\"leader\"".to_owned()),
+                (_, 0) => return None,
+                (_, index) => ("commitIndex", index.to_string()),
+            };
+            Some(story!(call, "wrong-start", "rule-variables", name, value).flagging(name))
+        })
 }
 
 fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Option<Story> {
@@ -79,14 +82,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             term,
             first,
             second,
-        } if second == call.server => {
-            let election = history
-                .of(first)
-                .find(|record| record.is_elected() && record.after.term == term.0);
-            story!(call, "two-leaders", "rule-majority", term, first)
-                .after(election)
-                .flagging("role")
-        }
+        } if second == call.server => two_leaders(history, call, term.0, first),
         // The checker counts taking the lead as a vote for oneself.
         ViolationDetail::TwoVotes { .. }
             if call.is_elected() && call.after.voted_for != Some(call.server) =>
@@ -154,22 +150,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             tail_kept(history, call)?
         }
         ViolationDetail::AppliedDifferently { server, index } if server == call.server => {
-            let index = index.0;
-            let first = history
-                .calls
-                .iter()
-                .find(|record| record.applied().any(|applied| applied == index))?;
-            let story = story!(
-                call,
-                "applied-differently",
-                "rule-leader-commit",
-                index,
-                other = first.server
-            );
-            follower_commit(call, story)
-                .after_entry(history, index, call.after.log.get(index))
-                .after_outcome(first, t!("outcome-applies-other", index))
-                .flagging("commitIndex")
+            applied_differently(history, call, index.0)?
         }
         ViolationDetail::AppliedOutOfOrder {
             server,
@@ -195,9 +176,6 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
             term,
             message,
         } if server == call.server => {
-            let steps_down = |record: &&Record| {
-                record.before.role == Role::Leader && record.after.role != Role::Leader
-            };
             let role = role_value(call.after.role);
             let story = story!(
                 call,
@@ -207,10 +185,7 @@ fn diagnose(history: &History<'_>, call: &Record, detail: ViolationDetail) -> Op
                 term,
                 role
             );
-            match history.up_to(call).find(steps_down) {
-                Some(earlier) => story.after_outcome(earlier, t!("outcome-steps-down")),
-                None => story,
-            }
+            after_stepping_down(history, call, story)
         }
         _ => return None,
     })
@@ -221,6 +196,45 @@ pub(super) fn log_end(index: u64, term: u64) -> String {
     t!("phrase-log-end", count = index, term)
 }
 
+fn two_leaders(history: &History<'_>, call: &Record, term: u64, first: ServerId) -> Story {
+    let election = history
+        .of(first)
+        .find(|record| record.is_elected() && record.after.term == term);
+    story!(call, "two-leaders", "rule-majority", term, first)
+        .after(election)
+        .flagging("role")
+}
+
+fn applied_differently(history: &History<'_>, call: &Record, index: u64) -> Option<Story> {
+    let first = history.calls.iter().find(|record| record.applies(index))?;
+    let other = first.server;
+
+    let story = story!(
+        call,
+        "applied-differently",
+        "rule-leader-commit",
+        index,
+        other
+    );
+    Some(
+        follower_commit(call, story)
+            .after_entry(history, index, call.after.log.get(index))
+            .after_outcome(first, t!("outcome-applies-other", index))
+            .flagging("commitIndex"),
+    )
+}
+
+/// Adds the step in which the server of `call` last stepped down, if it ever has.
+fn after_stepping_down(history: &History<'_>, call: &Record, story: Story) -> Story {
+    let step_down = history
+        .up_to(call)
+        .find(|record| record.before.role == Role::Leader && record.after.role != Role::Leader);
+    match step_down {
+        Some(earlier) => story.after_outcome(earlier, t!("outcome-steps-down")),
+        None => story,
+    }
+}
+
 fn two_votes(
     history: &History<'_>,
     call: &Record,
@@ -228,7 +242,7 @@ fn two_votes(
     first: ServerId,
     second: ServerId,
 ) -> Story {
-    let has_vote = |state: &crate::api::State| (state.term, state.voted_for) == (term, Some(first));
+    let has_vote = |state: &State| (state.term, state.voted_for) == (term, Some(first));
     let vote = history
         .up_to(call)
         .find(|record| has_vote(&record.after) && !has_vote(&record.before));
@@ -239,6 +253,7 @@ fn two_votes(
             servers(&[id])
         }
     };
+
     let story = story!(
         call,
         "two-votes",
@@ -247,8 +262,10 @@ fn two_votes(
         first = name(first),
         second = name(second)
     )
-    .after(vote);
-    let story = if second == call.server {
+    .after(vote)
+    .flagging("votedFor");
+
+    if second == call.server {
         story
             .because(cause!("cause-same-term"))
             .with_rule(t!("rule-campaign"))
@@ -256,25 +273,18 @@ fn two_votes(
         story.because(cause!("cause-vote-overwritten", first))
     } else {
         story
-    };
-    story.flagging("votedFor")
+    }
 }
 
 fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     let term = call.after.term;
     let majority = history.majority();
     let calls = history.in_term(call);
-    let select = |is_selected: &dyn Fn(&Record) -> bool| -> Vec<&Record> {
-        calls
-            .iter()
-            .copied()
-            .filter(|record| is_selected(record))
-            .collect()
-    };
-    let is_old =
-        |record: &Record| matches!(record.vote_reply(), Some((_, old, true)) if old.term < term);
-    let votes = select(&|record| record.receives_vote(term));
-    let late = select(&is_old);
+    let votes: Vec<&Record> = calls
+        .iter()
+        .copied()
+        .filter(|record| record.receives_vote(term))
+        .collect();
     let mut voters = call.with_peers(votes.iter().copied());
     if calls
         .iter()
@@ -282,6 +292,7 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     {
         voters.retain(|&voter| voter != call.server);
     }
+
     let count = voters.len();
     let size = history.size();
     let story = story!(
@@ -297,26 +308,42 @@ fn no_quorum(history: &History<'_>, call: &Record) -> Story {
     .after(calls.first().copied())
     .after(votes.iter().copied())
     .flagging("role");
-    let earlier = history.since_start(call).into_iter().rfind(|record| {
+
+    if call.before.role == Role::Follower {
+        return story.because(cause!("cause-not-a-candidate"));
+    }
+    if count > 0 && votes.len() >= count {
+        return story.because(cause!("cause-duplicate-vote"));
+    }
+
+    let late_vote = calls.iter().copied().rfind(|record| {
+        record.receives_agreement() && record.vote_reply().is_some_and(|old| old.term < term)
+    });
+    if let Some(vote) = late_vote {
+        return story.because(cause!("cause-late-vote")).after([vote]);
+    }
+    if call.vote_reply().is_some() && !call.receives_agreement() {
+        return story.because(cause!("cause-refusal-counted"));
+    }
+
+    let earlier_vote = history.since_start(call).into_iter().rfind(|record| {
         record.after.term < term
             && record.receives_vote(record.before.term)
             && record.peer().is_some_and(|peer| !voters.contains(&peer))
     });
-    match (call.vote_reply(), late.last(), earlier) {
-        _ if call.before.role == Role::Follower => story.because(cause!("cause-not-a-candidate")),
-        _ if count > 0 && votes.len() >= count => story.because(cause!("cause-duplicate-vote")),
-        (_, Some(&vote), _) => story.because(cause!("cause-late-vote")).after([vote]),
-        (Some((_, _, false)), ..) => story.because(cause!("cause-refusal-counted")),
-        (_, _, Some(vote)) => story.because(cause!("cause-earlier-votes")).after([vote]),
-        _ => story,
+    match earlier_vote {
+        Some(vote) => story.because(cause!("cause-earlier-votes")).after([vote]),
+        None => story,
     }
 }
 
 /// Explains a follower that has replaced a conflicting entry, but not the entries after it.
 fn tail_kept(history: &History<'_>, call: &Record) -> Option<Story> {
     let conflict = call.conflict()?;
-    let index = call.append_request()?.1.last_index() + 1;
+    let (_, request) = call.append_request()?;
+    let index = request.last_index() + 1;
     let entry = call.after.log.get(index)?;
+
     let story = story!(
         call,
         "tail-kept",
@@ -333,12 +360,6 @@ fn tail_kept(history: &History<'_>, call: &Record) -> Option<Story> {
 }
 
 fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64) -> Story {
-    let calls = history.since_start(call);
-    let applies = |index| {
-        calls
-            .iter()
-            .find(|record| record.applied().any(|applied| applied == index))
-    };
     let (story, earlier) = if index > previous {
         let skipped = entries(previous + 1, index - 1);
         (
@@ -351,7 +372,9 @@ fn out_of_order(history: &History<'_>, call: &Record, index: u64, previous: u64)
             index,
         )
     };
-    match applies(earlier) {
+
+    let calls = history.since_start(call);
+    match calls.iter().find(|record| record.applies(earlier)) {
         Some(first) => story.after_outcome(first, t!("outcome-applies", index = earlier)),
         None => story.after(calls.first().copied().filter(|start| start.moment > 0)),
     }
@@ -362,12 +385,11 @@ fn text_sort(history: &History<'_>, call: &Record, index: u64) -> Option<Cause> 
     let matches = call.after.match_index.iter().map(|&(_, matched)| matched);
     let mut all: Vec<u64> = matches.chain([call.after.log.last_index()]).collect();
     all.sort_unstable();
+
     let position = history.size() - history.majority();
     let mut as_text = all.clone();
     as_text.sort_by_key(u64::to_string);
-    let is_cause =
-        all.len() == history.size() && as_text[position] == index && all[position] < index;
-    if !is_cause {
+    if all.len() != history.size() || as_text[position] != index || all[position] >= index {
         return None;
     }
     Some(cause!("cause-text-sort", indexes = join(&all, ", ")))
@@ -377,12 +399,13 @@ fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Stor
     let Some(entry) = call.after.log.get(index) else {
         return Some(commit_beyond_log(call));
     };
-    let holders = history.holders(call, index, entry);
-    let majority = history.majority();
     if call.after.role != Role::Leader {
         let story = story!(call, "follower-commit", "rule-follower-commit", index);
         return Some(follower_commit(call, story).after_entry(history, index, Some(entry)));
     }
+
+    let holders = history.holders(call, index, entry);
+    let majority = history.majority();
     if holders.len() >= majority {
         // A majority suffices for an entry of the leader's own term (§5.4.2).
         if entry.term >= call.after.term {
@@ -390,10 +413,11 @@ fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Stor
         }
         return Some(old_term_commit(history, call, index));
     }
+
     let count = holders.len();
     let holders = servers(&holders);
     let size = history.size();
-    let story = story!(
+    let mut story = story!(
         call,
         "minority-commit",
         "rule-leader-commit",
@@ -403,19 +427,17 @@ fn early_commit(history: &History<'_>, call: &Record, index: u64) -> Option<Stor
         majority,
         size
     );
-    let story = match call.append_reply() {
-        Some((_, old, _)) if old.term != call.after.term => story
-            .because(cause!(
-                "cause-match-old-term",
-                old = old.term,
-                term = call.after.term
-            ))
-            .with_rule(t!("rule-progress")),
-        _ => match text_sort(history, call, index) {
-            Some(cause) => story.because(cause),
-            None => story,
-        },
-    };
+
+    let term = call.after.term;
+    if let Some((_, old)) = call.append_reply()
+        && old.term != term
+    {
+        story = story
+            .because(cause!("cause-match-old-term", old = old.term, term))
+            .with_rule(t!("rule-progress"));
+    } else if let Some(cause) = text_sort(history, call, index) {
+        story = story.because(cause);
+    }
     Some(story.after_entry(history, index, Some(entry)))
 }
 
@@ -438,6 +460,7 @@ fn follower_commit(call: &Record, story: Story) -> Story {
         return story;
     };
     let story = story.with_rule(t!("rule-follower-commit"));
+
     let commit = call.after.commit_index;
     if !call.agrees() {
         story.because(cause!("cause-commit-on-refusal"))
@@ -456,28 +479,44 @@ fn follower_commit(call: &Record, story: Story) -> Story {
 fn wrong_match(history: &History<'_>, call: &Record, follower: ServerId, index: u64) -> Story {
     let story =
         story!(call, "wrong-match", "rule-progress", follower, index).flagging("matchIndex");
-    let request = history
-        .sender(call)
-        .and_then(|responder| history.sender(responder));
-    let story = match call.append_reply() {
-        _ if call.is_elected() => story
+    let entry = call.after.log.get(index);
+    with_match_cause(history, call, follower, index, story).after_entry(history, index, entry)
+}
+
+/// Adds the reason why `call` had no grounds to set the `matchIndex` of `follower` to `index`.
+fn with_match_cause(
+    history: &History<'_>,
+    call: &Record,
+    follower: ServerId,
+    index: u64,
+    story: Story,
+) -> Story {
+    if call.is_elected() {
+        return story
             .because(cause!("cause-match-at-election"))
-            .with_rule(t!("rule-leader-state")),
-        Some((_, old, _)) if old.term != call.after.term => story.because(cause!(
-            "cause-match-old-term",
-            old = old.term,
-            term = call.after.term
-        )),
-        Some((_, _, false)) => story.because(cause!("cause-match-on-refusal")),
-        Some((peer, sent, true)) if peer == follower && sent.last_index() < index => {
-            let index = sent.last_index();
-            let story = story.because(cause!("cause-match-beyond-request", index));
-            match request {
-                Some(request) => story.after_outcome(request, t!("outcome-sends", follower, index)),
-                None => story,
-            }
-        }
-        _ => story,
+            .with_rule(t!("rule-leader-state"));
+    }
+
+    let Some((peer, request)) = call.append_reply() else {
+        return story;
     };
-    story.after_entry(history, index, call.after.log.get(index))
+    let term = call.after.term;
+    if request.term != term {
+        return story.because(cause!("cause-match-old-term", old = request.term, term));
+    }
+    if !call.receives_agreement() {
+        return story.because(cause!("cause-match-on-refusal"));
+    }
+
+    let sent = request.last_index();
+    if peer != follower || sent >= index {
+        return story;
+    }
+    let story = story.because(cause!("cause-match-beyond-request", index = sent));
+    match history.requester(call) {
+        Some(requester) => {
+            story.after_outcome(requester, t!("outcome-sends", follower, index = sent))
+        }
+        None => story,
+    }
 }

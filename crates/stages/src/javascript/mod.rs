@@ -78,28 +78,37 @@ impl<E: Engine> Script<E> {
         if source.len() > MAX_SOURCE_BYTES {
             return Err(LoadError::TooLarge);
         }
-        let source = source.trim_start_matches('\u{feff}');
-        let source = source.replace("\r\n", "\n").replace('\r', "\n");
-        let reply = engine.invoke("load", &source);
-        let error = reply.ok().and_then(|json| serde_json::from_str(&json).ok());
-        match error.unwrap_or(Some(LoadError::TooLarge)) {
-            None => Ok(Script(engine)),
-            Some(mut error) => {
-                if let LoadError::Syntax { line, column, .. } = &mut error {
-                    *column = column_in_chars(&source, *line, *column);
-                }
-                Err(error)
-            }
+        let source = source
+            .trim_start_matches('\u{feff}')
+            .replace("\r\n", "\n")
+            .replace('\r', "\n");
+
+        // The reply is `null` or an error. Any other outcome counts as an exceeded limit.
+        let reply = engine
+            .invoke("load", &source)
+            .map_err(|_| LoadError::TooLarge)?;
+        let error: Option<LoadError> =
+            serde_json::from_str(&reply).map_err(|_| LoadError::TooLarge)?;
+        let Some(mut error) = error else {
+            return Ok(Script(engine));
+        };
+
+        if let LoadError::Syntax { line, column, .. } = &mut error {
+            *column = column_in_chars(&source, *line, *column);
         }
+        Err(error)
     }
 }
 
 /// Converts a column of QuickJS, which counts bytes.
 fn column_in_chars(source: &str, line: u32, column: u32) -> u32 {
     let text = source.lines().nth(line.saturating_sub(1) as usize);
-    let offsets = text.unwrap_or_default().char_indices();
-    let before = offsets.filter(|(offset, _)| offset + 1 < column as usize);
-    before.count() as u32 + 1
+    let chars_before = text
+        .unwrap_or_default()
+        .char_indices()
+        .filter(|(offset, _)| offset + 1 < column as usize)
+        .count();
+    chars_before as u32 + 1
 }
 
 impl<E: Engine> Program for Script<E> {
@@ -117,6 +126,7 @@ impl<E: Engine> Program for Script<E> {
                 ));
             }
         };
+
         // The runtime adds the console output so far, if it still works.
         let fallback = |_| format!(r#"{{"failure":{{"type":"limit","limit":"{limit}"}}}}"#);
         Ok(self.0.invoke("abort", limit).unwrap_or_else(fallback))

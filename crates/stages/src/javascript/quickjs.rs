@@ -28,10 +28,12 @@ impl QuickJs {
         let runtime = Runtime::new().map_err(failed)?;
         runtime.set_memory_limit(MAX_MEMORY_BYTES);
         runtime.set_max_stack_size(MAX_STACK_BYTES);
+
         let interrupts = Rc::new(Cell::new(0));
         let count = Rc::clone(&interrupts);
         let is_exhausted = move || count.replace(count.get() + 1) >= MAX_INTERRUPTS;
         runtime.set_interrupt_handler(Some(Box::new(is_exhausted)));
+
         let context = Context::full(&runtime).map_err(failed)?;
         let functions = context.with(|context| {
             let functions: Object<'_> = context.eval(RUNTIME)?;
@@ -49,14 +51,17 @@ impl Engine for QuickJs {
     fn invoke(&self, function: &str, argument: &str) -> Result<String, EngineError> {
         self.interrupts.set(0);
         self.context.with(|context| {
-            let functions = self.functions.clone().restore(&context);
-            let function =
-                functions.and_then(|functions| functions.get::<_, Function<'_>>(function));
-            let reply = function.and_then(|function| function.call((argument,)));
-            let reply = reply.map_err(|_| {
-                context.catch();
-                EngineError::OutOfMemory
-            });
+            let reply = self
+                .functions
+                .clone()
+                .restore(&context)
+                .and_then(|functions| functions.get::<_, Function<'_>>(function))
+                .and_then(|function| function.call((argument,)))
+                .map_err(|_| {
+                    context.catch();
+                    EngineError::OutOfMemory
+                });
+
             // Some built-in functions swallow the interruption, so check even after a reply.
             if self.interrupts.get() > MAX_INTERRUPTS {
                 return Err(EngineError::Interrupted);

@@ -50,12 +50,14 @@ const MAX_STREAM_BYTES: usize = 32 << 20;
 /// The number of servers.
 const SERVERS: u64 = 5;
 
+/// The event number, the time in microseconds and the text of an action.
+type EncodedAction = (u64, u64, String);
+
 /// A request to simulate a run up to some event.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Request {
     seed: u64,
-    /// The event number, the time in microseconds and the text of each action.
-    actions: Vec<(u64, u64, String)>,
+    actions: Vec<EncodedAction>,
     /// The number of events to reach.
     until: u64,
 }
@@ -105,6 +107,7 @@ fn scenario(cluster: &Cluster, stage: Stage, ready: ReadyStates) -> Arc<Scenario
         stage,
         ready: SendWrapper::new(ready),
     };
+
     let mut scenario = Scenario {
         title: servers.name().to_owned(),
         implementation: Some(External::new(servers)),
@@ -193,6 +196,7 @@ impl CallKeys {
             ..invocation.clone()
         };
         let json = serde_json::to_string(&anonymous).expect("an invocation is plain data");
+
         let mut keys = self.0.borrow_mut();
         let key = keys.entry(invocation.node).or_default();
         *key = hash(&(*key, json));

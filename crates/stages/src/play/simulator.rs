@@ -8,7 +8,9 @@ use std::sync::Arc;
 use raftworks_scenario::{Scenario, ScenarioWorld, parse_action};
 use raftworks_sim::Time;
 
-use super::{Batch, CallKeys, MAX_STREAM_BYTES, Request, StreamError, hash, scenario};
+use super::{
+    Batch, CallKeys, EncodedAction, MAX_STREAM_BYTES, Request, StreamError, hash, scenario,
+};
 use crate::api::Cluster;
 use crate::program::{Invocation, Program, ProgramError};
 use crate::stage::Stage;
@@ -22,7 +24,7 @@ pub struct Simulator {
     scenario: Arc<Scenario>,
     world: Option<ScenarioWorld>,
     /// The actions that `world` has performed.
-    performed: Vec<(u64, u64, String)>,
+    performed: Vec<EncodedAction>,
 }
 
 impl Simulator {
@@ -43,6 +45,7 @@ impl Simulator {
     pub fn serve(&mut self, request: &Request, mut has_time: impl FnMut() -> bool) -> Batch {
         let mut world = self.world_for(request);
         let mut batch = Batch::default();
+
         let mut result = self.check();
         while result.is_ok() && world.events() < request.until && !self.is_over(&world, request) {
             result = self.advance(&mut world, request, &mut batch.ready);
@@ -50,6 +53,7 @@ impl Simulator {
                 break;
             }
         }
+
         batch.reached = match result {
             Ok(()) if self.is_over(&world, request) => u64::MAX,
             Ok(()) => world.events(),
@@ -65,13 +69,14 @@ impl Simulator {
     fn world_for(&mut self, request: &Request) -> ScenarioWorld {
         let remaining = request.actions.strip_prefix(&self.performed[..]);
         let continues = |world: &ScenarioWorld| {
-            let is_ahead = |&(number, ..): &(u64, u64, String)| number >= world.events();
+            let is_ahead = |&(number, ..): &EncodedAction| number >= world.events();
             world.seed() == request.seed
                 && remaining.is_some_and(|actions| actions.iter().all(is_ahead))
         };
         if let Some(world) = self.world.take().filter(continues) {
             return world;
         }
+
         self.performed.clear();
         ScenarioWorld::new(Arc::clone(&self.scenario), request.seed)
     }
@@ -81,9 +86,11 @@ impl Simulator {
         &self,
         world: &ScenarioWorld,
         request: &'a Request,
-    ) -> Option<&'a (u64, u64, String)> {
-        let next = request.actions.get(self.performed.len());
-        next.filter(|(number, ..)| *number == world.events())
+    ) -> Option<&'a EncodedAction> {
+        request
+            .actions
+            .get(self.performed.len())
+            .filter(|(number, ..)| *number == world.events())
     }
 
     fn is_over(&self, world: &ScenarioWorld, request: &Request) -> bool {
@@ -103,6 +110,7 @@ impl Simulator {
             self.performed.push(next.clone());
             return self.check();
         }
+
         let digest = world.digest().value();
         world.step();
         self.check()?;
@@ -113,12 +121,17 @@ impl Simulator {
     /// Discards the records of the latest calls, and returns an error if the stream cannot continue.
     fn check(&self) -> Result<(), StreamError> {
         self.cluster.take_calls();
-        match self.cluster.error() {
-            _ if self.collector.has_diverged.get() => Err(StreamError::NotRepeatable),
-            Some(error) => Err(StreamError::Engine(Some(error.to_string()))),
-            None if self.collector.bytes.get() > MAX_STREAM_BYTES => Err(StreamError::Full),
-            None => Ok(()),
+
+        if self.collector.has_diverged.get() {
+            return Err(StreamError::NotRepeatable);
         }
+        if let Some(error) = self.cluster.error() {
+            return Err(StreamError::Engine(Some(error.to_string())));
+        }
+        if self.collector.bytes.get() > MAX_STREAM_BYTES {
+            return Err(StreamError::Full);
+        }
+        Ok(())
     }
 }
 
@@ -151,6 +164,7 @@ impl Program for Collector {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
         let key = self.keys.advance(invocation);
         let reply = self.program.call(invocation)?;
+
         let current = hash(&reply);
         match self.known.borrow_mut().insert(key, current) {
             Some(earlier) if earlier != current => self.has_diverged.set(true),

@@ -77,7 +77,10 @@ pub enum Ending {
 
 /// The seed and the actions, which determine a run.
 #[derive(PartialEq)]
-struct RunId(u64, Vec<RunAction>);
+struct RunId {
+    seed: u64,
+    actions: Vec<RunAction>,
+}
 
 impl Stream {
     /// Creates a stream with the features of `stage`. Images show its runs as `name`.
@@ -186,8 +189,13 @@ impl Stream {
 
     fn start(&mut self, seed: u64) -> Option<Output> {
         if !self.has_reached(seed, &[], 1) {
-            return self.request_for_command(RunId(seed, Vec::new()), BATCH_EVENTS);
+            let id = RunId {
+                seed,
+                actions: Vec::new(),
+            };
+            return self.request_for_command(id, BATCH_EVENTS);
         }
+
         self.commands.pop_front();
         let run = Run::new(Arc::clone(&self.scenario), seed).with_event_index();
         Some(Output::Open(Box::new(run)))
@@ -198,6 +206,7 @@ impl Stream {
             self.commands.pop_front();
             return Some(Output::Refuse(ending));
         }
+
         // Without commits, no write is ever answered, and the client would not get to the next one.
         let is_waiting = run.world().clients()[0].current().is_some();
         let is_write = matches!(
@@ -207,27 +216,21 @@ impl Stream {
         if self.stage == Stage::Replication && is_waiting && is_write {
             actions.insert(0, Action::Abandon(ClientId::USER));
         }
+
+        // An action that calls a handler must wait until the worker has sent that call's reply.
         if actions.iter().any(calls_handler) {
-            let earlier = run
-                .actions()
-                .iter()
-                .filter(|action| action.number < run.moment());
-            let added = (run.moment()..).zip(actions.iter().cloned());
-            let added = added.map(|(number, action)| RunAction {
-                number,
-                time,
-                action,
-            });
-            let all: Vec<RunAction> = earlier.cloned().chain(added).collect();
+            let id = RunId::after(run, time, &actions);
             let until = run.moment() + actions.len() as u64;
-            if !self.has_reached(run.seed(), &all, until) {
-                return self.request_for_command(RunId(run.seed(), all), until);
+            if !self.has_reached(id.seed, &id.actions, until) {
+                return self.request_for_command(id, until);
             }
         }
+
         self.commands.pop_front();
         Some(Output::Act(actions))
     }
 
+    /// Requests further events if the reserve beyond `moment` is running low.
     fn look_ahead(&mut self, run: &Run, moment: u64) -> Option<Output> {
         let seed = run.seed();
         let actions = run.actions();
@@ -237,16 +240,23 @@ impl Stream {
             // The worker has passed this moment, but in another state.
             self.error.get_or_insert(StreamError::NotRepeatable);
         }
+
         if self.has_reached(seed, actions, MAX_EVENTS.min(moment + RESERVE_EVENTS)) {
             return None;
         }
         let until = MAX_EVENTS.min(moment + BATCH_EVENTS);
-        self.request(RunId(seed, actions.to_vec()), until)
+        let id = RunId {
+            seed,
+            actions: actions.to_vec(),
+        };
+        self.request(id, until)
     }
 
+    /// Returns whether the latest batch is for this run, and covers its first `events`.
     fn has_reached(&self, seed: u64, actions: &[RunAction], events: u64) -> bool {
-        let confirmed = self.confirmed.as_ref();
-        confirmed.is_some_and(|(id, reached)| id.0 == seed && id.1 == actions && *reached >= events)
+        self.confirmed.as_ref().is_some_and(|(id, reached)| {
+            id.seed == seed && id.actions == actions && *reached >= events
+        })
     }
 
     /// Requests what the first command needs, or drops that command if the stream has ended.
@@ -262,15 +272,36 @@ impl Stream {
         if self.requested.is_some() || self.error.is_some() {
             return None;
         }
+
         let encode = |action: &RunAction| (action.number, action.time.0, action.action.to_string());
-        let seed = id.0;
-        let actions = id.1.iter().map(encode).collect();
-        self.requested = Some(id);
-        Some(Output::Send(Request {
-            seed,
-            actions,
+        let request = Request {
+            seed: id.seed,
+            actions: id.actions.iter().map(encode).collect(),
             until,
-        }))
+        };
+        self.requested = Some(id);
+        Some(Output::Send(request))
+    }
+}
+
+impl RunId {
+    /// Identifies the branch of `run` that performs `actions` at its playhead, which is at `time`.
+    fn after(run: &Run, time: Time, actions: &[Action]) -> RunId {
+        let earlier = run
+            .actions()
+            .iter()
+            .filter(|action| action.number < run.moment());
+        let added = (run.moment()..)
+            .zip(actions.iter().cloned())
+            .map(|(number, action)| RunAction {
+                number,
+                time,
+                action,
+            });
+        RunId {
+            seed: run.seed(),
+            actions: earlier.cloned().chain(added).collect(),
+        }
     }
 }
 

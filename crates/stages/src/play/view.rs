@@ -28,12 +28,14 @@ pub fn status(world: &ScenarioWorld, playhead: Playhead, stage: Stage) -> (Strin
     } else {
         observed_status(world)
     };
+
     let is_reelecting = world.hosts().iter().any(|host| host.node().term().0 > 1);
     let is_writing = world
         .clients()
         .iter()
         .any(|client| client.current().is_some());
     let has_crash = world.hosts().iter().any(|host| !host.is_up());
+
     let mut sentences = Vec::new();
     if !details.is_empty() {
         sentences.push(details.as_str());
@@ -72,11 +74,11 @@ fn lacks_log_rules(stage: Stage) -> bool {
 /// run is explained by its [`Ending`] instead.
 pub fn counterexample(run: &Run, stage: Stage) -> Option<Counterexample> {
     let latest = run.latest();
-    let mut violations = worst_violation(latest)
+    let violation = worst_violation(latest)
         .into_iter()
-        .chain(latest.violations());
-    let violation =
-        violations.find(|violation| !matches!(violation.detail, ViolationDetail::Aborted(_)))?;
+        .chain(latest.violations())
+        .find(|violation| !matches!(violation.detail, ViolationDetail::Aborted(_)))?;
+
     let failure = RecordedFailure::Violation(violation.clone());
     let mut counterexample = explain_recording(run, &failure);
     if lacks_log_rules(stage) && may_need_log_rules(run, violation) {
@@ -96,9 +98,15 @@ fn may_need_log_rules(run: &Run, violation: &Violation) -> bool {
             | Property::TermMonotonicity
             | Property::AppendsFromLeaders
     );
-    let earlier = run.marks().filter(|mark| mark.number <= violation.event);
-    let mut earlier = earlier.skip_while(|mark| mark.kind != MarkKind::Leader);
-    !is_about_terms && earlier.any(|mark| mark.kind == MarkKind::Election)
+    if is_about_terms {
+        return false;
+    }
+
+    // Those rules matter only once an election has followed the first leader.
+    run.marks()
+        .filter(|mark| mark.number <= violation.event)
+        .skip_while(|mark| mark.kind != MarkKind::Leader)
+        .any(|mark| mark.kind == MarkKind::Election)
 }
 
 /// Lists each property as violated, checked or not checked, for the events of `world` so far.
@@ -106,6 +114,7 @@ pub fn properties(world: &ScenarioWorld) -> PropertiesView {
     let mut view = PropertiesView::default();
     let mut all = PROPERTIES;
     all.sort_by_key(|property| !property.is_theorem());
+
     for property in all {
         match safety_verdict(world, property) {
             Verdict::Violated(RecordedFailure::Violation(violation)) => {
@@ -120,6 +129,7 @@ pub fn properties(world: &ScenarioWorld) -> PropertiesView {
             Verdict::NotChecked(reason) => add_unchecked(&mut view, property.name(), reason),
         }
     }
+
     add_unchecked(&mut view, Check::Liveness.name(), Reason::NoRecovery);
     view.violated.sort_by_key(|finding| finding.event);
     view
@@ -142,6 +152,7 @@ fn add_unchecked(view: &mut PropertiesView, name: &'static str, reason: Reason) 
         Reason::Missing(Requirement::Core) => t!("play-unchecked-core"),
         Reason::Missing(_) => t!("play-unchecked-features"),
     };
+
     match view
         .unchecked
         .iter_mut()

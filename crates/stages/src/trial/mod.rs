@@ -34,6 +34,14 @@ const MAX_REPLACEMENTS: u32 = 2;
 const MAX_SCENARIO_BYTES: usize = 20_000;
 /// The latest time of a step.
 const MAX_STEP_TIME: Time = Time(5_000_000);
+/// The latest end of a scenario.
+const MAX_END_TIME: Time = Time(MAX_STEP_TIME.0 + 10_000_000);
+/// The shortest latency that a scenario may have.
+const MIN_LATENCY_US: u64 = 1_000;
+/// The highest rate of duplicates, which is also the highest that a seed can choose.
+const MAX_DUPLICATE_PPM: u32 = 300_000;
+/// The one key that the client reads and writes.
+const KEY: &str = "x";
 
 /// The name of one run. It may come from a link, so it is untrusted.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -73,16 +81,16 @@ pub struct Plan {
 impl Trial {
     /// Returns the hand-written scenarios of `stage`, followed by `seeds`.
     pub fn all(stage: Stage, seeds: Range<u32>) -> impl Iterator<Item = Trial> {
-        let scenarios = SCENARIOS
+        SCENARIOS
             .iter()
-            .filter(move |scenario| scenario.first_stage <= stage);
-        let scenarios = scenarios.map(|scenario| Origin::Scenario(scenario.key.to_owned()));
-        let origins = scenarios.chain(seeds.map(Origin::Seed));
-        origins.map(move |origin| Trial {
-            stage,
-            origin,
-            shrunk: None,
-        })
+            .filter(move |scenario| scenario.first_stage <= stage)
+            .map(|scenario| Origin::Scenario(scenario.key.to_owned()))
+            .chain(seeds.map(Origin::Seed))
+            .map(move |origin| Trial {
+                stage,
+                origin,
+                shrunk: None,
+            })
     }
 
     /// Returns the scenario that demonstrates the goal of `stage`.
@@ -91,13 +99,13 @@ impl Trial {
     ///
     /// Panics if the stage has no such scenario, which a test rules out.
     pub fn example(stage: Stage) -> Trial {
-        let mut scenarios = SCENARIOS.iter();
-        let example =
-            scenarios.find(|scenario| scenario.first_stage == stage && scenario.is_example);
-        let key = example.expect("every stage has an example").key;
+        let example = SCENARIOS
+            .iter()
+            .find(|scenario| scenario.first_stage == stage && scenario.is_example)
+            .expect("every stage has an example");
         Trial {
             stage,
-            origin: Origin::Scenario(key.to_owned()),
+            origin: Origin::Scenario(example.key.to_owned()),
             shrunk: None,
         }
     }
@@ -122,9 +130,9 @@ impl Trial {
     pub fn plan(&self) -> Option<Plan> {
         match (&self.origin, &self.shrunk) {
             (Origin::Scenario(key), None) => {
-                let mut all = SCENARIOS.iter();
-                let scenario =
-                    all.find(|scenario| scenario.key == key && scenario.first_stage <= self.stage)?;
+                let scenario = SCENARIOS
+                    .iter()
+                    .find(|scenario| scenario.key == key && scenario.first_stage <= self.stage)?;
                 Some(scenario.plan(self.stage))
             }
             (Origin::Seed(seed), None) => {
@@ -160,8 +168,12 @@ impl Plan {
 
     /// Returns the time at which the recovery phase starts, if there is one.
     pub fn recovery_at(&self) -> Option<Time> {
-        let mut steps = self.faults.steps.iter().filter_map(timed_action);
-        let (time, _) = steps.find(|(_, action)| **action == Action::SettleAll)?;
+        let (time, _) = self
+            .faults
+            .steps
+            .iter()
+            .filter_map(timed_action)
+            .find(|(_, action)| **action == Action::SettleAll)?;
         Some(time)
     }
 
@@ -184,46 +196,60 @@ impl Plan {
         let Some((position, time)) = position.zip(self.recovery_at()) else {
             return scenario;
         };
-        let key = "x".to_owned();
+
         let change = LinkChange {
             latency: Some(LinkSettings::default().latency),
             ..LinkChange::default()
         };
-        let step = |action| ScenarioStep::at(time, action);
-        let set_latency = step(Action::SetLink {
+        let set_latency = Action::SetLink {
             from: Selector::All,
             to: Selector::All,
             change,
-        });
-        scenario.steps.insert(position + 1, set_latency);
-        // The client has one request at a time.
-        if self.goal >= Stage::Replication && self.has_requests() {
-            scenario.steps.push(step(Action::Abandon(ClientId::USER)));
-        }
-        // The read comes first, because a write would commit an entry of the leader's term for it.
-        if self.goal >= Stage::Reads {
-            scenario.steps.push(step(Action::Read {
-                key: key.clone(),
-                mode: ReadMode::Index,
-                to: None,
-            }));
-        }
-        if self.goal >= Stage::Replication && !self.is_quiet() {
-            scenario.steps.push(step(Action::Write {
-                key,
-                value: "last".to_owned(),
-                to: None,
-            }));
-        }
+        };
+        scenario
+            .steps
+            .insert(position + 1, ScenarioStep::at(time, set_latency));
+
+        self.add_goal_requests(&mut scenario, time);
         scenario.until = time;
         scenario
     }
 
-    fn has_requests(&self) -> bool {
-        let mut steps = self.faults.steps.iter().filter_map(timed_action);
-        steps.any(|(_, action)| action.is_request())
+    /// Adds the client's requests that test the goal, at `time`.
+    fn add_goal_requests(&self, scenario: &mut Scenario, time: Time) {
+        let mut add = |action| scenario.steps.push(ScenarioStep::at(time, action));
+
+        // The client has one request at a time.
+        if self.goal >= Stage::Replication && self.has_requests() {
+            add(Action::Abandon(ClientId::USER));
+        }
+
+        // The read comes first, because a write would commit an entry of the leader's term for it.
+        if self.goal >= Stage::Reads {
+            add(Action::Read {
+                key: KEY.to_owned(),
+                mode: ReadMode::Index,
+                to: None,
+            });
+        }
+        if self.goal >= Stage::Replication && !self.is_quiet() {
+            add(Action::Write {
+                key: KEY.to_owned(),
+                value: "last".to_owned(),
+                to: None,
+            });
+        }
     }
 
+    fn has_requests(&self) -> bool {
+        self.faults
+            .steps
+            .iter()
+            .filter_map(timed_action)
+            .any(|(_, action)| action.is_request())
+    }
+
+    /// Checks that the settings differ from the defaults only in the cluster's size and the network.
     fn has_fair_settings(&self) -> bool {
         let cluster = &self.faults.cluster;
         let link = self.faults.cluster.link;
@@ -245,21 +271,28 @@ impl Plan {
             },
             ..ClusterSettings::default()
         };
+
         *cluster == expected
-            && link.latency.min_us >= 1_000
-            && link.duplicate_ppm <= 300_000
+            && link.latency.min_us >= MIN_LATENCY_US
+            && link.duplicate_ppm <= MAX_DUPLICATE_PPM
             && self.faults.links.iter().all(only_delays)
             && self.faults.expectations.is_empty()
-            && self.faults.until <= MAX_STEP_TIME.after_us(10_000_000)
+            && self.faults.until <= MAX_END_TIME
     }
 
     /// Checks that the steps are in order, use only the stage's faults, and leave a majority
     /// connected in the recovery phase.
     fn has_fair_steps(&self) -> bool {
-        let steps = self.faults.steps.iter().map(timed_action);
-        let Some(steps) = steps.collect::<Option<Vec<_>>>() else {
+        let Some(steps) = self
+            .faults
+            .steps
+            .iter()
+            .map(timed_action)
+            .collect::<Option<Vec<_>>>()
+        else {
             return false;
         };
+
         let settle = steps
             .iter()
             .position(|(_, action)| **action == Action::SettleAll);
@@ -269,6 +302,7 @@ impl Plan {
             [(start, _), (time, isolation)] => start == time && self.isolates_one(isolation),
             _ => false,
         };
+
         is_recovery_fair
             && steps.is_sorted_by_key(|(time, _)| time)
             && steps.last().is_none_or(|(time, _)| *time <= MAX_STEP_TIME)
@@ -285,6 +319,7 @@ impl Plan {
         let ([Selector::Server(id)], [Selector::Rest]) = (&one[..], &rest[..]) else {
             return false;
         };
+
         // If only server 1 campaigns, the majority needs it.
         let lowest = if self.stage.has_one_leader() { 2 } else { 1 };
         *id >= ServerId(lowest)
@@ -294,11 +329,11 @@ impl Plan {
         match action {
             Action::Partition(..) | Action::Cut { .. } | Action::Heal => true,
             Action::TimeOut(_) => !self.stage.has_one_leader(),
-            Action::Write { key, .. } => self.stage >= Stage::Replication && key == "x",
+            Action::Write { key, .. } => self.stage >= Stage::Replication && key == KEY,
             Action::Abandon(_) => self.stage >= Stage::Replication,
             Action::Crash(_) | Action::Restart(_) => self.stage >= Stage::Persistence,
             Action::Read { key, mode, .. } => {
-                self.stage >= Stage::Reads && key == "x" && *mode == ReadMode::Index
+                self.stage >= Stage::Reads && key == KEY && *mode == ReadMode::Index
             }
             _ => false,
         }

@@ -10,6 +10,16 @@ use crate::stage::Stage;
 
 /// The chance that a seed enables each kind of fault, in percent.
 const ENABLED_PERCENT: u64 = 60;
+/// The chance that a seed with partitions leaves a server isolated in the recovery phase.
+const LOST_SERVER_PERCENT: u64 = 30;
+/// The chance that a seed of stage 5 goes without forced timeouts, even if they are enabled.
+const SKIP_TIMEOUTS_PERCENT: u64 = 70;
+/// The chance that a server takes part in a round of forced timeouts.
+const TIMEOUT_PERCENT: u64 = 40;
+/// The longest time between the forced timeouts of one round.
+const TIMEOUT_SPREAD_MS: u64 = 14;
+/// The chance that a crash is aimed at the leader.
+const LEADER_CRASH_PERCENT: u64 = 50;
 /// The time before which no step happens, because no server has timed out yet.
 const FIRST_STEP_MS: u64 = 150;
 
@@ -30,16 +40,20 @@ pub(super) fn scenario(stage: Stage, seed: u32) -> String {
         rng,
         steps: Vec::new(),
     };
+
     let mut text = format!("servers {}\nseed {seed}\n", generator.servers);
     text += &generator.network();
     let lost = generator.partitions(stage);
-    generator.elections_and_crashes(stage);
+    generator.forced_timeouts(stage);
+    generator.crashes(stage);
     generator.requests(stage);
+
     let mut steps = generator.steps;
     steps.retain(|(ms, _)| *ms < generator.recovery_ms);
     steps.sort_by_key(|(ms, _)| *ms);
     steps.push((generator.recovery_ms, "settle all".to_owned()));
     steps.extend(lost.map(|id| (generator.recovery_ms, format!("partition {id} | rest"))));
+
     for (ms, action) in steps {
         let _ = writeln!(text, "at {ms}ms {action}");
     }
@@ -60,10 +74,13 @@ impl Generator {
         let gap_ms = self.rng.choose(gaps_ms);
         let end_ms = self.recovery_ms;
         let next = |ms: &u64| Some(ms + self.rng.between(1, 2 * gap_ms));
-        let times = std::iter::successors(Some(FIRST_STEP_MS), next).skip(1);
-        times.take_while(|&ms| ms < end_ms).collect()
+        std::iter::successors(Some(FIRST_STEP_MS), next)
+            .skip(1)
+            .take_while(|&ms| ms < end_ms)
+            .collect()
     }
 
+    /// Returns the lines that set up the network.
     fn network(&mut self) -> String {
         let mut percent = |options| u64::from(self.is_enabled()) * self.rng.choose(options);
         let loss = percent([5, 15, 30]);
@@ -73,6 +90,7 @@ impl Generator {
             0 => "10ms",
             _ => self.rng.choose(["1ms..10ms", "1ms..30ms", "1ms..60ms"]),
         };
+
         let mut text = format!("latency {latency}\nloss {loss}%\nduplicate {duplicate}%\n");
         if stragglers > 0 {
             let _ = writeln!(text, "link all <-> all stragglers {stragglers}% 40ms~400ms");
@@ -88,46 +106,64 @@ impl Generator {
             (_, true) => [100, 250, 500],
             (_, false) => return None,
         };
+
         for ms in self.times_ms(gaps_ms) {
-            let first = self.server();
-            let second = (first + self.rng.between(0, self.servers - 2)) % self.servers + 1;
-            let action = match self.rng.between(0, 4) {
-                // A replaced leader that still has a follower keeps getting replies.
-                0 if stage >= Stage::Reads && self.servers > 3 => {
-                    "partition leader follower | rest".to_owned()
-                }
-                0 | 1 => "partition leader | rest".to_owned(),
-                2 => "heal".to_owned(),
-                3 if self.servers > 3 => format!("partition {first} {second} | rest"),
-                3 => format!("partition {first} | rest"),
-                _ => format!("cut {first} -> {second}"),
-            };
+            let action = self.topology_change(stage);
             self.steps.push((ms, action));
         }
+
         let lost = self.rng.between(2, self.servers);
-        self.rng.percent(30).then_some(lost)
+        self.rng.percent(LOST_SERVER_PERCENT).then_some(lost)
     }
 
-    fn elections_and_crashes(&mut self, stage: Stage) {
+    /// Returns an action that partitions the network, cuts one link or heals everything.
+    fn topology_change(&mut self, stage: Stage) -> String {
+        // An offset of 1 to `servers - 1`, wrapping around, makes the two servers differ.
+        let first = self.server();
+        let second = (first + self.rng.between(0, self.servers - 2)) % self.servers + 1;
+
+        match self.rng.between(0, 4) {
+            // A replaced leader that still has a follower keeps getting replies.
+            0 if stage >= Stage::Reads && self.servers > 3 => {
+                "partition leader follower | rest".to_owned()
+            }
+            0 | 1 => "partition leader | rest".to_owned(),
+            2 => "heal".to_owned(),
+            3 if self.servers > 3 => format!("partition {first} {second} | rest"),
+            3 => format!("partition {first} | rest"),
+            _ => format!("cut {first} -> {second}"),
+        }
+    }
+
+    /// Adds rounds in which several servers may time out almost at once.
+    fn forced_timeouts(&mut self, stage: Stage) {
         // In stage 5, most runs with forced timeouts soon need the election restriction.
-        let is_skipped = stage.has_one_leader() || (stage == Stage::Repair && self.rng.percent(70));
-        if self.is_enabled() && !is_skipped {
-            for ms in self.times_ms([60, 150, 400]) {
-                for id in 1..=self.servers {
-                    let ms = ms + self.rng.between(0, 14);
-                    if self.rng.percent(40) {
-                        self.steps.push((ms, format!("timeout {id}")));
-                    }
+        let is_skipped = stage.has_one_leader()
+            || (stage == Stage::Repair && self.rng.percent(SKIP_TIMEOUTS_PERCENT));
+        if !self.is_enabled() || is_skipped {
+            return;
+        }
+
+        for round_ms in self.times_ms([60, 150, 400]) {
+            for id in 1..=self.servers {
+                let ms = round_ms + self.rng.between(0, TIMEOUT_SPREAD_MS);
+                if self.rng.percent(TIMEOUT_PERCENT) {
+                    self.steps.push((ms, format!("timeout {id}")));
                 }
             }
         }
-        if self.is_enabled() && stage >= Stage::Persistence {
-            for ms in self.times_ms([100, 300]) {
-                let target = self.target(50);
-                self.steps.push((ms, format!("crash {target}")));
-                let restart_ms = ms + self.rng.choose([2, 30, 250]);
-                self.steps.push((restart_ms, "restart down".to_owned()));
-            }
+    }
+
+    fn crashes(&mut self, stage: Stage) {
+        if !self.is_enabled() || stage < Stage::Persistence {
+            return;
+        }
+
+        for ms in self.times_ms([100, 300]) {
+            let target = self.target(LEADER_CRASH_PERCENT);
+            self.steps.push((ms, format!("crash {target}")));
+            let restart_ms = ms + self.rng.choose([2, 30, 250]);
+            self.steps.push((restart_ms, "restart down".to_owned()));
         }
     }
 
@@ -146,14 +182,17 @@ impl Generator {
             let reads = self.times_ms([60, 150]).into_iter();
             requests.extend(reads.map(|ms| (ms, "read x".to_owned())));
         }
+
         for (ms, request) in requests {
             // A request to a random server can reach a leader that has been replaced.
-            let target = self.target(if stage.has_one_leader() { 90 } else { 60 });
+            let leader_percent = if stage.has_one_leader() { 90 } else { 60 };
+            let target = self.target(leader_percent);
             self.steps.push((ms, "abandon".to_owned()));
             self.steps.push((ms, format!("{request} to {target}")));
         }
     }
 
+    /// Selects the leader with a chance of `leader_percent`, and otherwise a random server.
     fn target(&mut self, leader_percent: u64) -> String {
         if self.rng.percent(leader_percent) {
             "leader".to_owned()

@@ -134,16 +134,21 @@ impl Plan {
     pub(crate) fn has_premise(&self, calls: &[Call]) -> bool {
         let end = self.recovery_at().unwrap_or_default();
         let mut calls = calls.iter().take_while(|call| call.time <= end);
-        let mut elections = self.scenario.iter().flat_map(|scenario| scenario.premise);
-        elections.all(|election| calls.any(|call| election.happens_in(call)))
+
+        // Each search continues where the last one ended, so the elections must be in order.
+        self.scenario
+            .iter()
+            .flat_map(|scenario| scenario.premise)
+            .all(|election| calls.any(|call| election.happens_in(call)))
     }
 
     /// Returns the plan for a second run of a hand-written scenario. It starts after the longest
     /// election timeout, and uses the scenario's patient version if there is one.
     pub(crate) fn patient(&self) -> Option<Plan> {
         let scenario = self.scenario?;
-        let mut versions = PATIENT_SCENARIOS.iter();
-        let version = versions.find(|version| version.key == scenario.key);
+        let version = PATIENT_SCENARIOS
+            .iter()
+            .find(|version| version.key == scenario.key);
         let mut plan = version.unwrap_or(scenario).plan(self.stage);
 
         let wait_us = plan.faults.cluster.election_timeout.max_us;
@@ -159,43 +164,47 @@ impl Plan {
 
 impl Election {
     fn happens_in(self, call: &Call) -> bool {
-        let was_leader = call.before.role == Role::Leader;
-        let (id, has_happened) = match self {
-            Campaigns(id) => {
+        let (Campaigns(id) | Wins(id)) = self;
+        if call.server.0 != id || call.before.role == Role::Leader {
+            return false;
+        }
+
+        match self {
+            Campaigns(_) => {
                 let is_timer = matches!(
                     call.trigger,
                     Trigger::ElectionTimeout { .. } | Trigger::HeartbeatTimeout
                 );
-                (id, is_timer && call.sent().next().is_some())
+                is_timer && call.sent().next().is_some()
             }
-            Wins(id) => (
-                id,
-                call.after
-                    .as_ref()
-                    .is_ok_and(|after| after.role == Role::Leader),
-            ),
-        };
-        call.server.0 == id && has_happened && !was_leader
+            Wins(_) => call
+                .after
+                .as_ref()
+                .is_ok_and(|after| after.role == Role::Leader),
+        }
     }
 }
 
 impl StageScenario {
     pub(super) fn plan(&'static self, stage: Stage) -> Plan {
+        // Only server 1 campaigns in stages 3 and 4, so they test elections as stage 2 does.
         let has_elections = self.first_stage < Stage::Replication;
         let stage = if stage.has_one_leader() && has_elections {
             Stage::Heartbeats
         } else {
             stage
         };
+        let goal = if self.only_elects {
+            Stage::Election
+        } else if self.is_quiet {
+            Stage::Replication
+        } else {
+            stage
+        };
+
         Plan {
             stage,
-            goal: if self.only_elects {
-                Stage::Election
-            } else if self.is_quiet {
-                Stage::Replication
-            } else {
-                stage
-            },
+            goal,
             faults: Scenario::parse(self.text).expect("the built-in scenarios are valid"),
             scenario: Some(self),
             starts_at: Time(0),

@@ -18,6 +18,7 @@ use crate::{Stage, t};
 /// The round-trip time in the recovery phase.
 const ROUND_TRIP_US: u64 = 20_000;
 
+/// Returns the diagnosis of the first pattern that fits.
 pub(super) fn diagnose(recovery: &Recovery<'_>) -> Option<Story> {
     let patterns: [fn(&Recovery<'_>) -> Option<Story>; 9] = [
         idle_timeout,
@@ -38,33 +39,45 @@ fn idle_timeout(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
     // If the code polls and does campaign at times, a single idle timeout proves nothing.
     let may_idle = history.polls_timeout();
-    let stories = recovery.non_leaders().filter_map(|last| {
-        let calls = history.since_start(last).into_iter().rev();
-        let timeouts = calls.filter(|call| call.is_timeout());
-        let idle = timeouts.map_while(|call| Some((call, bad_campaign(history, call)?)));
-        // Code that polls a deadline ignores its timer too, but not for long.
-        let is_early = |call: &Record| call.time.after_us(LONG_US) < history.failure.time;
-        let idle = idle.filter(|(call, _)| !has_heard_since_timer_was_set(history, call));
-        let (first, story) = idle.last().filter(|(call, _)| is_early(call))?;
-        let is_idle_follower = first.after.role == Role::Follower && first.before == first.after;
-        if is_idle_follower && may_idle {
-            return None;
-        }
-        let story = if is_idle_follower && is_early_and_last(history, first) {
-            story.because(cause!("cause-early-timeout"))
-        } else {
-            story
-        };
-        Some(story.after(history.up_to(first).find(|call| call.is_campaign())))
-    });
-    stories.min_by_key(|story| story.call)
+    recovery
+        .non_leaders()
+        .filter_map(|last| first_idle_timeout(history, last, may_idle))
+        .min_by_key(|story| story.call)
+}
+
+/// Looks back from `last` through its server's timeouts, for as long as they start no proper
+/// election, and explains the earliest that should have started one.
+fn first_idle_timeout(history: &History<'_>, last: &Record, may_idle: bool) -> Option<Story> {
+    let (first, mut story) = history
+        .since_start(last)
+        .into_iter()
+        .rev()
+        .filter(|call| call.is_timeout())
+        .map_while(|call| Some((call, bad_campaign(history, call)?)))
+        .filter(|(call, _)| !has_heard_since_timer_was_set(history, call))
+        .last()?;
+
+    // Code that polls a deadline ignores its timer too, but not for long.
+    if first.time.after_us(LONG_US) >= history.failure.time {
+        return None;
+    }
+    let is_idle_follower = first.after.role == Role::Follower && first.before == first.after;
+    if is_idle_follower && may_idle {
+        return None;
+    }
+
+    if is_idle_follower && is_early_and_last(history, first) {
+        story = story.because(cause!("cause-early-timeout"));
+    }
+    Some(story.after(history.up_to(first).find(|call| call.is_campaign())))
 }
 
 /// Returns whether the server has heard from its leader between setting its timer and `timeout`.
 /// Code that then only moves a deadline or sets a flag is right to ignore this timeout.
 fn has_heard_since_timer_was_set(history: &History<'_>, timeout: &Record) -> bool {
-    let earlier = history.up_to(timeout).skip(1);
-    earlier
+    history
+        .up_to(timeout)
+        .skip(1)
         .take_while(|call| !call.sets(Timer::Election))
         .any(|call| {
             call.append_request()
@@ -74,17 +87,16 @@ fn has_heard_since_timer_was_set(history: &History<'_>, timeout: &Record) -> boo
 
 /// Returns whether a scenario has fired the timer before its time, and `timeout` did not set it again.
 fn is_early_and_last(history: &History<'_>, timeout: &Record) -> bool {
-    let deadline = |call: &Record| Some(call.time.after_us(call.timer_delay_us(Timer::Election)?));
-    let deadline = history.up_to(timeout).find_map(deadline);
+    let deadline_of =
+        |call: &Record| Some(call.time.after_us(call.timer_delay_us(Timer::Election)?));
+    let deadline = history.up_to(timeout).find_map(deadline_of);
     !timeout.sets(Timer::Election) && deadline.is_some_and(|deadline| timeout.time < deadline)
 }
 
+/// Explains a timeout that does not start a proper election (§5.2).
 fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
     let before = &call.before;
     let after = &call.after;
-    let mut asked: Vec<_> = call.sent().map(|(to, ..)| to).collect();
-    asked.sort_unstable();
-    asked.dedup();
     // With an RPC such as PreVote, the election starts in a later call.
     if before.role == Role::Leader
         || call
@@ -93,6 +105,11 @@ fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
     {
         return None;
     }
+
+    let mut asked: Vec<_> = call.sent().map(|(to, ..)| to).collect();
+    asked.sort_unstable();
+    asked.dedup();
+
     let term = after.term;
     let role = role_value(after.role);
     Some(if term == before.term && before.role == Role::Candidate {
@@ -117,91 +134,114 @@ fn bad_campaign(history: &History<'_>, call: &Record) -> Option<Story> {
 
 /// Finds a candidate that has received the votes of a majority, and has not become the leader.
 fn votes_ignored(recovery: &Recovery<'_>) -> Option<Story> {
-    let history = recovery.history;
-    let mut campaigns = recovery.calls().filter(|call| call.is_campaign());
-    campaigns.find_map(|campaign| {
-        let term = campaign.after.term;
-        let calls = || {
-            let later = history.calls[campaign.position..].iter();
-            let own = later.filter(|call| call.server == campaign.server);
-            own.take_while(|call| call.after.term == term)
-        };
-        let votes = history.quorum(calls().filter(|call| call.receives_vote(term)))?;
-        if calls().any(Record::is_elected) {
+    recovery
+        .calls()
+        .filter(|call| call.is_campaign())
+        .find_map(|campaign| ignored_majority(recovery.history, campaign))
+}
+
+fn ignored_majority(history: &History<'_>, campaign: &Record) -> Option<Story> {
+    let term = campaign.after.term;
+    let calls = || {
+        history.calls[campaign.position..]
+            .iter()
+            .filter(|call| call.server == campaign.server)
+            .take_while(|call| call.after.term == term)
+    };
+    let votes = history.quorum(calls().filter(|call| call.receives_vote(term)))?;
+    if calls().any(Record::is_elected) {
+        return None;
+    }
+
+    let call = *votes.last()?;
+    let count = votes.len() + 1;
+    let size = history.size();
+    let role = role_value(call.after.role);
+    let mut story = story!(
+        call,
+        "votes-ignored",
+        "rule-majority",
+        term,
+        count,
+        size,
+        role
+    );
+
+    let quit = calls()
+        .find(|call| call.before.role == Role::Candidate && call.after.role == Role::Follower);
+    if let Some(quit) = quit
+        && quit.position <= call.position
+    {
+        // Another server has won this term, so the candidate was right to give up.
+        if quit.append_request().is_some() {
             return None;
         }
-        let call = *votes.last()?;
-        let count = votes.len() + 1;
-        let size = history.size();
-        let role = role_value(call.after.role);
-        let story = story!(
-            call,
-            "votes-ignored",
-            "rule-majority",
-            term,
-            count,
-            size,
-            role
-        );
-        let quit = calls()
-            .find(|call| call.before.role == Role::Candidate && call.after.role == Role::Follower);
-        let story = match quit.filter(|quit| quit.position <= call.position) {
-            // Another server has won this term, so the candidate was right to give up.
-            Some(quit) if quit.append_request().is_some() => return None,
-            Some(quit) => story
-                .because(cause!("cause-candidate-quit", handler = quit.handler()))
-                .after_outcome(quit, t!("outcome-steps-down")),
-            None => story,
-        };
-        Some(
-            story
-                .after([campaign])
-                .after(votes)
-                .flagging("role")
-                .with_context(),
-        )
-    })
+        story = story
+            .because(cause!("cause-candidate-quit", handler = quit.handler()))
+            .after_outcome(quit, t!("outcome-steps-down"));
+    }
+
+    Some(
+        story
+            .after([campaign])
+            .after(votes)
+            .flagging("role")
+            .with_context(),
+    )
 }
 
 /// Finds a refusal for which Figure 2 has no reason.
 fn wrong_refusal(recovery: &Recovery<'_>) -> Option<Story> {
     let history = recovery.history;
-    recovery.calls().find_map(|call| {
-        let (candidate, request) = call.vote_request()?;
-        if call.agrees() {
-            return None;
-        }
-        let before = &call.before;
-        let term = request.term;
-        let own = (before.log.last_term(), before.log.last_index());
-        let theirs = (request.last_log_term, request.last_log_index);
-        let is_free = term > before.term || (term == before.term && before.voted_for.is_none());
-        // A server that knows of a working leader may refuse (dissertation §4.2.3).
-        let mut recent = history
+    let call = recovery
+        .calls()
+        .find(|call| refuses_without_reason(history, call))?;
+    let (candidate, request) = call.vote_request()?;
+    let before = &call.before;
+    let term = request.term;
+
+    let mut story = story!(call, "vote-refused", "rule-vote", candidate, term);
+    let vote = call.after.voted_for;
+    if term > before.term && vote.is_some() && vote == before.voted_for {
+        story = story
+            .because(cause!("cause-old-vote", vote = vote_value(vote)))
+            .with_rule(t!("rule-terms"))
+            .flagging("votedFor");
+    } else if history.replay.plan.stage >= Stage::Restriction {
+        let own = log_end(before.log.last_index(), before.log.last_term());
+        let theirs = log_end(request.last_log_index, request.last_log_term);
+        story = story
+            .because(cause!("cause-logs", own, theirs))
+            .with_rule(t!("rule-up-to-date"));
+    }
+    Some(story.after(history.sender(call)))
+}
+
+/// Returns whether `call` refuses a vote that it should grant (§5.2, §5.4.1).
+fn refuses_without_reason(history: &History<'_>, call: &Record) -> bool {
+    let Some((_, request)) = call.vote_request() else {
+        return false;
+    };
+    if call.agrees() {
+        return false;
+    }
+
+    let before = &call.before;
+    let term = request.term;
+    let is_free = term > before.term || (term == before.term && before.voted_for.is_none());
+    let own = (before.log.last_term(), before.log.last_index());
+    let theirs = (request.last_log_term, request.last_log_index);
+    if !is_free || theirs < own {
+        return false;
+    }
+
+    // A server that knows of a working leader may refuse (dissertation §4.2.3).
+    let has_leader = before.role == Role::Leader
+        || history
             .up_to(call)
-            .take_while(|record| record.time.after_us(history.min_timeout_us()) > call.time);
-        let has_leader =
-            before.role == Role::Leader || recent.any(|record| record.append_request().is_some());
-        if !is_free || theirs < own || (has_leader && call.after.term < term) {
-            return None;
-        }
-        let story = story!(call, "vote-refused", "rule-vote", candidate, term);
-        let story = match call.after.voted_for {
-            Some(vote) if term > before.term && before.voted_for == Some(vote) => story
-                .because(cause!("cause-old-vote", vote = vote_value(Some(vote))))
-                .with_rule(t!("rule-terms"))
-                .flagging("votedFor"),
-            _ if history.replay.plan.stage >= Stage::Restriction => {
-                let own = log_end(own.1, own.0);
-                let theirs = log_end(theirs.1, theirs.0);
-                story
-                    .because(cause!("cause-logs", own, theirs))
-                    .with_rule(t!("rule-up-to-date"))
-            }
-            _ => story,
-        };
-        Some(story.after(history.sender(call)))
-    })
+            .take_while(|record| record.time.after_us(history.min_timeout_us()) > call.time)
+            .any(|record| record.append_request().is_some());
+    !has_leader || call.after.term >= term
 }
 
 /// Finds a follower or candidate whose election timer is not running at the end.
@@ -215,33 +255,39 @@ pub(super) fn dead_timer(recovery: &Recovery<'_>) -> Option<Story> {
     {
         return None;
     }
-    recovery.non_leaders().find_map(|last| {
-        let calls = history.since_start(last);
-        let latest = calls
-            .iter()
-            .rfind(|call| call.sets(Timer::Election) || call.is_timeout());
-        match latest {
-            None => {
-                let start = calls.first()?;
-                let story = story!(start, "timer-never-set", "rule-first-timer");
-                Some(if start.sets(Timer::Heartbeat) {
-                    story.because(cause!("cause-heartbeat-timer"))
-                } else {
-                    story
-                })
-            }
-            Some(call) if call.timer_delay_us(Timer::Election) == Some(STOPPED_US) => {
-                Some(story!(call, "timer-stopped", "rule-timers").with_context())
-            }
-            Some(call) if call.sets(Timer::Election) => None,
-            Some(call) if call.before.role == Role::Leader => {
-                Some(story!(call, "leader-timer-not-reset", "rule-timers").with_context())
-            }
-            Some(call) => Some(story!(call, "timer-not-reset", "rule-retry").with_context()),
-        }
-    })
+
+    recovery
+        .non_leaders()
+        .find_map(|last| stopped_timer(history, last))
 }
 
+/// Explains why a server's election timer is not running after `last`, if it is not.
+fn stopped_timer(history: &History<'_>, last: &Record) -> Option<Story> {
+    let calls = history.since_start(last);
+    let latest = calls
+        .iter()
+        .rfind(|call| call.sets(Timer::Election) || call.is_timeout());
+    let Some(call) = latest else {
+        let start = calls.first()?;
+        let story = story!(start, "timer-never-set", "rule-first-timer");
+        if start.sets(Timer::Heartbeat) {
+            return Some(story.because(cause!("cause-heartbeat-timer")));
+        }
+        return Some(story);
+    };
+
+    let story = match call.timer_delay_us(Timer::Election) {
+        Some(STOPPED_US) => story!(call, "timer-stopped", "rule-timers"),
+        Some(_) => return None,
+        None if call.before.role == Role::Leader => {
+            story!(call, "leader-timer-not-reset", "rule-timers")
+        }
+        None => story!(call, "timer-not-reset", "rule-retry"),
+    };
+    Some(story.with_context())
+}
+
+/// Finds a server whose election timer is running, but for far too long.
 fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
     recovery.non_leaders().find_map(|last| {
         let call = recovery
@@ -252,6 +298,7 @@ fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
         if delay_us <= LONG_US || delay_us == STOPPED_US {
             return None;
         }
+
         let delay = duration(delay_us);
         Some(story!(
             call,
@@ -264,54 +311,63 @@ fn long_timeout(recovery: &Recovery<'_>) -> Option<Story> {
 
 /// Finds a server whose timer is restarted in time, again and again, for half of the phase.
 fn restarted_timer(recovery: &Recovery<'_>) -> Option<Story> {
-    let history = recovery.history;
-    recovery.non_leaders().find_map(|last| {
-        let calls = history
-            .up_to(last)
-            .take_while(|call| !call.is_timeout() && call.time >= recovery.start);
-        let mut restarts: Vec<_> = calls.filter(|call| call.sets(Timer::Election)).collect();
-        restarts.reverse();
-        // The tests hold back the timers of some servers. Such a timer expires without a call.
-        let is_in_time = |pair: &[&Record]| {
-            let delay_us = pair[0].timer_delay_us(Timer::Election);
-            delay_us.is_some_and(|delay_us| pair[1].time <= pair[0].time.after_us(delay_us))
-        };
-        let span_us = restarts.last()?.time.0 - restarts.first()?.time.0;
-        if span_us < RECOVERY_LIMIT_US / 2 || !restarts.windows(2).all(is_in_time) {
-            return None;
-        }
-        let mut kinds = BTreeMap::<_, Vec<_>>::new();
-        for call in restarts {
-            kinds
-                .entry((call.handler(), call.agrees()))
-                .or_default()
-                .push(call);
-        }
-        let restarts = kinds.into_values().max_by_key(Vec::len)?;
-        let call = *restarts.first()?;
-        let story = story!(
-            call,
-            "timer-restarted",
-            "rule-restart-timer",
-            count = restarts.len()
-        );
-        let story = match (call.append_request(), call.vote_request()) {
-            (Some((peer, request)), _) if request.term < call.before.term => story.because(cause!(
-                "cause-old-leader",
-                peer,
-                old = request.term,
-                term = call.before.term
-            )),
-            (_, Some(_)) if !call.agrees() => story.because(cause!("cause-refused-candidate")),
-            _ => story,
-        };
-        Some(story.with_context())
-    })
+    recovery
+        .non_leaders()
+        .find_map(|last| blame_restarts(timely_restarts(recovery, last)?))
+}
+
+/// Returns the calls up to `last` that have kept their server's election timer from firing, in
+/// order, if they span half of the phase.
+fn timely_restarts<'a>(recovery: &Recovery<'a>, last: &Record) -> Option<Vec<&'a Record>> {
+    let mut restarts: Vec<_> = recovery
+        .history
+        .up_to(last)
+        .take_while(|call| !call.is_timeout() && call.time >= recovery.start)
+        .filter(|call| call.sets(Timer::Election))
+        .collect();
+    restarts.reverse();
+
+    // The tests hold back the timers of some servers. Such a timer expires without a call.
+    let is_in_time = |pair: &[&Record]| {
+        let delay_us = pair[0].timer_delay_us(Timer::Election);
+        delay_us.is_some_and(|delay_us| pair[1].time <= pair[0].time.after_us(delay_us))
+    };
+    let span_us = restarts.last()?.time.0 - restarts.first()?.time.0;
+    if span_us < RECOVERY_LIMIT_US / 2 || !restarts.windows(2).all(is_in_time) {
+        return None;
+    }
+    Some(restarts)
+}
+
+/// Blames the most frequent kind of call among `restarts`.
+fn blame_restarts(restarts: Vec<&Record>) -> Option<Story> {
+    let mut kinds = BTreeMap::<_, Vec<_>>::new();
+    for call in restarts {
+        kinds
+            .entry((call.handler(), call.agrees()))
+            .or_default()
+            .push(call);
+    }
+    let most_frequent = kinds.into_values().max_by_key(Vec::len)?;
+    let call = *most_frequent.first()?;
+
+    let count = most_frequent.len();
+    let term = call.before.term;
+    let mut story = story!(call, "timer-restarted", "rule-restart-timer", count);
+    if let Some((peer, request)) = call.append_request()
+        && request.term < term
+    {
+        story = story.because(cause!("cause-old-leader", peer, old = request.term, term));
+    } else if call.vote_request().is_some() && !call.agrees() {
+        story = story.because(cause!("cause-refused-candidate"));
+    }
+    Some(story.with_context())
 }
 
 /// Returns the shortest and longest election timeout in the phase.
 fn timeouts(recovery: &Recovery<'_>) -> Option<(u64, u64)> {
     let delays_us: Vec<u64> = if recovery.history.polls_timeout() {
+        // The timer only polls, so measure the time between each server's campaigns instead.
         let mut latest = BTreeMap::new();
         let campaigns = recovery.calls().filter(|call| call.is_campaign());
         let gap_us = |call: &Record| Some(call.time.0 - latest.insert(call.server, call.time)?.0);
@@ -323,14 +379,17 @@ fn timeouts(recovery: &Recovery<'_>) -> Option<(u64, u64)> {
     Some((*delays_us.iter().min()?, *delays_us.iter().max()?))
 }
 
+/// Finds election timeouts that expire before an election can finish.
 fn short_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
     let (_, longest_us) = timeouts(recovery)?;
     // A longer timeout leaves time for the votes and the first heartbeat to arrive.
     if longest_us > 2 * ROUND_TRIP_US {
         return None;
     }
-    let mut campaigns = recovery.calls().filter(|call| call.is_campaign());
-    let call = campaigns.find(|call| call.sets(Timer::Election))?;
+
+    let call = recovery
+        .calls()
+        .find(|call| call.is_campaign() && call.sets(Timer::Election))?;
     let delay = duration(call.timer_delay_us(Timer::Election)?);
     Some(story!(
         call,
@@ -350,6 +409,7 @@ fn equal_timeouts(recovery: &Recovery<'_>) -> Option<Story> {
     if rivals.len() < 2 || longest_us - shortest_us >= ROUND_TRIP_US {
         return None;
     }
+
     let call = *rivals.last()?;
     let shortest = duration(shortest_us);
     let longest = duration(longest_us);
@@ -371,8 +431,10 @@ fn no_campaign(recovery: &Recovery<'_>) -> Option<Story> {
     if recovery.calls().any(Record::is_campaign) {
         return None;
     }
-    let mut timeouts = recovery.calls().filter(|call| call.is_timeout());
-    let call = timeouts.find(|call| call.after.role == Role::Follower)?;
+
+    let call = recovery
+        .calls()
+        .find(|call| call.is_timeout() && call.after.role == Role::Follower)?;
     let (_, request, _) = call.sent().next()?;
     Some(story!(
         call,

@@ -28,6 +28,7 @@ pub(super) fn challenge(
     let leader = election.server;
     let term = election.after.term;
     let call = end_of_term(history, servers, election)?;
+
     let story = if call.server == leader {
         resignation(call)?
     } else if call.is_timeout() || call.is_campaign() {
@@ -58,17 +59,16 @@ pub(super) fn is_from(call: &Record, leader: ServerId, term: u64) -> bool {
 /// Explains a leader that gives up its role without having seen a higher term.
 fn resignation(call: &Record) -> Option<Story> {
     let term = call.before.term;
-    match call.message_term() {
-        _ if call.is_timeout() => Some(story!(
-            call,
-            "leader-times-out",
-            "rule-leader-timeout",
-            term
-        )),
-        Some(seen) if seen > term => None,
-        _ => Some(story!(call, "leader-resigns", "rule-terms", term)),
+    if call.message_term().is_some_and(|seen| seen > term) {
+        return None;
     }
-    .map(|story| story.flagging("role"))
+
+    let story = if call.is_timeout() {
+        story!(call, "leader-times-out", "rule-leader-timeout", term)
+    } else {
+        story!(call, "leader-resigns", "rule-terms", term)
+    };
+    Some(story.flagging("role"))
 }
 
 /// Explains a `timeout` soon after a request from the leader.
@@ -85,6 +85,7 @@ fn timer_ignored(
     if gap_us >= history.min_timeout_us() {
         return None;
     }
+
     let gap = duration(gap_us);
     match call.timer_delay_us(Timer::Election) {
         None => {
@@ -112,10 +113,9 @@ pub(super) fn silence(
     follower: ServerId,
     end: Time,
 ) -> Option<Story> {
-    let calls = history
+    let calls: Vec<_> = history
         .of(election.server)
-        .skip_while(|call| call.position < election.position);
-    let calls: Vec<_> = calls
+        .skip_while(|call| call.position < election.position)
         .take_while(|call| call.time <= end && call.after.role == Role::Leader)
         .collect();
     let sent = calls
@@ -125,43 +125,60 @@ pub(super) fn silence(
     if end < since.after_us(history.min_timeout_us() * 2 / 3) {
         return None;
     }
-    let idle_tick = calls
+
+    let gap = duration(end.0 - since.0);
+    if let Some(call) = calls
         .iter()
-        .find(|call| call.is_tick() && call.time > since);
-    let timer = calls
+        .find(|call| call.is_tick() && call.time > since)
+    {
+        return Some(story!(
+            call,
+            "heartbeat-not-sent",
+            "rule-heartbeats",
+            follower,
+            gap
+        ));
+    }
+
+    // The heartbeat timer has not fired in the gap, so blame the last call that handled or set it.
+    let last_timer_call = calls
         .iter()
         .rfind(|call| call.is_tick() || call.sets(Timer::Heartbeat));
-    let gap = duration(end.0 - since.0);
-    Some(match (idle_tick, timer) {
-        (Some(call), _) => story!(call, "heartbeat-not-sent", "rule-heartbeats", follower, gap),
-        (None, None) if sent.is_none() => {
+    Some(match last_timer_call {
+        Some(call) => late_heartbeat_timer(call, follower, &gap),
+        None if sent.is_none() => {
             story!(election, "no-heartbeats", "rule-heartbeats", follower, gap)
         }
-        (None, None) => story!(
+        None => story!(
             election,
             "heartbeat-timer-not-set",
             "rule-heartbeats",
             follower,
             gap
         ),
-        (None, Some(call)) => match call.timer_delay_us(Timer::Heartbeat) {
-            None => story!(
+    })
+}
+
+/// Blames `call` for not setting the heartbeat timer again, or for giving it too long a delay.
+fn late_heartbeat_timer(call: &Record, follower: ServerId, gap: &str) -> Story {
+    match call.timer_delay_us(Timer::Heartbeat) {
+        None => story!(
+            call,
+            "heartbeat-timer-not-reset",
+            "rule-heartbeats",
+            follower,
+            gap
+        ),
+        Some(delay_us) => {
+            let delay = duration(delay_us);
+            story!(
                 call,
-                "heartbeat-timer-not-reset",
+                "heartbeat-too-late",
                 "rule-heartbeats",
                 follower,
-                gap
-            ),
-            Some(delay_us) => {
-                story!(
-                    call,
-                    "heartbeat-too-late",
-                    "rule-heartbeats",
-                    follower,
-                    gap,
-                    delay = duration(delay_us)
-                )
-            }
-        },
-    })
+                gap,
+                delay
+            )
+        }
+    }
 }

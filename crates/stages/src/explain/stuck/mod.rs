@@ -25,6 +25,8 @@ use crate::t;
 const MANY_ELECTIONS: usize = 3;
 /// A time that is much longer than any election timeout.
 const LONG_US: u64 = RECOVERY_LIMIT_US / 3;
+/// The time limit of the recovery phase, as the headlines give it.
+const RECOVERY_SECONDS: u64 = RECOVERY_LIMIT_US / 1_000_000;
 
 /// The recovery phase of a run.
 struct Recovery<'a> {
@@ -39,21 +41,23 @@ impl<'a> Recovery<'a> {
     fn calls(&self) -> impl DoubleEndedIterator<Item = &'a Record> + use<'a> {
         let servers = self.servers;
         let start = self.start;
-        let all = self.history.calls.iter();
-        all.filter(move |call| call.time >= start && servers.contains(&call.server))
+        self.history
+            .calls
+            .iter()
+            .filter(move |call| call.time >= start && servers.contains(&call.server))
     }
 
     /// Returns the last call of each connected server that is not a leader at the end.
     fn non_leaders(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
         let history = self.history;
-        let last = self
-            .servers
+        self.servers
             .iter()
-            .filter_map(move |&server| history.of(server).next_back());
-        last.filter(|call| call.after.role != Role::Leader)
+            .filter_map(move |&server| history.of(server).next_back())
+            .filter(|call| call.after.role != Role::Leader)
     }
 }
 
+/// Explains why `servers`, the connected majority, have not reached the `unmet` part of the goal.
 pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet) -> Story {
     let start = history.replay.plan.recovery_at().unwrap_or(Time(0));
     let recovery = Recovery {
@@ -61,25 +65,45 @@ pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet)
         servers,
         start,
     };
-    let seconds = RECOVERY_LIMIT_US / 1_000_000;
+
+    // If no leader lasts, the part of the goal that is unmet at the deadline is a matter of chance.
+    if let Some(story) = short_lived_leaders(&recovery) {
+        return story;
+    }
+
+    diagnose(&recovery, unmet)
+        .or_else(|| election::dead_timer(&recovery))
+        .unwrap_or_else(|| observation(history, servers))
+        .under(symptom(&recovery, unmet))
+}
+
+/// Explains a recovery phase that has many elections, none of whose winners leads for long.
+fn short_lived_leaders(recovery: &Recovery<'_>) -> Option<Story> {
+    let history = recovery.history;
+    let servers = recovery.servers;
     let elections: Vec<_> = recovery.calls().filter(|call| call.is_elected()).collect();
     let is_brief = |election: &&Record| {
         let end = heartbeats::end_of_term(history, servers, election);
         end.map_or(history.failure.time, |call| call.time) < election.time.after_us(LONG_US)
     };
-    if elections.len() >= MANY_ELECTIONS
-        && elections.iter().all(is_brief)
-        && let Some(story) = elections
-            .iter()
-            .find_map(|election| heartbeats::challenge(history, servers, election))
-    {
-        return story.under(t!("stuck-unstable", count = elections.len(), seconds));
+    if elections.len() < MANY_ELECTIONS || !elections.iter().all(is_brief) {
+        return None;
     }
-    let story = match unmet {
-        Unmet::Leader => election::diagnose(&recovery),
+
+    let story = elections
+        .iter()
+        .find_map(|election| heartbeats::challenge(history, servers, election))?;
+    let count = elections.len();
+    Some(story.under(t!("stuck-unstable", count, seconds = RECOVERY_SECONDS)))
+}
+
+fn diagnose(recovery: &Recovery<'_>, unmet: Unmet) -> Option<Story> {
+    let history = recovery.history;
+    match unmet {
+        Unmet::Leader => election::diagnose(recovery),
         Unmet::Follower { leader, server } => heartbeats::not_following(history, leader, server),
-        Unmet::Read { leader } => progress::read(&recovery, leader),
-        Unmet::Append { leader } => progress::append(&recovery, leader),
+        Unmet::Read { leader } => progress::read(recovery, leader),
+        Unmet::Append { leader } => progress::append(recovery, leader),
         Unmet::Replicate {
             leader,
             server,
@@ -94,14 +118,19 @@ pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet)
             index,
         } => progress::follower_commit(history, leader, server, index),
         Unmet::Apply { server, .. } => progress::apply(history, server),
-    };
-    let story = story.or_else(|| election::dead_timer(&recovery));
-    let story = story.unwrap_or_else(|| observation(history, servers));
-    story.under(match unmet {
-        Unmet::Leader if !history.calls.iter().any(Record::is_elected) => {
+    }
+}
+
+/// Returns the headline for `unmet`.
+fn symptom(recovery: &Recovery<'_>, unmet: Unmet) -> String {
+    let seconds = RECOVERY_SECONDS;
+    match unmet {
+        Unmet::Leader if !recovery.history.calls.iter().any(Record::is_elected) => {
             t!("stuck-no-election", seconds)
         }
-        Unmet::Leader if elections.is_empty() => t!("stuck-no-successor", seconds),
+        Unmet::Leader if !recovery.calls().any(Record::is_elected) => {
+            t!("stuck-no-successor", seconds)
+        }
         Unmet::Leader => t!("stuck-no-recovery", seconds),
         Unmet::Follower { leader, server } => t!("stuck-follower", server, leader, seconds),
         Unmet::Read { .. } => t!("stuck-read", seconds),
@@ -112,7 +141,7 @@ pub(super) fn explain(history: &History<'_>, servers: &[ServerId], unmet: Unmet)
         Unmet::Replicate { server, .. } => t!("stuck-replicate", server, seconds),
         Unmet::Commit { server, .. } => t!("stuck-commit", server, seconds),
         Unmet::Apply { server, .. } => t!("stuck-apply", server, seconds),
-    })
+    }
 }
 
 fn accepts_command(call: &Record) -> bool {
@@ -125,9 +154,11 @@ pub(super) fn unstable(history: &History<'_>, call: &Record, leader: ServerId, t
     let election = history
         .of(leader)
         .rfind(|record| record.is_elected() && record.after.term == term);
-    let story = election.and_then(|election| heartbeats::challenge(history, &servers, election));
-    let story = story.unwrap_or_else(|| observation(history, &[call.server]));
-    story.under(t!("stuck-challenged", leader))
+
+    election
+        .and_then(|election| heartbeats::challenge(history, &servers, election))
+        .unwrap_or_else(|| observation(history, &[call.server]))
+        .under(t!("stuck-challenged", leader))
 }
 
 /// Reports the last call of `servers`, for a run that fits no pattern.

@@ -21,15 +21,16 @@ struct Exchange<'a> {
 impl<'a> Exchange<'a> {
     fn new(history: &'a History<'a>, leader: ServerId, follower: ServerId) -> Option<Self> {
         let election = history.of(leader).rfind(|call| call.is_elected())?;
-        let calls = history
+        let requests = history
             .of(follower)
-            .filter(|call| is_from(call, leader, election.after.term));
-        let requests = calls.filter_map(|call| Some((call, call.append_request()?.1)));
+            .filter(|call| is_from(call, leader, election.after.term))
+            .filter_map(|call| call.append_request().map(|(_, request)| (call, request)))
+            .collect();
         Some(Exchange {
             history,
             election,
             follower,
-            requests: requests.collect(),
+            requests,
         })
     }
 
@@ -48,8 +49,7 @@ impl<'a> Exchange<'a> {
     /// Returns the leader's call that handles the reply of `call`.
     fn reply_to(&self, call: &Record) -> Option<&'a Record> {
         let history = self.history;
-        let mut calls = history.calls[call.position..].iter();
-        calls.find(|record| {
+        history.calls[call.position..].iter().find(|record| {
             record.append_reply().is_some()
                 && history
                     .sender(record)
@@ -63,11 +63,13 @@ impl<'a> Exchange<'a> {
         silence(self.history, self.election, self.follower, end).or_else(|| self.refusals())
     }
 
+    /// Explains the refusals with which the exchange ends, if there are any.
     fn refusals(&self) -> Option<Story> {
         let refused = self.tail(|call, _| !call.agrees());
         let leader = self.election.server;
         let follower = self.follower;
         let count = refused.len();
+
         if let Some((call, request)) = refused.iter().find(|(call, _)| call.refuses_match()) {
             let index = request.prev_log_index;
             let term = request.prev_log_term;
@@ -81,24 +83,24 @@ impl<'a> Exchange<'a> {
             );
             return Some(story.after([self.election]));
         }
+
         let index = refused
             .iter()
             .map(|(_, request)| request.prev_log_index)
             .min()?;
-        let mut lowest = refused
+        let (refusal, call) = refused
             .iter()
-            .filter(|(_, request)| request.prev_log_index == index);
-        let (refusal, call) =
-            lowest.find_map(|(refusal, _)| Some((*refusal, self.reply_to(refusal)?)))?;
-        let story = story!(call, "no-back-off", "rule-back-off", follower, count, index);
+            .filter(|(_, request)| request.prev_log_index == index)
+            .find_map(|(refusal, _)| Some((*refusal, self.reply_to(refusal)?)))?;
+
+        let mut story = story!(call, "no-back-off", "rule-back-off", follower, count, index);
         // Before log repair, a leader never needs to go back.
-        let story = if self.history.replay.plan.stage.has_one_leader() {
-            story
+        if self.history.replay.plan.stage.has_one_leader() {
+            story = story
                 .because(cause!("cause-unacknowledged", index))
-                .with_rule(t!("rule-progress"))
-        } else {
-            story
-        };
+                .with_rule(t!("rule-progress"));
+        }
+
         let outcome = match refusal.before.log.term_at(index) {
             Some(term) => t!("outcome-refuses-conflict", index, term),
             None => t!("outcome-refuses-gap", index),
@@ -116,6 +118,7 @@ pub(in crate::explain) fn endless_refusals(
     Exchange::new(history, leader, follower)?.refusals()
 }
 
+/// Explains a leader that refuses a command.
 pub(super) fn append(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
     let call = recovery.calls().find(|call| {
         let is_command = matches!(call.trigger, Trigger::ClientRequest(_));
@@ -124,21 +127,13 @@ pub(super) fn append(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story>
             && call.before.role == Role::Leader
             && call.result != true
     })?;
-    let election = recovery
-        .history
-        .up_to(call)
-        .find(|record| record.is_elected());
-    Some(
-        story!(
-            call,
-            "command-refused",
-            "rule-command",
-            result = result(call)
-        )
-        .after(election),
-    )
+
+    let result = result(call);
+    let story = story!(call, "command-refused", "rule-command", result);
+    Some(story.after(recovery.history.election(call)))
 }
 
+/// Explains why `follower` lacks an entry of `leader` up to index `last`.
 pub(super) fn replicate(
     history: &History<'_>,
     leader: ServerId,
@@ -149,9 +144,11 @@ pub(super) fn replicate(
     if let Some(story) = exchange.breakdown() {
         return Some(story);
     }
+
     let log = &history.of(leader).next_back()?.after.log;
     let own = &history.of(follower).next_back()?.after.log;
     let index = log.first_difference(own).filter(|&index| index <= last)?;
+
     let is_without = |call: &Record, request: &AppendEntries| {
         let had_entry = history
             .sender(call)
@@ -159,10 +156,11 @@ pub(super) fn replicate(
         had_entry && request.last_index() < index
     };
     let requests = exchange.tail(is_without);
-    let mut examples = requests.iter();
-    let &(first, request) =
-        examples.find(|(call, request)| request.entries.is_empty() || call.agrees())?;
+    let &(first, request) = requests
+        .iter()
+        .find(|(call, request)| request.entries.is_empty() || call.agrees())?;
     let count = requests.len();
+
     let story = if request.entries.is_empty() {
         story!(
             history.sender(first)?,
@@ -185,6 +183,7 @@ pub(super) fn replicate(
             count
         )
     };
+
     Some(
         story
             .after_entry(history, index, log.get(index))
@@ -192,16 +191,23 @@ pub(super) fn replicate(
     )
 }
 
+/// Explains why `leader` has not committed an entry of its term that a majority has acknowledged.
 pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<Story> {
     let last = history.of(leader).next_back()?;
     let state = &last.after;
-    let size = history.size();
-    let mut pending = state.commit_index + 1..=state.log.last_index();
-    let index = pending.find(|&index| state.log.term_at(index) == Some(state.term))?;
-    let calls = history.in_term(last).into_iter();
-    let acks = history.quorum(calls.filter(|call| call.receives_ack(index)))?;
+    let index = (state.commit_index + 1..=state.log.last_index())
+        .find(|&index| state.log.term_at(index) == Some(state.term))?;
+    let acks = history.quorum(
+        history
+            .in_term(last)
+            .into_iter()
+            .filter(|call| call.receives_ack(index)),
+    )?;
+
+    // The reply that completed the majority should have caused the commit.
     let call = *acks.last()?;
     let count = acks.len() + 1;
+    let size = history.size();
     let commit = call.after.commit_index;
     let story = story!(
         call,
@@ -212,33 +218,37 @@ pub(super) fn leader_commit(history: &History<'_>, leader: ServerId) -> Option<S
         size,
         commit
     );
-    let mut matches = call.after.match_index.iter();
-    let story = match matches.find(|(id, found)| Some(*id) == call.peer() && *found < index) {
+
+    let low_match = call
+        .after
+        .match_index
+        .iter()
+        .find(|(id, found)| Some(*id) == call.peer() && *found < index);
+    let is_next_entry_old = state
+        .log
+        .term_at(commit + 1)
+        .is_some_and(|term| term < state.term);
+    let story = match low_match {
         Some((follower, found)) => story
             .because(cause!("cause-match-behind", follower, found))
             .with_rule(t!("rule-progress"))
             .flagging("matchIndex"),
-        None if state
-            .log
-            .term_at(commit + 1)
-            .is_some_and(|term| term < state.term) =>
-        {
-            story
-                .because(cause!("cause-old-entry-first", index = commit + 1))
-                .with_rule(t!("rule-own-term"))
-                .flagging("commitIndex")
-        }
+        None if is_next_entry_old => story
+            .because(cause!("cause-old-entry-first", index = commit + 1))
+            .with_rule(t!("rule-own-term"))
+            .flagging("commitIndex"),
         None => story.flagging("commitIndex"),
     };
-    let election = history.up_to(call).find(|record| record.is_elected());
+
     Some(
         story
-            .after(election)
+            .after(history.election(call))
             .after_entry(history, index, state.log.get(index))
             .after(acks),
     )
 }
 
+/// Explains why the `commitIndex` of `follower` is below `last`.
 pub(super) fn follower_commit(
     history: &History<'_>,
     leader: ServerId,
@@ -249,6 +259,7 @@ pub(super) fn follower_commit(
     if let Some(story) = exchange.breakdown() {
         return Some(story);
     }
+
     let index = last.min(history.of(follower).next_back()?.after.commit_index + 1);
     let commit = history
         .of(leader)
@@ -259,51 +270,67 @@ pub(super) fn follower_commit(
             .is_some_and(|sender| sender.position > commit.position)
     };
     let requests = exchange.tail(|call, _| call.agrees() && is_informed(call));
-    let is_sufficient =
-        |request: &AppendEntries| request.leader_commit.min(request.last_index()) >= index;
-    let story = if let Some((call, request)) =
-        requests.iter().find(|(_, request)| is_sufficient(request))
-    {
-        let sent = request.leader_commit;
-        let own = call.after.commit_index;
-        let is_heartbeat = request.entries.is_empty();
-        story!(
-            call,
-            "commit-ignored",
-            "rule-follower-commit",
-            sent,
-            own,
-            is_heartbeat
-        )
-        .flagging("commitIndex")
+
+    // A request commits only up to its own last entry (Figure 2).
+    let sufficient = requests
+        .iter()
+        .find(|(_, request)| request.leader_commit.min(request.last_index()) >= index);
+    let story = if let Some((call, request)) = sufficient {
+        commit_ignored(call, request)
     } else {
         let (call, request) = requests.first()?;
-        let call = history.sender(call)?;
-        let sent = request.leader_commit;
-        if sent < index {
-            story!(
-                call,
-                "commit-not-sent",
-                "rule-append-fields",
-                follower,
-                index,
-                sent
-            )
-        } else {
-            let covered = request.last_index();
-            story!(
-                call,
-                "commit-not-covered",
-                "rule-send-entries",
-                follower,
-                index,
-                covered
-            )
-        }
+        commit_withheld(history.sender(call)?, request, follower, index)
     };
     Some(story.after([commit]))
 }
 
+/// Blames the follower's `call`, whose `request` should have raised its `commitIndex`.
+fn commit_ignored(call: &Record, request: &AppendEntries) -> Story {
+    let sent = request.leader_commit;
+    let own = call.after.commit_index;
+    let is_heartbeat = request.entries.is_empty();
+    story!(
+        call,
+        "commit-ignored",
+        "rule-follower-commit",
+        sent,
+        own,
+        is_heartbeat
+    )
+    .flagging("commitIndex")
+}
+
+/// Blames the leader's `call`, whose `request` does not let `follower` commit `index`.
+fn commit_withheld(
+    call: &Record,
+    request: &AppendEntries,
+    follower: ServerId,
+    index: u64,
+) -> Story {
+    let sent = request.leader_commit;
+    if sent < index {
+        return story!(
+            call,
+            "commit-not-sent",
+            "rule-append-fields",
+            follower,
+            index,
+            sent
+        );
+    }
+
+    let covered = request.last_index();
+    story!(
+        call,
+        "commit-not-covered",
+        "rule-send-entries",
+        follower,
+        index,
+        covered
+    )
+}
+
+/// Explains a committed command that `server` has not applied.
 pub(super) fn apply(history: &History<'_>, server: ServerId) -> Option<Story> {
     let last = history.of(server).next_back()?;
     let calls = history.since_start(last);
@@ -312,6 +339,7 @@ pub(super) fn apply(history: &History<'_>, server: ServerId) -> Option<Story> {
         .flat_map(|call| call.applied())
         .max()
         .unwrap_or(0);
+
     let has_command = |index| {
         last.after
             .log
@@ -319,6 +347,7 @@ pub(super) fn apply(history: &History<'_>, server: ServerId) -> Option<Story> {
             .is_some_and(|entry| entry.command.is_some())
     };
     let index = (applied + 1..=last.after.commit_index).find(|&index| has_command(index))?;
+
     let call = calls.iter().find(|call| call.after.commit_index >= index)?;
     let story = story!(
         call,
@@ -330,6 +359,7 @@ pub(super) fn apply(history: &History<'_>, server: ServerId) -> Option<Story> {
     Some(story.after_entry(history, index, call.after.log.get(index)))
 }
 
+/// Explains a leader that refuses reads, or does not answer one that a majority has confirmed.
 pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
     let history = recovery.history;
     let election = history.of(leader).rfind(|call| call.is_elected())?;
@@ -341,6 +371,7 @@ pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
     let reads = || calls().filter(|call| matches!(call.trigger, Trigger::ClientRead(_)));
     let state = &calls().next_back()?.after;
     let lacks_entry = state.log.last_term() != state.term;
+
     let Some(read) = reads().find(|call| call.result == true) else {
         let call = reads().next()?;
         let story = story!(
@@ -352,25 +383,26 @@ pub(super) fn read(recovery: &Recovery<'_>, leader: ServerId) -> Option<Story> {
         );
         return Some(story.after([election]));
     };
+
     // A read waits for the leader's first commit.
     let has_committed = state.log.term_at(state.commit_index) == Some(state.term);
     if !has_committed && let Some(story) = leader_commit(history, leader) {
         return Some(story);
     }
+
     let confirms = |reply: &&Record| {
-        let request = history
-            .sender(reply)
-            .and_then(|responder| history.sender(responder));
-        reply.receives_ack(0) && request.is_some_and(|request| request.position >= read.position)
+        reply.receives_confirmation()
+            && history
+                .requester(reply)
+                .is_some_and(|request| request.position >= read.position)
     };
     let acks = history.quorum(calls().filter(confirms))?;
-    let story = story!(acks.last()?, "read-not-answered", "rule-read");
-    let story = if lacks_entry {
-        story
+
+    let mut story = story!(acks.last()?, "read-not-answered", "rule-read");
+    if lacks_entry {
+        story = story
             .because(cause!("cause-no-own-entry", term = state.term))
-            .with_rule(t!("rule-no-op"))
-    } else {
-        story
-    };
+            .with_rule(t!("rule-no-op"));
+    }
     Some(story.after([election, read]).after(acks))
 }
