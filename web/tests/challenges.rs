@@ -16,6 +16,7 @@ async fn figure_8_takes_at_most_fifteen_actions() {
     page.click("Hint").await;
     choose(&page, 5, "Start election").await;
     let mut presses = run_until(&page, || has_role(5, "leader")).await;
+
     choose(&page, 5, "Isolate").await;
     choose(&page, 2, "Start election").await;
     presses += run_until(&page, || has_role(2, "leader")).await;
@@ -31,6 +32,7 @@ async fn figure_8_takes_at_most_fifteen_actions() {
     assert_eq!(page.text(".headline"), "Solved in 5 moves. That is par.");
     assert!(5 + presses <= MAX_ACTIONS, "{presses} presses");
     assert!(is_stored_as_solved(&page, "figure-8"));
+
     page.click("Next challenge").await;
     assert!(!page.shows("Watch the solution"), "the hint is closed");
     assert_eq!(page.count(".undo:enabled"), 0);
@@ -42,9 +44,11 @@ async fn a_lost_attempt_goes_back_to_before_the_mistake() {
     let page = Page::open("#v=2&scenario=challenge-figure-8").await;
     choose(&page, 4, "Crash").await;
     let before = page.digest();
+
     choose(&page, 1, "Start election").await;
     run_until(&page, || page.shows("This attempt is lost.")).await;
     assert_eq!(page.state()["challenge"]["lost"], true);
+
     choose(&page, 1, "Crash").await;
     page.click("Go back").await;
     assert_eq!(page.digest(), before);
@@ -61,6 +65,7 @@ async fn a_near_miss_goes_back_to_before_run_and_a_win_offers_the_solution() {
 
     page.type_text("4t5t").await;
     run_until(&page, || page.shows("Par is 3.")).await;
+
     page.click("Watch the solution").await;
     assert!(page.shows("This is the solution"));
 }
@@ -74,9 +79,11 @@ async fn watching_the_solution_does_not_solve_the_challenge() {
         page.click("Next step").await;
         assert_eq!(page.state()["challenge"]["moves"], moves);
     }
+
     run_until(&page, || page.shows("That was the solution.")).await;
     assert_eq!(page.state()["challenge"]["solved"], false);
     assert!(!is_stored_as_solved(&page, "stale-read"));
+
     page.click("Try it yourself").await;
     assert!(page.text(MOVES).starts_with("0 moves"));
 }
@@ -91,6 +98,7 @@ fn is_stored_as_solved(page: &Page, name: &str) -> bool {
 async fn a_challenge_refuses_other_moves_and_starts_over() {
     let page = Page::open("#v=2&scenario=challenge-split-vote").await;
     let start = page.digest();
+
     page.api("act('crash 2')").await;
     page.api("play()").await;
     assert!(page.shows("does not permit"));
@@ -155,6 +163,7 @@ async fn crashing_a_leader_that_has_sent_the_write_is_a_near_miss() {
     let page = Page::open("#v=2&scenario=challenge-lost-write").await;
     page.act("write x=1 to 1 from client 0").await;
     run_until(&page, || page.count(".goals .is-met") == 1).await;
+
     choose(&page, 1, "Crash").await;
     run_until(&page, || page.shows("does not stop messages in flight")).await;
     assert!(page.has_control("Go back"));

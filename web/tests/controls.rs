@@ -13,6 +13,7 @@ const PROBLEM: &str = "[data-part=find] [role=status]";
 async fn a_servers_buttons_act_without_resuming_playback() {
     let page = cluster("").await;
     page.click_server(2).await;
+
     for (button, headline) in [
         ("Pause", "S2 is paused."),
         ("Resume", "S2 follows S1."),
@@ -29,6 +30,7 @@ async fn a_servers_buttons_act_without_resuming_playback() {
 
     page.press("c").await;
     assert_eq!(page.text(HEADLINE), "S2 is down.");
+
     type_line(&page, "restart 2").await;
     assert_eq!(page.text(HEADLINE), "S2 is a follower.");
     assert_eq!(page.state()["playing"], false);
@@ -38,6 +40,7 @@ async fn a_servers_buttons_act_without_resuming_playback() {
 async fn a_servers_text_links_administer_it() {
     let page = cluster("members 1 2 3 4").await;
     page.click_server(5).await;
+
     for (link, text) in [
         ("Add as learner", "S5 is a learner."),
         ("Promote to voter", "S5 follows S1."),
@@ -59,6 +62,7 @@ async fn a_picker_shows_the_state_of_the_world_on_a_phone() {
     let page = Page::scenario_on(Device::PHONE, "at 1ms campaign 1").await;
     settle(&page).await;
     page.click_server(4).await;
+
     try_choices(&page, "network", &["Slow", "Lossy", "Normal"]).await;
     try_choices(&page, "clock", &["Slow", "Fast", "Normal"]).await;
     try_choices(&page, "disk", &["Slow", "Full", "Stuck"]).await;
@@ -66,6 +70,7 @@ async fn a_picker_shows_the_state_of_the_world_on_a_phone() {
 
     page.press("u").await;
     assert_eq!(chosen(&page, "disk"), "Full");
+
     page.act("disk 4 lying").await;
     assert_eq!(chosen(&page, "disk"), "");
     assert!(page.shows("Custom: full, lying"));
@@ -84,6 +89,7 @@ async fn a_link_between_followers_is_cut_in_either_direction_or_both() {
     page.click_server(3).await;
     page.click_on("[data-peer='2']").await;
     assert_eq!(page.text(HEADLINE), "Link between S2 and S3");
+
     for (button, cut) in [
         ("Cut S2 → S3", json!([[2, 3]])),
         ("Cut S3 → S2", json!([[3, 2]])),
@@ -93,6 +99,7 @@ async fn a_link_between_followers_is_cut_in_either_direction_or_both() {
         assert_eq!(page.state()["cut"], cut);
         page.click("Restore link").await;
     }
+
     try_choices(&page, "quality", &["Slow", "Lossy"]).await;
     assert_eq!(page.texts(FACTS), ["latency 10ms, loss 30%"; 2]);
 }
@@ -102,10 +109,12 @@ async fn a_message_shows_its_fields_and_can_be_delayed_or_dropped() {
     let page = Page::scenario("servers 2\nlatency 10ms\ndisk 1ms\nat 1ms campaign 1").await;
     page.api("seekTime(7000)").await;
     page.api("play()").await;
+
     page.click_on(".message[role=button]").await;
     assert_eq!(page.state()["playing"], false);
     assert_eq!(page.text(HEADLINE), "RequestVote");
     assert!(page.shows("lastLogIndex") && page.shows("due at 0.012 s"));
+
     for (button, text) in [
         ("Delay 100 ms", "due at 0.112 s"),
         ("Hold", "being held"),
@@ -116,6 +125,7 @@ async fn a_message_shows_its_fields_and_can_be_delayed_or_dropped() {
         page.click(button).await;
         assert!(page.shows(text), "{}", page.text("[data-part=inspector]"));
     }
+
     page.click("Drop").await;
     assert_eq!(page.state()["messages"].as_array().unwrap().len(), 1);
 }
@@ -160,6 +170,7 @@ async fn opening_another_run_deselects_the_message() {
     page.api("seekTime(7000)").await;
     page.click_on(".message[role=button]").await;
     assert_eq!(page.count("[data-part=inspector]"), 1);
+
     page.api("open('servers 3')").await;
     assert_eq!(page.count("[data-part=inspector]"), 0);
 }
@@ -179,6 +190,7 @@ async fn a_request_goes_to_the_chosen_server_and_can_be_abandoned() {
     page.press("w").await;
     page.click("Resend request").await;
     assert_eq!(page.text(HEADLINE), "Your client is waiting.");
+
     page.click_on("[data-control=stop-waiting]").await;
     assert_eq!(page.text(HEADLINE), "Your client is idle.");
 }
@@ -207,6 +219,7 @@ async fn settings_are_chosen_or_typed() {
         assert!(page.text(PROBLEM).contains(problem), "{line}");
     }
     assert_eq!(page.digest(), digest);
+
     page.fill("Search commands and answers", "option lease drift 2%")
         .await;
     page.press("Enter").await;
@@ -221,6 +234,7 @@ async fn membership_changes_by_joint_consensus() {
         page.click_on(&format!("[data-member='{id}'] [data-choice=voter]"))
             .await;
     }
+
     page.click("Apply with joint consensus").await;
     assert!(page.shows("among the old voters, S1, S2 and S3"));
 
@@ -238,12 +252,14 @@ async fn the_health_note_precedes_a_dangerous_action_and_moves_nothing() {
     let position = "document.querySelector('[data-control=disk]').getBoundingClientRect().y";
     let before = page.eval(position);
     assert!(!page.shows("Leaves no majority"));
+
     page.act("crash 4").await;
     assert!(page.shows("Crash, Pause, Isolate: Leaves no majority."));
     assert_eq!(page.eval(position), before);
 
     page.press("/").await;
     assert!(page.text("#found-0").contains("Leaves no majority"));
+
     page.type_text("change membership").await;
     page.press("Enter").await;
     for id in [1, 2] {
@@ -258,6 +274,7 @@ async fn properties_lists_six_until_another_is_violated() {
     let page = cluster("rule one-vote off").await;
     type_line(&page, "properties").await;
     assert_eq!(page.count(".properties .unchecked"), 2);
+
     page.press("w").await;
     settle(&page).await;
     assert_eq!(page.count(".properties .holds"), 6);

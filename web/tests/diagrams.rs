@@ -14,6 +14,7 @@ async fn the_keyboard_describes_a_request_and_seeks_to_it() {
 
     page.press("ArrowUp").await;
     assert!(page.shows("sent at 2.000 s"));
+
     page.press("ArrowUp").await;
     page.press("Enter").await;
     assert_eq!(page.state()["time_us"], 1_000_000);

@@ -28,15 +28,17 @@ fn digests() -> String {
         for seed in std::iter::once(scenario.seed).chain(others).take(SEEDS) {
             let mut run = Run::new(Arc::clone(&scenario), seed);
             run.seek_time(scenario.until);
-            let (key, events, digest) = (file.key, run.moment(), run.world().digest());
-            writeln!(lines, "{key} {seed} {events} {digest}").expect("text");
+            let events = run.moment();
+            let digest = run.world().digest();
+            writeln!(lines, "{} {seed} {events} {digest}", file.key).expect("text");
         }
     }
+
     for seed in 0..SWARM_SEEDS {
         let outcome = swarm::run(seed, &swarm::SwarmProfile::default());
-        let (events, digest) = (outcome.events, outcome.digest);
-        writeln!(lines, "swarm {seed} {events} {digest}").expect("text");
+        writeln!(lines, "swarm {seed} {} {}", outcome.events, outcome.digest).expect("text");
     }
+
     for app in APPS {
         let run = Run::new(Arc::new(app.scenario().expect("a scenario")), 1);
         let outcome = crdt::comparison(&run).expect("a short run");

@@ -25,6 +25,7 @@ async fn the_keys_of_a_menu_do_what_its_buttons_do() {
 async fn other_keys_change_nothing() {
     let page = Page::embed(PAUSED).await;
     let before = page.state();
+
     page.click_server(3).await;
     for key in ["Control+c", "a", "/", "PageDown", "Escape", "c"] {
         page.press(key).await;
@@ -51,6 +52,7 @@ async fn a_low_frame_shows_every_server() {
         ..Device::PHONE
     };
     let page = Page::embed_on(device, PAUSED).await;
+
     let bottom = |selector: &str| {
         let script = format!("document.querySelector('{selector}').getBoundingClientRect().bottom");
         page.eval(&script).as_f64().unwrap()

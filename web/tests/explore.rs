@@ -21,6 +21,7 @@ async fn every_press_is_answered_in_the_next_frame() {
                 skip(&page, 2_000).await;
                 continue;
             }
+
             let shown = || [page.text(".cluster"), page.text(".sentence")];
             let before = shown();
             press(&page, command).await;
@@ -53,11 +54,13 @@ async fn five_quick_writes_take_at_most_eight_seconds() {
     for servers in SIZES {
         let page = cluster(servers).await;
         page.api("play()").await;
+
         for value in 4..9 {
             press(&page, "write").await;
             assert!(page.text(CARD).contains(&format!("x={value}")));
             page.advance(300).await;
         }
+
         let rest_ms = page
             .advance_until(|| (4..9).all(|value| has_succeeded(&page, value)))
             .await;
@@ -134,6 +137,7 @@ async fn repair_undoes_every_fault_at_once() {
     for fault in ["Isolate the leader", "Crash the leader", "Lossy network"] {
         page.click(fault).await;
     }
+
     page.click("Repair all faults").await;
     skip(&page, 2_000).await;
     assert!(page.shows("All five voters are available."));
@@ -147,6 +151,7 @@ async fn repair_undoes_every_fault_at_once() {
 async fn a_paused_cluster_shows_its_status_at_first_and_after_undo() {
     let page = Page::open_on(Device::REDUCED_MOTION, "#tab=explore").await;
     assert_eq!(page.text(".headline"), "S1 is the leader.");
+
     page.click("Crash the leader").await;
     page.click("Undo").await;
     assert_eq!(page.text(".headline"), "S1 is the leader.");
@@ -165,6 +170,7 @@ async fn a_second_partition_starts_afresh() {
         page.click(button).await;
         skip(&page, 1_000).await;
     }
+
     assert!(page.text("[data-client='1']").starts_with("Write S1 +3"));
     assert_eq!(page.text("[data-key=client-1]"), "client 1");
 }
@@ -187,6 +193,7 @@ async fn a_line_of_the_history_replays_its_event() {
 async fn a_phone_shows_the_newest_lines_and_the_rest_on_request() {
     let page = Page::open_on(Device::PHONE, "#tab=explore").await;
     assert!(page.shows("Select any server, link or message to break it."));
+
     page.click("Crash the leader").await;
     skip(&page, 1_000).await;
     assert!(page.shows("wins the election for term 2") && !page.shows("election for term 1"));
@@ -197,17 +204,38 @@ async fn a_phone_shows_the_newest_lines_and_the_rest_on_request() {
 
 #[wasm_bindgen_test]
 async fn no_status_or_button_is_cut_off_or_moved_on_a_phone() {
-    let actions: Vec<&str> = "crash leader;crash A;crash A B;restart down;isolate leader;partition A B | rest;\
-        cut A -> B;heal;pause A B;resume paused;disk A B stuck;disk A lying;wipe A;clock A rate 25%;\
-        set all -> all loss 30%;set A -> all latency 60ms;transfer A;remove A;add server;load on;\
-        submit write x=9;submit read x"
-        .split(';')
-        .collect();
+    // `A` and `B` stand for random servers.
+    let actions = [
+        "crash leader",
+        "crash A",
+        "crash A B",
+        "restart down",
+        "isolate leader",
+        "partition A B | rest",
+        "cut A -> B",
+        "heal",
+        "pause A B",
+        "resume paused",
+        "disk A B stuck",
+        "disk A lying",
+        "wipe A",
+        "clock A rate 25%",
+        "set all -> all loss 30%",
+        "set A -> all latency 60ms",
+        "transfer A",
+        "remove A",
+        "add server",
+        "load on",
+        "submit write x=9",
+        "submit read x",
+    ];
+
     let mut rng = SplitMix64::new(1);
     for _ in 0..20 {
         let page = Page::open_on(Device::PHONE, "#tab=explore").await;
         page.api("pause()").await;
         let places = fault_places(&page);
+
         for _ in 0..10 {
             let action = actions[rng.between(0, actions.len() as u64 - 1) as usize]
                 .replace('A', &rng.between(1, 5).to_string())
@@ -251,5 +279,8 @@ fn has_succeeded(page: &Page, value: u64) -> bool {
 }
 
 fn fault_places(page: &Page) -> Value {
-    page.eval("[...document.querySelectorAll('.faults button')].map((button) => button.getBoundingClientRect().toJSON())")
+    page.eval(
+        "[...document.querySelectorAll('.faults button')]
+            .map((button) => button.getBoundingClientRect().toJSON())",
+    )
 }

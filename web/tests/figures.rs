@@ -17,10 +17,13 @@ async fn the_invited_tap_follows_the_script_and_a_press_skips_ahead() {
     let page = figure(ELECTION).await;
     page.advance(1_000).await;
     assert!(page.has_control("Pause"));
+
     page.click_server(1).await;
     assert_eq!(page.text(OUTCOME), "");
+
     page.click("Skip to the result").await;
     assert!(page.text(OUTCOME).contains("candidate") && page.has_control("Play"));
+
     page.click("Next").await;
     page.advance_until(|| page.has_control("Replay")).await;
 }
@@ -37,6 +40,7 @@ async fn another_tap_shows_the_status_until_a_reset() {
             _ => figure(scenario).await,
         };
         let opening = page.text(text);
+
         page.click_server(2).await;
         page.click_server(1).await;
         let status = page.text(text);
@@ -48,6 +52,7 @@ async fn another_tap_shows_the_status_until_a_reset() {
         page.advance_until(|| page.count(".server.leader") == 1)
             .await;
         assert_eq!(page.count(".server .term"), 0, "terms stay hidden");
+
         page.click(reset).await;
         assert_eq!(page.text(text), opening);
     }

@@ -18,6 +18,7 @@ async fn calls_update_the_page() {
 
     page.act("crash leader").await;
     assert_eq!(page.count(".server.down"), 1);
+
     page.api("step(-1)").await;
     assert_eq!(page.count(".server.down"), 0);
 }
@@ -31,6 +32,7 @@ async fn the_seed_decides_the_run() {
         page.api("seek(100)").await;
         digests.push(page.digest());
     }
+
     assert_eq!(digests[0], digests[1]);
     assert_ne!(digests[0], digests[2]);
     assert_eq!(page.state()["seed"], "6");
@@ -57,9 +59,11 @@ async fn bad_arguments_are_reported_and_change_nothing() {
 
     let error = page.api(r"open('servers 3\nat 1s crsh 2')").await;
     assert_eq!(json!([error["line"], error["column"]]), json!([2, 7]));
+
     for call in ["act('crsh 2')", "act('crash 9')"] {
         assert!(page.api(call).await["message"].is_string(), "{call}");
     }
+
     for (call, expected) in [
         ("seek(-1)", "non-negative integer"),
         ("seekTime('soon')", "non-negative integer"),
@@ -72,6 +76,7 @@ async fn bad_arguments_are_reported_and_change_nothing() {
         ));
         assert!(thrown.to_string().contains(expected), "{call}: {thrown}");
     }
+
     assert_eq!(page.state(), before);
 }
 

@@ -42,6 +42,7 @@ async fn a_write_travels_as_a_cell_and_is_committed() {
     page.advance_until(|| is_in_log(1) && says(&page, REQUEST, "x=7"))
         .await;
     assert!(!is_in_log(2));
+
     page.advance_until(|| says(&page, AGREEMENT, "stored"))
         .await;
     page.advance_until(|| label(&page, 1).contains("commits"))
@@ -57,6 +58,7 @@ async fn a_refusal_gives_its_reason() {
     page.act("crash 5").await;
     page.act("write x=7 to 1").await;
     page.api("seekTime(5e5)").await;
+
     for action in ["crash 1", "restart 5", "timeout 5"] {
         page.act(action).await;
     }
@@ -74,7 +76,7 @@ async fn a_partition_has_one_wall_at_which_messages_die() {
     page.act("partition 1 3 | rest").await;
     assert_eq!(page.count(".wall"), 1);
 
-    let wall_y = center(&page, ".wall").1;
+    let (_, wall_y) = center(&page, ".wall");
     let is_above = |id: u64| center(&page, &format!("[data-key=server-{id}]")).1 < wall_y;
     let with_leader: Vec<u64> = (1..=5).filter(|id| is_above(*id) == is_above(1)).collect();
     assert_eq!(with_leader, [1, 3]);
@@ -114,6 +116,7 @@ async fn the_window_of_a_long_log_follows_its_end_and_can_be_moved() {
     page.eval("document.querySelector('[data-key=log-head]').focus()");
     page.press("ArrowLeft").await;
     assert_eq!(indexes()[1], at_end[0]);
+
     page.press("Home").await;
     assert_eq!(indexes()[0], "1");
     assert!(says(&page, "[data-key=log-3]", "no-op"));
@@ -124,6 +127,7 @@ async fn the_window_of_a_long_log_follows_its_end_and_can_be_moved() {
 async fn a_drag_or_the_wheel_moves_the_logs_and_a_button_leads_back() {
     let page = Page::scenario(&format!("{CLUSTER}at 100ms every 100ms write x=1 to 1\n")).await;
     page.api("seekTime(3090000)").await;
+
     let first_index = || {
         page.text("[data-key=log-head] .index")
             .parse::<u64>()
@@ -152,6 +156,7 @@ async fn a_drag_or_the_wheel_moves_the_logs_and_a_button_leads_back() {
         );
     }
     assert_eq!(first_index(), at_end - 2);
+
     send(
         "WheelEvent",
         "wheel",

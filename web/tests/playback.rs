@@ -25,11 +25,12 @@ async fn election_ms(page: &Page, speed: &str) -> f64 {
     page.click("Playback speed").await;
     page.click(speed).await;
     assert_eq!(page.text("[data-menu=pace] summary"), speed);
+
     page.click("Play").await;
-    f64::from(
-        page.advance_until(|| page.count(".server.leader") == 1)
-            .await,
-    )
+    let elapsed_ms = page
+        .advance_until(|| page.count(".server.leader") == 1)
+        .await;
+    f64::from(elapsed_ms)
 }
 
 #[wasm_bindgen_test]
@@ -37,10 +38,12 @@ async fn the_speeds_scale_screen_time() {
     let page = Page::scenario(ELECTION).await;
     let normal_ms = election_ms(&page, "1×").await;
     assert!(normal_ms >= 2_000.0, "a request and a reply: {normal_ms}");
+
     for (speed, factor) in [("½×", 2.0), ("2×", 0.5), ("4×", 0.25), ("real time", 0.0)] {
         let ms = election_ms(&page, speed).await;
         assert!((ms - normal_ms * factor).abs() <= 300.0, "{speed}: {ms}");
     }
+
     page.press("[").await;
     assert_eq!(page.text("[data-menu=pace] summary"), "4×");
 }
@@ -64,16 +67,17 @@ async fn single_steps_show_words_and_labels() {
     let page = Page::scenario_on(Device::PHONE, ELECTION).await;
     page.api("seekTime(5000)").await;
     page.click("Playback speed").await;
-    let before = (page.digest(), page.state()["event"].as_u64().unwrap());
+    let digest = page.digest();
+    let event = page.state()["event"].as_u64().unwrap();
 
     page.click("Step forward").await;
-    assert_eq!(page.state()["event"], before.1 + 1);
+    assert_eq!(page.state()["event"], event + 1);
     assert!(page.texts(".decision").concat().contains("votes for S1"));
     assert!(page.texts(".message").concat().contains("vote?"));
     assert_eq!(page.text(DECISIONS), "", "the caption describes the event");
 
     page.click("Step back").await;
-    assert_eq!(page.digest(), before.0);
+    assert_eq!(page.digest(), digest);
     assert!(!page.texts(".decision").concat().contains("votes for S1"));
 }
 
@@ -105,6 +109,7 @@ async fn break_it_can_skip_to_the_failure() {
     let page = Page::open("#tab=break-it").await;
     page.click_on("[data-rule=one-vote]").await;
     assert_eq!(page.count("[data-part=broken]"), 0);
+
     page.click("Skip to the failure").await;
     assert_eq!(page.count("[data-part=broken]"), 1);
 }
@@ -114,9 +119,11 @@ async fn break_it_names_the_step_that_the_rule_prevents() {
     let page = Page::open("#tab=break-it").await;
     assert_eq!(page.count(".rules > section [data-rule]"), 11);
     assert_eq!(page.text(".more-rules > summary"), "46 more rules");
+
     page.click_on("[data-rule=one-vote]").await;
     page.wait_for_text("broke the rule: “S2 votes a second")
         .await;
+
     page.click("Enable rule").await;
     assert!(page.shows("prevents this step: “S2 votes a second"));
     assert_eq!(page.count(".modified"), 0);
@@ -128,6 +135,7 @@ async fn an_action_does_not_wait_for_a_label_to_be_read() {
     page.click("Play").await;
     page.advance(500).await;
     assert_eq!(page.count(".server.down"), 0, "the script waits");
+
     page.act("crash 1").await;
     assert_eq!(page.count(".server.down"), 1);
     assert!(is_playing(&page));
@@ -143,9 +151,11 @@ async fn captions_are_timed_where_there_is_no_next_button() {
         .await;
         page.api("speed(1)").await;
         page.api("play()").await;
+
         let shown_ms = page.advance_until(|| page.shows("Done.")).await;
         assert!((2_000..2_500).contains(&shown_ms), "{shown_ms}");
     }
+
     check(Page::embed("scenario=leader-crash").await).await;
     check(Page::open("#v=2&scenario=leader-crash&present=1").await).await;
 }
@@ -176,6 +186,7 @@ async fn with_reduced_motion_only_the_user_starts_playback() {
         let page = Page::open_on(Device::REDUCED_MOTION, fragment).await;
         assert!(!is_playing(&page), "{fragment}");
     }
+
     let page = Page::open_on(Device::REDUCED_MOTION, "").await;
     assert!(!is_playing(&page));
     page.click("Crash the leader").await;

@@ -7,11 +7,13 @@ use crate::support::Page;
 #[wasm_bindgen_test]
 async fn rewinding_and_playing_again_repeats_the_run() {
     let page = crashed_at_one_second().await;
-    let (digest, event) = (page.digest(), page.state()["event"].clone());
+    let digest = page.digest();
+    let event = page.state()["event"].clone();
 
     page.press("Home").await;
     assert_eq!(page.state()["time_us"], 0);
     assert!(is_up(&page, 2));
+
     page.click_on("[data-part=bar]").await;
     assert!(page.state()["time_us"].as_u64() > Some(0));
 
@@ -52,6 +54,7 @@ async fn an_undone_action_can_be_redone_after_a_reload() {
     let is_saved = "location.hash.includes('time=1200000') && !location.hash.includes('crash')";
     page.advance_until(|| page.eval(is_saved) == true).await;
     page.reload().await;
+
     page.press("Shift+U").await;
     assert!(!is_up(&page, 2));
 }
@@ -71,11 +74,10 @@ async fn replacing_the_cluster_can_be_undone() {
         .await;
     page.type_text("/open in explore").await;
     page.press("Enter").await;
+
     // The copy of a chapter has no script.
-    let (last_action, down) = (
-        page.state()["last_action"].clone(),
-        page.count(".server.down"),
-    );
+    let last_action = page.state()["last_action"].clone();
+    let down = page.count(".server.down");
     page.api("seekTime(6e6)").await;
     assert!(page.state()["caption"].is_null());
     assert_eq!(page.state()["last_action"], last_action);

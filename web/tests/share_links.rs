@@ -14,6 +14,7 @@ async fn the_share_dialog_links_to_the_same_state() {
         page.act(action).await;
         page.advance(500).await;
     }
+
     page.click("Share").await;
     let link = page.eval("document.querySelector('[data-part=link]').value");
     let frame_url = page.eval(
@@ -39,6 +40,7 @@ async fn the_share_dialog_links_to_the_same_state() {
 async fn an_invalid_link_leaves_the_run_unchanged() {
     let page = Page::open("#v=2&scenario=leader-crash&at=123").await;
     let digest = page.digest();
+
     let too_long = format!("#v=2&text={}", "x".repeat(300_000));
     for (fragment, expected) in [
         ("#v=9&scenario=leader-crash", "version"),
@@ -74,9 +76,11 @@ async fn a_link_selects_the_tab_and_presentation_mode() {
     page.press("f").await;
     page.advance_until(|| page.eval("location.hash.includes('present=1')") == true)
         .await;
+
     page.reload().await;
     assert_eq!(page.count(".presenting"), 1);
     assert_eq!(page.digest(), digest);
+
     page.navigate("#tab=explore").await;
     assert_eq!(page.count(".presenting"), 0);
 }
@@ -90,6 +94,7 @@ async fn a_link_to_a_caption_shows_the_caption() {
 
     let copy = Page::open(fragment(&page.api("link()").await)).await;
     assert_eq!(copy.text(".headline"), "It is back.");
+
     copy.press("ArrowRight").await;
     assert_ne!(copy.text(".headline"), "It is back.");
 }
@@ -101,6 +106,7 @@ async fn the_replay_of_a_distant_link_can_be_canceled() {
     let progress = page.text(PROGRESS);
     page.advance_until(|| page.text(PROGRESS) != progress).await;
     assert_eq!(page.eval("location.hash"), link);
+
     page.press("Escape").await;
     assert_stopped_midway(&page).await;
 
@@ -124,9 +130,11 @@ async fn a_distant_link_plays_from_where_a_seek_arrives() {
 
     let page = Page::open("#v=2&text=servers+3&at=20000&play=1").await;
     assert_eq!(page.count(PROGRESS), 1);
+
     page.advance_until(|| page.count(PROGRESS) == 0).await;
     assert_eq!(page.state()["playing"], true);
     assert!(page.state()["event"].as_u64() >= Some(20_000));
+
     page.api("seek(20000)").await;
     assert_eq!(page.digest(), direct.digest());
 }

@@ -78,9 +78,11 @@ async fn steps_hold_replay_and_skip() {
         page.press("ArrowRight").await;
         assert!(!is_playing(&page));
         assert_eq!(page.eval("said.join(' ')"), "Two. Three.");
+
         page.click("Back").await;
         assert_eq!(page.text(CAPTION), "Two.");
     }
+
     check(Page::open("#tab=explore").await).await;
     check(Page::embed("scenario=leader-crash&autoplay=0").await).await;
 }
@@ -89,6 +91,7 @@ async fn steps_hold_replay_and_skip() {
 async fn next_resumes_a_chapter_after_an_experiment() {
     let page = open_chapter("leader-election").await;
     let before = (page.text(CAPTION), page.text(STEP), page.digest());
+
     page.act("isolate 1").await;
     page.api("step(20)").await;
     page.act("pause 2").await;
@@ -104,6 +107,7 @@ async fn a_bet_offers_possible_answers_and_explains_a_wrong_one() {
     let page = open_chapter("committing-entries").await;
     step_to(&page, "still lack entry 3").await;
     assert_eq!(page.texts("[data-part=bet]"), ["S2", "S3", "S4", "S5"]);
+
     page.click_server(2).await;
     finish_step(&page).await;
     assert!(page.shows("You bet on S2. The answers are S4 and S5. The leader has a quorum"));
@@ -113,6 +117,7 @@ async fn a_bet_offers_possible_answers_and_explains_a_wrong_one() {
     assert_eq!(page.count(".sentence > .cue:last-child"), 1);
     let prefix = "getComputedStyle(document.querySelector('.cue'), '::before').content";
     assert_eq!(page.eval(prefix), "\"Next: \"");
+
     page.click("Replay").await;
     assert!(!page.shows("Watch"), "the cue is about the next events");
 }
@@ -122,8 +127,10 @@ async fn a_stale_read_is_not_reported_as_safe() {
     const WARNING: &str = "Last read may be stale";
     let page = Page::open("#v=2&scenario=linearizable-reads").await;
     assert!(!page.shows(WARNING));
+
     step_to(&page, "a stale read").await;
     assert!(page.shows(WARNING));
+
     step_to(&page, "the correct answer").await;
     assert!(!page.shows(WARNING));
 }
@@ -133,6 +140,7 @@ async fn a_question_pauses_playback_and_explains_a_wrong_answer() {
     let page = Page::scenario(QUIZ).await;
     play_to_question(&page).await;
     let digest = page.digest();
+
     page.click_on("[data-choice='0']").await;
     assert_eq!(page.text(VERDICT), "Not quite. It may crash.");
     assert_eq!(
@@ -158,6 +166,7 @@ async fn an_embed_takes_an_answer_or_reveals_it() {
         page.click_on(NEXT).await;
         assert_eq!(page.text(VERDICT), "It may crash.");
         assert_eq!(page.text(".choice.right .mine"), "correct answer");
+
         page.click_on(NEXT).await;
         page.advance_until(|| page.shows("Later.")).await;
     }

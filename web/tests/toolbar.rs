@@ -68,6 +68,7 @@ async fn a_pending_write_is_not_retried_across_a_new_partition() {
     for write in ["submit write x=4", "write x=4"] {
         let page = paused_explore().await;
         page.act(write).await;
+
         partition(&page, &[1]).await;
         assert!(page.text("[data-key=client-0]").contains("is waiting"));
         assert!(!page.shows("tries again"));
@@ -83,6 +84,7 @@ async fn add_server_adds_a_voter() {
     let page = paused_explore().await;
     page.click("Add server").await;
     skip_a_second(&page).await;
+
     assert_eq!(page.count(".cluster .server"), 6);
     let state = page.state();
     assert_eq!(
@@ -102,6 +104,7 @@ async fn the_steady_load_runs_until_it_is_switched_off() {
     page.click("Steady load").await;
     skip_a_second(&page).await;
     let last_index = commit_index(&page);
+
     page.click("Read x").await;
     skip_a_second(&page).await;
     assert!(page.shows("Your read of x returns 3"));
@@ -144,6 +147,7 @@ async fn panels_leave_the_picture_in_place_on_a_phone() {
             control.contains("Sequence")
         );
     }
+
     page.click_on("[data-command=close-panel]").await;
     assert!(page.has_control("Read x"));
 }

@@ -4,7 +4,9 @@
 use std::path::Path;
 use std::time::Duration;
 
-use crate::browser::{Browser, DeviceProfile, TestResult};
+use serde_json::{Value, json};
+
+use crate::browser::{Browser, DeviceProfile, TestResult, number_pair};
 use crate::driver::{BrowserKind, WebDriver};
 use crate::server::TestServer;
 
@@ -28,24 +30,16 @@ const WAN_TIMING: &str = "latency 240ms..260ms\\nelection-timeout 2s..4s";
 pub(crate) fn print(dist: &Path) -> TestResult {
     let server = TestServer::start(dist)?;
     let driver = WebDriver::start(BrowserKind::Chromium)?;
+
     crate::loading_time::print(&driver, dist)?;
-    print_result(
-        "first animation, local, cold cache",
-        first_paint_ms(&driver, &server)?,
-        "ms",
-    );
+    let paint_ms = first_paint_ms(&driver, &server)?;
+    print_result("first animation, local, cold cache", paint_ms, "ms");
 
     let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
-    browser.navigate("about:blank")?;
-    browser.navigate(&server.url(EXPLORE))?;
+    browser.load(&server.url(EXPLORE))?;
     browser.wait_ready()?;
-    let five = busy_scenario(5, LAN_TIMING);
-    browser.run(&format!("raftworks.pause(); raftworks.open('{five}')"))?;
-    // Discard three warm-up runs, during which the browser's optimizing compiler kicks in, and take
-    // the median of the other five.
-    let simulate = "const rates = []; for (let i = 0; i < 8; i++) { raftworks.restart(i); const t = performance.now(); raftworks.seek(100000); rates.push(1e8 / (performance.now() - t)); } return rates.slice(3).sort((a, b) => a - b)[2]";
-    let rate = browser.run(simulate)?.as_f64().unwrap_or_default();
-    print_result("events per second, playground", rate, "/s");
+    let five_servers = busy_scenario(5, LAN_TIMING);
+    bench_simulation(&browser, &five_servers)?;
 
     for (servers, timing) in [
         (5, LAN_TIMING),
@@ -53,23 +47,21 @@ pub(crate) fn print(dist: &Path) -> TestResult {
         (25, LAN_TIMING),
         (25, WAN_TIMING),
     ] {
-        bench_frames(
-            &browser,
-            &busy_scenario(servers, timing),
-            &format!("{servers} busy servers"),
-        )?;
+        let scenario = busy_scenario(servers, timing);
+        bench_frames(&browser, &scenario, &format!("{servers} busy servers"))?;
     }
+
     browser.run("raftworks.pause()")?;
     browser.press(&["v"])?;
     browser.wait_for_render()?;
-    bench_frames(&browser, &five, "5 servers, sequence view")?;
-    bench_diagram(&browser, &five)?;
+    bench_frames(&browser, &five_servers, "5 servers, sequence view")?;
+    bench_diagram(&browser, &five_servers)?;
+
     // These run last, because WebAssembly memory never shrinks after a long run.
     for events in [100_000, 1_000_000] {
-        browser.navigate("about:blank")?;
-        browser.navigate(&server.url(EXPLORE))?;
+        browser.load(&server.url(EXPLORE))?;
         browser.wait_ready()?;
-        bench_seeks(&browser, &five, events)?;
+        bench_seeks(&browser, &five_servers, events)?;
     }
     Ok(())
 }
@@ -77,50 +69,62 @@ pub(crate) fn print(dist: &Path) -> TestResult {
 /// Returns the time to first contentful paint in milliseconds with a cold cache, as the median over
 /// five idle, freshly started browsers.
 fn first_paint_ms(driver: &WebDriver, server: &TestServer) -> TestResult<f64> {
+    const RUNS: usize = 5;
+
     let mut times = Vec::new();
-    for _ in 0..5 {
+    for _ in 0..RUNS {
         let browser = Browser::open(driver, DeviceProfile::DESKTOP)?;
         browser.navigate("about:blank")?;
         std::thread::sleep(Duration::from_secs(2));
+
         browser.navigate(&server.url("index.html"))?;
         browser.wait_ready()?;
         let first = "return performance.getEntriesByName('first-contentful-paint')[0].startTime";
         times.push(browser.run(first)?.as_f64().unwrap_or(f64::INFINITY));
     }
+
     times.sort_by(f64::total_cmp);
-    Ok(times[2])
+    Ok(times[RUNS / 2])
+}
+
+/// Measures how fast the playground simulates.
+fn bench_simulation(browser: &Browser<'_>, scenario: &str) -> TestResult {
+    browser.run(&format!("raftworks.pause(); raftworks.open('{scenario}')"))?;
+    let rate = browser
+        .run(include_str!("scripts/bench_simulation.js"))?
+        .as_f64()
+        .unwrap_or_default();
+    print_result("events per second, playground", rate, "/s");
+    Ok(())
 }
 
 /// Measures seeks to random positions within the simulated range: the seek alone, and a playhead
 /// drag including the next frame's script time. Also prints the peak WebAssembly memory.
 fn bench_seeks(browser: &Browser<'_>, scenario: &str, events: u64) -> TestResult {
     browser.run(&format!("raftworks.pause(); raftworks.open('{scenario}')"))?;
-    let simulate = "raftworks.seek(Math.min(EVENTS, raftworks.state().event + 100000)); return raftworks.state().event === EVENTS";
-    browser.wait(
-        "all events to be simulated",
-        &simulate.replace("EVENTS", &events.to_string()),
-    )?;
+    let simulate = format!(
+        r"
+        raftworks.seek(Math.min({events}, raftworks.state().event + 100000));
+        return raftworks.state().event === {events};"
+    );
+    browser.wait("all events to be simulated", &simulate)?;
     browser.wait_for_render()?;
-    let random = "let x = 12345; const random = () => (x = (x * 1103515245 + 12345) % 2147483648) / 2147483648; const times = [];";
-    let seek = format!(
-        "{random} for (let i = 0; i < 300; i++) {{ const to = Math.floor(random() * {events}); const t = performance.now(); raftworks.seek(to); times.push(performance.now() - t); }} times.sort((a, b) => a - b); return [times[150], times[296]]"
-    );
-    let drag = format!(
-        "{random} raftworks.seek({events}); const bar = document.querySelector('[data-part=bar]'); const simulated = raftworks.state().time_us / bar.getAttribute('aria-valuemax'); const r = bar.getBoundingClientRect(); const point = (type, part) => bar.dispatchEvent(new PointerEvent(type, {{ bubbles: true, pointerId: 1, isPrimary: true, buttons: 1, clientX: r.left + r.width * part, clientY: r.top + 5 }})); const next = () => new Promise(done => requestAnimationFrame(done)); return (async () => {{ point('pointerdown', 0.5 * simulated); for (let i = 0; i < 100; i++) {{ const t = performance.now(); point('pointermove', random() * simulated); const moved = performance.now() - t; await next(); await next(); times.push(moved + raftworks.frames().at(-1)); }} point('pointerup', 0.5 * simulated); times.sort((a, b) => a - b); return [times[50], times[98]]; }})()"
-    );
-    for (label, script) in [("seek", seek), ("drag", drag)] {
-        let times = browser.run(&script)?;
-        for (index, name) in [(0, "p50"), (1, "p99")] {
-            print_result(
-                &format!("{label} in {events} events, {name}"),
-                times[index].as_f64().unwrap_or_default(),
-                "ms",
-            );
-        }
+
+    let random = include_str!("scripts/bench_random.js");
+    for (label, script) in [
+        ("seek", include_str!("scripts/bench_seek.js")),
+        ("drag", include_str!("scripts/bench_drag.js")),
+    ] {
+        let times = browser.run_with(&[random, script].concat(), &json!([events]))?;
+        print_percentiles(&format!("{label} in {events} events"), &times);
     }
-    let memory = "return import(new URL('raftworks-web.js', location)).then(program => program.default()).then(program => program.memory.buffer.byteLength / 2 ** 20)";
-    let memory = browser.run(memory)?.as_f64().unwrap_or_default();
-    println!("WebAssembly memory with {events} events: {memory:.0} MiB");
+
+    let memory_script = r"
+        return import(new URL('raftworks-web.js', location))
+            .then((program) => program.default())
+            .then((program) => program.memory.buffer.byteLength / 2 ** 20);";
+    let memory_mib = browser.run(memory_script)?.as_f64().unwrap_or_default();
+    println!("WebAssembly memory with {events} events: {memory_mib:.0} MiB");
     Ok(())
 }
 
@@ -132,36 +136,55 @@ fn bench_diagram(browser: &Browser<'_>, scenario: &str) -> TestResult {
     browser.wait_for_render()?;
     browser.run("document.querySelector('[data-action=zoom-all]').click()")?;
     browser.wait_for_render()?;
-    let draw = "const times = []; const next = () => new Promise(done => requestAnimationFrame(done)); for (let i = 0; i < 60; i++) { raftworks.step(i % 2 ? 1 : -1); await next(); await next(); times.push(raftworks.frames().at(-1)); } times.sort((a, b) => a - b); return [times[30], times[58]]";
-    let drawn = browser.run(&format!("return (async () => {{ {draw} }})()"))?;
-    for (index, name) in [(0, "p50"), (1, "p99")] {
-        print_result(
-            &format!("script per frame, 100,000 events drawn, {name}"),
-            drawn[index].as_f64().unwrap_or_default(),
-            "ms",
-        );
-    }
+
+    let times = browser.run(include_str!("scripts/bench_diagram.js"))?;
+    print_percentiles("script per frame, 100,000 events drawn", &times);
     Ok(())
 }
 
 /// Measures script time per frame while a scenario plays.
 fn bench_frames(browser: &Browser<'_>, scenario: &str, label: &str) -> TestResult {
-    browser.run(&format!("raftworks.open('{scenario}'); raftworks.speed(0.05); raftworks.seekTime(9000000); raftworks.play()"))?;
+    let play = format!(
+        r"
+        raftworks.open('{scenario}');
+        raftworks.speed(0.05);
+        raftworks.seekTime(9000000);
+        raftworks.play();"
+    );
+    browser.run(&play)?;
+
     // Count frames here, because `raftworks.frames()` still includes those of the previous
     // scenario.
-    browser.run("return (async () => { for (let n = 0; n < 600; n++) await new Promise(requestAnimationFrame) })()")?;
-    let measured = "raftworks.pause(); const f = raftworks.frames().slice(-500).sort((a, b) => a - b); return [f[Math.floor(f.length / 2)], f[Math.floor(f.length * 0.99)], raftworks.state().messages.length]";
-    let measured = browser.run(measured)?;
-    let number = |n: usize| measured[n].as_f64().unwrap_or_default();
-    println!("{label}: {} messages in flight", number(2));
-    for (index, name) in [(0, "p50"), (1, "p99")] {
-        print_result(
-            &format!("script per frame, {label}, {name}"),
-            number(index),
-            "ms",
-        );
-    }
+    let wait_600_frames = r"
+        return (async () => {
+            for (let frame = 0; frame < 600; frame++) await new Promise(requestAnimationFrame);
+        })();";
+    browser.run(wait_600_frames)?;
+
+    let measure = r"
+        raftworks.pause();
+        const times = raftworks
+            .frames()
+            .slice(-500)
+            .sort((a, b) => a - b);
+        return [
+            times[Math.floor(times.length / 2)],
+            times[Math.floor(times.length * 0.99)],
+            raftworks.state().messages.length,
+        ];";
+    let measured = browser.run(measure)?;
+
+    let in_flight = measured[2].as_f64().unwrap_or_default();
+    println!("{label}: {in_flight} messages in flight");
+    print_percentiles(&format!("script per frame, {label}"), &measured);
     Ok(())
+}
+
+/// Prints the p50 and the p99 in milliseconds, which are the first two elements of `times`.
+fn print_percentiles(label: &str, times: &Value) {
+    let (p50, p99) = number_pair(times);
+    print_result(&format!("{label}, p50"), p50, "ms");
+    print_result(&format!("{label}, p99"), p99, "ms");
 }
 
 /// Prints one row of results.

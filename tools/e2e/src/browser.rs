@@ -23,16 +23,20 @@ const WAIT_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// Script that polls `test()` for up to 500 ms. Exceptions are ignored until then, because the page
 /// may still be loading.
-const POLL_SCRIPT: &str = "
-const start = performance.now();
-return (async () => {
-  for (;;) {
-    let found = null;
-    try { found = await test(); } catch (error) { if (performance.now() - start > 500) throw error; }
-    if (found || performance.now() - start > 500) return found ?? null;
-    await new Promise((soon) => setTimeout(soon, 8));
-  }
-})();";
+const POLL_SCRIPT: &str = r"
+    const start = performance.now();
+    return (async () => {
+        for (;;) {
+            let found = null;
+            try {
+                found = await test();
+            } catch (error) {
+                if (performance.now() - start > 500) throw error;
+            }
+            if (found || performance.now() - start > 500) return found ?? null;
+            await new Promise((soon) => setTimeout(soon, 8));
+        }
+    })();";
 
 const FRAME_REQUESTS_SCRIPT: &str = include_str!("scripts/frame_requests.js");
 
@@ -65,6 +69,12 @@ impl<'a> Browser<'a> {
         self.session.call(|client| client.goto(url))
     }
 
+    /// Loads a URL as a new page, even if it differs from the current one only in its fragment.
+    pub(crate) fn load(&self, url: &str) -> TestResult {
+        self.navigate("about:blank")?;
+        self.navigate(url)
+    }
+
     /// Runs a script and returns its result, awaiting it if it is a promise.
     pub(crate) fn run(&self, script: &str) -> TestResult<Value> {
         self.run_with(script, &json!([]))
@@ -82,6 +92,11 @@ impl<'a> Browser<'a> {
     /// Returns the cluster state from the playground's JavaScript API.
     pub(crate) fn state(&self) -> TestResult<Value> {
         self.run("return raftworks.state()")
+    }
+
+    /// Returns the digest of the run, up to the playhead.
+    pub(crate) fn digest(&self) -> TestResult<Value> {
+        self.run("return raftworks.digest()")
     }
 
     /// Waits until a script returns something other than `null`, `undefined` or `false`, and
@@ -103,8 +118,7 @@ impl<'a> Browser<'a> {
         let start = Instant::now();
         let poll_script = format!("const test = () => {{ {script} }}; {POLL_SCRIPT}");
         loop {
-            let value = self.run(&poll_script);
-            match value {
+            match self.run(&poll_script) {
                 Ok(value) if !matches!(value, Value::Null | Value::Bool(false)) => {
                     return Ok(value);
                 }
@@ -115,20 +129,42 @@ impl<'a> Browser<'a> {
         }
     }
 
+    /// Waits until an element matches `selector`.
+    pub(crate) fn wait_for(&self, selector: &str) -> TestResult {
+        let script = format!("return !!document.querySelector({})", json!(selector));
+        self.wait(selector, &script).map(drop)
+    }
+
     /// Waits until the playground has rendered a cluster or an error.
     pub(crate) fn wait_ready(&self) -> TestResult {
         // A module that is still loading would change the controls under the test's pointer.
-        let is_ready = "const has = selector => !!document.querySelector(selector);
-            return has('.refused') || typeof raftworks === 'object' && !has('[data-part=loading]')
-                && has('.cluster [data-key^=server], .balance, .rules, [data-part=gallery], [data-brief]')";
+        let is_ready = r"
+            const has = (selector) => !!document.querySelector(selector);
+            return (
+                has('.refused') ||
+                (typeof raftworks === 'object' &&
+                    !has('[data-part=loading]') &&
+                    has(
+                        '.cluster [data-key^=server], .balance, .rules, [data-part=gallery], [data-brief]',
+                    ))
+            );";
         self.wait("the playground to load", is_ready).map(drop)
     }
 
     /// Waits a few animation frames for pending changes to render. Returns immediately if the app
     /// has panicked.
     pub(crate) fn wait_for_render(&self) -> TestResult {
-        let frames = "return window.raftworksGuard?.isDown() || new Promise(done => { let n = 4; const next = () => n-- > 0 ? requestAnimationFrame(next) : done(true); next(); })";
-        self.run(frames).map(drop)
+        let script = r"
+            return (
+                window.raftworksGuard?.isDown() ||
+                new Promise((done) => {
+                    let framesLeft = 4;
+                    const next = () =>
+                        framesLeft-- > 0 ? requestAnimationFrame(next) : done(true);
+                    next();
+                })
+            );";
+        self.run(script).map(drop)
     }
 
     /// Returns how many animation frames the page requests while the browser draws 20.
@@ -152,11 +188,9 @@ impl<'a> Browser<'a> {
 
     /// Waits until an element stops moving, and returns the center of its visible part.
     pub(crate) fn center_of(&self, selector: &str) -> TestResult<(f64, f64)> {
-        let position =
+        let script =
             include_str!("scripts/place.js").replace("SELECTOR", &json!(selector).to_string());
-        let position = self.wait(selector, &position)?;
-        let number = |n: usize| position[n].as_f64().unwrap_or_default();
-        Ok((number(0), number(1)))
+        Ok(number_pair(&self.wait(selector, &script)?))
     }
 
     /// Moves the mouse to a position in the viewport.
@@ -175,6 +209,7 @@ impl<'a> Browser<'a> {
         ];
         steps.extend(rest.iter().map(|point| pointer_move(*point, DRAG_STEP)));
         steps.push(PointerAction::Up { button });
+
         let steps = steps.into_iter();
         if self.session.device().touch {
             self.perform(steps.fold(TouchActions::new("touch".into()), InputSource::then))
@@ -192,12 +227,12 @@ impl<'a> Browser<'a> {
     pub(crate) fn press(&self, keys: &[&str]) -> TestResult {
         let mut actions = KeyActions::new("keys".into());
         for name in keys {
-            let parts: Vec<&str> = if *name == "+" {
-                vec!["+"]
+            let codes: Vec<char> = if *name == "+" {
+                vec!['+']
             } else {
-                name.split('+').collect()
+                name.split('+').map(key_code).collect()
             };
-            let codes: Vec<char> = parts.into_iter().map(key_code).collect();
+
             for &value in &codes {
                 actions = actions.then(KeyAction::Down { value });
             }
@@ -210,8 +245,8 @@ impl<'a> Browser<'a> {
 
     /// Types into the focused element.
     pub(crate) fn type_text(&self, text: &str) -> TestResult {
-        let keys: Vec<String> = text.chars().map(String::from).collect();
-        let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
+        let characters: Vec<String> = text.chars().map(String::from).collect();
+        let keys: Vec<&str> = characters.iter().map(String::as_str).collect();
         self.press(&keys)
     }
 
@@ -257,8 +292,14 @@ impl<'a> Browser<'a> {
     /// Adds latency to every subsequent request. Chromium only.
     pub(crate) fn set_network_latency(&self, latency_ms: u32) -> TestResult {
         self.cdp("Network.enable", &json!({}))?;
-        let slow = json!({ "offline": false, "latency": latency_ms, "downloadThroughput": -1, "uploadThroughput": -1 });
-        self.cdp("Network.emulateNetworkConditions", &slow)
+        // A throughput of -1 is unlimited.
+        let conditions = json!({
+            "offline": false,
+            "latency": latency_ms,
+            "downloadThroughput": -1,
+            "uploadThroughput": -1,
+        });
+        self.cdp("Network.emulateNetworkConditions", &conditions)
             .map(drop)
     }
 
@@ -266,16 +307,16 @@ impl<'a> Browser<'a> {
     pub(crate) fn print_to_pdf(&self) -> TestResult<Vec<u8>> {
         let page = PrintConfiguration::builder()
             .size(PrintSize::US_LETTER)
-            .orientation(PrintOrientation::Landscape);
-        let page = page.build().map_err(|error| error.to_string())?;
+            .orientation(PrintOrientation::Landscape)
+            .build()
+            .map_err(|error| error.to_string())?;
         self.session.call(|client| client.print(page))
     }
 
     /// Turns emulation of print media on or off. Chromium only.
     pub(crate) fn print_media(&self, print: bool) -> TestResult {
         let media = json!({ "media": if print { "print" } else { "" } });
-        let done = self.session.cdp("Emulation.setEmulatedMedia", &media);
-        done.map(drop)
+        self.cdp("Emulation.setEmulatedMedia", &media).map(drop)
     }
 
     /// Returns the console errors and warnings since the last call, including Content Security
@@ -285,18 +326,27 @@ impl<'a> Browser<'a> {
     /// script that records errors.
     pub(crate) fn take_console_errors(&self) -> TestResult<Vec<String>> {
         if self.kind() != BrowserKind::Chromium {
-            let seen = self.run("return (window.witness ?? []).splice(0)")?;
-            let seen = seen.as_array().cloned().unwrap_or_default();
-            return Ok(seen.iter().map(ToString::to_string).collect());
+            let recorded = self.run("return (window.witness ?? []).splice(0)")?;
+            let errors = recorded.as_array().into_iter().flatten();
+            return Ok(errors.map(ToString::to_string).collect());
         }
+
         let log = self.session.post("se/log", &json!({ "type": "browser" }))?;
-        let entries = log.as_array().cloned().unwrap_or_default();
-        let bad = entries.iter().filter(|entry| {
-            let level = entry["level"].as_str().unwrap_or_default();
-            level == "SEVERE" || level == "WARNING"
-        });
-        Ok(bad.map(|entry| entry["message"].to_string()).collect())
+        let errors = log
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter(|entry| matches!(entry["level"].as_str(), Some("SEVERE" | "WARNING")))
+            .map(|entry| entry["message"].to_string())
+            .collect();
+        Ok(errors)
     }
+}
+
+/// Returns the first two numbers of an array that a script has returned. A missing one is 0.
+pub(crate) fn number_pair(array: &Value) -> (f64, f64) {
+    let number = |index: usize| array[index].as_f64().unwrap_or_default();
+    (number(0), number(1))
 }
 
 fn pointer_move((x, y): (f64, f64), duration: Duration) -> PointerAction {

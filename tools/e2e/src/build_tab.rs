@@ -35,18 +35,21 @@ pub(crate) fn print_benchmarks(dist: &Path) -> TestResult {
     let driver = WebDriver::start(BrowserKind::Chromium)?;
     let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
     browser.navigate(&server.url(BUILD))?;
-    let run = |name: &str, stage: Stage, source: &str, expected: &str| -> TestResult<Value> {
-        let result = run_tests(&browser, stage.number().into(), source)?;
-        check_eq(name, &result["kind"], &json!(expected))?;
-        Ok(result)
-    };
-    let (mut failures, mut passes) = (Vec::new(), Vec::new());
+
+    let mut failures = Vec::new();
     for bug in variants::bugs() {
-        failures.push(run(bug.name, bug.stage, &bug.source, "failure")?);
+        let result = run_tests(&browser, bug.stage.number().into(), &bug.source)?;
+        check_eq(bug.name, &result["kind"], &json!("failure"))?;
+        failures.push(result);
     }
+
+    let mut passes = Vec::new();
     for stage in Stage::ALL {
-        passes.push(run("the solution", stage, stage.solution(), "pass")?);
+        let result = run_tests(&browser, stage.number().into(), stage.solution())?;
+        check_eq("the solution", &result["kind"], &json!("pass"))?;
+        passes.push(result);
     }
+
     let is_shrunk = |result: &&Value| {
         result["label"]
             .as_str()
@@ -60,12 +63,14 @@ pub(crate) fn print_benchmarks(dist: &Path) -> TestResult {
 }
 
 fn print_times<'a>(name: &str, results: impl Iterator<Item = &'a Value>) {
-    let times = results.filter_map(|result| Some(result["ms"].as_f64()? / 1000.0));
-    let mut times: Vec<f64> = times.collect();
+    let mut times: Vec<f64> = results
+        .filter_map(|result| Some(result["ms"].as_f64()? / 1000.0))
+        .collect();
     times.sort_by(f64::total_cmp);
     let (Some(&median), Some(slowest)) = (times.get(times.len() / 2), times.last()) else {
         return;
     };
+
     let label = format!("Build: {name}, p50 of {}", times.len());
     print_result(&label, median, "s");
     println!("    slowest {slowest:.2} s");

@@ -47,26 +47,31 @@ impl WebDriver {
             port: 0,
         };
         driver.port = match kind {
-            BrowserKind::Chromium => {
-                let mut command = program("CHROMEDRIVER", "chromedriver");
-                driver.spawn_and_wait_for(command.arg("--port=0"), |line| {
-                    let (_, port) = line.split_once("started successfully on port ")?;
-                    port.trim_end_matches('.').trim().parse().ok()
-                })?
-            }
-            BrowserKind::Firefox => {
-                let mut command = program("GECKODRIVER", "geckodriver");
-                // The WebSocket is unused, but needs a free port so that several drivers can run at
-                // once.
-                command.args(["--port", "0", "--websocket-port", "0"]);
-                driver.spawn_and_wait_for(&mut command, |line| {
-                    let (_, address) = line.split_once("Listening on ")?;
-                    address.rsplit(':').next()?.trim().parse().ok()
-                })?
-            }
+            BrowserKind::Chromium => driver.start_chromium()?,
+            BrowserKind::Firefox => driver.start_firefox()?,
             BrowserKind::Webkit => driver.start_webkit()?,
         };
         Ok(driver)
+    }
+
+    /// Starts chromedriver, and returns its port.
+    fn start_chromium(&mut self) -> Result<u16, String> {
+        let mut command = program("CHROMEDRIVER", "chromedriver");
+        self.spawn_and_wait_for(command.arg("--port=0"), |line| {
+            let (_, port) = line.split_once("started successfully on port ")?;
+            port.trim_end_matches('.').trim().parse().ok()
+        })
+    }
+
+    /// Starts geckodriver, and returns its port.
+    fn start_firefox(&mut self) -> Result<u16, String> {
+        let mut command = program("GECKODRIVER", "geckodriver");
+        // The WebSocket is unused, but needs a free port so that several drivers can run at once.
+        command.args(["--port", "0", "--websocket-port", "0"]);
+        self.spawn_and_wait_for(&mut command, |line| {
+            let (_, address) = line.split_once("Listening on ")?;
+            address.rsplit(':').next()?.trim().parse().ok()
+        })
     }
 
     /// Starts a virtual display and the WebKit driver on it, and returns the driver's port.
@@ -75,24 +80,32 @@ impl WebDriver {
         screen.args(["-displayfd", "1", "-screen", "0", "1600x1200x24"]);
         screen.args(["-nolisten", "tcp"]);
         let display: u32 = self.spawn_and_wait_for(&mut screen, |line| line.trim().parse().ok())?;
+
         // This driver cannot pick a free port itself.
-        let free = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr());
-        let port = free.map_err(|error| error.to_string())?.port();
+        let port = TcpListener::bind("127.0.0.1:0")
+            .and_then(|listener| listener.local_addr())
+            .map_err(|error| error.to_string())?
+            .port();
+
         let mut command = program("WEBKITDRIVER", "WebKitWebDriver");
         command.args(["--host=127.0.0.1", &format!("--port={port}")]);
         command.env("DISPLAY", format!(":{display}"));
+
         // There is no GPU and no desktop session.
         command.env("LIBGL_ALWAYS_SOFTWARE", "1");
         command
             .env("NO_AT_BRIDGE", "1")
             .env("GSETTINGS_BACKEND", "memory");
+
         // Run WebAssembly in the baseline compiler only. With two cores, WebKitGTK 2.50 leaves hot
         // code in its interpreter while the optimizing compiler is busy, and tests time out.
         for tier in ["JSC_useWasmIPInt", "JSC_useWasmLLInt", "JSC_useOMGJIT"] {
             command.env(tier, "false");
         }
+
         command.stdout(Stdio::null());
         self.spawn(&mut command)?;
+
         let start = Instant::now();
         while TcpStream::connect(("127.0.0.1", port)).is_err() {
             if start.elapsed() > STARTUP_TIMEOUT {
@@ -125,10 +138,12 @@ impl WebDriver {
             .stdout
             .take()
             .ok_or("cannot capture the driver's stdout")?;
+
         let mut lines = BufReader::new(output).lines().map_while(Result::ok);
         let found = lines.find_map(|line| find(&line));
         // Drain the remaining output so that the process never blocks on a full pipe.
         std::thread::spawn(move || lines.for_each(drop));
+
         found.ok_or_else(|| {
             let program = command.get_program().to_string_lossy();
             format!("{program} failed to start")

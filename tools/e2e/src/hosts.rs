@@ -107,12 +107,11 @@ impl HostedFiles {
 
     /// Reads a file of a host.
     pub(crate) fn read(&self, host: WebHost, path: &str) -> Option<Vec<u8>> {
+        let is_page = Path::new(path)
+            .extension()
+            .is_some_and(|extension| extension == "html");
         let folder = match host {
-            WebHost::Unprotected
-                if Path::new(path)
-                    .extension()
-                    .is_some_and(|extension| extension == "html") =>
-            {
+            WebHost::Unprotected if is_page => {
                 let page = std::fs::read_to_string(self.site.join(path)).ok()?;
                 let policy = "http-equiv=\"Content-Security-Policy\"";
                 return Some(page.replace(policy, "name=\"disabled\"").into());
@@ -132,19 +131,24 @@ impl HostedFiles {
         std::fs::read(folder.join(path)).ok()
     }
 
+    /// Returns the folder of the unpacked package.
     fn package(&self) -> Option<PathBuf> {
-        let is_unpacked = self.is_unpacked.get_or_init(|| {
-            let mut tar = Command::new("tar");
-            tar.arg("-xzf").arg(self.site.join(TARBALL));
-            tar.arg("-C").arg(&self.unpacked);
-            let is_unpacked = std::fs::create_dir_all(&self.unpacked).is_ok()
-                && tar.status().is_ok_and(|status| status.success());
-            if !is_unpacked {
-                eprintln!("cannot unpack {TARBALL}; `cargo xtask site` builds it");
-            }
-            is_unpacked
-        });
+        let is_unpacked = self.is_unpacked.get_or_init(|| self.unpack());
         is_unpacked.then(|| self.unpacked.join("package"))
+    }
+
+    /// Unpacks the tarball, and returns whether that succeeded.
+    fn unpack(&self) -> bool {
+        let mut tar = Command::new("tar");
+        tar.arg("-xzf").arg(self.site.join(TARBALL));
+        tar.arg("-C").arg(&self.unpacked);
+
+        let is_unpacked = std::fs::create_dir_all(&self.unpacked).is_ok()
+            && tar.status().is_ok_and(|status| status.success());
+        if !is_unpacked {
+            eprintln!("cannot unpack {TARBALL}; `cargo xtask site` builds it");
+        }
+        is_unpacked
     }
 }
 

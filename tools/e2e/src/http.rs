@@ -28,17 +28,20 @@ impl HttpServer {
         let runtime = Runtime::new()?;
         let listener = runtime.block_on(TcpListener::bind("127.0.0.1:0"))?;
         let address = listener.local_addr()?;
+
         let respond = Arc::new(respond);
         let service = service_fn(move |request: Request<Incoming>| {
             let response = respond(address.port(), request.uri().path());
             std::future::ready(Ok::<_, Infallible>(response.map(Full::<Bytes>::from)))
         });
+
         runtime.spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 let stream = TokioIo::new(stream);
                 tokio::spawn(http1::Builder::new().serve_connection(stream, service.clone()));
             }
         });
+
         Ok(HttpServer {
             address,
             _runtime: runtime,

@@ -29,7 +29,12 @@ const ARTICLE: &str = "<!doctype html><script type=module src=raft-playground.js
     <raft-playground scenario=leader-crash></raft-playground>";
 
 /// Records when the player, in any frame, has rendered and accepts input.
-const PROBE: &str = "addEventListener('raftworks:ready', () => requestAnimationFrame(() => { top.interactiveMs = top.performance.now(); }))";
+const PROBE: &str = r"
+    addEventListener('raftworks:ready', () =>
+        requestAnimationFrame(() => {
+            top.interactiveMs = top.performance.now();
+        }),
+    );";
 
 type CompressedFiles = BTreeMap<String, Vec<u8>>;
 
@@ -37,9 +42,11 @@ type CompressedFiles = BTreeMap<String, Vec<u8>>;
 pub(crate) fn print(driver: &WebDriver, dist: &Path) -> TestResult {
     let server = serve(dist).map_err(|error| format!("{}: {error}", dist.display()))?;
     let origin = format!("http://{}", server.address);
+
     for (name, path) in VISITS {
-        let runs = (0..RUNS).map(|_| measure(driver, &format!("{origin}/{path}")));
-        let mut times_ms = runs.collect::<TestResult<Vec<f64>>>()?;
+        let mut times_ms = (0..RUNS)
+            .map(|_| measure(driver, &format!("{origin}/{path}")))
+            .collect::<TestResult<Vec<f64>>>()?;
         times_ms.sort_by(f64::total_cmp);
         let seconds = times_ms[RUNS / 2] / 1000.0;
         println!("time to interactive at 1.6 Mbit/s and 150 ms, {name}: {seconds:.2} s");
@@ -50,12 +57,14 @@ pub(crate) fn print(driver: &WebDriver, dist: &Path) -> TestResult {
 fn measure(driver: &WebDriver, url: &str) -> TestResult<f64> {
     let browser = Browser::open(driver, DeviceProfile::DESKTOP)?;
     browser.navigate("about:blank")?;
+
     browser.cdp("Network.enable", &json!({}))?;
     let conditions = json!({
         "offline": false, "latency": ROUND_TRIP_MS,
         "downloadThroughput": BYTES_PER_SECOND, "uploadThroughput": BYTES_PER_SECOND,
     });
     browser.cdp("Network.emulateNetworkConditions", &conditions)?;
+
     browser.cdp(
         "Page.addScriptToEvaluateOnNewDocument",
         &json!({ "source": PROBE }),
@@ -76,6 +85,7 @@ fn serve(dist: &Path) -> io::Result<HttpServer> {
             files.insert(name, gzip(&std::fs::read(entry.path())?)?);
         }
     }
+
     HttpServer::start(move |_, path| respond(&files, path))
 }
 

@@ -102,6 +102,7 @@ fn main() -> ExitCode {
         Command::Figures => benchmarks::print(&arguments.dist),
         Command::BuildTab => build_tab::print_benchmarks(&arguments.dist),
     };
+
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(message) => {

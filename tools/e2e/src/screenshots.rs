@@ -11,6 +11,7 @@ use crate::driver::{BrowserKind, WebDriver};
 use crate::server::TestServer;
 use crate::ui_states::VIEWS;
 
+/// The width and height of a laptop, a tablet and a phone, in CSS pixels.
 const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
 
 /// The README's screenshots: the name of the view, and whether the theme is dark.
@@ -29,12 +30,14 @@ fn readme_file(view: &str, extension: &str) -> PathBuf {
 
 /// Shows a view, and returns its visible text and control names.
 fn show(browser: &Browser<'_>, server: &TestServer, name: &str) -> TestResult<String> {
-    let view = VIEWS.iter().find(|view| view.name == name);
-    view.ok_or("no such view")?.show(browser, server)?;
-    browser.wait(
-        "downloads to finish",
-        "return !document.querySelector('.status-bar p')",
-    )?;
+    let view = VIEWS
+        .iter()
+        .find(|view| view.name == name)
+        .ok_or("no such view")?;
+    view.show(browser, server)?;
+    let is_downloaded = "return !document.querySelector('.status-bar p')";
+    browser.wait("downloads to finish", is_downloaded)?;
+
     let content = browser.run(include_str!("scripts/content.js"))?;
     Ok(content.as_str().unwrap_or_default().to_owned())
 }
@@ -43,6 +46,7 @@ fn show(browser: &Browser<'_>, server: &TestServer, name: &str) -> TestResult<St
 pub(crate) fn take_for_readme(dist: &Path) -> TestResult {
     let server = TestServer::start(dist)?;
     let driver = WebDriver::start(BrowserKind::Chromium)?;
+
     for (name, dark) in README {
         let device = DeviceProfile {
             dark,
@@ -61,25 +65,30 @@ pub(crate) fn check_readme(dist: &Path) -> TestResult {
     let server = TestServer::start(dist)?;
     let driver = WebDriver::start(BrowserKind::Chromium)?;
     let browser = Browser::open(&driver, DeviceProfile::DESKTOP)?;
+
     for (name, _) in README {
-        let stored = std::fs::read_to_string(readme_file(name, "txt"));
-        let stored = stored.map_err(|error| format!("{name}: {error}"))?;
+        let stored = std::fs::read_to_string(readme_file(name, "txt"))
+            .map_err(|error| format!("{name}: {error}"))?;
         let current = show(&browser, &server, name)?;
         if stored != current {
-            let only_in = |one: &str, other: &str| {
-                let lines = one
-                    .lines()
-                    .filter(|line| !other.lines().any(|other_line| other_line == *line));
-                lines.collect::<Vec<_>>().join(" | ")
-            };
-            let (removed, added) = (only_in(&stored, &current), only_in(&current, &stored));
-            return Err(format!(
-                "the screenshot `{name}` is stale; run `cargo xtask shots --readme`\n    removed: {removed}\n    added: {added}"
-            )
-            .into());
+            let removed = lines_only_in(&stored, &current);
+            let added = lines_only_in(&current, &stored);
+            let message = format!(
+                "the screenshot `{name}` is stale; run `cargo xtask shots --readme`\n    \
+                 removed: {removed}\n    added: {added}"
+            );
+            return Err(message.into());
         }
     }
     Ok(())
+}
+
+/// Returns the lines of `text` that `other` lacks, joined into one.
+fn lines_only_in(text: &str, other: &str) -> String {
+    text.lines()
+        .filter(|line| !other.lines().any(|other_line| other_line == *line))
+        .collect::<Vec<_>>()
+        .join(" | ")
 }
 
 fn save(browser: &Browser<'_>, file: &Path) -> TestResult {
@@ -94,18 +103,22 @@ pub(crate) fn take(dist: &Path, into: &Path, filter: &str, only_width: Option<u3
     std::fs::create_dir_all(into).map_err(|error| error.to_string())?;
     let server = TestServer::start(dist)?;
     let driver = WebDriver::start(BrowserKind::Chromium)?;
-    let is_selected =
-        |(width, _): &(u32, u32)| only_width.is_none_or(|only_width| only_width == *width);
-    for (width, height) in SIZES.into_iter().filter(is_selected) {
+
+    for (width, height) in SIZES {
+        if only_width.is_some_and(|only_width| only_width != width) {
+            continue;
+        }
+
         for dark in [false, true] {
             let device = DeviceProfile {
                 width,
                 height,
                 dark,
-                touch: width < 500,
+                touch: width == DeviceProfile::PHONE.width,
                 ..DeviceProfile::DESKTOP
             };
             let browser = Browser::open(&driver, device)?;
+
             for view in VIEWS.iter().filter(|view| view.name.contains(filter)) {
                 view.show(&browser, &server)?;
                 let theme = if dark { "dark" } else { "light" };

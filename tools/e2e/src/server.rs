@@ -26,16 +26,7 @@ const BOOK_POLICY: &str = "default-src 'none'; script-src 'self' 'unsafe-inline'
      style-src 'self' 'unsafe-inline'; img-src 'self' data:; connect-src 'self'; frame-src 'self'";
 
 /// Script that records errors in `window.witness`, for drivers that do not expose the console.
-const ERROR_RECORDER: &str = "window.witness = [];
-const note = (...words) => window.witness.push(words.map(String).join(' '));
-addEventListener('error', event => note(event.message || `not loaded: ${event.target.src ?? event.target.href}`, event.error?.stack ?? ''), true);
-addEventListener('unhandledrejection', event => note(event.reason, event.reason?.stack ?? ''));
-addEventListener('securitypolicyviolation', event => note('the content policy:', event.violatedDirective, event.blockedURI));
-for (const level of ['error', 'warn']) {
-  const say = console[level];
-  console[level] = (...words) => { note(...words); say(...words); };
-}
-";
+const ERROR_RECORDER: &str = include_str!("scripts/witness.js");
 
 /// A web server for the site, which goes offline on drop.
 pub(crate) struct TestServer {
@@ -63,6 +54,7 @@ impl TestServer {
                 folder.display()
             ));
         }
+
         let files = HostedFiles::new(folder);
         let requests = Arc::new(Mutex::new(Vec::new()));
         let log = Arc::clone(&requests);
@@ -73,6 +65,7 @@ impl TestServer {
             response.headers_mut().insert(CACHE_CONTROL, value);
             response
         });
+
         Ok(TestServer {
             http: http.map_err(|error| error.to_string())?,
             folder: folder.to_owned(),
@@ -110,11 +103,12 @@ impl TestServer {
 fn respond(files: &HostedFiles, port: u16, path: &str) -> Response<Vec<u8>> {
     let path = path
         .strip_prefix(SUB_FOLDER.trim_end_matches('/'))
-        .unwrap_or(path);
-    let path = path.trim_start_matches('/');
+        .unwrap_or(path)
+        .trim_start_matches('/');
     let (host, path) = WebHost::from_path(path);
     let is_folder = path.is_empty() || path.ends_with('/');
     let path = &[path, if is_folder { "index.html" } else { "" }].concat();
+
     let kind = match mime(path) {
         kind if host == WebHost::Cdn && kind.starts_with("text/html") => "text/plain",
         kind => kind,
@@ -128,6 +122,7 @@ fn respond(files: &HostedFiles, port: u16, path: &str) -> Response<Vec<u8>> {
         let policy = if is_book { BOOK_POLICY } else { POLICY };
         response = response.header("Content-Security-Policy", policy);
     }
+
     let response = match file(files, host, path) {
         Some(body) => response.body(body),
         None if host == WebHost::Redirect => response
@@ -147,15 +142,20 @@ fn file(files: &HostedFiles, host: WebHost, path: &str) -> Option<Vec<u8>> {
         Some(name) if name == SCENARIO.0 => return Some(SCENARIO.1.into()),
         _ => {}
     }
-    let inside = Path::new(path)
+
+    // `..` or a root would lead out of the host's folder.
+    let is_inside = Path::new(path)
         .components()
         .all(|part| matches!(part, Component::Normal(_)));
-    let body = inside.then(|| files.read(host, path))??;
-    Some(if mime(path).starts_with("text/html") {
-        inject_error_recorder(&body)
-    } else {
-        body
-    })
+    if !is_inside {
+        return None;
+    }
+
+    let body = files.read(host, path)?;
+    if mime(path).starts_with("text/html") {
+        return Some(inject_error_recorder(&body));
+    }
+    Some(body)
 }
 
 /// Injects the error recorder into a page, ahead of all other scripts.
@@ -165,6 +165,7 @@ fn inject_error_recorder(page: &[u8]) -> Vec<u8> {
     page.replacen("<head>", head, 1).into_bytes()
 }
 
+/// Returns the content type for a path's extension.
 pub(crate) fn mime(path: &str) -> &'static str {
     match path.rsplit('.').next() {
         Some("html") => "text/html; charset=utf-8",

@@ -30,6 +30,9 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(270);
 /// Interval between checks of the window size. It is long enough for a resize to begin.
 const RESIZE_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
+/// Number of resizes after which a viewport size counts as unattainable.
+const MAX_RESIZE_ATTEMPTS: usize = 20;
+
 /// A WebDriver session, which ends on drop.
 pub(crate) struct WebDriverSession<'a> {
     driver: &'a WebDriver,
@@ -44,17 +47,7 @@ impl<'a> WebDriverSession<'a> {
         driver: &'a WebDriver,
         device: DeviceProfile,
     ) -> TestResult<WebDriverSession<'a>> {
-        let (name, options) = match driver.kind {
-            BrowserKind::Chromium => ("goog:chromeOptions", chromium_options(device)),
-            BrowserKind::Firefox => ("moz:firefoxOptions", firefox_options(device)),
-            BrowserKind::Webkit => ("webkitgtk:browserOptions", webkit_options()?),
-        };
-        let mut capabilities = Capabilities::new();
-        capabilities.insert(name.into(), options);
-        capabilities.insert("unhandledPromptBehavior".into(), json!("accept"));
-        if driver.kind == BrowserKind::Chromium {
-            capabilities.insert("goog:loggingPrefs".into(), json!({ "browser": "ALL" }));
-        }
+        let capabilities = capabilities(driver.kind, device)?;
         let runtime = Runtime::new().map_err(|error| error.to_string())?;
         let mut builder = ClientBuilder::new(HttpConnector::new());
         let client = block_on(
@@ -67,6 +60,7 @@ impl<'a> WebDriverSession<'a> {
             client,
             device,
         };
+
         if driver.kind == BrowserKind::Firefox && device.width < MIN_WINDOW_WIDTH {
             session.switch_to_popup()?;
         }
@@ -89,12 +83,14 @@ impl<'a> WebDriverSession<'a> {
     pub(crate) fn reset(&self, server: &TestServer) -> TestResult {
         self.call(Client::release_actions)?;
         self.switch_to_frame(&Value::Null)?;
+
         // The last page may be reloading, or may be an error page, which has no storage.
         let blank = server.url("blank/host.html");
         self.call(|client| client.goto(&blank))?;
         let clear = "localStorage.clear(); sessionStorage.clear()";
         self.call(|client| client.execute(clear, Vec::new()))?;
         self.call(|client| client.goto("about:blank"))?;
+
         match self.kind() {
             // A download bar persists across pages and shrinks the viewport, so resize again.
             BrowserKind::Webkit => self.apply_device_profile(),
@@ -146,47 +142,48 @@ impl<'a> WebDriverSession<'a> {
     }
 
     fn emulate(&self, device: DeviceProfile) -> TestResult {
-        self.cdp(
-            "Emulation.setDeviceMetricsOverride",
-            &json!({
-                "width": device.width, "height": device.height, "deviceScaleFactor": 1,
-                "mobile": device.touch,
-            }),
-        )?;
-        self.cdp(
-            "Emulation.setTouchEmulationEnabled",
-            &json!({ "enabled": device.touch }),
-        )?;
+        let metrics = json!({
+            "width": device.width,
+            "height": device.height,
+            "deviceScaleFactor": 1,
+            "mobile": device.touch,
+        });
+        self.cdp("Emulation.setDeviceMetricsOverride", &metrics)?;
+
+        let touch = json!({ "enabled": device.touch });
+        self.cdp("Emulation.setTouchEmulationEnabled", &touch)?;
+
         let scheme = if device.dark { "dark" } else { "light" };
         let motion = if device.reduced_motion {
             "reduce"
         } else {
             "no-preference"
         };
-        self.cdp(
-            "Emulation.setEmulatedMedia",
-            &json!({ "features": [
-            { "name": "prefers-color-scheme", "value": scheme },
-            { "name": "prefers-reduced-motion", "value": motion },
-        ] }),
-        )?;
-        Ok(())
+        let media = json!({
+            "features": [
+                { "name": "prefers-color-scheme", "value": scheme },
+                { "name": "prefers-reduced-motion", "value": motion },
+            ],
+        });
+        self.cdp("Emulation.setEmulatedMedia", &media).map(drop)
     }
 
     /// Resizes the window until the viewport, which excludes the toolbars, has the given size.
     fn resize(&self, width: u32, height: u32) -> TestResult {
         let mut outer_width = width;
         let mut outer_height = height;
-        for _ in 0..20 {
+        for _ in 0..MAX_RESIZE_ATTEMPTS {
             self.call(|client| client.set_window_rect(0, 0, outer_width, outer_height))?;
             let (inner_width, inner_height) = self.settled_size()?;
             let is_at_min_width = outer_width < MIN_WINDOW_WIDTH && inner_width > outer_width;
             if inner_height == height && (inner_width == width || is_at_min_width) {
                 return Ok(());
             }
+
             outer_width = (outer_width + width).saturating_sub(inner_width);
             outer_height = (outer_height + height).saturating_sub(inner_height);
         }
+
         let size = self.settled_size()?;
         Err(format!("cannot resize the viewport to {width}x{height}; its size is {size:?}").into())
     }
@@ -241,6 +238,23 @@ impl WebDriverCompatibleCommand for Post {
     }
 }
 
+/// Returns the settings with which the driver starts the browser.
+fn capabilities(kind: BrowserKind, device: DeviceProfile) -> TestResult<Capabilities> {
+    let (name, options) = match kind {
+        BrowserKind::Chromium => ("goog:chromeOptions", chromium_options(device)),
+        BrowserKind::Firefox => ("moz:firefoxOptions", firefox_options(device)),
+        BrowserKind::Webkit => ("webkitgtk:browserOptions", webkit_options()?),
+    };
+
+    let mut capabilities = Capabilities::new();
+    capabilities.insert(name.into(), options);
+    capabilities.insert("unhandledPromptBehavior".into(), json!("accept"));
+    if kind == BrowserKind::Chromium {
+        capabilities.insert("goog:loggingPrefs".into(), json!({ "browser": "ALL" }));
+    }
+    Ok(capabilities)
+}
+
 fn chromium_options(device: DeviceProfile) -> Value {
     let mut arguments = vec![
         "--headless=new",
@@ -260,6 +274,7 @@ fn chromium_options(device: DeviceProfile) -> Value {
     if device.reduced_motion {
         arguments.push("--force-prefers-reduced-motion");
     }
+
     let mut options = json!({ "args": arguments });
     if let Ok(binary) = std::env::var("CHROMIUM") {
         options["binary"] = json!(binary);
@@ -283,6 +298,7 @@ fn firefox_options(device: DeviceProfile) -> Value {
             "browser.shell.checkDefaultBrowser": false,
         },
     });
+
     if let Ok(binary) = std::env::var("FIREFOX") {
         options["binary"] = json!(binary);
     }
@@ -299,11 +315,10 @@ fn webkit_options() -> TestResult<Value> {
 
 /// Finds WebKit's `MiniBrowser` in Debian's per-architecture library directories.
 fn mini_browser() -> Option<String> {
-    let folders = std::fs::read_dir("/usr/lib").ok()?;
-    let files = folders.filter_map(|folder| {
-        let folder = folder.ok()?.path();
-        Some(folder.join("webkit2gtk-4.1").join("MiniBrowser"))
-    });
-    let file = files.into_iter().find(|file| file.is_file())?;
+    let file = std::fs::read_dir("/usr/lib")
+        .ok()?
+        .flatten()
+        .map(|folder| folder.path().join("webkit2gtk-4.1").join("MiniBrowser"))
+        .find(|file| file.is_file())?;
     Some(file.to_string_lossy().into_owned())
 }

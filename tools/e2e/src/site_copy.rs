@@ -11,8 +11,8 @@ impl SiteCopy {
     pub(crate) fn new(folder: &Path, name: &str) -> TestResult<SiteCopy> {
         let unique = format!("raftworks-{name}-{}", std::process::id());
         let copy = SiteCopy(std::env::temp_dir().join(unique));
-        let made = std::fs::create_dir_all(&copy.0);
-        made.map_err(|error| error.to_string())?;
+        std::fs::create_dir_all(&copy.0).map_err(|error| error.to_string())?;
+
         let files = std::fs::read_dir(folder).map_err(|error| error.to_string())?;
         // Skip subdirectories such as the book, which is not part of the playground.
         for file in files.flatten().filter(|file| file.path().is_file()) {
@@ -39,11 +39,12 @@ impl SiteCopy {
             .map(|file| file.file_name().to_string_lossy().into_owned())
             .filter(|name| name.starts_with("split_"))
             .collect();
+
         for old in names {
             let new = old.replace(".wasm", "-newer.wasm");
             self.replace("__wasm_split.js", &old, &new)?;
-            let renamed = std::fs::rename(self.0.join(old), self.0.join(new));
-            renamed.map_err(|error| error.to_string())?;
+            std::fs::rename(self.0.join(old), self.0.join(new))
+                .map_err(|error| error.to_string())?;
         }
         Ok(())
     }
@@ -53,8 +54,7 @@ impl SiteCopy {
         let file = self.0.join(file);
         let text = std::fs::read_to_string(&file).map_err(|error| error.to_string())?;
         check(old, text.contains(old))?;
-        let written = std::fs::write(file, text.replacen(old, new, 1));
-        written.map_err(|error| error.to_string().into())
+        std::fs::write(file, text.replacen(old, new, 1)).map_err(|error| error.to_string().into())
     }
 }
 

@@ -20,58 +20,27 @@ pub(crate) struct PageView {
 }
 
 /// JavaScript helpers for the scripts of views.
-const HELPERS: &str = "
-const until = async test => {
-  const deadline = performance.now() + 60000;
-  while (!test()) {
-    if (performance.now() > deadline) throw new Error(`timed out waiting for ${test}`);
-    await new Promise(requestAnimationFrame);
-  }
-};
-const there = async selector => { await until(() => document.querySelector(selector)); return document.querySelector(selector); };
-const press = async selector => (await there(selector)).click();
-const key = name => document.body.dispatchEvent(new KeyboardEvent('keydown', { key: name, bubbles: true }));
-const type = async (selector, text) => { const field = await there(selector); field.value = text; field.dispatchEvent(new InputEvent('input', { bubbles: true })); };
-const find = async words => { key('/'); await type('[data-part=find] input', words); await until(() => document.querySelector('[data-part=find] [aria-selected=true]')?.innerText.toLowerCase().includes(words)); await press('[data-part=find] [aria-selected=true]'); };
-const select = async what => {
-  await until(() => document.querySelector('.cluster').clientWidth);
-  const { left, top, width, height } = (await there(`[data-key=${what}] .mark`)).getBoundingClientRect();
-  document.querySelector('.cluster').dispatchEvent(new MouseEvent('click', { bubbles: true, clientX: left + width / 2, clientY: top + height / 2 }));
-  await there(`[data-key=${what}].chosen`);
-};
-const onTo = async selector => { for (;;) { for (let n = 0; n < 6; n++) await new Promise(requestAnimationFrame); if (document.querySelector(selector)) return; key('ArrowRight'); } };
-const lab = async card => { await press('[data-nav=labs]'); await press(`[data-lab=${card}]`); };
-const fill = async (name, value) => { const field = await there(`[name=${name}]`); field.value = value; field.dispatchEvent(new Event('change', { bubbles: true })); };
-const [code] = arguments;
-const edit = async (stage, text) => { build(stage, text); await until(() => document.querySelector('[data-part=editor] > div')?.shadowRoot.querySelector('.cm-line') && document.querySelector('.cluster .server')); };
-const test = async (stage, text, brief) => { await edit(stage, text); await press('[data-command=run-tests]'); await there(`[data-brief=${brief}]`); };
-const advance = async us => { raftworks.seekTime(raftworks.state().time_us + us); for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame); };
-const write = async (client, us) => { await press(`[data-client='${client}'] [data-command=write]`); await advance(us); };
-const partition = async () => {
-  await there('.toolbar'); raftworks.pause(); raftworks.seekTime(700000); raftworks.act('partition 1 2 | rest drop-in-flight'); await advance(500000);
-};
-const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
-";
+const HELPERS: &str = include_str!("scripts/views.js");
 
 impl PageView {
     /// Loads the view.
     pub(crate) fn show(&self, browser: &Browser<'_>, server: &TestServer) -> TestResult {
-        let shown = self.load(browser, server);
-        shown.map_err(|error| error.context(self.name))
+        self.load(browser, server)
+            .map_err(|error| error.context(self.name))
     }
 
     fn load(&self, browser: &Browser<'_>, server: &TestServer) -> TestResult {
-        browser.navigate("about:blank")?;
-        browser.navigate(&server.url(self.path))?;
+        browser.load(&server.url(self.path))?;
         browser.wait_ready()?;
-        let (script, code) = (
-            self.script,
-            json!({ "election": Stage::Election.solution(), "truncating": truncating() }),
-        );
-        let script = format!("{OPEN_BUILD}{HELPERS}return (async () => {{ {script} }})()");
+
+        let code = json!({ "election": Stage::Election.solution(), "truncating": truncating() });
+        let body = self.script;
+        let script = format!("{OPEN_BUILD}{HELPERS}return (async () => {{ {body} }})()");
         browser.run_with(&script, &json!([code]))?;
         browser.wait_for_render()?;
-        let is_loaded = "return !document.querySelector('[data-part=loading]') || window.raftworksGuard.isDown()";
+
+        let is_loaded = r"
+            return !document.querySelector('[data-part=loading]') || window.raftworksGuard.isDown();";
         browser.wait("the panel to load", is_loaded)?;
         browser.wait_for_render()
     }
@@ -94,12 +63,20 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "first-recovered",
         "index.html",
-        "await press('[data-command=crash-leader]'); raftworks.seekTime(900000); await there('[data-command=crash-again]')",
+        r"
+        await press('[data-command=crash-leader]');
+        raftworks.seekTime(900000);
+        await there('[data-command=crash-again]');",
     ),
     view(
         "first-no-majority",
         "index.html",
-        "await press('[data-command=crash-leader]'); raftworks.seekTime(900000); await press('[data-command=crash-again]'); raftworks.pause(); raftworks.seekTime(1300000)",
+        r"
+        await press('[data-command=crash-leader]');
+        raftworks.seekTime(900000);
+        await press('[data-command=crash-again]');
+        raftworks.pause();
+        raftworks.seekTime(1300000);",
     ),
     view(
         "figure-8",
@@ -114,27 +91,48 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "challenge-solved",
         "index.html#tab=explore&v=2&scenario=challenge-two-leaders",
-        "await there('[data-part=challenge]'); raftworks.act('isolate 1'); raftworks.act('campaign 2'); raftworks.seekTime(400000); await there('[data-command=next-challenge]')",
+        r"
+        await there('[data-part=challenge]');
+        raftworks.act('isolate 1');
+        raftworks.act('campaign 2');
+        raftworks.seekTime(400000);
+        await there('[data-command=next-challenge]');",
     ),
     view(
         "explore",
         EXPLORE,
-        "await partition(); await write(1, 20000); await write(0, 16500)",
+        r"
+        await partition();
+        await write(1, 20000);
+        await write(0, 16500);",
     ),
     view(
         "healed",
         EXPLORE,
-        "await partition(); await write(0, 100000); await write(1, 100000); await press('[data-command=heal]'); await advance(300000); await there('.cluster .overwritten')",
+        r"
+        await partition();
+        await write(0, 100000);
+        await write(1, 100000);
+        await press('[data-command=heal]');
+        await advance(300000);
+        await there('.cluster .overwritten');",
     ),
     view(
         "explore-opened",
         EXPLORE,
-        "raftworks.pause(); await there('.faults'); await advance(1)",
+        r"
+        raftworks.pause();
+        await there('.faults');
+        await advance(1);",
     ),
     view(
         "history",
         EXPLORE,
-        "await partition(); await write(1, 100000); await press('[data-command=history]'); await there('[data-panel=history] li')",
+        r"
+        await partition();
+        await write(1, 100000);
+        await press('[data-command=history]');
+        await there('[data-panel=history] li');",
     ),
     view("step", "index.html", "await onTo('[data-part=step]')"),
     view(
@@ -156,13 +154,19 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "reveal",
         "index.html",
-        "await onTo('[data-part=bet]'); await press('[data-part=bet]'); await onTo('[data-part=outcome]')",
+        r"
+        await onTo('[data-part=bet]');
+        await press('[data-part=bet]');
+        await onTo('[data-part=outcome]');",
     ),
     view("selected", RUN, "await select('server-5')"),
     view(
         "new-cluster",
         "index.html#tab=explore",
-        "raftworks.pause(); raftworks.act('crash 2'); await press('[data-menu=title] summary')",
+        r"
+        raftworks.pause();
+        raftworks.act('crash 2');
+        await press('[data-menu=title] summary');",
     ),
     view(
         "more",
@@ -172,12 +176,19 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "more-tools",
         EXPLORE,
-        "raftworks.pause(); await press('[data-command=more-tools]'); await there('.open-panel')",
+        r"
+        raftworks.pause();
+        await press('[data-command=more-tools]');
+        await there('.open-panel');",
     ),
     view(
         "read",
         EXPLORE,
-        "raftworks.pause(); await press('[data-command=load]'); await press('[data-command=read]'); await advance(300001)",
+        r"
+        raftworks.pause();
+        await press('[data-command=load]');
+        await press('[data-command=read]');
+        await advance(300001);",
     ),
     view("crashed", RUN, "await select('server-3')"),
     view(
@@ -188,7 +199,10 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "you",
         RUN,
-        "raftworks.act('crash 5'); raftworks.act('write x = 9'); if (innerWidth > 520) await select('client-0')",
+        r"
+        raftworks.act('crash 5');
+        raftworks.act('write x = 9');
+        if (innerWidth > 520) await select('client-0');",
     ),
     view(
         "why",
@@ -203,7 +217,12 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "events-found",
         RUN,
-        "await press('[data-tab=events]'); await type('[data-filter=text]', 'vote'); await until(() => /^\\d+ /.test(document.querySelector('[data-part=filter-status]').innerText.trim()))",
+        r"
+        await press('[data-tab=events]');
+        await type('[data-filter=text]', 'vote');
+        await until(() =>
+            /^\d+ /.test(document.querySelector('[data-part=filter-status]').innerText.trim()),
+        );",
     ),
     view(
         "values",
@@ -213,12 +232,18 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "requests",
         RUN,
-        "await press('[data-tab=events]'); await press('[data-events=requests]'); await there('[data-part=operations] canvas')",
+        r"
+        await press('[data-tab=events]');
+        await press('[data-events=requests]');
+        await there('[data-part=operations] canvas');",
     ),
     view(
         "next",
         RUN,
-        "await press('[data-tab=events]'); await press('[data-events=next]'); await there('[data-part=coming] li')",
+        r"
+        await press('[data-tab=events]');
+        await press('[data-events=next]');
+        await there('[data-part=coming] li');",
     ),
     view(
         "controls",
@@ -269,7 +294,10 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "figure-16",
         RUN,
-        "await lab('failover'); await fill('experiment', 'figure-16'); await there('.chart .series')",
+        r"
+        await lab('failover');
+        await fill('experiment', 'figure-16');
+        await there('.chart .series');",
     ),
     view(
         "crdt",
@@ -284,12 +312,18 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "health-note",
         RUN,
-        "open('servers 5\\nat 1s crash 4\\nat 1s crash 5\\n', 2000000); await select('server-2'); await there('.health-note:not(:empty)')",
+        r"
+        open('servers 5\nat 1s crash 4\nat 1s crash 5\n', 2000000);
+        await select('server-2');
+        await there('.health-note:not(:empty)');",
     ),
     view(
         "find",
         RUN,
-        "key('/'); await type('[data-part=find] input', 'two leaders'); await there('[data-part=find] [aria-selected=true]')",
+        r"
+        key('/');
+        await type('[data-part=find] input', 'two leaders');
+        await there('[data-part=find] [aria-selected=true]');",
     ),
     view(
         "contents",
@@ -310,7 +344,11 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "editor",
         RUN,
-        "key('e'); await until(() => document.querySelector('[data-part=scenario-text]')?.value); await type('[data-part=scenario-text]', 'servers 3\\nat 1s crsh leader\\n'); await there('[data-part=editor-errors] button')",
+        r"
+        key('e');
+        await until(() => document.querySelector('[data-part=scenario-text]')?.value);
+        await type('[data-part=scenario-text]', 'servers 3\nat 1s crsh leader\n');
+        await there('[data-part=editor-errors] button');",
     ),
     view(
         "open-recording",
@@ -325,22 +363,45 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "recording-steps",
         RECORDING,
-        "await there('[data-part=verdicts]'); await until(() => document.activeElement.matches('[data-part=recording]')); await press('[data-tab=steps]'); await press('[data-step]'); key('1'); await there('[data-part=inspector]')",
+        r"
+        await there('[data-part=verdicts]');
+        await until(() => document.activeElement.matches('[data-part=recording]'));
+        await press('[data-tab=steps]');
+        await press('[data-step]');
+        key('1');
+        await there('[data-part=inspector]');",
     ),
     view(
         "question",
         RUN,
-        "open('servers 3\\nuntil 3s\\nwhen leader ask \"Leader?\" wrong \"S1\" right \"S2\" because \"S2!\"\\n', 900000); raftworks.seekTime(600000); await press('[data-choice=\"0\"]'); await there('[data-part=verdict]')",
+        r#"
+        open(
+            'servers 3\nuntil 3s\nwhen leader ask "Leader?" wrong "S1" right "S2" because "S2!"\n',
+            900000,
+        );
+        raftworks.seekTime(600000);
+        await press('[data-choice="0"]');
+        await there('[data-part=verdict]');"#,
     ),
     view(
         "violation",
         RUN,
-        "open('servers 3\\nlog 1: 1 2\\nlog 2: 2 2\\n', 100000); await there('[data-part=violation]')",
+        r"
+        open('servers 3\nlog 1: 1 2\nlog 2: 2 2\n', 100000);
+        await there('[data-part=violation]');",
     ),
     view(
         "long-violation",
         EXPLORE,
-        "open('servers 5\\nat 10ms timeout 1\\nat 500ms disk 1 lying\\nthen disk 2 lying\\nthen disk 3 lying\\nthen crash 4 5\\nthen write x=7\\nat 600ms crash 1 2 3\\nat 610ms restart all\\n', 1600000); await press('[data-part=violation]'); await there('.cause-steps')",
+        r"
+        const scenario =
+            'servers 5\nat 10ms timeout 1\n' +
+            'at 500ms disk 1 lying\nthen disk 2 lying\nthen disk 3 lying\n' +
+            'then crash 4 5\nthen write x=7\n' +
+            'at 600ms crash 1 2 3\nat 610ms restart all\n';
+        open(scenario, 1600000);
+        await press('[data-part=violation]');
+        await there('.cause-steps');",
     ),
     view(
         "nine-servers",
@@ -355,22 +416,43 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "break-it",
         RUN,
-        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause()",
+        r"
+        await press('[data-nav=break-it]');
+        await press('[data-rule=one-vote]');
+        await there('.modified');
+        raftworks.pause();",
     ),
     view(
         "two-leaders",
         RUN,
-        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); } await there('[data-part=broken]')",
+        r"
+        await press('[data-nav=break-it]');
+        await press('[data-rule=one-vote]');
+        await there('.modified');
+        raftworks.pause();
+        while (!document.querySelector('.is-broken')) {
+            raftworks.step(1);
+            for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame);
+        }
+        await there('[data-part=broken]');",
     ),
     view(
         "rules",
         RUN,
-        "await press('[data-nav=break-it]'); await there('[data-rule]'); raftworks.pause()",
+        r"
+        await press('[data-nav=break-it]');
+        await there('[data-rule]');
+        raftworks.pause();",
     ),
     view(
         "rule-enabled",
         RUN,
-        "await press('[data-nav=break-it]'); await press('[data-rule=one-vote]'); await press('[data-command=enable-rule]'); await there('[data-part=with-the-rule]'); raftworks.pause()",
+        r"
+        await press('[data-nav=break-it]');
+        await press('[data-rule=one-vote]');
+        await press('[data-command=enable-rule]');
+        await there('[data-part=with-the-rule]');
+        raftworks.pause();",
     ),
     view(
         "labs",
@@ -390,7 +472,10 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "lab-error",
         RUN,
-        "await lab('fault-tolerance'); await fill('voters', '5'); await there('#lab-error')",
+        r"
+        await lab('fault-tolerance');
+        await fill('voters', '5');
+        await there('#lab-error');",
     ),
     view("build", RUN, "await edit(1)"),
     view(
@@ -411,22 +496,40 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "build-call",
         RUN,
-        "await test(3, code.truncating, 'failure'); await press('[data-step]'); await press('[data-pane=code]')",
+        r"
+        await test(3, code.truncating, 'failure');
+        await press('[data-step]');
+        await press('[data-pane=code]');",
     ),
     view(
         "build-testing",
         RUN,
-        "window.Worker = class extends EventTarget { postMessage() {} terminate() {} }; await test(1, '', 'progress')",
+        r"
+        window.Worker = class extends EventTarget {
+            postMessage() {}
+            terminate() {}
+        };
+        await test(1, '', 'progress');",
     ),
     view(
         "build-passed",
         RUN,
-        "await test(1, code.election, 'pass'); await until(() => raftworks.state().events); raftworks.pause(); raftworks.seek(raftworks.state().events)",
+        r"
+        await test(1, code.election, 'pass');
+        await until(() => raftworks.state().events);
+        raftworks.pause();
+        raftworks.seek(raftworks.state().events);",
     ),
     view(
         "build-play",
         RUN,
-        "await test(1, code.election, 'pass'); await press('[data-command=play-with-cluster]'); await there('[data-part=play]'); raftworks.pause(); raftworks.seek(40); await until(() => raftworks.state().event === 40)",
+        r"
+        await test(1, code.election, 'pass');
+        await press('[data-command=play-with-cluster]');
+        await there('[data-part=play]');
+        raftworks.pause();
+        raftworks.seek(40);
+        await until(() => raftworks.state().event === 40);",
     ),
     view(
         "build-syntax-error",
@@ -436,7 +539,10 @@ pub(crate) const VIEWS: &[PageView] = &[
     view(
         "build-solution",
         RUN,
-        "await edit(2); await press('[data-action=show-solution]'); await there('[data-part=solution]')",
+        r"
+        await edit(2);
+        await press('[data-action=show-solution]');
+        await there('[data-part=solution]');",
     ),
     view(
         "many",

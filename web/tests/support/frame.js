@@ -49,6 +49,7 @@ export class Frame {
     } catch (error) {
       this.#failure ??= `${error.message}\nThe page says: ${this.texts("body")}`;
     }
+
     if (this.#failure) throw new Error(this.#failure);
     return JSON.stringify(result ?? null);
   }
@@ -130,6 +131,7 @@ export class Frame {
   /** Starts a new instance of the module once the iframe has loaded. */
   async #start() {
     await new Promise((resolve) => (this.#iframe.onload = resolve));
+
     const window = this.#window;
     this.#clock = new Clock(window);
     Object.defineProperties(window, this.#storage);

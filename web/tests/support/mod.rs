@@ -65,13 +65,8 @@ impl Page {
     }
 
     pub(crate) async fn open_on(device: Device, fragment: &str) -> Page {
-        Page::start(
-            device,
-            "page",
-            fragment,
-            &[CLUSTER_CSS, STYLE_CSS, PANELS_CSS],
-        )
-        .await
+        let styles = [CLUSTER_CSS, STYLE_CSS, PANELS_CSS];
+        Page::start(device, "page", fragment, &styles).await
     }
 
     /// Opens a scenario's text in Explore, paused at its start.

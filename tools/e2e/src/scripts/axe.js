@@ -1,6 +1,7 @@
 // Runs axe-core and returns the accessibility violations. If a theme is given, switches to it and
 // checks only color contrast.
 const [theme] = arguments;
+
 const loadAxe = () =>
   new Promise((resolve, reject) => {
     const script = document.createElement("script");
@@ -11,14 +12,17 @@ const loadAxe = () =>
     });
     document.head.append(script);
   });
+
 const describe = (node) =>
   `${node.target.join(" ")} (${node.any
     .concat(node.all, node.none)
     .map((check) => check.message)
     .join("; ")})`;
+
 return (async () => {
   if (!window.axe) await loadAxe();
   if (theme) document.documentElement.dataset.theme = theme;
+
   // This rule is experimental, so axe skips it by default.
   const rules = { "label-content-name-mismatch": { enabled: true } };
   const options = theme ? { runOnly: ["color-contrast"] } : { rules };

@@ -8,10 +8,12 @@ const record = (name, selector, format) => {
   if (box?.width) boxes[name] = format(box);
 };
 const bounds = (box) => round(box.left, box.top, box.width, box.height);
+
 record("the first line", ".headline", (box) => round(box.left, box.top));
 record("the cluster view", ".stage", bounds);
 record("the transport", ".playback", bounds);
 record("the bar", ".bar", bounds);
+
 for (const server of document.querySelectorAll(".stage [data-key^=server]")) {
   // Measure the server's origin, because its bounding box changes with its role and its labels.
   const { e: x, f: y } = server.getScreenCTM();

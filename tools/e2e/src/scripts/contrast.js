@@ -6,6 +6,7 @@ const ratio = (a, b) => {
   const [low, high] = [luminance(a), luminance(b)].sort((x, y) => x - y);
   return (high + 0.05) / (low + 0.05);
 };
+
 // Parses a computed color into RGB values from 0 to 1. Returns null if it is transparent or `none`.
 const parse = (text) => {
   const numbers = text.match(/[\d.e-]+/g)?.map(Number) ?? [];
@@ -13,9 +14,11 @@ const parse = (text) => {
     ? null
     : numbers.slice(0, 3).map((value) => value / (text.startsWith("color(") ? 1 : 255));
 };
+
 const cluster = document.querySelector(".cluster");
 const stage = parse(getComputedStyle(document.querySelector(".stage")).backgroundColor);
 const failures = [];
+
 const checkContrast = (label, foreground, background, minimum) => {
   const contrast = ratio(foreground, background);
   if (!(contrast >= minimum))
@@ -29,6 +32,7 @@ const addSample = (classes, inner, parent = cluster) => {
   parent.append(sample);
   return sample;
 };
+
 const states = [
   "server",
   "server paused",
@@ -48,6 +52,7 @@ for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
       `${state} ${term}`,
       `<circle class="${shape}" r="9"/>${texts.map((name) => `<text class="${name}">5</text>`).join("")}`,
     );
+
     const body = sample.firstChild;
     const background = colorOf(body, "fill") ?? stage;
     for (const text of sample.querySelectorAll("text"))
@@ -57,6 +62,7 @@ for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
         background,
         4.5,
       );
+
     // Either the fill or the outline must contrast with the background.
     if (ratio(background, stage) < 3)
       checkContrast(
@@ -67,6 +73,7 @@ for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
       );
     sample.remove();
   }
+
   for (const open of ["", " open"]) {
     const sample = addSample(
       term,
@@ -80,6 +87,7 @@ for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
     );
     sample.remove();
   }
+
   const band = addSample(
     term,
     `<rect class="band"/><text class="band-n">term 5</text>`,
@@ -93,6 +101,7 @@ for (const term of ["t0", "t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8"]) {
   );
   band.remove();
 }
+
 // Links and routine messages stay in the background, but must remain visible. Thin lines need more
 // contrast on a dark background than on a light one.
 const isDark = luminance(stage) < 0.5;
@@ -118,6 +127,7 @@ for (const [state, light, dark] of [
   );
   link.remove();
 }
+
 for (const term of ["t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8", "of-client"]) {
   const dot = addSample(`message dot ${term}`, '<circle class="plate"/>');
   const opacity = Number(getComputedStyle(dot).opacity);
@@ -129,9 +139,11 @@ for (const term of ["t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8", "of-client"]
   );
   dot.remove();
 }
+
 const partition = addSample("partition", '<path class="wall"/>');
 checkContrast("the wall of a partition", colorOf(partition.firstChild, "stroke"), stage, 3);
 partition.remove();
+
 const snapshot = addSample(
   "log",
   '<rect class="cell snapshot"/><text class="cell-n snapshot">5</text>',
@@ -143,4 +155,5 @@ checkContrast(
   4.5,
 );
 snapshot.remove();
+
 return failures;

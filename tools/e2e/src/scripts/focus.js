@@ -9,11 +9,24 @@ const focusable = [
     element.checkVisibility({ visibilityProperty: true }) &&
     element.getClientRects().length > 0,
 );
-const name = (element) =>
-  element &&
-  `${element.tagName.toLowerCase()} ${[element.dataset.action, element.dataset.part, element.dataset.server && `server ${element.dataset.server}`, element.dataset.link && `link ${element.dataset.link}`, element.dataset.message && `message ${element.dataset.message}`, element.getAttribute("aria-label"), element.textContent.trim().slice(0, 30)].filter(Boolean)[0] ?? ""}`;
+
+function name(element) {
+  if (!element) return element;
+  const { action, part, server, link, message } = element.dataset;
+  const label =
+    action ||
+    part ||
+    (server && `server ${server}`) ||
+    (link && `link ${link}`) ||
+    (message && `message ${message}`) ||
+    element.getAttribute("aria-label") ||
+    element.textContent.trim().slice(0, 30);
+  return `${element.tagName.toLowerCase()} ${label}`;
+}
+
 const active = document.activeElement;
 if (!active || active === document.body) return { all: focusable.map(name), at: null };
+
 const appearance = () =>
   JSON.stringify(
     [active, ...active.querySelectorAll("*"), active.parentElement].map((part) => {
@@ -29,6 +42,7 @@ const appearance = () =>
     }),
   );
 const focusedAppearance = appearance();
+
 const box = active.getBoundingClientRect();
 const topmost = document.elementFromPoint(
   box.left + box.width / 2,
@@ -41,9 +55,11 @@ const covered =
   !active.closest("svg") &&
   !topmost.closest("label")?.contains(active) &&
   name(topmost);
+
 active.blur();
 const seen = appearance() !== focusedAppearance;
 active.focus({ preventScroll: true });
+
 return {
   all: focusable.map(name),
   at: name(active),

@@ -7,6 +7,7 @@ window.requestAnimationFrame = (callback) => {
   requests += 1;
   return original(callback);
 };
+
 return (async () => {
   for (let frame = 0; frame < 20; frame++) await new Promise((drawn) => nextFrame(drawn));
   window.requestAnimationFrame = original;

@@ -3,6 +3,7 @@
 const isShown = (element) =>
   element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) &&
   element.getClientRects().length > 0;
+
 const describe = (element) => {
   const { command, action, part, tab, key } = element.dataset;
   const label =
@@ -15,6 +16,7 @@ const describe = (element) => {
     element.textContent.trim().slice(0, 30);
   return `${element.tagName.toLowerCase()}.${element.getAttribute("class") ?? ""} ${label}`;
 };
+
 const problems = new Set();
 const viewportWidth = document.documentElement.clientWidth;
 
@@ -48,6 +50,7 @@ for (const element of document.querySelectorAll(
     bottom: bottom - leading,
   });
 }
+
 for (const [index, a] of labels.entries()) {
   for (const b of labels.slice(index + 1)) {
     if (a.owner === b.owner) continue;
@@ -84,10 +87,12 @@ for (const element of document.querySelectorAll(
   if (isShown(element) && element.scrollWidth > element.clientWidth + 1)
     problems.add(`${element.scrollWidth} in ${element.clientWidth}: ${describe(element)}`);
 }
+
 for (const element of document.querySelectorAll(".open-panel")) {
   if (isShown(element) && element.clientHeight < 160)
     problems.add(`a panel of ${element.clientHeight}: ${describe(element)}`);
 }
+
 const scrolls = (element) =>
   element &&
   (["auto", "scroll"].includes(getComputedStyle(element).overflowX) ||
@@ -103,4 +108,5 @@ for (const element of document.querySelectorAll("button, summary, input, select,
     problems.add(`from ${Math.round(box.left)} to ${Math.round(box.right)}: ${describe(element)}`);
   }
 }
+
 return [...problems];

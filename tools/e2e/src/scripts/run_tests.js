@@ -2,12 +2,14 @@
 // the kind and text of the result, and the milliseconds from the click until it was rendered.
 const [stage, code] = arguments;
 const find = (selector) => document.querySelector(selector);
+
 return (async () => {
   localStorage.setItem("raftworks-build-stage", stage);
   localStorage.setItem("raftworks-build-file", code);
   localStorage.setItem("raftworks-build-failure", "null");
   dispatchEvent(new Event("focus"));
   await new Promise((soon) => setTimeout(soon));
+
   const earlier = find(".brief-text");
   const start = performance.now();
   const brief = await new Promise((resolve) => {
@@ -20,6 +22,7 @@ return (async () => {
     observer.observe(document.body, { subtree: true, childList: true });
     find("[data-command=run-tests]").click();
   });
+
   return {
     ms: performance.now() - start,
     kind: brief.dataset.brief,

@@ -23,6 +23,7 @@ return (async () => {
     for (const selector of ON_EVERY_PAGE.concat(isAnswer ? ON_AN_ANSWER : [])) {
       if (!page.querySelector(selector)) findings.push(`${url} lacks ${selector}`);
     }
+
     for (const link of page.querySelectorAll("[href], [src]")) {
       const { origin, pathname } = new URL(
         link.getAttribute("href") ?? link.getAttribute("src"),
@@ -31,6 +32,7 @@ return (async () => {
       if (origin === location.origin && !pathname.includes("/book/")) urls.add(origin + pathname);
     }
   }
+
   if (answers < 25) findings.push(`only ${answers} answers are linked`);
   return findings;
 })();

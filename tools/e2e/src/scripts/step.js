@@ -16,6 +16,7 @@ const look = () => {
         box(element).top + box(element).height / 2,
       ),
     );
+
   const { playing, time_us, scenario } = raftworks.state();
   return {
     playing,
@@ -38,6 +39,7 @@ const look = () => {
     ).length,
   };
 };
+
 return new Promise((done) => {
   let frames = 4;
   const wait = () => (frames-- > 0 ? requestAnimationFrame(wait) : done(look()));

@@ -77,6 +77,7 @@ function findProblem(element, measure, isControl) {
   const containers = clippingAncestors(isControl ? element.parentElement : element);
   reveal(measure, containers);
   const box = measure();
+
   // A control can be taller than its scroll container. The lines of its text are checked separately.
   if (
     isControl &&
@@ -86,12 +87,14 @@ function findProblem(element, measure, isControl) {
     )
   )
     return undefined;
+
   const clipping = containers.find((container) =>
     sticksOut(box, container.getBoundingClientRect()),
   );
   if (clipping) return `is clipped by ${describe(clipping)}`;
   if (sticksOut(box, { left: 0, top: 0, right: innerWidth, bottom: innerHeight }))
     return "is off screen";
+
   for (const fraction of [0.15, 0.5, 0.85]) {
     const cover = coverAt(
       element,
@@ -139,6 +142,7 @@ for (const control of root.querySelectorAll(CONTROLS)) {
   if (!control.closest(".header, [data-menu=stages], .guard")) checkServersBelow(control);
   check(control, control, true);
 }
+
 const texts = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
 for (let text = texts.nextNode(); text; text = texts.nextNode()) {
   const element = text.parentElement;
@@ -146,11 +150,13 @@ for (let text = texts.nextNode(); text; text = texts.nextNode()) {
     continue;
   // An ellipsis shortens a label on purpose, and shows that it has.
   if (ancestors(element).some((box) => getComputedStyle(box).textOverflow === "ellipsis")) continue;
+
   const range = document.createRange();
   range.selectNodeContents(text);
   // Firefox measures a range of SVG text wrongly. Such text has one line, so its element will do.
   check(element, element instanceof SVGElement ? element : range, false);
 }
+
 for (const [element, left, top] of scrolled) {
   if (element.scrollLeft !== left || element.scrollTop !== top) element.scrollTo(left, top);
 }

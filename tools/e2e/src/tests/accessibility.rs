@@ -116,17 +116,17 @@ pub(super) fn check_no_findings(findings: &[String]) -> TestResult {
     if findings.is_empty() {
         return Ok(());
     }
-    let findings = format!(
-        "{} findings:\n    {}",
-        findings.len(),
-        findings.join("\n    ")
-    );
-    Err(findings.into())
+
+    let list = findings.join("\n    ");
+    Err(format!("{} findings:\n    {list}", findings.len()).into())
 }
 
+/// Returns the strings of an array that a script has returned.
 pub(super) fn texts(value: &Value) -> Vec<String> {
-    let texts = value.as_array().into_iter().flatten();
-    texts
+    value
+        .as_array()
+        .into_iter()
+        .flatten()
         .map(|text| text.as_str().unwrap_or_default().to_owned())
         .collect()
 }
@@ -150,12 +150,15 @@ fn audit_views<'a>(
     // Names and roles are the same in every browser, so only Chromium checks them. Colors are
     // checked everywhere.
     let light = (browser.kind() != BrowserKind::Chromium).then_some("light");
+
     let mut findings = Vec::new();
     for view in views {
         view.show(browser, server)?;
+
         let run_audit = |script: &str, arguments: &Value| {
-            let results = browser.run_with(script, arguments);
-            results.map_err(|error| error.context(view.name))
+            browser
+                .run_with(script, arguments)
+                .map_err(|error| error.context(view.name))
         };
         let axe = include_str!("../scripts/axe.js");
         let results = [
@@ -164,8 +167,10 @@ fn audit_views<'a>(
             run_audit(axe, &json!([light]))?,
             run_audit(axe, &json!(["dark"]))?,
         ];
-        let results = results.iter().flat_map(texts);
-        findings.extend(results.map(|text| format!("{}: {text}", view.name)));
+        for text in results.iter().flat_map(texts) {
+            findings.push(format!("{}: {text}", view.name));
+        }
+
         // Discard console errors, because the crash screen's view causes a deliberate panic.
         browser.take_console_errors()?;
     }
@@ -179,11 +184,9 @@ fn contrast(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             "document.documentElement.dataset.theme = '{theme}'"
         ))?;
         let low_contrast = browser.run(include_str!("../scripts/contrast.js"))?;
-        findings.extend(
-            texts(&low_contrast)
-                .iter()
-                .map(|text| format!("{theme}: {text}")),
-        );
+        for text in texts(&low_contrast) {
+            findings.push(format!("{theme}: {text}"));
+        }
     }
     check_no_findings(&findings)
 }
@@ -194,6 +197,7 @@ fn tab_order(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let script = include_str!("../scripts/focus.js");
     let all = texts(&browser.run(script)?["all"]);
     check("more than 20 controls are found", all.len() > 20)?;
+
     let mut reached = Vec::new();
     let mut findings = Vec::new();
     // Some browsers also stop at scrollable containers.
@@ -203,6 +207,7 @@ fn tab_order(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         let Some(at) = now["at"].as_str() else {
             break;
         };
+
         // An unfocused window shows no focus ring, and no window has focus on WebKit's virtual
         // display.
         if now["seen"] != true && browser.kind() != BrowserKind::Webkit {
@@ -214,40 +219,45 @@ fn tab_order(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         if let Some(by) = now["covered"].as_str() {
             findings.push(format!("{at}: covered by {by}"));
         }
+
         if reached.first().is_some_and(|first| first == at) {
             break;
         }
         reached.push(at.to_owned());
     }
+
     let missed = all.iter().filter(|control| !reached.contains(control));
     findings.extend(missed.map(|control| format!("{control}: not reachable with Tab")));
     check_no_findings(&findings)
 }
 
 fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let name = |selector: &str| {
-        browser.wait(
-            selector,
-            &format!("return document.querySelector('{selector}')?.getAttribute('aria-label')"),
-        )
+    let label_of = |selector: &str| {
+        let script =
+            format!("return document.querySelector('{selector}')?.getAttribute('aria-label')");
+        browser.wait(selector, &script)
     };
-    let leader = name("[data-key=server-5]")?;
-    let begins =
-        |name: &Value, with: &str| name.as_str().is_some_and(|name| name.starts_with(with));
+
+    let leader = label_of("[data-key=server-5]")?;
     check(
         &format!("the label {leader} describes the leader"),
-        begins(&leader, "S5 term 2, leader"),
+        leader
+            .as_str()
+            .is_some_and(|label| label.starts_with("S5 term 2, leader")),
     )?;
-    let message = name(".message[role=button]")?;
+
+    let message = label_of(".message[role=button]")?;
     check(
         &format!("the label {message} describes the message"),
         message
             .as_str()
-            .is_some_and(|name| name.contains("AppendEntries")),
+            .is_some_and(|label| label.contains("AppendEntries")),
     )?;
-    let aria_live = browser.run(
-        "return document.querySelector('.headline').closest('[aria-live]')?.getAttribute('aria-live')",
-    )?;
+
+    let script = r"
+        const region = document.querySelector('.headline').closest('[aria-live]');
+        return region?.getAttribute('aria-live');";
+    let aria_live = browser.run(script)?;
     check_eq(
         "the caption's aria-live attribute",
         aria_live,
@@ -257,22 +267,33 @@ fn accessible_names(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// The printed page uses light colors, fits on one sheet and keeps the cluster and caption.
 fn printing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.wait(
-        "the logs",
-        "return !!document.querySelector('.cluster .cell')",
-    )?;
+    let has_logs = "return !!document.querySelector('.cluster .cell')";
+    browser.wait("the logs", has_logs)?;
+
     let pdf = browser.print_to_pdf()?;
     check(
         "the output is a PDF",
         pdf.starts_with(b"%PDF") && pdf.len() > 10_000,
     )?;
+
+    // `/Type /Pages` is a node of the page tree, not a page.
     let pages = pdf
-        .windows(12)
+        .windows(b"/Type /Pages".len())
         .filter(|part| part.starts_with(b"/Type /Page") && !part.ends_with(b"s"));
     check_eq("pages", pages.count(), 1)?;
+
     browser.print_media(true)?;
-    let seen = "const seen = s => [...document.querySelectorAll(s)].filter(e => e.checkVisibility() && e.getClientRects().length).length; return [seen('.cluster .server'), seen('.headline'), getComputedStyle(document.body).backgroundColor]";
-    let seen = browser.run(seen)?;
+    let script = r"
+        const count = (selector) =>
+            [...document.querySelectorAll(selector)].filter(
+                (element) => element.checkVisibility() && element.getClientRects().length,
+            ).length;
+        return [
+            count('.cluster .server'),
+            count('.headline'),
+            getComputedStyle(document.body).backgroundColor,
+        ];";
+    let seen = browser.run(script)?;
     browser.print_media(false)?;
     check_eq(
         "visible servers, captions and the background color",

@@ -39,11 +39,18 @@ const SEARCHES: [(&str, &[&str]); 6] = [
 
 fn search(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     for (term, helpful) in SEARCHES {
-        browser.navigate(&server.url(&format!(
-            "book/index.html?search={}",
-            term.replace(' ', "%20")
-        )))?;
-        let results = "const links = [...document.querySelectorAll('#mdbook-searchresults a')]; return links.length > 0 && links.slice(0, 3).map(link => link.pathname + link.hash).join(' ')";
+        let query = term.replace(' ', "%20");
+        browser.navigate(&server.url(&format!("book/index.html?search={query}")))?;
+
+        let results = r"
+            const links = [...document.querySelectorAll('#mdbook-searchresults a')];
+            return (
+                links.length > 0 &&
+                links
+                    .slice(0, 3)
+                    .map((link) => link.pathname + link.hash)
+                    .join(' ')
+            );";
         let found = browser.wait("search results", results)?.to_string();
         let is_helpful = helpful.iter().any(|page| found.contains(page));
         check(
@@ -56,6 +63,7 @@ fn search(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
 fn links(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.run("window.open = (url) => { window.opened = new URL(url, location).href; }")?;
+
     browser.press(&["/"])?;
     browser.wait(
         "the search field to get focus",
@@ -69,31 +77,32 @@ fn links(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         &browser.wait("a new tab", "return window.opened")?,
         &book,
     )?;
+
     check_eq(
         "the header's link",
         browser.run("return document.querySelector('.header .docs').href")?,
         book,
     )?;
-    // Every page that the playground's code links to exists.
+
+    check_linked_pages_exist(server.folder())
+}
+
+/// Checks that every page of the book that is named in a WebAssembly module of `site` exists.
+fn check_linked_pages_exist(site: &Path) -> TestResult {
+    // Anything longer is unrelated data between a `book/` and some later `.html`.
+    const MAX_PAGE_BYTES: usize = 39;
+
+    let modules = files_in(site).filter(|file| has_extension(file, "wasm"));
     let mut count = 0;
-    for module in std::fs::read_dir(server.folder())
-        .into_iter()
-        .flatten()
-        .flatten()
-    {
-        if module
-            .path()
-            .extension()
-            .is_some_and(|extension| extension == "wasm")
-        {
-            let bytes = std::fs::read(module.path()).map_err(|error| error.to_string())?;
-            for rest in String::from_utf8_lossy(&bytes).split("book/").skip(1) {
-                let page = rest.split_once(".html").map(|(page, _)| page);
-                if let Some(page) = page.filter(|page| page.len() < 40) {
-                    let file = server.folder().join(format!("book/{page}.html"));
-                    check(&format!("{} exists", file.display()), file.is_file())?;
-                    count += 1;
-                }
+    for module in modules {
+        let bytes = std::fs::read(module).map_err(|error| error.to_string())?;
+        for rest in String::from_utf8_lossy(&bytes).split("book/").skip(1) {
+            if let Some((page, _)) = rest.split_once(".html")
+                && page.len() <= MAX_PAGE_BYTES
+            {
+                let file = site.join(format!("book/{page}.html"));
+                check(&format!("{} exists", file.display()), file.is_file())?;
+                count += 1;
             }
         }
     }
@@ -107,11 +116,27 @@ fn embedded_players(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         "the book exists (`cargo xtask site` builds it)",
         pages.len() > 10,
     )?;
+
     for page in pages {
         let path = page.strip_prefix(server.folder()).unwrap_or(&page);
         let path = path.to_string_lossy().replace('\\', "/");
         browser.navigate(&server.url(&path))?;
-        let is_running = browser.run("return customElements.whenDefined('raft-playground').then(() => Promise.all([...document.querySelectorAll('raft-playground')].map(player => player.state()))).then(all => all.every(state => state.servers.length > 1), error => error.message)")?;
+
+        let all_load = r"
+            return customElements
+                .whenDefined('raft-playground')
+                .then(() =>
+                    Promise.all(
+                        [...document.querySelectorAll('raft-playground')].map((player) =>
+                            player.state(),
+                        ),
+                    ),
+                )
+                .then(
+                    (all) => all.every((state) => state.servers.length > 1),
+                    (error) => error.message,
+                );";
+        let is_running = browser.run(all_load)?;
         check(
             &format!("every player in {path} loads (result: {is_running})"),
             is_running == true,
@@ -122,19 +147,29 @@ fn embedded_players(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
 /// Collects the pages that embed a player, except the print page.
 fn find_pages_with_players(folder: &Path, pages: &mut Vec<PathBuf>) {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    for path in entries.map(|entry| entry.path()) {
-        let has_player =
-            || std::fs::read_to_string(&path).is_ok_and(|page| page.contains("<raft-playground"));
+    for path in files_in(folder) {
         if path.is_dir() {
             find_pages_with_players(&path, pages);
-        } else if path
-            .extension()
-            .is_some_and(|extension| extension == "html")
-            && !path.ends_with("print.html")
-            && has_player()
+        } else if has_extension(&path, "html") && !path.ends_with("print.html") && has_player(&path)
         {
             pages.push(path);
         }
     }
+}
+
+fn has_player(page: &Path) -> bool {
+    std::fs::read_to_string(page).is_ok_and(|html| html.contains("<raft-playground"))
+}
+
+/// Returns the files and folders in `folder`, or none if it cannot be read.
+fn files_in(folder: &Path) -> impl Iterator<Item = PathBuf> {
+    std::fs::read_dir(folder)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|entry| entry.path())
+}
+
+fn has_extension(file: &Path, extension: &str) -> bool {
+    file.extension().is_some_and(|actual| actual == extension)
 }

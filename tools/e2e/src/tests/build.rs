@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::loading::block;
 use super::{BrowserTest, chromium_only, journey, test};
-use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq};
+use crate::browser::{Browser, DeviceProfile, TestResult, check, check_eq, number_pair};
 use crate::driver::BrowserKind;
 use crate::learner_code::{OPEN_BUILD, TRUNCATION, truncating};
 use crate::server::TestServer;
@@ -45,6 +45,7 @@ const HEADLINE: &str = "[data-part=brief] h1";
 /// The editor's shadow root.
 const EDITOR: &str = "document.querySelector('[data-part=editor] > div')?.shadowRoot";
 
+/// Opens the Build tab on `code` in `stage`, and waits for the editor.
 pub(super) fn open(browser: &Browser<'_>, stage: u8, code: &str) -> TestResult {
     let script = format!("{OPEN_BUILD} build(...arguments)");
     browser.run_with(&script, &json!([stage, code]))?;
@@ -56,18 +57,12 @@ pub(super) fn open(browser: &Browser<'_>, stage: u8, code: &str) -> TestResult {
 fn open_failure(browser: &Browser<'_>) -> TestResult {
     open(browser, 3, &truncating())?;
     browser.click("[data-command=run-tests]")?;
-    wait_for(browser, "[data-brief=failure] .decisive [aria-current]")
-}
-
-pub(super) fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
-    let script = format!("return !!document.querySelector({})", json!(selector));
-    browser.wait(selector, &script).map(drop)
+    browser.wait_for("[data-brief=failure] .decisive [aria-current]")
 }
 
 pub(super) fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
-    let (selector, quoted) = (json!(selector), json!(text));
-    let script =
-        format!("return document.querySelector({selector})?.textContent.includes({quoted})");
+    let element = format!("document.querySelector({})", json!(selector));
+    let script = format!("return {element}?.textContent.includes({})", json!(text));
     browser.wait(text, &script).map(drop)
 }
 
@@ -85,28 +80,41 @@ fn saved_file(browser: &Browser<'_>) -> TestResult<String> {
 }
 
 fn filled_buttons(browser: &Browser<'_>) -> TestResult<Value> {
-    browser.run("return [...document.querySelectorAll('main .pill:not(.is-line)')].map(button => button.dataset.command)")
+    let script = r"
+        return [...document.querySelectorAll('main .pill:not(.is-line)')].map(
+            (button) => button.dataset.command,
+        );";
+    browser.run(script)
 }
 
 /// Clicks on the visible line that contains `text`, and turns it into a comment.
 fn comment_out(browser: &Browser<'_>, text: &str) -> TestResult {
     // The editor scrolls to a new failure in a later frame, which would move the line.
     browser.wait_for_render()?;
+
     let script = format!(
-        "const line = [...{EDITOR}.querySelectorAll('.cm-line')].find(row => row.textContent.includes({}));
-         line.scrollIntoView({{ block: 'center' }});
-         line.closest('.cm-scroller').scrollLeft = 0;
-         const box = line.getBoundingClientRect();
-         return [box.left + 4, box.top + box.height / 2]",
+        r"
+        const line = [...{EDITOR}.querySelectorAll('.cm-line')].find((row) =>
+            row.textContent.includes({}),
+        );
+        line.scrollIntoView({{ block: 'center' }});
+        line.closest('.cm-scroller').scrollLeft = 0;
+        const box = line.getBoundingClientRect();
+        return [box.left + 4, box.top + box.height / 2];",
         json!(text)
     );
-    let at = browser.run(&script)?;
-    let number = |index: usize| at[index].as_f64().unwrap_or_default();
-    browser.drag(&[(number(0), number(1))])?;
+    let line_start = number_pair(&browser.run(&script)?);
+    browser.drag(&[line_start])?;
     browser.type_text("//")
 }
 
 fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
+    read_the_failure(browser)?;
+    fix_the_bug(browser)?;
+    go_to_the_next_stage(browser)
+}
+
+fn read_the_failure(browser: &Browser<'_>) -> TestResult {
     open_failure(browser)?;
     let headline = browser.text(HEADLINE)?;
     check(&headline, headline.contains("removed"))?;
@@ -121,6 +129,7 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         filled_buttons(browser)?,
         json!(["run-tests"]),
     )?;
+
     for hint in ["Hint 1 of 2.", "Hint 2 of 2."] {
         browser.click("[data-command=hint]")?;
         wait_for_text(browser, "[data-part=hint]", hint)?;
@@ -131,15 +140,19 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     browser.click("[data-command=run-tests]")?;
     wait_for_text(browser, "[data-part=scenarios] summary", "11 not run")?;
-    wait_for(browser, "[data-brief=failure] .decisive [aria-current]")?;
+    browser.wait_for("[data-brief=failure] .decisive [aria-current]")
+}
 
+fn fix_the_bug(browser: &Browser<'_>) -> TestResult {
     comment_out(browser, TRUNCATION)?;
     wait_for_text(browser, "[data-part=run-label]", "before your edit")?;
     wait_for_mark(browser, "is-stale", "onAppendEntries")?;
+
     browser.press(&["Ctrl+Enter"])?;
     let passed = "return !!document.querySelector('[data-brief=pass]')";
     browser.wait_up_to(STAGE_TIMEOUT, "the stage to pass", passed)?;
     wait_for_text(browser, HEADLINE, "Stage 3 passed.")?;
+
     let results =
         "return document.querySelectorAll('[data-part=scenarios] [data-status=passed]').length";
     check_eq("the passed scenarios", browser.run(results)?, json!(11))?;
@@ -153,13 +166,16 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the editor has the focus",
         browser.run(&is_typing)?,
         json!(true),
-    )?;
+    )
+}
 
+fn go_to_the_next_stage(browser: &Browser<'_>) -> TestResult {
     let passing = saved_file(browser)?;
     browser.run("document.querySelector('[data-command=next-stage]').focus()")?;
     browser.press(&["Enter"])?;
-    wait_for(browser, "[data-brief=task] .brief-text:focus")?;
+    browser.wait_for("[data-brief=task] .brief-text:focus")?;
     wait_for_text(browser, "[data-part=where]", "stage 4 of 8")?;
+
     let mut marked = passing;
     for name in ["onAppendEntries", "onAppendEntriesReply"] {
         let start = format!("function {name}(");
@@ -167,12 +183,16 @@ fn fix(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         marked = marked.replace(&start, &(todo + &start));
     }
     check_eq("the code", saved_file(browser)?, marked)?;
+
     wait_for_text(
         browser,
         "[data-part=scenarios] summary",
         "12 scenarios, 1 of them new",
     )?;
-    let passed = "return [...document.querySelectorAll('[data-stage]:has(.icon)')].map(button => button.dataset.stage)";
+    let passed = r"
+        return [...document.querySelectorAll('[data-stage]:has(.icon)')].map(
+            (button) => button.dataset.stage,
+        );";
     check_eq("the passed stages", browser.run(passed)?, json!(["3"]))
 }
 
@@ -182,11 +202,18 @@ fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_eq("playing", &failure["playing"], &json!(false))?;
     wait_for_mark(browser, "is-failure", "function onAppendEntries(")?;
     wait_for_text(browser, "[data-part=console] [aria-current]", "keep")?;
-    wait_for(browser, "[data-variable=log] .is-wrong")?;
+    browser.wait_for("[data-variable=log] .is-wrong")?;
+
     let numbers = format!(
-        "const main = document.querySelector('main');
-         const all = [main.querySelector('.decisive .number'), {EDITOR}.querySelector('.step'), main.querySelector('.step-number.is-failure'), main.querySelector('.beat-n.is-bad')];
-         return new Set(all.map(element => element.textContent)).size"
+        r"
+        const main = document.querySelector('main');
+        const all = [
+            main.querySelector('.decisive .number'),
+            {EDITOR}.querySelector('.step'),
+            main.querySelector('.step-number.is-failure'),
+            main.querySelector('.beat-n.is-bad'),
+        ];
+        return new Set(all.map((element) => element.textContent)).size;"
     );
     check_eq(
         "the failing step's numbers",
@@ -214,11 +241,9 @@ fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         &browser.state()?["last_action"],
         &Value::Null,
     )?;
+
     browser.press(&["Home", "Shift+Right"])?;
-    wait_for(
-        browser,
-        "[data-part=brief] li:first-child > [aria-current=step]",
-    )?;
+    browser.wait_for("[data-part=brief] li:first-child > [aria-current=step]")?;
     wait_for_mark(
         browser,
         "is-call",
@@ -226,19 +251,26 @@ fn steps(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
 
     browser.click(".decisive button")?;
-    wait_for(browser, ".cluster .is-wrong")?;
+    browser.wait_for(".cluster .is-wrong")?;
+
     browser.click("[data-part=console] li:nth-last-child(2) button")?;
     wait_for_mark(browser, "is-call", "function onAppendEntries(")?;
 
+    edit_a_function_of_the_task(browser)
+}
+
+fn edit_a_function_of_the_task(browser: &Browser<'_>) -> TestResult {
     browser.click("[data-command=toggle-task]")?;
     browser.click("[data-function=onClientRequest]")?;
     let has_focus = format!("return !!{EDITOR}.activeElement");
     browser.wait("the editor to get the focus", &has_focus)?;
+
     browser.type_text("x")?;
     check(
         "the cursor is at the function",
         saved_file(browser)?.contains("function xonClientRequest"),
     )?;
+
     browser.press(&["Escape", "End"])?;
     wait_for_mark(browser, "is-stale", "function onAppendEntries(")
 }
@@ -251,6 +283,7 @@ function onElectionTimeout() {
   log[7].term;
   for (;;);
 }";
+
     open(browser, 1, code)?;
     browser.click("[data-menu=stages] summary")?;
     browser.click("[data-action=play-with-cluster]")?;
@@ -267,7 +300,7 @@ function onElectionTimeout() {
     comment_out(browser, "log[7]")?;
     browser.press(&["Ctrl+Enter"])?;
     wait_for_text(browser, HEADLINE, "onElectionTimeout did not return on S")?;
-    wait_for(browser, "[data-variable=role] td:last-child:empty")
+    browser.wait_for("[data-variable=role] td:last-child:empty")
 }
 
 fn stop(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -275,14 +308,16 @@ fn stop(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let election = Stage::Election.solution();
     let slow = format!("{election}\nfor (let n = 0; n < 500000; n++) Math.sqrt(n);");
     open(browser, 1, &slow)?;
+
     browser.run("document.querySelector('[data-command=run-tests]').focus()")?;
     browser.press(&["Enter"])?;
     wait_for_text(browser, "[data-brief=progress] h1", "Testing seed")?;
-    wait_for(browser, "[data-command=stop-tests]:focus")?;
+    browser.wait_for("[data-command=stop-tests]:focus")?;
     check_eq("the filled buttons", filled_buttons(browser)?, json!([]))?;
+
     browser.press(&["Enter"])?;
-    wait_for(browser, "[data-command=run-tests]:focus")?;
-    wait_for(browser, "[data-brief=task]")?;
+    browser.wait_for("[data-command=run-tests]:focus")?;
+    browser.wait_for("[data-brief=task]")?;
     check_eq(
         "the announcement",
         browser.text("[data-part=announcement]")?,
@@ -294,21 +329,23 @@ fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let position = "return [raftworks.digest(), raftworks.state().time_us]";
     browser.run("raftworks.act('crash 1')")?;
     let explore = browser.run(position)?;
+
     open_failure(browser)?;
     let headline = browser.text(HEADLINE)?;
     browser.press(&["Left", "Left"])?;
     let build = browser.run(position)?;
 
     browser.click("[data-nav=explore]")?;
-    wait_for(browser, "[data-command=undo]:not([aria-disabled])")?;
+    browser.wait_for("[data-command=undo]:not([aria-disabled])")?;
     check_eq("Explore's run", browser.run(position)?, explore)?;
+
     browser.click("[data-nav=build]")?;
     wait_for_text(browser, HEADLINE, &headline)?;
     check_eq("Build's run", browser.run(position)?, build)?;
 
     browser.click("[data-menu=stages] summary")?;
     browser.click("[data-action=show-solution]")?;
-    wait_for(browser, "[data-brief=task] ~ .code [data-part=solution]")?;
+    browser.wait_for("[data-brief=task] ~ .code [data-part=solution]")?;
     browser.click("[data-action=back-to-my-code]")?;
     wait_for_text(browser, HEADLINE, &headline)?;
     check_eq("the code", saved_file(browser)?, truncating())
@@ -317,16 +354,17 @@ fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn missing_engine(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     block(browser, &["*build.css"])?;
     browser.click("[data-nav=build]")?;
-    wait_for(browser, "[data-part=download-failed]")?;
+    browser.wait_for("[data-part=download-failed]")?;
+
     block(browser, &[])?;
-    wait_for(browser, "[data-brief=task]")?;
+    browser.wait_for("[data-brief=task]")?;
     browser.take_console_errors()?;
 
     // Workers cannot be blocked from here, so this is a browser without them.
     browser.run("window.Worker = undefined")?;
     browser.click("[data-command=run-tests]")?;
     wait_for_text(browser, HEADLINE, "The tests cannot run here.")?;
-    wait_for(browser, "[data-command=run-tests]")
+    browser.wait_for("[data-command=run-tests]")
 }
 
 fn entrances(browser: &Browser<'_>, server: &TestServer) -> TestResult {
@@ -340,17 +378,20 @@ fn entrances(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     wait_for_text(browser, "[data-part=where]", "stage 6 of 8")?;
     // A bookmark of this page must not lead back to stage 6.
     browser.wait("the URL", "return location.hash === '#tab=build'")?;
+
     browser.navigate(&server.url("index.html#tab=build&stage=9"))?;
     wait_for_text(browser, "[data-part=notice]", "from 1 to 8")?;
+
     browser.navigate(&server.url("index.html#tab=build&stage=8"))?;
-    wait_for(
-        browser,
-        ".brief:not(:has([data-part=notice])) [data-function=onClientRead]",
-    )?;
-    let fits = "const text = document.querySelector('.brief-text'); return text.scrollHeight <= text.clientHeight";
+    browser.wait_for(".brief:not(:has([data-part=notice])) [data-function=onClientRead]")?;
+    let fits = r"
+        const text = document.querySelector('.brief-text');
+        return text.scrollHeight <= text.clientHeight;";
     browser.wait("the task to fit without scrolling", fits)?;
+
     browser.click("[data-command=open-chapter]")?;
-    wait_for(browser, ".player.learn")?;
+    browser.wait_for(".player.learn")?;
+
     super::reachability::run_command(browser, "build stage 2")?;
     wait_for_text(browser, "[data-part=where]", "stage 2 of 8")
 }
@@ -359,10 +400,11 @@ fn stage_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let code = "function onStart() {}\n";
     let link = server.url("index.html#tab=build&stage=8");
     open(browser, 1, code)?;
+
     browser.navigate(&link)?;
     wait_for_text(browser, "[data-part=stage-offer]", "stage 8")?;
     browser.click("[data-action=decline-stage]")?;
-    wait_for(browser, ".code:not(:has([data-part=stage-offer]))")?;
+    browser.wait_for(".code:not(:has([data-part=stage-offer]))")?;
     wait_for_text(browser, "[data-part=where]", "stage 1 of 8")?;
     check_eq("the code", saved_file(browser)?.as_str(), code)?;
 
@@ -378,20 +420,28 @@ fn stage_link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 }
 
 fn phone(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let shown = "return ['.brief', '.stage', '.code'].filter(selector => document.querySelector(selector).offsetWidth)";
+    let shown = r"
+        return ['.brief', '.stage', '.code'].filter(
+            (selector) => document.querySelector(selector).offsetWidth,
+        );";
+
     open(browser, 3, &truncating())?;
     browser.click("[data-pane=code]")?;
-    wait_for(browser, "[data-pane=code][aria-pressed=true]")?;
+    browser.wait_for("[data-pane=code][aria-pressed=true]")?;
     check_eq("the parts", browser.run(shown)?, json!([".code"]))?;
+
     browser.click("[data-command=run-tests]")?;
-    wait_for(browser, "[data-brief=failure]")?;
+    browser.wait_for("[data-brief=failure]")?;
     check_eq(
         "the parts",
         browser.run(shown)?,
         json!([".brief", ".stage"]),
     )?;
+
     browser.click("[data-pane=code]")?;
     wait_for_mark(browser, "is-failure", "function onAppendEntries(")?;
-    let scrolls = "const page = document.querySelector('.page'); return page.scrollHeight > innerHeight || page.scrollWidth > innerWidth";
+    let scrolls = r"
+        const page = document.querySelector('.page');
+        return page.scrollHeight > innerHeight || page.scrollWidth > innerWidth;";
     check_eq("the page scrolls", browser.run(scrolls)?, json!(false))
 }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{BrowserTest, chromium_only, test};
-use crate::browser::{Browser, TestResult, check, check_eq};
+use crate::browser::{Browser, TestResult, check, check_eq, number_pair};
 use crate::server::TestServer;
 
 const BUILD: &str = "index.html#tab=build";
@@ -20,16 +20,28 @@ pub(super) const TESTS: &[BrowserTest] = &[
 ];
 
 /// Defines `all(selector)`, which searches the editor's shadow root, `text(selector)` and `saved`.
-const PRELUDE: &str = "
-const all = (selector, page = document) => [...page.querySelector('[data-part=editor] > div')?.shadowRoot.querySelectorAll(selector) ?? []];
-const text = (selector, page) => all(selector, page).map((element) => element.textContent).join('\\n');
-const saved = localStorage.getItem('raftworks-build-file');";
+const PRELUDE: &str = r"
+    const all = (selector, page = document) => [
+        ...(page.querySelector('[data-part=editor] > div')?.shadowRoot.querySelectorAll(selector) ??
+            []),
+    ];
+    const text = (selector, page) =>
+        all(selector, page)
+            .map((element) => element.textContent)
+            .join('\n');
+    const saved = localStorage.getItem('raftworks-build-file');";
 
 /// Returns a link to stage 1 with the code `arguments[0]`, encoded as the book describes.
-const ENCODE: &str = "
-const stream = new Blob([arguments[0]]).stream().pipeThrough(new CompressionStream('deflate'));
-return new Response(stream).arrayBuffer().then((bytes) => 'tab=build&stage=1&code=' +
-  btoa(String.fromCharCode(...new Uint8Array(bytes))).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''));";
+const ENCODE: &str = r"
+    const stream = new Blob([arguments[0]]).stream().pipeThrough(new CompressionStream('deflate'));
+    return new Response(stream).arrayBuffer().then(
+        (bytes) =>
+            'tab=build&stage=1&code=' +
+            btoa(String.fromCharCode(...new Uint8Array(bytes)))
+                .replaceAll('+', '-')
+                .replaceAll('/', '_')
+                .replaceAll('=', ''),
+    );";
 
 const RUN_TESTS: &[&str] = &["Ctrl+Enter"];
 
@@ -64,8 +76,7 @@ fn prepend(browser: &Browser<'_>, line: &str) -> TestResult {
 
 fn reload(browser: &Browser<'_>) -> TestResult {
     let url = browser.run("return location.href")?;
-    browser.navigate("about:blank")?;
-    browser.navigate(url.as_str().unwrap_or_default())
+    browser.load(url.as_str().unwrap_or_default())
 }
 
 fn storage(browser: &Browser<'_>) -> TestResult<Value> {
@@ -77,6 +88,7 @@ fn typing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let is_quiet = "!document.querySelector('dialog[open]') && !raftworks.state().playing";
     expect(browser, "no shortcut to fire", is_quiet)?;
     expect(browser, "the file", "saved.startsWith('// 1 s/e?u m\\n')")?;
+
     // Moving the cursor starts a new undo step.
     browser.press(&["Home", "Ctrl+/"])?;
     expect_first_line(browser, "1 s/e?u m")?;
@@ -85,12 +97,15 @@ fn typing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     browser.press(&["Tab"])?;
     expect_first_line(browser, "  // 1 s/e?u m")?;
+
     browser.press(&["Shift+Tab", "Escape", "Tab", "Tab"])?;
     expect(browser, "Tab to pass through", "!all(':focus').length")?;
+
     focus_editor(browser)?;
     browser.press(&["Escape", "?"])?;
     let is_open = "document.querySelector('dialog[open]')";
     expect(browser, "a shortcut to work after Escape", is_open)?;
+
     reload(browser)?;
     expect_first_line(browser, "// 1 s/e?u m")
 }
@@ -108,13 +123,16 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         let condition = format!("text('.documentation').includes({})", json!(signature));
         expect(browser, signature, &condition)
     };
+
     prepend(browser, "timing.electionMi")?;
     shows("timing.electionMin: number")?;
     wait_until_completion_accepts_keys(browser)?;
     browser.press(&["Enter"])?;
     expect_first_line(browser, "timing.electionMin")?;
+
     browser.type_text(" + isMaj")?;
     expect(browser, "a local name", "text('li') === 'isMajority'")?;
+
     browser.press(&["Escape", "Home", "F1"])?;
     shows("timing: {")?;
     browser.press(&["Escape"])?;
@@ -133,12 +151,14 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     let name = "all('.strong').find((token) => token.textContent === 'onStart')";
     let script = format!(
-        "{PRELUDE} {name}.scrollIntoView({{ block: 'nearest' }});
-        const box = {name}.getBoundingClientRect(); return [box.x + 20, box.y + 6]"
+        r"{PRELUDE}
+        {name}.scrollIntoView({{ block: 'nearest' }});
+        const box = {name}.getBoundingClientRect();
+        return [box.x + 20, box.y + 6];"
     );
     let position = browser.run(&script)?;
     browser.wait_for_render()?;
-    let [x, y] = [0, 1].map(|axis| position[axis].as_f64().unwrap_or_default());
+    let (x, y) = number_pair(&position);
     browser.hover_at(x, y)?;
     shows("onStart(saved)")
 }
@@ -153,14 +173,17 @@ fn marks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let is_colored =
         "getComputedStyle(all('.keyword')[0]).color !== getComputedStyle(all('.cm-line')[0]).color";
     expect(browser, "a colored keyword", is_colored)?;
+
     // An emoji is one column but two UTF-16 code units. WebDriver cannot type it.
     browser.press(&["Home"])?;
     browser.run("document.execCommand('insertText', false, '/*🚣🚣*/')")?;
     expect_first_line(browser, "/*🚣🚣*/let a b;")?;
+
     browser.press(RUN_TESTS)?;
     // The underline is there already, but only the result moves the cursor to it.
     expect_on_page(browser, "Line 1 has a syntax error.")?;
     expect(browser, "the underline", "text('.syntax-error') === 'b'")?;
+
     browser.type_text("= ")?;
     expect_first_line(browser, "/*🚣🚣*/let a = b;")?;
     expect(browser, "no underline", "!all('.syntax-error').length")?;
@@ -168,6 +191,7 @@ fn marks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.press(RUN_TESTS)?;
     let is_marked = |class| format!("text('.cm-line.{class}') === '/*🚣🚣*/let a = b;'");
     expect(browser, "the line that threw", &is_marked("is-failure"))?;
+
     prepend(browser, "// above")?;
     expect(browser, "the mark to move", &is_marked("is-stale"))
 }
@@ -178,14 +202,18 @@ fn reset(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.click(&format!("[data-action={action}]"))
     };
     let is_reset = "all('.cm-line').length && !(saved + text('.cm-line')).includes('// mine')";
+
     prepend(browser, "// mine")?;
     choose("reset-file")?;
     expect(browser, "the starting file", is_reset)?;
+
     browser.click("[data-action=undo-replace]")?;
     expect_first_line(browser, "// mine")?;
+
     choose("reset-file")?;
     reload(browser)?;
     expect(browser, "the starting file after a reload", is_reset)?;
+
     choose("restore-file")?;
     expect_first_line(browser, "// mine")?;
 
@@ -210,30 +238,41 @@ fn follow_each_other(browser: &Browser<'_>) -> TestResult {
         let condition = format!("text('.cm-line', other.document).startsWith('{line}')");
         expect(browser, "the other tab to follow", &condition)
     };
+
     other_shows("// first")?;
     browser.type_text(" again")?;
     other_shows("// first again")?;
-    browser.run(&format!(
-        "{PRELUDE} const clipboardData = new DataTransfer();
+
+    let paste = format!(
+        r"{PRELUDE}
+        const clipboardData = new DataTransfer();
         clipboardData.setData('text/plain', '// second ');
-        all('.cm-content', other.document)[0].dispatchEvent(new ClipboardEvent('paste', {{ clipboardData }}))"
-    ))?;
+        const paste = new ClipboardEvent('paste', {{ clipboardData }});
+        all('.cm-content', other.document)[0].dispatchEvent(paste);"
+    );
+    browser.run(&paste)?;
     expect_first_line(browser, "// second // first again")?;
 
     // A page receives no event for its own write, so this one is now stale.
     browser.run("localStorage.setItem('raftworks-build-file', '// newer')")?;
     browser.type_text("!")?;
     expect_first_line(browser, "// newer")?;
+
     browser.click("[data-action=undo-replace]")?;
     other_shows("// second // first again!")
 }
 
 fn unsaved(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run(
-        "for (let size = 1 << 22, key = 0; size; ) {
-           try { localStorage.setItem(key++, 'x'.repeat(size)) } catch { size >>= 1 }
-         }",
-    )?;
+    let fill_storage = r"
+        for (let size = 1 << 22, key = 0; size;) {
+            try {
+                localStorage.setItem(key++, 'x'.repeat(size));
+            } catch {
+                size >>= 1;
+            }
+        }";
+    browser.run(fill_storage)?;
+
     prepend(browser, "// mine")?;
     expect_on_page(browser, "Your code is not saved.")?;
     let warns = "!dispatchEvent(new Event('beforeunload', { cancelable: true }))";
@@ -250,9 +289,10 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.press(RUN_TESTS)?;
     let has_failed = "localStorage.getItem('raftworks-build-failure')";
     expect(browser, "the failure", has_failed)?;
+
     browser.click("[data-command=share]")?;
-    let link = "return document.querySelector('[data-part=link]')?.value";
-    let link = browser.wait("the link", link)?;
+    let read_link = "return document.querySelector('[data-part=link]')?.value";
+    let link = browser.wait("the link", read_link)?;
     let link = link.as_str().unwrap_or_default();
     check("the link names the failing run", link.contains("&trial="))?;
 
@@ -260,23 +300,26 @@ fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.navigate(&server.url(BUILD))?;
     prepend(browser, "// teacher")?;
     let own = storage(browser)?;
+
     browser.navigate(link)?;
     expect_on_page(browser, "Your own file is unchanged. Click Run tests")?;
     reload(browser)?;
     expect_first_line(browser, "// student")?;
     let has_run = "raftworks.state().events > 0";
     expect(browser, "nothing to run", &format!("!({has_run})"))?;
+
     focus_editor(browser)?;
     browser.type_text("zzz")?;
     expect(browser, "no edit", "!text('.cm-line').includes('zzz')")?;
+
     browser.press(RUN_TESTS)?;
     expect(browser, "the shared failure", has_run)?;
     check_eq("the storage", storage(browser)?, own)?;
+
     browser.click("[data-action=back-to-my-code]")?;
     expect_first_line(browser, "// teacher")?;
 
-    browser.navigate("about:blank")?;
-    browser.navigate(link)?;
+    browser.load(link)?;
     browser.click("[data-action=replace-my-code]")?;
     browser.click("[data-action=confirm-replace]")?;
     expect(browser, "the new file", "saved.startsWith('// student')")?;
@@ -291,8 +334,10 @@ fn hostile(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     };
     let open =
         |fragment: &str| browser.run_with("location.hash = arguments[0]", &json!([fragment]));
+
     prepend(browser, "// mine")?;
     let own = storage(browser)?;
+
     let markup = "</div><img id=injected src=x onerror=alert(1)>";
     let link = encode(markup)?;
     for (fragment, error) in [
@@ -304,6 +349,7 @@ fn hostile(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         expect_on_page(browser, error)?;
         expect_first_line(browser, "// mine")?;
     }
+
     open(&format!("{link}&trial=<b>&faults=AAAA"))?;
     expect_first_line(browser, markup)?;
     expect_on_page(browser, "so it is skipped")?;

@@ -31,11 +31,19 @@ fn ranking(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn round_trip(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // The last step has the right number only if all earlier ones were counted.
     browser.navigate(&server.url(&format!("{SUB_FOLDER}learn/")))?;
-    let step = browser.run("return fetch('search.json').then(reply => reply.json()).then(index => index.steps.findLast(([url]) => url.includes('earlier-terms')))")?;
-    browser.run(&format!("location = '../' + {}", step[0]))?;
+    let find_last_step = r"
+        return fetch('search.json')
+            .then((reply) => reply.json())
+            .then((index) => index.steps.findLast(([url]) => url.includes('earlier-terms')));";
+    let step = browser.run(find_last_step)?;
+    let (url, text) = (&step[0], &step[1]);
+    browser.run(&format!("location = '../' + {url}"))?;
     let is_shown = format!(
-        "return document.body?.innerText.includes({}) && !!localStorage['raftworks-finished-earlier-terms']",
-        step[1]
+        r"
+        return (
+            document.body?.innerText.includes({text}) &&
+            !!localStorage['raftworks-finished-earlier-terms']
+        );"
     );
     browser.wait("the end of chapter 7", &is_shown)?;
 
@@ -43,16 +51,28 @@ fn round_trip(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let progress =
         "return /Continue with chapter 8.*finished 1 of 11/s.test(document.body?.innerText)";
     browser.wait("the progress", progress)?;
+
     browser.click(".search input")?;
     browser.type_text("odd")?;
     browser.press(&["Enter"])?;
     browser.wait("the answer", "return document.title.includes('odd')")?;
-    browser.wait("its figure", "const figure = document.querySelector('raft-playground'); figure?.scrollIntoView(); return figure?.state?.().then(Boolean)")?;
+    let has_figure = r"
+        const figure = document.querySelector('raft-playground');
+        figure?.scrollIntoView();
+        return figure?.state?.().then(Boolean);";
+    browser.wait("its figure", has_figure)?;
 
     browser.click("header [href$=explore]")?;
     browser.wait_ready()?;
+
     browser.type_text("/lastApplied")?;
-    browser.wait("the answer to precede the rule", "return document.activeElement.value === 'lastApplied' && document.querySelector('#found-0')?.innerText.includes('differ?')")?;
+    let is_first = r"
+        return (
+            document.activeElement.value === 'lastApplied' &&
+            document.querySelector('#found-0')?.innerText.includes('differ?')
+        );";
+    browser.wait("the answer to precede the rule", is_first)?;
+
     browser.press(&["Enter"])?;
     let is_open = "return document.title.includes('lastApplied')";
     browser.wait("the answer", is_open).map(drop)

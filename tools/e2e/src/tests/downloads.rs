@@ -31,6 +31,7 @@ fn pages(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         ("Explore", "#tab=explore", &[select, "[data-control=crash]"]),
     ] {
         let own = visit(browser, server, path)?;
+
         for selector in clicks {
             browser.click(selector)?;
         }
@@ -90,14 +91,19 @@ fn on_demand(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 /// The page's markup requests the module, and the script that needs it takes that response.
 fn preloaded(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let initiator = format!(
-        "return performance.getEntriesByType('resource').find(entry => entry.name.endsWith('{MAIN_MODULE}')).initiatorType !== 'fetch'"
+        r"
+        return (
+            performance
+                .getEntriesByType('resource')
+                .find((entry) => entry.name.endsWith('{MAIN_MODULE}')).initiatorType !== 'fetch'
+        );"
     );
+    let article_is_ready =
+        "return !!document.querySelector('raft-playground').shadowRoot?.querySelector('.revealed')";
+
     for (path, is_ready) in [
         ("", "return !!window.raftworks"),
-        (
-            "raft-in-ten-minutes/",
-            "return !!document.querySelector('raft-playground').shadowRoot?.querySelector('.revealed')",
-        ),
+        ("raft-in-ten-minutes/", article_is_ready),
     ] {
         let own = TestServer::start_cacheable(server.folder())?;
         browser.navigate(&own.url(path))?;
@@ -151,10 +157,7 @@ fn check_split_points(
     content: &str,
     expected: &[&str],
 ) -> TestResult {
-    browser.wait(
-        content,
-        &format!("return !!document.querySelector('{content}')"),
-    )?;
+    browser.wait_for(content)?;
     browser.wait_for_render()?;
 
     let requests = server.take_requests();

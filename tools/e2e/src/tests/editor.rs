@@ -50,66 +50,123 @@ pub(super) fn edit(browser: &Browser<'_>, text: &str) -> TestResult {
     browser.press(&["e"])?;
     // Pasted text goes to the focused element. Wait until the dialog has taken focus, then focus
     // the field, which does not get it automatically on touchscreens.
-    browser.wait(
-        "the editor",
-        &format!("return {FIELD}?.value.length > 0 && document.querySelector('dialog').contains(document.activeElement)"),
-    )?;
-    browser.run(&format!(
+    let has_focus = format!(
+        r"
+        return (
+            {FIELD}?.value.length > 0 &&
+            document.querySelector('dialog').contains(document.activeElement)
+        );"
+    );
+    browser.wait("the editor", &has_focus)?;
+
+    let paste = format!(
         "{FIELD}.focus(); {FIELD}.select(); document.execCommand('insertText', false, {})",
         json!(text)
-    ))?;
+    );
+    browser.run(&paste)?;
+
+    let is_inserted = format!("return {FIELD}.value === {}", json!(text));
     browser
-        .wait(
-            "the text to be inserted",
-            &format!("return {FIELD}.value === {}", json!(text)),
-        )
+        .wait("the text to be inserted", &is_inserted)
         .map(drop)
 }
 
+/// Declares `errors`, the texts of the listed errors.
+const ERRORS: &str = r"
+    const buttons = [...document.querySelectorAll('[data-part=editor-errors] button')];
+    const errors = buttons.map((button) => button.innerText);";
+
 fn errors(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     edit(browser, "servers 3\nat 1s crsh leader\nexpect leder by 99s")?;
-    let listed = "const e = [...document.querySelectorAll('[data-part=editor-errors] button')].map(b => b.innerText);";
-    browser.wait("two errors", &format!("{listed} return e.length === 2 && e[0].includes('line 2, column 7') && e[0].includes('did you mean “crash”') && e[1].includes('“leader”')"))?;
-    let marked = browser.run("return [...document.querySelectorAll('.editor-marks .wrong')].map(m => m.innerText).join()")?;
-    check_eq("the words marked as errors", marked, "crsh,leder".into())?;
-    // The layer with the error marks must align exactly with the text field.
-    let is_aligned = browser.run(&format!("const f = {FIELD}.getBoundingClientRect(), m = document.querySelector('.editor-marks').getBoundingClientRect(); return Math.abs(f.left - m.left) < 1 && Math.abs(f.top - m.top) < 1 && Math.abs(f.width - m.width) < 1 && {FIELD}.scrollWidth <= {FIELD}.clientWidth + 1"))?;
-    check_eq(
-        "the error overlay is aligned with the field",
-        is_aligned,
-        true.into(),
-    )?;
-    browser.wait("the errors to be announced in a live region", "const s = document.querySelector('[data-part=editor-said]'); return s.getAttribute('role') === 'status' && s.innerText.startsWith('2 errors. First error: line 2, column 7')")?;
+    let has_two_errors = format!(
+        r"{ERRORS}
+        return (
+            errors.length === 2 &&
+            errors[0].includes('line 2, column 7') &&
+            errors[0].includes('did you mean “crash”') &&
+            errors[1].includes('“leader”')
+        );"
+    );
+    browser.wait("two errors", &has_two_errors)?;
+
+    check_error_marks(browser)?;
+
+    let is_announced = r"
+        const region = document.querySelector('[data-part=editor-said]');
+        return (
+            region.getAttribute('role') === 'status' &&
+            region.innerText.startsWith('2 errors. First error: line 2, column 7')
+        );";
+    browser.wait("the errors to be announced in a live region", is_announced)?;
     check_eq(
         "the format button is disabled",
         browser.run("return document.querySelector('[data-action=format-text]').disabled")?,
         true.into(),
     )?;
+
     // Clicking an error selects the offending word, so typing replaces it.
     browser.click("[data-part=editor-errors] button")?;
     browser.type_text("crash")?;
-    browser.wait(
-        "one error",
-        &format!("{listed} return e.length === 1 && e[0].includes('line 3, column 8')"),
-    )?;
+    let has_one_error =
+        format!("{ERRORS} return errors.length === 1 && errors[0].includes('line 3, column 8')");
+    browser.wait("one error", &has_one_error)?;
+
     // Trying to run invalid text leaves the cluster unchanged.
-    let digest = browser.run("return raftworks.digest()")?;
+    let digest = browser.digest()?;
     browser.press(&["Ctrl+Enter"])?;
-    browser.wait("the error message", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('line 3, column 8')")?;
-    check_eq("digest", browser.run("return raftworks.digest()")?, digest)?;
+    let has_message = r"
+        return document
+            .querySelector('[data-part=scenario-error]')
+            ?.innerText.includes('line 3, column 8');";
+    browser.wait("the error message", has_message)?;
+    check_eq("digest", browser.digest()?, digest)?;
+    let selection =
+        format!("return {FIELD}.value.slice({FIELD}.selectionStart, {FIELD}.selectionEnd)");
     check_eq(
         "the selected text",
-        browser.run(&format!(
-            "return {FIELD}.value.slice({FIELD}.selectionStart, {FIELD}.selectionEnd)"
-        ))?,
+        browser.run(&selection)?,
         "leder".into(),
+    )
+}
+
+fn check_error_marks(browser: &Browser<'_>) -> TestResult {
+    let marked_words = r"
+        const marks = [...document.querySelectorAll('.editor-marks .wrong')];
+        return marks.map((mark) => mark.innerText).join();";
+    let marked = browser.run(marked_words)?;
+    check_eq("the words marked as errors", marked, "crsh,leder".into())?;
+
+    // The layer with the error marks must align exactly with the text field.
+    let alignment = format!(
+        r"
+        const field = {FIELD}.getBoundingClientRect();
+        const marks = document.querySelector('.editor-marks').getBoundingClientRect();
+        return (
+            Math.abs(field.left - marks.left) < 1 &&
+            Math.abs(field.top - marks.top) < 1 &&
+            Math.abs(field.width - marks.width) < 1 &&
+            {FIELD}.scrollWidth <= {FIELD}.clientWidth + 1
+        );"
+    );
+    let is_aligned = browser.run(&alignment)?;
+    check_eq(
+        "the error overlay is aligned with the field",
+        is_aligned,
+        true.into(),
     )
 }
 
 fn wrapping(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.press(&["e"])?;
     let fits = format!(
-        "const f = {FIELD}; return f?.value.length > 0 && f.scrollWidth <= f.clientWidth + 1 && f.scrollHeight <= f.clientHeight + 1 && f.clientWidth < innerWidth"
+        r"
+        const field = {FIELD};
+        return (
+            field?.value.length > 0 &&
+            field.scrollWidth <= field.clientWidth + 1 &&
+            field.scrollHeight <= field.clientHeight + 1 &&
+            field.clientWidth < innerWidth
+        );"
     );
     browser.wait("the text to fit", &fits).map(drop)
 }
@@ -119,46 +176,45 @@ fn completion(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser,
         "servers 3\nwhen leader name leader as first\nthen ",
     )?;
-    let completions = "const o = [...document.querySelectorAll('[data-part=offers] button')].map(b => b.innerText);";
-    browser.wait(
-        "completions",
-        &format!(
-            "{completions} return o.includes('after') && o.includes('say') && o.includes('crash')"
-        ),
-    )?;
+    let offers = r"
+        const buttons = [...document.querySelectorAll('[data-part=offers] button')];
+        const offers = buttons.map((button) => button.innerText);";
+    let offers_only = |word: &str| format!("{offers} return offers.join() === '{word}'");
+    let has_keywords = format!(
+        r"{offers}
+        return offers.includes('after') && offers.includes('say') && offers.includes('crash');"
+    );
+    browser.wait("completions", &has_keywords)?;
+
     browser.type_text("cra")?;
-    browser.wait(
-        "a single completion",
-        &format!("{completions} return o.join() === 'crash'"),
-    )?;
+    browser.wait("a single completion", &offers_only("crash"))?;
+
     browser.press(&["Ctrl+Space"])?;
-    browser.wait(
-        "the completion to be inserted",
-        &format!("return {FIELD}.value.endsWith('then crash ')"),
-    )?;
+    let is_inserted = format!("return {FIELD}.value.endsWith('then crash ')");
+    browser.wait("the completion to be inserted", &is_inserted)?;
+
     browser.type_text("fi")?;
-    browser.wait(
-        "the server name as a completion",
-        &format!("{completions} return o.join() === 'first'"),
-    )?;
+    browser.wait("the server name as a completion", &offers_only("first"))?;
+
     browser.click("[data-part=offers] button")?;
-    browser.wait("the clicked completion to be inserted", &format!("return {FIELD}.value.endsWith('then crash first ') && document.activeElement === {FIELD}"))?;
+    let is_inserted = format!(
+        "return {FIELD}.value.endsWith('then crash first ') && document.activeElement === {FIELD}"
+    );
+    browser.wait("the clicked completion to be inserted", &is_inserted)?;
+
     browser.press(&["Ctrl+z"])?;
+    let is_undone = format!("return {FIELD}.value.endsWith('then crash fi')");
     browser
-        .wait(
-            "the completion to be undone",
-            &format!("return {FIELD}.value.endsWith('then crash fi')"),
-        )
+        .wait("the completion to be undone", &is_undone)
         .map(drop)
 }
 
 fn keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause()")?;
     browser.press(&["e"])?;
-    browser.wait(
-        "the editor",
-        &format!("return {FIELD}?.value.includes('servers 5')"),
-    )?;
+    let is_open = format!("return {FIELD}?.value.includes('servers 5')");
+    browser.wait("the editor", &is_open)?;
+
     browser.run(&format!("{FIELD}.focus()"))?;
     browser.press(&["Ctrl+a"])?;
     browser.type_text("title  \"Typed\"  # mine")?;
@@ -166,21 +222,23 @@ fn keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.type_text("servers   3")?;
     browser.press(&["Enter"])?;
     browser.type_text("at 1s   crash 2")?;
+
     browser.click("[data-action=format-text]")?;
-    browser.wait(
-        "the text to be formatted",
-        &format!(
-            "return {FIELD}.value === 'title \"Typed\"  # mine\\n\\nservers 3\\nat 1s crash 2\\n'"
-        ),
-    )?;
+    let is_formatted = format!(
+        "return {FIELD}.value === 'title \"Typed\"  # mine\\n\\nservers 3\\nat 1s crash 2\\n'"
+    );
+    browser.wait("the text to be formatted", &is_formatted)?;
+
     browser.press(&["Ctrl+Enter"])?;
-    browser.wait("the scenario to run", "const s = raftworks.state(); return s.servers.length === 3 && s.playing && !document.querySelector('dialog').open")?;
-    browser
-        .wait(
-            "the scenario's title",
-            "return document.querySelector('[data-menu=title] summary').innerText.trim() === 'Typed'",
-        )
-        .map(drop)
+    let is_running = r"
+        const state = raftworks.state();
+        return (
+            state.servers.length === 3 && state.playing && !document.querySelector('dialog').open
+        );";
+    browser.wait("the scenario to run", is_running)?;
+    let has_title =
+        "return document.querySelector('[data-menu=title] summary').innerText.trim() === 'Typed'";
+    browser.wait("the scenario's title", has_title).map(drop)
 }
 
 fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -190,11 +248,11 @@ fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the editor to close",
         "return !document.querySelector('dialog').open",
     )?;
+
     browser.press(&["e"])?;
-    browser.wait(
-        "the draft to be restored",
-        &format!("return {FIELD}?.value === 'servers 3\\nat 1s cra'"),
-    )?;
+    let is_restored = format!("return {FIELD}?.value === 'servers 3\\nat 1s cra'");
+    browser.wait("the draft to be restored", &is_restored)?;
+
     // Opening another scenario discards the draft.
     browser.press(&["Escape"])?;
     browser.wait(
@@ -206,37 +264,56 @@ fn draft(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the other scenario to load",
         "return raftworks.state().scenario === 'figure-7'",
     )?;
+
     browser.press(&["e"])?;
+    let has_other_text =
+        format!("return {FIELD}?.value.startsWith('title') && {FIELD}.value.includes('Figure 7')");
     browser
-        .wait(
-            "the other scenario's text",
-            &format!(
-                "return {FIELD}?.value.startsWith('title') && {FIELD}.value.includes('Figure 7')"
-            ),
-        )
+        .wait("the other scenario's text", &has_other_text)
         .map(drop)
 }
 
 fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     edit(browser, "servers 7\n")?;
+
     // Intercept the download before the browser shows a save dialog.
-    browser.run("window.saved = null; HTMLAnchorElement.prototype.click = function () { window.saved = this.download; window.savedHref = this.href; }")?;
+    let intercept = r"
+        window.saved = null;
+        HTMLAnchorElement.prototype.click = function () {
+            window.saved = this.download;
+            window.savedHref = this.href;
+        };";
+    browser.run(intercept)?;
     browser.click("[data-action=save-text]")?;
     browser.wait(
         "the download",
         "return window.saved === 'scenario.raft' && window.savedHref.startsWith('blob:')",
     )?;
+
     // Loading a file replaces the text, unless the file is too large.
     let choose = |text: &str| {
-        browser.run(&format!("const t = new DataTransfer(); t.items.add(new File([{text}], 'a.raft')); const i = document.querySelector('.editor input[type=file]'); i.files = t.files; i.dispatchEvent(new Event('change', {{bubbles: true}}))"))
+        let script = format!(
+            r"
+            const transfer = new DataTransfer();
+            transfer.items.add(new File([{text}], 'a.raft'));
+            const input = document.querySelector('.editor input[type=file]');
+            input.files = transfer.files;
+            input.dispatchEvent(new Event('change', {{ bubbles: true }}));"
+        );
+        browser.run(&script)
     };
     choose("'servers 4\\n'")?;
     browser.wait(
         "the file's contents",
         &format!("return {FIELD}.value === 'servers 4\\n'"),
     )?;
+
     choose("'#'.repeat(70000)")?;
-    browser.wait("the error message", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('70000 bytes')")?;
+    let has_message = r"
+        return document
+            .querySelector('[data-part=scenario-error]')
+            ?.innerText.includes('70000 bytes');";
+    browser.wait("the error message", has_message)?;
     check_eq(
         "the text after a rejected file",
         browser.run(&format!("return {FIELD}.value"))?,
@@ -245,12 +322,26 @@ fn files(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 }
 
 fn export_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("raftworks.pause(); raftworks.seekTime(900000); raftworks.act('crash 2'); raftworks.seekTime(1300000); raftworks.act('partition 1 | rest'); raftworks.seekTime(2000000)")?;
-    let digest = browser.run("return raftworks.digest()")?;
+    let act = r"
+        raftworks.pause();
+        raftworks.seekTime(900000);
+        raftworks.act('crash 2');
+        raftworks.seekTime(1300000);
+        raftworks.act('partition 1 | rest');
+        raftworks.seekTime(2000000);";
+    browser.run(act)?;
+    let digest = browser.digest()?;
+
     browser.press(&["e"])?;
     browser.wait("the editor", &format!("return {FIELD}?.value.length > 0"))?;
     browser.click("[data-action=run-as-text]")?;
-    browser.wait("the actions to appear in the text", &format!("const t = {FIELD}.value; return t.includes('at 900ms crash 2') && t.includes('at 1300ms partition 1 | rest')"))?;
+    let has_actions = format!(
+        r"
+        const text = {FIELD}.value;
+        return text.includes('at 900ms crash 2') && text.includes('at 1300ms partition 1 | rest');"
+    );
+    browser.wait("the actions to appear in the text", &has_actions)?;
+
     browser.run(&format!("{FIELD}.focus()"))?;
     browser.press(&["Ctrl+Enter"])?;
     browser.wait(
@@ -258,5 +349,5 @@ fn export_run(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "return !document.querySelector('dialog').open && raftworks.state().scenario === ''",
     )?;
     browser.run("raftworks.pause(); raftworks.seekTime(2000000)")?;
-    check_eq("digest", browser.run("return raftworks.digest()")?, digest)
+    check_eq("digest", browser.digest()?, digest)
 }

@@ -51,10 +51,12 @@ fn state(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         same("the time", player.currentTime, 1);
         await player.seek(0.5);
         same("the time", player.currentTime, 0.5);
+
         await player.play();
         same("paused", player.paused, false);
         await player.pause();
         same("paused", player.paused, true);
+
         player.currentTime = 0.8;
         same("the time", [player.currentTime, (await player.state()).time_us], [0.8, 800000]);
         same("the duration", String(player.duration), "Infinity");
@@ -64,42 +66,69 @@ fn state(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         contains("the error", await rejection(player.act("crsh 1")), "crsh");
         same("the digest after rejected actions", await player.digest(), digest);
         await player.act("crash 2");
-        same("the servers", (await player.state()).servers.map((server) => server.up), [true, false, true]);"#;
+        same(
+            "the servers",
+            (await player.state()).servers.map((server) => server.up),
+            [true, false, true],
+        );"#;
     script(browser, body).map(drop)
 }
 
 fn solved(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground scenario=challenge-two-leaders></raft-playground>");
+        const [player] = mount(
+            "<raft-playground scenario=challenge-two-leaders></raft-playground>",
+        );
         await player.act("isolate 1");
         await player.act("campaign 2");
         await player.seek(0.5);
-        same("the events", player.events.filter((type) => type === "solved"), ["solved"]);"#;
+        same(
+            "the events",
+            player.events.filter((type) => type === "solved"),
+            ["solved"],
+        );"#;
     script(browser, body).map(drop)
 }
 
 fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground text='servers 3' end=1s speed=2></raft-playground>");
+        const [player] = mount(
+            "<raft-playground text='servers 3' end=1s speed=2></raft-playground>",
+        );
         await player.state();
         same("the events on load", player.events.splice(0), ["ready"]);
+
         await player.seek(0.9);
-        same("the events of a seek", player.events.splice(0), ["timeupdate", "leaderchange", "commit"]);
+        same("the events of a seek", player.events.splice(0), [
+            "timeupdate",
+            "leaderchange",
+            "commit",
+        ]);
+
         await player.seek(0);
         same("the events of a rewind", player.events.splice(0), ["timeupdate", "leaderchange"]);
 
-        const playback = () => player.events.splice(0).filter((type) => /play|pause|ended/.test(type));
+        const playback = () =>
+            player.events.splice(0).filter((type) => /play|pause|ended/.test(type));
         await player.play();
         await until(() => player.events.includes("ended"));
         same("the events up to the end", playback(), ["play", "pause", "ended"]);
-        same("the state", [player.currentTime, player.duration, player.paused, player.ended], [1, 1, true, true]);
+        same(
+            "the state",
+            [player.currentTime, player.duration, player.paused, player.ended],
+            [1, 1, true, true],
+        );
 
         // At this rate, the run cannot end again before the test has looked at it.
         player.playbackRate = 0.001;
         await player.act("crash 1");
         await player.play();
         const again = await player.state();
-        same("playing again", [player.ended, again.time_us < 1e6, again.last_action], [false, true, null]);
+        same(
+            "playing again",
+            [player.ended, again.time_us < 1e6, again.last_action],
+            [false, true, null],
+        );
 
         // Without an end, the loop uses the scenario's `until`.
         Object.assign(player, { text: "servers 3\nuntil 1s", end: null, loop: true });
@@ -123,16 +152,29 @@ fn range(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             at 1500ms say "It ends."'></raft-playground>`);
         same("the first caption", (await player.state()).caption, "It begins.");
         same("the range", [player.currentTime, player.duration], [0.5, 1.5]);
-        for (const [move, time] of [[() => player.seek(9), 1.5], [() => player.seek(0), 0.5],
-                [() => player.step(5000), 1.5], [() => player.step(-5000), 0.5]]) {
+
+        for (const [move, time] of [
+            [() => player.seek(9), 1.5],
+            [() => player.seek(0), 0.5],
+            [() => player.step(5000), 1.5],
+            [() => player.step(-5000), 0.5],
+        ]) {
             await move();
             same(`the time after ${move}`, player.currentTime, time);
         }
 
         const bar = inside(player, "[data-part=bar]");
-        await until(() => bar.getAttribute("aria-valuemin") === "500" && bar.getAttribute("aria-valuemax") === "1500");
+        await until(
+            () =>
+                bar.getAttribute("aria-valuemin") === "500" &&
+                bar.getAttribute("aria-valuemax") === "1500",
+        );
         const box = bar.getBoundingClientRect();
-        const middle = { bubbles: true, clientX: box.left + box.width / 2, clientY: box.bottom - 5 };
+        const middle = {
+            bubbles: true,
+            clientX: box.left + box.width / 2,
+            clientY: box.bottom - 5,
+        };
         bar.setPointerCapture = () => {};
         bar.dispatchEvent(new PointerEvent("pointerdown", middle));
         await until(() => Math.abs(player.currentTime - 1) < 0.01);
@@ -145,19 +187,27 @@ fn range(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn changes(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground><script type=text/raft>servers 3</script></raft-playground>");
+        const [player] = mount(
+            "<raft-playground><script type=text/raft>servers 3</script></raft-playground>",
+        );
         const servers = async () => (await player.state()).servers.length;
         same("the inline scenario", await servers(), 3);
+
         player.firstChild.textContent = "servers 7";
         same("the changed inline scenario", await servers(), 7);
 
         // MkDocs Material's instant navigation replaces every script.
         const frame = frameOf(player);
         player.firstChild.replaceWith(document.createElement("script"));
-        same("the scenario without its script", [await servers(), frameOf(player) === frame], [7, true]);
+        same(
+            "the scenario without its script",
+            [await servers(), frameOf(player) === frame],
+            [7, true],
+        );
 
         player.text = "servers 4";
         same("the text property", [await servers(), player.getAttribute("text")], [4, "servers 4"]);
+
         Object.assign(player, { text: null, src: "/element-test.raft" });
         same("the src property", [await servers(), player.hasAttribute("text")], [6, false]);
 
@@ -181,6 +231,7 @@ fn hostile_size(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         player.height = 'var(--y) ";position:fixed;inset:0}"';
         await player.state();
         same("the position", getComputedStyle(player).position, "relative");
+
         player.width = "calc(200px + 100px)";
         await player.state();
         same("a calculated width", player.offsetWidth, 300);"#;
@@ -189,9 +240,14 @@ fn hostile_size(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn long_replay(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground link='#v=2&text=servers+9&at=2000000' start=3000s><p>Poster</p></raft-playground>");
-        const cancel = await until(() => frameOf(player) && inside(player, "[data-command=cancel-replay]"));
+        const [player] = mount(
+            "<raft-playground link='#v=2&text=servers+9&at=2000000' start=3000s><p>Poster</p></raft-playground>",
+        );
+        const cancel = await until(
+            () => frameOf(player) && inside(player, "[data-command=cancel-replay]"),
+        );
         await until(() => getComputedStyle(frameOf(player)).opacity === "1");
+
         cancel.click();
         same("it stopped midway", (await player.state()).event < 2000000, true);
         await until(() => !inside(player, "[data-part=replaying]"));"#;
@@ -202,8 +258,11 @@ fn back_online(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const realFetch = fetch;
         window.fetch = () => Promise.reject(new TypeError("offline"));
-        const [player] = mount("<raft-playground scenario=leader-crash start=2s></raft-playground>");
+        const [player] = mount(
+            "<raft-playground scenario=leader-crash start=2s></raft-playground>",
+        );
         contains("the error", await rejection(player.state()), "connection");
+
         window.fetch = realFetch;
         dispatchEvent(new Event("online"));
         same("the scenario", (await player.state()).scenario, "leader-crash");
@@ -222,18 +281,28 @@ fn back_online(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn theme(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground scenario=leader-crash start=1.2s></raft-playground>");
-        const shows = (theme, isTransparent) => until(() =>
-            inside(player, "html").dataset.theme === theme
-            && getComputedStyle(frameOf(player)).colorScheme === theme
-            && (getComputedStyle(inside(player, "body")).backgroundColor === "rgba(0, 0, 0, 0)") === isTransparent);
+        const [player] = mount(
+            "<raft-playground scenario=leader-crash start=1.2s></raft-playground>",
+        );
+        const background = () => getComputedStyle(inside(player, "body")).backgroundColor;
+        const shows = (theme, isTransparent) =>
+            until(
+                () =>
+                    inside(player, "html").dataset.theme === theme &&
+                    getComputedStyle(frameOf(player)).colorScheme === theme &&
+                    (background() === "rgba(0, 0, 0, 0)") === isTransparent,
+            );
+
         document.body.style.background = "white";
         await player.seek(2);
         await shows("light", true);
+
         player.theme = "dark";
         await shows("dark", false);
+
         player.theme = "auto";
         await shows("light", true);
+
         document.body.style.background = "rgb(30 33 41)";
         await shows("dark", true);
         same("the time", (await player.state()).time_us, 2e6);"#;
@@ -244,24 +313,39 @@ fn harmless(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const warnings = [];
         console.warn = (message) => warnings.push(message);
-        const [player] = mount("<raft-playground scenario=leader-crash lang=fr theme=blue controls name=a alt=b poster=c data-x=d></raft-playground>");
+        const [player] = mount(
+            "<raft-playground scenario=leader-crash lang=fr theme=blue controls name=a alt=b poster=c data-x=d></raft-playground>",
+        );
         await player.state();
         same("the controls", isShown(inside(player, "[data-command=play]")), true);
-        same("the warnings", warnings.map((warning) => /"(.*?)"/.exec(warning)[1]).sort(), ["alt", "blue", "name", "poster"]);"#;
+        same("the warnings", warnings.map((warning) => /"(.*?)"/.exec(warning)[1]).sort(), [
+            "alt",
+            "blue",
+            "name",
+            "poster",
+        ]);"#;
     script(browser, body).map(drop)
 }
 
 fn poster(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount(`<raft-playground loading=click text='title "My lesson"\nservers 3'></raft-playground>`);
+        const [player] = mount(
+            `<raft-playground loading=click text='title "My lesson"\nservers 3'></raft-playground>`,
+        );
         const button = player.shadowRoot.querySelector("button");
         await until(() => isShown(button));
-        same("the poster", [button.innerText.trim(), isShown(button.querySelector(".cluster"))], ["My lesson", true]);
+        same(
+            "the poster",
+            [button.innerText.trim(), isShown(button.querySelector(".cluster"))],
+            ["My lesson", true],
+        );
+
         // A lazy player would start to load once its intersection observer has fired.
         await new Promise((resolve) => new IntersectionObserver(resolve).observe(player));
         await new Promise(requestAnimationFrame);
         same("the frame before the click", frameOf(player), null);"#;
     script(browser, body)?;
+
     browser.click("raft-playground")?;
     let body = r#"
         const [player] = players();
@@ -277,20 +361,29 @@ fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             then invite crash leader
             then after 20ms say "Who?" bet candidates
             then when election say "This one."`;
-        const crashed = async (player) => (await player.state()).servers.filter((server) => !server.up).length;
-        const visible = (player, selector) => until(() => allInside(player, selector).find(isShown));
+        const crashed = async (player) =>
+            (await player.state()).servers.filter((server) => !server.up).length;
+        const visible = (player, selector) =>
+            until(() => allInside(player, selector).find(isShown));
+
         for (const attributes of ["", "views=sequence"]) {
-            const [player] = mount(`<raft-playground text='${text}' start=1s speed=1 autoplay ${attributes}></raft-playground>`);
+            const [player] = mount(
+                `<raft-playground text='${text}' start=1s speed=1 autoplay ${attributes}></raft-playground>`,
+            );
             await until(() => player.events.includes("pause"));
             same("crashed servers while it waits", await crashed(player), 0);
+
             (await visible(player, "[data-part=invited]")).click();
             await until(async () => (await player.state()).caption === "Who?" && player.paused);
             same("crashed servers after the click", await crashed(player), 1);
+
             (await visible(player, "[data-part=bet]")).click();
             await visible(player, "[data-part=outcome]");
         }
 
-        const [basic] = mount(`<raft-playground text='${text}' start=1s speed=1 autoplay controls=basic></raft-playground>`);
+        const [basic] = mount(
+            `<raft-playground text='${text}' start=1s speed=1 autoplay controls=basic></raft-playground>`,
+        );
         await until(async () => (await basic.state()).caption === "This one.");
         same("pauses with basic controls", basic.events.includes("pause"), false);"#;
     script(browser, body).map(drop)
@@ -298,9 +391,12 @@ fn invitations(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground scenario=figure-7 views='cluster sequence'></raft-playground>");
+        const [player] = mount(
+            "<raft-playground scenario=figure-7 views='cluster sequence'></raft-playground>",
+        );
         document.body.style.maxWidth = "none";
         await player.state();
+
         const isUnclipped = (element) => element.scrollHeight <= element.clientHeight + 1;
         const heights = {};
         for (const width of [740, 360]) {
@@ -310,30 +406,55 @@ fn height(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             await until(() => allInside(player, ".lane-names button").length >= 7);
             await until(() => isUnclipped(inside(player, ".narration-text")));
             await until(() => inside(player, ".views > .stage").offsetHeight >= 345);
-            await until(() => allInside(player, ".lane-names button").every((button) => button.offsetHeight >= 30));
+            await until(() =>
+                allInside(player, ".lane-names button").every(
+                    (button) => button.offsetHeight >= 30,
+                ),
+            );
             heights[width] = player.offsetHeight;
         }
 
         Object.assign(player, { views: "logs", width: 740 });
         await player.state();
-        await until(() => inside(player, ".cluster .server") && player.offsetHeight < heights[740] - 200);
+        await until(
+            () => inside(player, ".cluster .server") && player.offsetHeight < heights[740] - 200,
+        );
+
         player.height = 250;
         await player.state();
-        same("a height set by the author", [player.offsetHeight, frameOf(player).offsetHeight], [250, 250]);"#;
+        same(
+            "a height set by the author",
+            [player.offsetHeight, frameOf(player).offsetHeight],
+            [250, 250],
+        );"#;
     script(browser, body).map(drop)
 }
 
 fn documented(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         const { RaftPlaygroundElement } = await import("/raft-playground/raft-playground.js");
-        const missing = (names, page) => names.filter((name) => !new RegExp(`\`${name}[\`(]`).test(page));
+        const missing = (names, page) =>
+            names.filter((name) => !new RegExp(`\`${name}[\`(]`).test(page));
+
         raftworks.restart(1);
         const link = new URLSearchParams(new URL(raftworks.link()).hash.slice(1));
-        const names = [...Object.keys(raftworks), ...Object.keys(raftworks.state()), ...link.keys()];
+        const names = [
+            ...Object.keys(raftworks),
+            ...Object.keys(raftworks.state()),
+            ...link.keys(),
+        ];
         same("undocumented API names", missing(names, pages[0]), []);
-        const members = Object.getOwnPropertyNames(RaftPlaygroundElement.prototype).filter((name) => !/constructor|Callback/.test(name));
+
+        const members = Object.getOwnPropertyNames(RaftPlaygroundElement.prototype).filter(
+            (name) => !/constructor|Callback/.test(name),
+        );
         same("undocumented members", missing(members, pages[1]), []);
-        same("members without types", members.filter((name) => !new RegExp(` ${name}[:(]`).test(pages[2])), []);"#;
+        same(
+            "members without types",
+            members.filter((name) => !new RegExp(` ${name}[:(]`).test(pages[2])),
+            [],
+        );"#;
+
     let pages = json!([
         include_str!("../../../../docs/javascript-api.md"),
         include_str!("../../../../docs/embed-web-page.md"),
@@ -344,11 +465,16 @@ fn documented(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn react(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const click = (label) => [...document.querySelectorAll("button")].find((button) => button.textContent === label).click();
+        const click = (label) =>
+            [...document.querySelectorAll("button")]
+                .find((button) => button.textContent === label)
+                .click();
         const [first, second] = await until(() => players().length === 2 && players());
         same("the server-rendered player", (await first.state()).servers.length, 3);
+
         click("Crash the leader");
         await until(() => document.querySelector("section p").textContent === "Leader: none");
+
         click("Use five servers");
         await until(() => first.text.includes("5"));
         same("the changed scenario", (await first.state()).servers.length, 5);

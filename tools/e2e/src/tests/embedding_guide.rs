@@ -23,10 +23,15 @@ const PAGES: [(&str, &str); 9] = [
     ("readme/index.html", IMAGE),
 ];
 
-const ELEMENTS: &str = "const players = [...document.querySelectorAll('raft-playground')];
-    return players.length > 0 && customElements.whenDefined('raft-playground')
-        .then(() => Promise.all(players.map(player => player.state())))
-        .then(states => states.every(state => state.servers.length > 1))";
+const ELEMENTS: &str = r"
+    const players = [...document.querySelectorAll('raft-playground')];
+    return (
+        players.length > 0 &&
+        customElements
+            .whenDefined('raft-playground')
+            .then(() => Promise.all(players.map((player) => player.state())))
+            .then((states) => states.every((state) => state.servers.length > 1))
+    );";
 const FRAME: &str =
     "return document.querySelector('iframe').contentWindow.raftworks?.state().servers.length > 1";
 const IMAGE: &str = "return document.querySelector('img').naturalWidth > 0";

@@ -82,7 +82,8 @@ struct Job {
     /// An action that is performed before the job starts.
     given: Option<&'static str>,
     steps: &'static [Step],
-    /// JavaScript condition on the run's `state` and its initial `leader` and `follower`.
+    /// JavaScript condition on the run's `state` and its initial `leader` and `follower`. Declarations
+    /// may precede it, the last of which must end in a semicolon and a space.
     result: &'static str,
 }
 
@@ -99,14 +100,16 @@ const JOBS: &[Job] = {
             max_clicks: 2,
             given: None,
             steps: &[Leader, Command("Crash", "c"), Wait],
-            result: "!leader.up && state.servers.some(server => server.up && server.role === 'leader')",
+            result: "!leader.up \
+                && state.servers.some(server => server.up && server.role === 'leader')",
         },
         Job {
             name: "write to a chosen server",
             max_clicks: 2,
             given: None,
             steps: &[Follower, Command("Write here", "w"), Wait],
-            result: "state.last_action === `submit write x=4 to ${follower.id}` && follower.state.x === '4'",
+            result: "state.last_action === `submit write x=4 to ${follower.id}` \
+                && follower.state.x === '4'",
         },
         Job {
             name: "partition the leader with one follower",
@@ -118,7 +121,8 @@ const JOBS: &[Job] = {
                 Follower,
                 Command("cut-sides", "Enter"),
             ],
-            result: "const side = id => id === leader.id || id === follower.id; state.cut.length === 12 && state.cut.every(([a, b]) => side(a) !== side(b))",
+            result: "const side = id => id === leader.id || id === follower.id; \
+                state.cut.length === 12 && state.cut.every(([a, b]) => side(a) !== side(b))",
         },
         Job {
             name: "switch PreVote on",
@@ -136,14 +140,18 @@ const JOBS: &[Job] = {
             max_clicks: 2,
             given: None,
             steps: &[OnPhone("more-tools"), Command("add-server", "a"), Wait],
-            result: "state.servers.length === 6 && state.servers.every(server => server.configuration.voters.length === 6)",
+            result: "state.servers.length === 6 \
+                && state.servers.every(server => server.configuration.voters.length === 6)",
         },
         Job {
             name: "see nextIndex and matchIndex",
             max_clicks: 1,
             given: None,
             steps: &[OnPhone("more-tools"), Panel("values")],
-            result: "const row = document.querySelector('[data-part=indexes] table')?.tBodies[0].rows[follower.id - 1]; row?.checkVisibility() && [...row.querySelectorAll('td')].map(cell => cell.innerText).join() === '4,4,4,5'",
+            result: "const table = document.querySelector('[data-part=indexes] table'); \
+                const row = table?.tBodies[0].rows[follower.id - 1]; \
+                row?.checkVisibility() \
+                && [...row.querySelectorAll('td')].map(cell => cell.innerText).join() === '4,4,4,5'",
         },
         Job {
             name: "force a snapshot onto an isolated follower",
@@ -187,22 +195,24 @@ const JOBS: &[Job] = {
             max_clicks: 2,
             given: None,
             steps: &[Follower, Command("Remove", ""), Wait],
-            result: "leader.configuration.voters.length === 4 && !leader.configuration.voters.includes(follower.id)",
+            result: "leader.configuration.voters.length === 4 \
+                && !leader.configuration.voters.includes(follower.id)",
         },
         Job {
             name: "undo",
             max_clicks: 1,
             given: Some("crash 1"),
             steps: &[Command("undo", "u")],
-            result: "leader.up && !state.last_action && document.querySelector('[data-command=redo]')?.title.includes(`Crash: S${leader.id}`)",
+            result: "leader.up \
+                && !state.last_action \
+                && document.querySelector('[data-command=redo]')?.title.includes(`Crash: S${leader.id}`)",
         },
     ]
 };
 
 fn do_all(browser: &Browser<'_>, server: &TestServer, input: Input) -> TestResult {
     for job in JOBS {
-        browser.navigate("about:blank")?;
-        browser.navigate(&server.url(EXPLORE))?;
+        browser.load(&server.url(EXPLORE))?;
         browser.wait_ready()?;
         do_job(browser, job, input).map_err(|error| error.context(job.name))?;
     }
@@ -219,6 +229,7 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
     if let Some(action) = job.given {
         browser.run(&format!("raftworks.act('{action}')"))?;
     }
+
     let mut clicks = 0;
     for step in job.steps {
         wait_for_panels(browser)?;
@@ -242,14 +253,22 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
         }
         clicks += 1;
     }
-    let max_clicks = job.max_clicks + if input == Input::Touch { EXTRA_TAPS } else { 0 };
+
+    let extra_taps = if input == Input::Touch { EXTRA_TAPS } else { 0 };
+    let max_clicks = job.max_clicks + extra_taps;
     check(
         &format!("{clicks} clicks are at most {max_clicks}"),
         clicks <= max_clicks,
     )?;
+
     let (setup, result) = job.result.rsplit_once("; ").unwrap_or(("", job.result));
     let script = format!(
-        "const state = raftworks.state(), leader = state.servers[{leader} - 1], follower = state.servers[{follower} - 1]; {setup}; return {result}"
+        r"
+        const state = raftworks.state();
+        const leader = state.servers[{leader} - 1];
+        const follower = state.servers[{follower} - 1];
+        {setup};
+        return {result};"
     );
     browser.wait(result, &script)?;
     check_eq("violations", &browser.state()?["violations"], &json!([]))
@@ -259,6 +278,7 @@ fn do_job(browser: &Browser<'_>, job: &Job, input: Input) -> TestResult {
 fn wait_for_panels(browser: &Browser<'_>) -> TestResult {
     let is_loaded = "return !!document.querySelector('.column-foot, .open-panel')";
     browser.wait("the panels", is_loaded)?;
+
     // During playback the views take turns to update, but pausing updates them all.
     let was_playing = browser.state()?["playing"] == true;
     if was_playing {
@@ -282,12 +302,14 @@ fn command(name: &str) -> String {
 
 fn press(browser: &Browser<'_>, button: &str, key: &str, input: Input) -> TestResult {
     const MAX_TAB_STOPS: usize = 80;
+
     if input != Input::Keyboard {
         return browser.click(button);
     }
     if !key.is_empty() {
         return browser.press(&[key]);
     }
+
     let has_focus = format!("return document.activeElement.matches({button:?})");
     for _ in 0..MAX_TAB_STOPS {
         browser.press(&["Tab"])?;
@@ -299,15 +321,26 @@ fn press(browser: &Browser<'_>, button: &str, key: &str, input: Input) -> TestRe
 }
 
 /// Script that returns what the user can change about the cluster.
-const CLUSTER: &str = "const s = raftworks.state(); return [s.servers, s.cut, s.last_action, s.caption, s.clients.length]";
+const CLUSTER: &str = r"
+    const state = raftworks.state();
+    return [state.servers, state.cut, state.last_action, state.caption, state.clients.length];";
 
 fn untouched(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-nav=explore]")?;
-    let is_healthy = "const { servers } = raftworks.state(); return !!document.querySelector('.toolbar') && servers.length === 5 && servers.every(server => server.up && server.commit_index === 4)";
+    let is_healthy = r"
+        const { servers } = raftworks.state();
+        return (
+            !!document.querySelector('.toolbar') &&
+            servers.length === 5 &&
+            servers.every((server) => server.up && server.commit_index === 4)
+        );";
     browser.wait("a healthy cluster of five", is_healthy)?;
     let before = browser.run(CLUSTER)?;
+
     browser.run("raftworks.speed(100)")?;
-    let has_played = "const s = raftworks.state(); return s.playing && s.time_us > 30000000";
+    let has_played = r"
+        const state = raftworks.state();
+        return state.playing && state.time_us > 30000000;";
     browser.wait("half a simulated minute to pass", has_played)?;
     check_eq("the cluster", browser.run(CLUSTER)?, before)
 }
@@ -320,9 +353,11 @@ fn switch_tab(browser: &Browser<'_>, tab: &str) -> TestResult {
 
 fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.act('crash 2'); raftworks.speed(0.2)")?;
-    let state =
-        "const s = raftworks.state(); return [raftworks.digest(), s.time_us, s.speed, s.playing]";
+    let state = r"
+        const state = raftworks.state();
+        return [raftworks.digest(), state.time_us, state.speed, state.playing];";
     let before = browser.run(state)?;
+
     for tab in ["learn", "break-it", "labs"] {
         switch_tab(browser, tab)?;
         check_eq(
@@ -330,6 +365,7 @@ fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             &browser.state()?["last_action"],
             &Value::Null,
         )?;
+
         browser.run("raftworks.act('crash 1'); raftworks.speed(0.01); raftworks.play()")?;
         switch_tab(browser, "explore")?;
         check_eq(
@@ -338,17 +374,22 @@ fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             before.clone(),
         )?;
     }
+
     switch_tab(browser, "break-it")?;
     browser.wait("the URL", "return location.hash.includes('tab=break-it')")?;
+
     // The page may update its URL after the reload has started.
-    browser.run(
-        "addEventListener('pagehide', () => history.replaceState(null, '', '#tab=break-it'), true);
-         raftworks.pause(); window.isOld = true; location.reload()",
-    )?;
+    let reload = r"
+        addEventListener('pagehide', () => history.replaceState(null, '', '#tab=break-it'), true);
+        raftworks.pause();
+        window.isOld = true;
+        location.reload();";
+    browser.run(reload)?;
     browser.wait(
         "the page to reload",
         "return !window.isOld && !!window.raftworks",
     )?;
+
     switch_tab(browser, "explore")?;
     check_eq(
         "the digest after a reload",
@@ -359,12 +400,16 @@ fn other_tabs(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     super::reachability::run_command(browser, "crash 3")?;
-    let resumed = "const s = raftworks.state(); return s.playing && !s.servers[2].up";
+    let resumed = r"
+        const state = raftworks.state();
+        return state.playing && !state.servers[2].up;";
     browser.wait("playback to resume", resumed).map(drop)
 }
 
 /// Script that defines `box(selector)` and `isInside(inner, outer)`.
-const GEOMETRY: &str = "const box = selector => document.querySelector(selector).getBoundingClientRect(), isInside = (a, b) => a.top >= b.top - 1 && a.bottom <= b.bottom + 1;";
+const GEOMETRY: &str = r"
+    const box = (selector) => document.querySelector(selector).getBoundingClientRect();
+    const isInside = (a, b) => a.top >= b.top - 1 && a.bottom <= b.bottom + 1;";
 
 fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let holds = |what: &str, condition: &str| {
@@ -372,10 +417,18 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             .wait(what, &format!("{GEOMETRY} return {condition}"))
             .map(drop)
     };
+
     wait_for_panels(browser)?;
     let links_top = format!("{GEOMETRY} return Math.round(box('.panel-links').top)");
     let top = browser.run(&links_top)?;
-    browser.run("raftworks.act('crash follower'); raftworks.act('write x=4'); raftworks.pause(); while (!raftworks.state().servers.some(server => server.log.length === 5)) raftworks.step(1)")?;
+
+    let step_into_a_write = r"
+        raftworks.act('crash follower');
+        raftworks.act('write x=4');
+        raftworks.pause();
+        while (!raftworks.state().servers.some((server) => server.log.length === 5))
+            raftworks.step(1);";
+    browser.run(step_into_a_write)?;
     browser.wait_for_render()?;
     browser.press(&["m"])?;
     holds(
@@ -386,18 +439,25 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-command=close-panel]")?;
     browser.click("[data-tab=events]")?;
     browser.click("[data-part=why] > button")?;
-    holds(
-        "six events beside the causes of one",
-        "!!document.querySelector('.answer li') && [...document.querySelectorAll('.event-row')].filter(row => isInside(row.getBoundingClientRect(), box('.rows'))).length >= 6 && isInside(box('.rows'), box('.open-panel'))",
-    )?;
+    let has_room = r"!!document.querySelector('.answer li')
+        && [...document.querySelectorAll('.event-row')]
+            .filter((row) => isInside(row.getBoundingClientRect(), box('.rows'))).length >= 6
+        && isInside(box('.rows'), box('.open-panel'))";
+    holds("six events beside the causes of one", has_room)?;
 
     browser.click("[data-command=close-panel]")?;
-    browser.run("raftworks.act('crash 1'); raftworks.act('crash 1'); raftworks.act('crash all'); raftworks.play()")?;
+    let crash_all = r"
+        raftworks.act('crash 1');
+        raftworks.act('crash 1');
+        raftworks.act('crash all');
+        raftworks.play();";
+    browser.run(crash_all)?;
     holds(
         "a suggested repair",
         "!!document.querySelector('[data-command=restart]:not([aria-disabled])')",
     )?;
     check_eq("the top of the links", browser.run(&links_top)?, top)?;
+
     browser.click("[data-command=partition]")?;
     holds(
         "the partition bar below the cluster",
@@ -407,10 +467,24 @@ fn column(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn long_caption(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
-    browser.run("raftworks.act('partition 1 2 | rest'); raftworks.act('write x=4 to 1'); raftworks.act('abandon'); raftworks.act('write x=5 to 1'); raftworks.act('crash 2'); raftworks.seekTime(3000001)")?;
-    let is_long = "return document.querySelector('.sentence').innerText.includes('S2 is down. S1 and S2 are partitioned')";
+    let act = r"
+        raftworks.act('partition 1 2 | rest');
+        raftworks.act('write x=4 to 1');
+        raftworks.act('abandon');
+        raftworks.act('write x=5 to 1');
+        raftworks.act('crash 2');
+        raftworks.seekTime(3000001);";
+    browser.run(act)?;
+
+    let is_long = r"
+        return document
+            .querySelector('.sentence')
+            .innerText.includes('S2 is down. S1 and S2 are partitioned');";
     browser.wait("a long caption", is_long)?;
-    let is_whole = "const text = document.querySelector('.narration-text'); return text.scrollHeight <= text.clientHeight + 1";
+
+    let is_whole = r"
+        const text = document.querySelector('.narration-text');
+        return text.scrollHeight <= text.clientHeight + 1;";
     check_eq(
         "the whole caption is visible",
         browser.run(is_whole)?,
@@ -428,9 +502,10 @@ fn tab_stops(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         focused,
         json!("server-1"),
     )?;
-    let first = browser.run(
-        "return document.querySelector('main :is(button, summary, [tabindex=\"0\"])').dataset.key",
-    )?;
+
+    let first_stop =
+        "return document.querySelector('main :is(button, summary, [tabindex=\"0\"])').dataset.key";
+    let first = browser.run(first_stop)?;
     check_eq(
         "the first tab stop below the header",
         first,
@@ -441,8 +516,17 @@ fn tab_stops(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn next_change(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_panels(browser)?;
     browser.run("raftworks.pause(); raftworks.act('write x=4 to leader')")?;
+
     browser.click("[data-command=next-change]")?;
-    let is_appended = "const s = raftworks.state(); return !s.playing && s.servers.filter(server => server.log.length === 5).map(server => server.role).join() === 'leader'";
+    let is_appended = r"
+        const state = raftworks.state();
+        return (
+            !state.playing &&
+            state.servers
+                .filter((server) => server.log.length === 5)
+                .map((server) => server.role)
+                .join() === 'leader'
+        );";
     browser
         .wait("only the leader to have the entry", is_appended)
         .map(drop)
@@ -450,17 +534,29 @@ fn next_change(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn dropped_scenario(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let drop_file = |text: &str| {
-        browser.run(&format!(
-            "const dataTransfer = new DataTransfer(); dataTransfer.items.add(new File([{}], 'mine.raft'));
-             document.body.dispatchEvent(new DragEvent('drop', {{ dataTransfer, bubbles: true, cancelable: true }}))",
+        let script = format!(
+            r"
+            const dataTransfer = new DataTransfer();
+            dataTransfer.items.add(new File([{}], 'mine.raft'));
+            document.body.dispatchEvent(
+                new DragEvent('drop', {{ dataTransfer, bubbles: true, cancelable: true }}),
+            );",
             json!(text)
-        ))
+        );
+        browser.run(&script)
     };
+
     drop_file("servers 7\n")?;
-    let is_open = "return !!document.querySelector('.player.explore') && raftworks.state().servers.length === 7";
+    let is_open = r"
+        return (
+            !!document.querySelector('.player.explore') && raftworks.state().servers.length === 7
+        );";
     browser.wait("the scenario", is_open)?;
+
     drop_file("servers 3\nat 1s crsh 2\n")?;
-    let error = "const text = document.querySelector('[data-part=notice]')?.innerText; return !!text?.includes('mine.raft') && text.includes('line 2')";
+    let error = r"
+        const text = document.querySelector('[data-part=notice]')?.innerText;
+        return !!text?.includes('mine.raft') && text.includes('line 2');";
     browser.wait("the error with its position", error)?;
     check_eq(
         "the scenario is still open",

@@ -51,11 +51,16 @@ pub(super) const TESTS: &[BrowserTest] = &[
 ];
 
 /// Returns the box of the first lane that is displayed.
-const FIRST_LANE: &str = "const box = [...document.querySelectorAll('.lane > *')].map(lane => lane.getBoundingClientRect()).find(box => box.width); return [box.x, box.y, box.width, box.height].map(Math.round)";
+const FIRST_LANE: &str = r"
+    const box = [...document.querySelectorAll('.lane > *')]
+        .map((lane) => lane.getBoundingClientRect())
+        .find((box) => box.width);
+    return [box.x, box.y, box.width, box.height].map(Math.round);";
 
 fn failover(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let top = "return document.querySelector('.first-steps').getBoundingClientRect().top";
     let before = browser.run(top)?;
+
     browser.click("[data-command=crash-leader]")?;
     wait_for_text(browser, ".headline", "You crashed the leader.")?;
     wait_for_text(
@@ -63,7 +68,9 @@ fn failover(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         ".headline",
         "Another took over. No write was lost.",
     )?;
-    let has_paused = "return !raftworks.state().playing && !!document.querySelector('[data-command=crash-again]')";
+
+    let has_paused = r"
+        return !raftworks.state().playing && !!document.querySelector('[data-command=crash-again]');";
     browser.wait("playback to pause after the new write", has_paused)?;
     let values = browser
         .run("return raftworks.state().servers.map(server => server.up && server.state.x)")?;
@@ -72,6 +79,7 @@ fn failover(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     browser.click("[data-command=crash-again]")?;
     wait_for_text(browser, ".headline", "Two of three are down.")?;
+
     browser.click("[data-command=start-over]")?;
     wait_for_text(browser, ".headline", "Raft keeps servers in agreement")
 }
@@ -93,6 +101,7 @@ fn early_click(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.run(FIRST_LANE)?,
         placeholder,
     )?;
+
     // Discard the errors for the blocked module.
     browser.take_console_errors().map(drop)
 }
@@ -118,11 +127,9 @@ fn early_taps(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         ("[src='one-server.raft']", "button", "gets no response"),
         ("[src='election.raft']", ".narrow .follower", "S2 is down"),
     ];
-    let show = |figure| {
-        format!(
-            "const figure = document.querySelector({}); figure.scrollIntoView();",
-            json!(figure)
-        )
+    let show = |figure: &str| {
+        let selector = json!(figure);
+        format!("const figure = document.querySelector({selector}); figure.scrollIntoView();")
     };
 
     block(browser, &["*/embed.html"])?;
@@ -131,19 +138,19 @@ fn early_taps(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         browser.run(&show(figure))?;
         browser.click(&format!("{figure} {control}"))?;
     }
+
     block(browser, &[])?;
     browser.run("dispatchEvent(new Event('online'))")?;
 
     for (figure, _, text) in TAPS {
         let shown = "figure.shadowRoot?.querySelector('iframe')?.contentDocument.body ?? figure";
-        browser.wait(
-            text,
-            &format!(
-                "{} return ({shown}).textContent.includes('{text}')",
-                show(figure)
-            ),
-        )?;
+        let has_text = format!(
+            "{} return ({shown}).textContent.includes('{text}')",
+            show(figure)
+        );
+        browser.wait(text, &has_text)?;
     }
+
     // Discard the errors for the blocked player.
     browser.take_console_errors().map(drop)
 }
@@ -158,10 +165,20 @@ fn short_addresses(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         ("challenge/figure-8/", "[data-part=moves]", "0 moves"),
         ("rule/one-vote/", "[data-part=where]", "Raft without"),
     ] {
-        let tags = browser.run(&format!(
-            "return fetch('{path}').then(response => response.text()).then(html => ['title', 'description', 'image'].filter(name => html.includes(`og:${{name}}\" content=\"`)).length)"
-        ))?;
+        let count_tags = format!(
+            r#"
+            return fetch('{path}')
+                .then((response) => response.text())
+                .then(
+                    (html) =>
+                        ['title', 'description', 'image'].filter((name) =>
+                            html.includes(`og:${{name}}" content="`),
+                        ).length,
+                );"#
+        );
+        let tags = browser.run(&count_tags)?;
         check_eq(&format!("the Open Graph tags of {path}"), tags, json!(3))?;
+
         browser.navigate(&server.url(path))?;
         wait_for_text(browser, selector, text)?;
     }
@@ -169,14 +186,20 @@ fn short_addresses(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 }
 
 fn links(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    const LOCAL_LINKS: &str = "return [...document.links]
-        .filter(link => link.origin === location.origin && !link.getAttribute('href').startsWith('#'))
-        .map(link => link.href)";
+    const LOCAL_LINKS: &str = r"
+        return [...document.links]
+            .filter(
+                (link) =>
+                    link.origin === location.origin && !link.getAttribute('href').startsWith('#'),
+            )
+            .map((link) => link.href);";
     // Any link other than to a static page must end in a running playground.
-    const HAS_OPENED: &str = "return /book|ten-minutes|questions|learn.$/.test(location.pathname)
-        ? !!document.querySelector('h1')
-        : !!window.raftworks && !!document.querySelector('.cluster [data-key^=server]')
-          && !document.querySelector('.refused')";
+    const HAS_OPENED: &str = r"
+        return /book|ten-minutes|questions|learn.$/.test(location.pathname)
+            ? !!document.querySelector('h1')
+            : !!window.raftworks &&
+                  !!document.querySelector('.cluster [data-key^=server]') &&
+                  !document.querySelector('.refused');";
 
     let on_first_screen = browser.run(LOCAL_LINKS)?;
     browser.navigate(&server.url("raft-in-ten-minutes/"))?;

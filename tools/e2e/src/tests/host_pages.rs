@@ -66,7 +66,9 @@ pub(super) const TESTS: &[BrowserTest] = &[
 /// Replaces the page's body with the given HTML.
 fn set_body(browser: &Browser<'_>, elements: &str) -> TestResult {
     let script = format!(
-        "window.all = () => [...document.querySelectorAll('raft-playground')]; document.body.innerHTML = {}",
+        r"
+        window.all = () => [...document.querySelectorAll('raft-playground')];
+        document.body.innerHTML = {};",
         json!(elements)
     );
     browser.run(&script).map(drop)
@@ -79,11 +81,20 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     let servers = browser.run("return all()[0].state().then(state => state.servers.length)")?;
     check_eq("servers", servers, 5.into())?;
+
     browser.switch_to_player_frame("raft-playground")?;
-    browser.wait("the styled logs", "const cell = document.querySelector('.cluster .cell.t2'); return !!cell && getComputedStyle(cell).fill !== 'rgb(0, 0, 0)'")?;
+    let is_styled = r"
+        const cell = document.querySelector('.cluster .cell.t2');
+        return !!cell && getComputedStyle(cell).fill !== 'rgb(0, 0, 0)';";
+    browser.wait("the styled logs", is_styled)?;
     let seen = "return document.querySelectorAll('.server').length";
     check_eq("servers in the one picture", browser.run(seen)?, json!(5))?;
-    browser.run("document.querySelector('.cluster .server').dispatchEvent(new KeyboardEvent('keydown', {key: 'Enter', bubbles: true}))")?;
+
+    let press_enter = r"
+        document
+            .querySelector('.cluster .server')
+            .dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }));";
+    browser.run(press_enter)?;
     browser.wait(
         "a selected server",
         "return !!document.querySelector('.server.chosen')",
@@ -91,11 +102,13 @@ fn views(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let action_menus =
         browser.run("return document.querySelectorAll('[data-part=verbs]').length")?;
     check_eq("action menus with basic controls", action_menus, 0.into())?;
+
     browser.switch_to_frame(None)?;
     browser.run(
         "all()[0].setAttribute('controls', 'none'); all()[0].setAttribute('views', 'sequence')",
     )?;
     browser.run("return all()[0].state()")?;
+
     browser.switch_to_player_frame("raft-playground")?;
     browser.wait(
         "the sequence diagram",
@@ -113,15 +126,19 @@ fn exclusive_playback(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
     let paused =
         |states: &str| format!("return String(all().map(player => player.paused)) === '{states}'");
+
     browser.run("return all()[0].play()")?;
     browser.wait("the first player to play", &paused("false,true"))?;
+
     browser.run("return all()[1].play()")?;
     browser.wait(
         "the second player to play and the first to pause",
         &paused("true,false"),
     )?;
+
     browser.run("return all()[1].pause()")?;
     browser.wait("both players to pause", &paused("true,true"))?;
+
     browser.run("all().forEach(player => player.setAttribute('together', ''))")?;
     browser.run("return Promise.all(all().map(player => player.play()))")?;
     browser.wait("both players to play", &paused("false,false"))?;
@@ -132,24 +149,39 @@ fn lazy_loading(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let one = "<raft-playground scenario=leader-crash autoplay><img src=icon.svg alt=''></raft-playground>";
     let gap = "<div class=host-gap></div>".repeat(10);
     set_body(browser, &(gap + &one.repeat(6)))?;
+
     // Insert the players again, so that the measurement covers their whole life.
-    browser.run("window.insertedAt = performance.now(); all().forEach(player => player.replaceWith(player.cloneNode(true)))")?;
+    let reinsert = r"
+        window.insertedAt = performance.now();
+        all().forEach((player) => player.replaceWith(player.cloneNode(true)));";
+    browser.run(reinsert)?;
     check_eq(
         "animation frame requests",
         browser.frame_requests()?,
         json!(0),
     )?;
-    let downloads = "return performance.getEntriesByType('resource').filter(entry => entry.startTime > insertedAt && /wasm|embed/.test(entry.name)).length";
+
+    let downloads = r"
+        return performance
+            .getEntriesByType('resource')
+            .filter((entry) => entry.startTime > insertedAt && /wasm|embed/.test(entry.name))
+            .length;";
     check_eq("player downloads", browser.run(downloads)?, json!(0))?;
-    let size = "return fetch('raft-playground.js').then(response => response.text()).then(text => text.length)";
-    let size = browser.run(size)?.as_u64().unwrap_or(u64::MAX);
+
+    let script_size = r"
+        return fetch('raft-playground.js')
+            .then((response) => response.text())
+            .then((text) => text.length);";
+    let size = browser.run(script_size)?.as_u64().unwrap_or(u64::MAX);
     check("the script is small", size < 60_000)
 }
 
 fn packaged_figure(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
         for (const name of ["election", "two-leaders"]) {
-            const [player] = mount(`<raft-playground src=figures/${name}.raft controls=button></raft-playground>`);
+            const [player] = mount(
+                `<raft-playground src=figures/${name}.raft controls=button></raft-playground>`,
+            );
             await player.press();
         }"#;
     script(browser, body).map(drop)
@@ -157,10 +189,15 @@ fn packaged_figure(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn slides(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const slide = "<section><raft-playground text='servers 3' autoplay height=200></raft-playground></section>";
+        const slide =
+            "<section><raft-playground text='servers 3' autoplay height=200></raft-playground></section>";
         const [first, second] = mount(slide.repeat(2));
         await Promise.all([first.play(), second.play()]);
-        for (const [shown, faded] of [[first, second], [second, first]]) {
+
+        for (const [shown, faded] of [
+            [first, second],
+            [second, first],
+        ]) {
             shown.parentElement.style.opacity = 1;
             faded.parentElement.style.opacity = 0;
             await until(() => !shown.paused && faded.paused);
@@ -171,31 +208,65 @@ fn slides(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// Applies the element's print rules to the screen, where they can be inspected.
 fn printed_title(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        const [player] = mount("<raft-playground scenario=leader-crash loading=click></raft-playground>");
+        const [player] = mount(
+            "<raft-playground scenario=leader-crash loading=click></raft-playground>",
+        );
         const rules = [...player.shadowRoot.adoptedStyleSheets[0].cssRules];
         rules.find((rule) => rule.conditionText === "print").media.mediaText = "all";
-        const box = await until(() => player.shadowRoot.querySelector("[data-title='Leader crash']"));
-        contains("the printed text", getComputedStyle(box, "::before").content, "Interactive figure");
+
+        const box = await until(() =>
+            player.shadowRoot.querySelector("[data-title='Leader crash']"),
+        );
+        contains(
+            "the printed text",
+            getComputedStyle(box, "::before").content,
+            "Interactive figure",
+        );
         same("no blank space", player.offsetHeight < 100, true);"#;
     script(browser, body).map(drop)
 }
 
 fn blocking_headers(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let body = r#"
-        for (const [host, header] of [["frames-denied", "X-Frame-Options"], ["trusted-types", "require-trusted-types-for"]]) {
-            const [player] = mount(`<raft-playground player=/${host}/ scenario=leader-crash></raft-playground>`);
+        for (const [host, header] of [
+            ["frames-denied", "X-Frame-Options"],
+            ["trusted-types", "require-trusted-types-for"],
+        ]) {
+            const [player] = mount(
+                `<raft-playground player=/${host}/ scenario=leader-crash></raft-playground>`,
+            );
             contains("the error", await rejection(player.state()), header);
         }"#;
     script(browser, body)?;
     browser.take_console_errors().map(drop)
 }
 
-const PLAYER_IS_RUNNING: &str = "const player = document.querySelector('#own'); return !!player && customElements.whenDefined('raft-playground').then(() => player.state()).then(state => state.servers.length === 3)";
+const PLAYER_IS_RUNNING: &str = r"
+    const player = document.querySelector('#own');
+    return (
+        !!player &&
+        customElements
+            .whenDefined('raft-playground')
+            .then(() => player.state())
+            .then((state) => state.servers.length === 3)
+    );";
 
 /// Loads the host page again in an iframe and waits for its player. `sandbox` is a script that may
 /// configure the iframe.
 fn load_in_iframe(browser: &Browser<'_>, sandbox: &str) -> TestResult {
-    browser.run(&format!("const frame = document.createElement('iframe'); frame.id = 'frame'; {sandbox} frame.src = 'host.html'; document.body.prepend(frame); return new Promise(done => {{ frame.onload = done; }})"))?;
+    let add_frame = format!(
+        r"
+        const frame = document.createElement('iframe');
+        frame.id = 'frame';
+        {sandbox}
+        frame.src = 'host.html';
+        document.body.prepend(frame);
+        return new Promise((done) => {{
+            frame.onload = done;
+        }});"
+    );
+    browser.run(&add_frame)?;
+
     browser.switch_to_frame(Some("#frame"))?;
     browser.wait("a player in a frame", PLAYER_IS_RUNNING)?;
     browser.switch_to_frame(None)
@@ -208,14 +279,31 @@ fn sandboxed(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// The player works on a cross-origin isolated page and in an iframe of it. Loading a second copy
 /// of the script has no effect.
 fn cross_origin_isolated(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("const script = document.createElement('script'); script.type = 'module'; script.src = 'raft-playground.js?other'; document.head.append(script); return new Promise(done => { script.onload = done; })")?;
+    let add_second_copy = r"
+        const script = document.createElement('script');
+        script.type = 'module';
+        script.src = 'raft-playground.js?other';
+        document.head.append(script);
+        return new Promise((done) => {
+            script.onload = done;
+        });";
+    browser.run(add_second_copy)?;
     browser.wait("a player", PLAYER_IS_RUNNING)?;
+
     load_in_iframe(browser, "")?;
-    let gone = "const player = document.querySelector('#own'); player.remove(); return player.state().then(() => '', error => error.message)";
-    let gone = browser.run(gone)?;
+
+    let remove_and_call = r"
+        const player = document.querySelector('#own');
+        player.remove();
+        return player.state().then(
+            () => '',
+            (error) => error.message,
+        );";
+    let rejection = browser.run(remove_and_call)?;
     check(
         "calls to a removed player are rejected",
-        gone.as_str()
+        rejection
+            .as_str()
             .is_some_and(|message| message.contains("not in the page")),
     )
 }

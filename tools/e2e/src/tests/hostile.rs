@@ -18,6 +18,9 @@ use crate::server::TestServer;
 
 const PLAYGROUND: &str = "unprotected/index.html#tab=explore";
 
+const MAX_LABEL_CHARS: usize = 16;
+const MAX_VALUE_BYTES: usize = 64;
+
 pub(super) const TESTS: &[BrowserTest] = &[
     chromium_only(test(
         "hostile_links_cannot_inject_markup",
@@ -43,81 +46,104 @@ pub(super) const TESTS: &[BrowserTest] = &[
 
 /// Defines `injected(root)`, which describes any markup that a payload has created, and
 /// `until(condition)`, which waits.
-const HELPERS: &str = "
-    const injected = (root) => top.pwned ? 'a script ran' : root.querySelector(
-        'img[src=x], [onerror], [onload], [onfocus], [href^=javascript], [src*=\"//pwned\"]:not([src^=data])'
-    )?.outerHTML ?? [...root.querySelectorAll('script, style')].find(element => element.textContent.includes('pwned'))?.outerHTML ?? null;
-    const frame = () => new Promise(requestAnimationFrame);
-    const until = async (condition) => {
-        const deadline = performance.now() + 20000;
-        while (!condition()) {
-            if (performance.now() > deadline) throw new Error(`timed out: ${condition}`);
-            await frame();
-        }
-    };
-    const $ = (selector) => document.querySelector(selector);";
+const HELPERS: &str = include_str!("../scripts/hostile.js");
 
 /// Runs `script` as the body of an async function that can use [`HELPERS`], and fails if it
 /// returns anything or leaves injected markup in the page.
 fn assert_clean(browser: &Browser<'_>, what: &str, script: &str, arguments: &Value) -> TestResult {
     let script = format!(
-        "{HELPERS} return (async () => {{ {script} }})().then(found => found ?? injected(document), String)"
+        r"{HELPERS}
+        return (async () => {{ {script} }})().then((found) => found ?? injected(document), String);"
     );
     check_eq(what, browser.run_with(&script, arguments)?, Value::Null)
 }
 
-/// Returns each hostile string with a scenario that contains it wherever text is allowed.
-fn cases() -> TestResult<Vec<(String, String)>> {
+/// A hostile string, and a scenario that contains it wherever text is allowed.
+struct Case {
+    text: String,
+    scenario: String,
+}
+
+impl Case {
+    fn new(text: String) -> Case {
+        let label: String = text.chars().take(MAX_LABEL_CHARS).collect();
+        let mut value = text.clone();
+        while value.len() > MAX_VALUE_BYTES {
+            value.pop();
+        }
+
+        let scenario = include_str!("../../../../crates/view/tests/hostile.raft")
+            .replace("$TEXT", &quote(&text))
+            .replace("$VALUE", &quote(&value))
+            .replace("$LABEL", &quote(&label))
+            .replace("$COMMENT", &text.replace(['\n', '\r'], " "));
+        Case { text, scenario }
+    }
+}
+
+/// Returns a case for each hostile string.
+fn cases() -> TestResult<Vec<Case>> {
     let strings: Vec<String> =
         serde_json::from_str(include_str!("../../../../crates/view/tests/hostile.json"))
             .map_err(|error| error.to_string())?;
-    let quoted = |text: &str| {
-        let text = text.replace('\\', "\\\\").replace('"', "\\\"");
-        format!("\"{}\"", text.replace('\n', "\\n").replace('\r', "\\r"))
-    };
-    let case = |text: String| {
-        let label: String = text.chars().take(16).collect();
-        let mut value = text.clone();
-        while value.len() > 64 {
-            value.pop();
-        }
-        let scenario = include_str!("../../../../crates/view/tests/hostile.raft")
-            .replace("$TEXT", &quoted(&text))
-            .replace("$VALUE", &quoted(&value))
-            .replace("$LABEL", &quoted(&label))
-            .replace("$COMMENT", &text.replace(['\n', '\r'], " "));
-        (text, scenario)
-    };
-    Ok(strings.into_iter().map(case).collect())
+    Ok(strings.into_iter().map(Case::new).collect())
+}
+
+/// Returns `text` as a string of the scenario language.
+fn quote(text: &str) -> String {
+    let escaped = text
+        .replace('\\', "\\\\")
+        .replace('"', "\\\"")
+        .replace('\n', "\\n")
+        .replace('\r', "\\r");
+    format!("\"{escaped}\"")
 }
 
 /// Opens each scenario from a link and visits the views, dialogs and downloads that show its
 /// text. Then puts the string into the other fields of a link.
 fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    const SCRIPT: &str = "
+    const SCRIPT: &str = r"
         const [text, scenario, seed] = arguments;
-        const open = (fields) => { location.hash = new URLSearchParams({ v: 2, ...fields }); };
+        const open = (fields) => {
+            location.hash = new URLSearchParams({ v: 2, ...fields });
+        };
         open({ text: scenario, seed, tab: 'explore' });
         await until(() => raftworks.state().seed === String(seed));
+
         let found = null;
-        const look = async () => { await frame(); await frame(); found ??= injected(document); };
+        const look = async () => {
+            await frame();
+            await frame();
+            found ??= injected(document);
+        };
         for (const time of [35000, 150000, 290000]) {
             raftworks.seekTime(time);
             await look();
         }
-        for (const tab of ['tab=events', 'events=requests', 'command=close-panel', 'tab=values', 'command=close-panel']) {
+
+        for (const tab of [
+            'tab=events',
+            'events=requests',
+            'command=close-panel',
+            'tab=values',
+            'command=close-panel',
+        ]) {
             $(`[data-${tab}]`).click();
             await look();
         }
+
         $('[data-command=share]').click();
         await until(() => $('[data-part=embed-code]'));
-        const snippet = (part) => new DOMParser().parseFromString($(`[data-part=${part}]`).value, 'text/html');
+        const snippet = (part) =>
+            new DOMParser().parseFromString($(`[data-part=${part}]`).value, 'text/html');
         for (const url of [
             snippet('embed-code').querySelector('raft-playground').getAttribute('link'),
             snippet('frame-code').querySelector('iframe').getAttribute('src'),
         ]) {
-            if (new URLSearchParams(url.split('#')[1]).get('text') !== scenario) return `wrong snippet: ${url}`;
+            if (new URLSearchParams(url.split('#')[1]).get('text') !== scenario)
+                return `wrong snippet: ${url}`;
         }
+
         $('[data-action=close-dialog]').click();
         for (const field of ['v', 'scenario', 'do']) {
             open({ scenario: 'leader-crash', [field]: text });
@@ -125,14 +151,16 @@ fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         }
         await until(() => $('[data-part=notice]'));
         return found;";
-    for (seed, (text, scenario)) in cases()?.iter().enumerate() {
+
+    for (seed, Case { text, scenario }) in cases()?.iter().enumerate() {
         let arguments = json!([text, scenario, 1000 + seed]);
         assert_clean(browser, &format!("{text:?}"), SCRIPT, &arguments)?;
     }
+
     // Control: without escaping, a payload does run in this page.
-    browser.run(
-        "document.body.insertAdjacentHTML('beforeend', '<img src=\"data:,\" onerror=top.pwned=1>')",
-    )?;
+    let inject =
+        "document.body.insertAdjacentHTML('beforeend', '<img src=\"data:,\" onerror=top.pwned=1>')";
+    browser.run(inject)?;
     browser
         .wait("the control payload", "return top.pwned === 1")
         .map(drop)
@@ -140,97 +168,115 @@ fn links(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 /// Opens the performance lab from a link whose input is shown in a field.
 fn settings(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    const SCRIPT: &str = "
+    const SCRIPT: &str = r"
         const [text, index] = arguments;
-        location.hash = new URLSearchParams({ tab: 'performance', vary: 'disk', disks: `${index} ${text}` });
+        location.hash = new URLSearchParams({
+            tab: 'performance',
+            vary: 'disk',
+            disks: `${index} ${text}`,
+        });
         await until(() => document.querySelector('[name=disks]')?.value.startsWith(`${index} `));";
-    for (index, (text, _)) in cases()?.iter().enumerate() {
+
+    for (index, Case { text, .. }) in cases()?.iter().enumerate() {
         assert_clean(browser, &format!("{text:?}"), SCRIPT, &json!([text, index]))?;
     }
     Ok(())
 }
 
-/// Builds a real mdBook with a player for each scenario, inside a list in a block quote.
+/// Opens the pages, a player and the search of a real mdBook.
 fn book(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    const SCRIPT: &str = "
+    const SCRIPT: &str = r"
         const [scenarios] = arguments;
         const players = [...document.querySelectorAll('blockquote li > raft-playground')];
         if (players.length !== scenarios.length) return `${players.length} players`;
+
         for (const [index, player] of players.entries()) {
             // HTML cannot represent NUL.
-            const scenario = scenarios[index].replaceAll('\\0', '\\ufffd');
-            if (player.getAttribute('text') !== scenario) return `changed: ${player.getAttribute('text')}`;
-            if (player.previousElementSibling.querySelector('code').textContent !== scenario) return `listing ${index}`;
+            const scenario = scenarios[index].replaceAll('\0', '\ufffd');
+            if (player.getAttribute('text') !== scenario)
+                return `changed: ${player.getAttribute('text')}`;
+            if (player.previousElementSibling.querySelector('code').textContent !== scenario)
+                return `listing ${index}`;
             await player.querySelector('img').decode();
         }";
-    let (site, cases) = (TempSite::new("book")?, cases()?);
-    let mut chapter = String::from("# Hostile\n\n");
-    for (index, (_, scenario)) in cases.iter().enumerate() {
-        site.write(&format!("src/{index}.raft"), scenario)?;
-        let _ = writeln!(
-            chapter,
-            "> 1. Step\n>    ```raft play file={index}.raft text start=150ms loading=click\n>    ```\n"
-        );
-    }
-    site.write("src/chapter.md", &chapter)?;
-    site.write("src/SUMMARY.md", "- [Hostile](chapter.md)\n")?;
-    let command = json!(format!("'{}' mdbook", raftworks()?.display()));
-    let player = json!(server.url("unprotected/"));
-    let config = format!("[preprocessor.raftworks]\ncommand = {command}\nplayer = {player}\n");
-    site.write("book.toml", &config)?;
-    run(Command::new("mdbook").arg("build").arg(&site.0))?;
+
+    let site = TempSite::new("book")?;
+    let cases = cases()?;
+    build_book(&site, &cases, server)?;
 
     let book = TestServer::start(&site.0.join("book"))?;
-    let scenarios: Vec<&String> = cases.iter().map(|(_, scenario)| scenario).collect();
+    let scenarios: Vec<&String> = cases.iter().map(|case| &case.scenario).collect();
     for page in ["print.html", "chapter.html"] {
         browser.navigate(&book.url(&format!("unprotected/{page}")))?;
         assert_clean(browser, page, SCRIPT, &json!([scenarios]))?;
     }
-    let play = "await customElements.whenDefined('raft-playground');
+
+    let play = r"
+        await customElements.whenDefined('raft-playground');
         const { caption } = await document.querySelectorAll('raft-playground')[1].state();
         if (caption !== arguments[0]) return `the caption is ${caption}`;";
-    assert_clean(browser, "the player", play, &json!([cases[1].0]))?;
+    assert_clean(browser, "the player", play, &json!([cases[1].text]))?;
+
     browser.navigate(&book.url("unprotected/chapter.html?search=hostile"))?;
     let search = "await until(() => $('#mdbook-searchresults li'))";
     assert_clean(browser, "search results", search, &json!([]))?;
     browser.navigate("about:blank")
 }
 
+/// Builds a book in `site` with a player for each scenario, inside a list in a block quote.
+fn build_book(site: &TempSite, cases: &[Case], server: &TestServer) -> TestResult {
+    let mut chapter = String::from("# Hostile\n\n");
+    for (index, case) in cases.iter().enumerate() {
+        site.write(&format!("src/{index}.raft"), &case.scenario)?;
+        let fence = format!("```raft play file={index}.raft text start=150ms loading=click");
+        let _ = writeln!(chapter, "> 1. Step\n>    {fence}\n>    ```\n");
+    }
+    site.write("src/chapter.md", &chapter)?;
+    site.write("src/SUMMARY.md", "- [Hostile](chapter.md)\n")?;
+
+    let command = json!(format!("'{}' mdbook", raftworks()?.display()));
+    let player = json!(server.url("unprotected/"));
+    let config = format!("[preprocessor.raftworks]\ncommand = {command}\nplayer = {player}\n");
+    site.write("book.toml", &config)?;
+
+    run(Command::new("mdbook").arg("build").arg(&site.0))
+}
+
 /// Opens rendered SVGs as documents, where scripts would run, rather than as images.
 fn svg(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    const SCRIPT: &str = "
+    const SCRIPT: &str = r"
         for (const name of arguments[0]) {
             const iframe = Object.assign(document.createElement('iframe'), { src: name });
-            await new Promise(resolve => { iframe.onload = resolve; document.body.append(iframe); });
+            await new Promise((resolve) => {
+                iframe.onload = resolve;
+                document.body.append(iframe);
+            });
+
             const svg = iframe.contentDocument;
             const found = svg.querySelector('parsererror')?.textContent ?? injected(svg);
             if (found || !svg.querySelector('svg text')) return `${name}: ${found}`;
             iframe.remove();
         }";
-    let (site, mut names) = (TempSite::new("svg")?, Vec::new());
+
+    let site = TempSite::new("svg")?;
     site.write(
         "index.html",
         "<!doctype html><link rel=\"icon\" href=\"data:,\"><body>",
     )?;
-    for (index, (_, scenario)) in cases()?.iter().enumerate() {
-        site.write("scenario.raft", scenario)?;
+
+    let mut names = Vec::new();
+    for (index, case) in cases()?.iter().enumerate() {
+        site.write("scenario.raft", &case.scenario)?;
         for (view, option) in [("cluster", "--at"), ("sequence", "--to")] {
             let name = format!("{index}-{view}.svg");
             let mut render = Command::new(raftworks()?);
-            render.args([
-                "render",
-                "scenario.raft",
-                "--view",
-                view,
-                option,
-                "150ms",
-                "-o",
-                &name,
-            ]);
+            render.args(["render", "scenario.raft", "--view", view]);
+            render.args([option, "150ms", "-o", &name]);
             run(render.current_dir(&site.0))?;
             names.push(name);
         }
     }
+
     let server = TestServer::start(&site.0)?;
     browser.navigate(&server.url("unprotected/index.html"))?;
     assert_clean(browser, "SVG documents", SCRIPT, &json!([names]))

@@ -61,22 +61,29 @@ pub(super) const TESTS: &[BrowserTest] = &[
 fn open_lab(browser: &Browser<'_>, lab: &str) -> TestResult {
     browser.click("[data-nav=labs]")?;
     browser.click(&format!("[data-lab={lab}]"))?;
-    browser
-        .wait("the lab", "return !!document.querySelector('.lab-page')")
-        .map(drop)
+    let is_open = "return !!document.querySelector('.lab-page')";
+    browser.wait("the lab", is_open).map(drop)
 }
 
 /// Waits until the lab's answer contains `text`.
 fn wait_for_answer(browser: &Browser<'_>, text: &str) -> TestResult {
     let script = format!(
-        "return document.querySelector('.lab-answer')?.innerText.replace(/\\s+/g, ' ').includes({text:?})"
+        r"
+        return document
+            .querySelector('.lab-answer')
+            ?.innerText.replace(/\s+/g, ' ')
+            .includes({text:?});"
     );
     browser.wait(text, &script).map(drop)
 }
 
 fn fill(browser: &Browser<'_>, name: &str, value: &str) -> TestResult {
     let script = format!(
-        "const field = document.querySelector('[name={name}]'); if (!field) return false; field.value = {value:?}; return field.dispatchEvent(new Event('change', {{ bubbles: true }}))"
+        r"
+        const field = document.querySelector('[name={name}]');
+        if (!field) return false;
+        field.value = {value:?};
+        return field.dispatchEvent(new Event('change', {{ bubbles: true }}));"
     );
     browser.wait(name, &script).map(drop)
 }
@@ -88,13 +95,15 @@ fn open_own_cluster(browser: &Browser<'_>) -> TestResult<serde_json::Value> {
         "Explore",
         "return !!document.querySelector('.player.explore')",
     )?;
-    browser.run("return raftworks.digest()")
+    browser.digest()
 }
 
 fn gallery(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let digest = open_own_cluster(browser)?;
+
     open_lab(browser, "fault-tolerance")?;
     wait_for_answer(browser, "The cluster tolerates 2 server failures.")?;
+
     fill(browser, "down", "4")?;
     wait_for_answer(browser, "With S4 down")?;
     browser.wait(
@@ -103,17 +112,18 @@ fn gallery(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     )?;
 
     browser.click("[data-command=lab-back]")?;
-    let cards = "return location.hash === '#tab=labs' && document.querySelectorAll('[data-lab] svg').length === 5";
+    let cards = r"
+        return (
+            location.hash === '#tab=labs' &&
+            document.querySelectorAll('[data-lab] svg').length === 5
+        );";
     browser.wait("five cards", cards)?;
+
     browser.run("history.back()")?;
     wait_for_answer(browser, "With S4 down")?;
 
     browser.click("[data-nav=explore]")?;
-    check_eq(
-        "Explore's run",
-        browser.run("return raftworks.digest()")?,
-        digest,
-    )
+    check_eq("Explore's run", browser.digest()?, digest)
 }
 
 fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -127,13 +137,10 @@ fn membership_plan(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the plan in Explore",
         "return /tab=explore.*add\\+voter\\+4/.test(location.hash)",
     )?;
+
     browser.press(&["u"])?;
-    browser
-        .wait(
-            "the user's cluster",
-            "return raftworks.state().servers.length === 7",
-        )
-        .map(drop)
+    let is_restored = "return raftworks.state().servers.length === 7";
+    browser.wait("the user's cluster", is_restored).map(drop)
 }
 
 fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -141,7 +148,11 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
     // Results that arrive must neither move a control nor erase what is being typed.
     browser.run("document.querySelector('[name=load]').value = '30'")?;
-    let controls = "return [document.querySelector('[name=load]').value, document.querySelector('.lab-page .pill').offsetTop]";
+    let controls = r"
+        return [
+            document.querySelector('[name=load]').value,
+            document.querySelector('.lab-page .pill').offsetTop,
+        ];";
     let before = browser.run(controls)?;
     wait_for_answer(browser, "ms. At 2000 requests/s, throughput is 14")?;
     wait_for_answer(browser, "With disks twice as fast, the median falls")?;
@@ -154,13 +165,10 @@ fn performance(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     fill(browser, "vary", "disk")?;
     fill(browser, "disks", "1ms,fast")?;
     wait_for_answer(browser, "Values to chart: expected a duration")?;
+
     fill(browser, "disks", "1ms,7ms")?;
-    browser
-        .wait(
-            "the sweep",
-            "return document.querySelector('.chart')?.textContent.includes('7ms')",
-        )
-        .map(drop)
+    let has_sweep = "return document.querySelector('.chart')?.textContent.includes('7ms')";
+    browser.wait("the sweep", has_sweep).map(drop)
 }
 
 fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -175,8 +183,7 @@ fn failover_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the share link",
         "return document.querySelector('[data-part=link]')?.value",
     )?;
-    browser.navigate("about:blank")?;
-    browser.navigate(link.as_str().unwrap_or_default())?;
+    browser.load(link.as_str().unwrap_or_default())?;
     wait_for_answer(browser, median)?;
 
     browser.run("location.hash = 'tab=failover&servers=1000000'")?;
@@ -193,7 +200,8 @@ fn first_screen(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open_lab(browser, "failover")?;
     wait_for_answer(browser, "Half of the failovers complete")?;
 
-    let is_visible = "return document.querySelector('.lab-result').getBoundingClientRect().bottom <= innerHeight";
+    let is_visible = r"
+        return document.querySelector('.lab-result').getBoundingClientRect().bottom <= innerHeight;";
     browser.wait("the whole headline", is_visible).map(drop)
 }
 
@@ -221,13 +229,14 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
     fill(browser, "sides", "2 3 | 1 4 5")?;
     wait_for_answer(browser, "Neither system overdrew the account")?;
+
     fill(browser, "application", "Theater seats")?;
     let hash = browser.wait(
         "the URL",
         "return location.hash.includes('application=seats') && location.hash",
     )?;
-    browser.navigate("about:blank")?;
-    browser.navigate(&server.url(&["index.html", hash.as_str().unwrap_or_default()].concat()))?;
+
+    browser.load(&server.url(&["index.html", hash.as_str().unwrap_or_default()].concat()))?;
     wait_for_answer(browser, "Neither system sold a seat twice.")?;
     wait_for_answer(browser, "Requests at S2, S3")?;
 
@@ -236,16 +245,13 @@ fn crdt_comparison(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let scenario = include_str!("../../../../scenarios/crdt/seats.raft");
     browser.run(&format!("raftworks.open({scenario:?})"))?;
     wait_for_count(browser, ".player.explore", 1)?;
+
     browser.run("raftworks.pause(); raftworks.seekTime(4500000)")?;
     let shared = browser.run("return 'embed.html?autoplay=0#' + raftworks.link().split('#')[1]")?;
-    let digest = browser.run("return raftworks.digest()")?;
+    let digest = browser.digest()?;
     browser.navigate(&server.url(shared.as_str().unwrap_or_default()))?;
     wait_for_count(browser, ".comparison .divides", 2)?;
-    check_eq(
-        "the embed's run",
-        browser.run("return raftworks.digest()")?,
-        digest,
-    )
+    check_eq("the embed's run", browser.digest()?, digest)
 }
 
 fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -254,13 +260,18 @@ fn attacks(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser,
         "replays a heartbeat. The cluster has no working leader",
     )?;
+
     fill(browser, "protection", "Replay protection")?;
     wait_for_answer(browser, "replays a heartbeat. The attack fails.")?;
     wait_for_count(browser, "[data-outcome=safe][aria-pressed=true]", 1)?;
     wait_for_count(browser, "[data-outcome]:not([tabindex=\"-1\"])", 0)?;
 
     browser.click("[data-attack=double-vote] td:last-child button")?;
-    let follows = "return document.querySelector('[name=protection]').value === 'Encryption' && location.hash.includes('attack=double-vote')";
+    let follows = r"
+        return (
+            document.querySelector('[name=protection]').value === 'Encryption' &&
+            location.hash.includes('attack=double-vote')
+        );";
     browser.wait("the menu and the URL", follows)?;
 
     browser.click("[data-command=open-in-explore]")?;

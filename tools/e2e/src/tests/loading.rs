@@ -71,18 +71,16 @@ const DIALOG_IS_OPEN: &str = "return document.querySelector('[data-part=dialog]'
 
 /// Returns whether a resource whose URL contains `name` has been downloaded.
 fn is_loaded(browser: &Browser<'_>, name: &str) -> TestResult<bool> {
-    let script = "return performance.getEntriesByType('resource').some(entry => entry.name.includes(arguments[0]))";
+    let script = r"
+        return performance
+            .getEntriesByType('resource')
+            .some((entry) => entry.name.includes(arguments[0]));";
     Ok(browser.run_with(script, &json!([name]))? == true)
 }
 
 fn is_shown(browser: &Browser<'_>, selector: &str) -> TestResult<bool> {
     let script = "return !!document.querySelector(arguments[0])";
     Ok(browser.run_with(script, &json!([selector]))? == true)
-}
-
-fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
-    let script = format!("return !!document.querySelector({})", json!(selector));
-    browser.wait(selector, &script).map(drop)
 }
 
 /// Blocks all requests that match these patterns.
@@ -93,8 +91,7 @@ pub(super) fn block(browser: &Browser<'_>, patterns: &[&str]) -> TestResult {
 }
 
 fn visit(browser: &Browser<'_>, server: &TestServer, path: &str) -> TestResult {
-    browser.navigate("about:blank")?;
-    browser.navigate(&server.url(path))
+    browser.load(&server.url(path))
 }
 
 fn crash_server_3(browser: &Browser<'_>) -> TestResult {
@@ -105,21 +102,34 @@ fn crash_server_3(browser: &Browser<'_>) -> TestResult {
 }
 
 fn main_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
-    let headline = "const place = selector => JSON.stringify(document.querySelector(selector)?.getBoundingClientRect()); return [document.querySelector('.sentence')?.innerText, ...['.headline', '.sentence .more', '.stage'].map(place)]";
+    let headline = r"
+        const place = (selector) =>
+            JSON.stringify(document.querySelector(selector)?.getBoundingClientRect());
+        return [
+            document.querySelector('.sentence')?.innerText,
+            ...['.headline', '.sentence .more', '.stage'].map(place),
+        ];";
     let first = browser.run(headline)?;
+
     block(browser, &["*_bg.wasm"])?;
     visit(browser, server, "index.html")?;
-    browser.wait(
-        "a moving message",
-        "const { x } = document.querySelector('.animation.wide .message').getBoundingClientRect(); window.firstX ??= x; return x !== firstX",
-    )?;
+    let is_moving = r"
+        const { x } = document.querySelector('.animation.wide .message').getBoundingClientRect();
+        window.firstX ??= x;
+        return x !== firstX;";
+    browser.wait("a moving message", is_moving)?;
     check_eq("the text and the layout", browser.run(headline)?, first)?;
     let retrying = "return document.getElementById('boot')?.innerText.includes('Retrying')";
     browser.wait("the error message", retrying)?;
+
     // A share link does not show the first screen's animation.
     visit(browser, server, "index.html#v=2&scenario=leader-crash")?;
-    browser.wait("the animation to be hidden", "const animation = document.querySelector('.animation.wide'); return !!animation && getComputedStyle(animation).display === 'none'")?;
+    let is_hidden = r"
+        const animation = document.querySelector('.animation.wide');
+        return !!animation && getComputedStyle(animation).display === 'none';";
+    browser.wait("the animation to be hidden", is_hidden)?;
     browser.wait("the error message", retrying)?;
+
     block(browser, &[])?;
     browser.wait_ready()?;
     check_eq(
@@ -150,8 +160,10 @@ fn slow_module(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "a loading state is shown",
         is_shown(browser, "[data-part=loading]")?,
     )?;
+
     browser.click("[data-nav=explore]")?;
     crash_server_3(browser)?;
+
     browser.run("raftworks.open('#v=2&scenario=figure-7')")?;
     check_eq(
         "the scenario",
@@ -171,6 +183,7 @@ fn early_typing(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.press(&["/", "c"])?;
     let is_early = browser.run("return typeof raftworks !== 'object'")?;
     check_eq("the module is not loaded yet", is_early, true.into())?;
+
     block(browser, &[])?;
     browser.wait(
         "the search",
@@ -178,6 +191,7 @@ fn early_typing(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     )?;
     let up = browser.run("return raftworks.state().servers.every(server => server.up)")?;
     check_eq("all servers are up", up, true.into())?;
+
     // Discard the errors for the blocked module.
     browser.take_console_errors().map(drop)
 }
@@ -190,30 +204,29 @@ fn lost_connection(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         "index.html#v=2&scenario=leader-crash&at=100",
     )?;
     browser.wait_ready()?;
-    wait_for(browser, "[data-part=download-failed]")?;
+    browser.wait_for("[data-part=download-failed]")?;
     let message = browser.text("[data-part=download-failed]")?;
     check(
         "the message names the connection",
         message.contains("connection"),
     )?;
+
     // A dialog that cannot open must not keep the keyboard.
     browser.press(&["?", "Escape"])?;
     crash_server_3(browser)?;
     browser.run("raftworks.pause()")?;
-    let digest = browser.run("return raftworks.digest()")?;
+    let digest = browser.digest()?;
+
     browser.click("[data-nav=labs]")?;
     block(browser, &[])?;
-    wait_for(browser, "[data-part=gallery]")?;
+    browser.wait_for("[data-part=gallery]")?;
     browser.wait(
         "the message to disappear",
         "return !document.querySelector('.status-bar p')",
     )?;
+
     browser.click("[data-nav=explore]")?;
-    check_eq(
-        "the digest",
-        browser.run("return raftworks.digest()")?,
-        digest,
-    )?;
+    check_eq("the digest", browser.digest()?, digest)?;
     check(
         "the console reports the failures",
         !browser.take_console_errors()?.is_empty(),
@@ -225,10 +238,18 @@ fn dropped_recording(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the module is not loaded yet",
         !is_loaded(browser, "split_")?,
     )?;
-    let drop_file = "const data = new DataTransfer(); data.items.add(new File([arguments[0]], 'a.raftrec')); document.querySelector('.cluster').dispatchEvent(new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: data }))";
+
+    let drop_file = r"
+        const data = new DataTransfer();
+        data.items.add(new File([arguments[0]], 'a.raftrec'));
+        document
+            .querySelector('.cluster')
+            .dispatchEvent(
+                new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: data }),
+            );";
     let recording = include_str!("../../../../docs/recordings/noraft-0.4.0.raftrec");
     browser.run_with(drop_file, &json!([recording]))?;
-    wait_for(browser, "[data-part=verdicts]")
+    browser.wait_for("[data-part=verdicts]")
 }
 
 /// The browser has cached a loader that names modules which the host no longer has.
@@ -238,15 +259,23 @@ fn deployment(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     visit(browser, &own, "blank/host.html")?;
     let body = r#"
         await import("/raft-playground.js");
-        await mount("<raft-playground scenario=leader-crash start=1s></raft-playground>")[0].state();"#;
+        await mount(
+            "<raft-playground scenario=leader-crash start=1s></raft-playground>",
+        )[0].state();"#;
     element::script(browser, body)?;
+
     copy.rename_lazy_modules()?;
     let body = r#"
-        const [player] = mount("<raft-playground scenario=leader-crash start=1s views=sequence></raft-playground>");
+        const [player] = mount(
+            "<raft-playground scenario=leader-crash start=1s views=sequence></raft-playground>",
+        );
         await until(() => alertOf(player).textContent.includes("has been updated"));
-        await until(() => frameOf(player)?.contentDocument?.querySelector("[data-part=diagram] canvas"));
+        await until(() =>
+            frameOf(player)?.contentDocument?.querySelector("[data-part=diagram] canvas"),
+        );
         same("the restarts", player.events.filter((event) => event === "error").length, 1);"#;
     element::script(browser, body)?;
+
     // Discard the errors for the deleted modules.
     browser.take_console_errors().map(drop)
 }
@@ -259,8 +288,10 @@ fn outdated_module(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.click("[data-nav=labs]")?;
     browser.wait("the newer version", IS_NEWER)?;
     browser.wait_ready()?;
+
     browser.press(&["?"])?;
     browser.wait("the help", DIALOG_IS_OPEN)?;
+
     // Discard the errors for the deleted modules.
     browser.take_console_errors().map(drop)
 }

@@ -32,6 +32,7 @@ mod visibility;
 
 use std::path::Path;
 use std::sync::Mutex;
+use std::thread::ScopedJoinHandle;
 use std::time::Instant;
 
 use crate::browser::{Browser, DeviceProfile, TestResult};
@@ -142,10 +143,10 @@ const TOPICS: &[&[BrowserTest]] = &[
 
 /// Returns the reason to skip a test in this browser, if there is one.
 fn skip_reason(test: &BrowserTest, kind: BrowserKind) -> Option<&'static str> {
-    let own = test.skip_in.iter().find(|(browser, _)| *browser == kind);
-    if let Some((_, reason)) = own {
+    if let Some((_, reason)) = test.skip_in.iter().find(|(browser, _)| *browser == kind) {
         return Some(reason);
     }
+
     if test.name == embedding_guide::NAME && std::env::var_os("RECIPES").is_none() {
         return Some("needs the sites that `cargo xtask campaign --only recipes` builds");
     }
@@ -157,6 +158,7 @@ fn skip_reason(test: &BrowserTest, kind: BrowserKind) -> Option<&'static str> {
             "AXE is not set to the path of axe.min.js; `cargo xtask test --full` installs it",
         );
     }
+
     match kind {
         BrowserKind::Webkit if test.device.touch => Some("the driver does not support touch input"),
         BrowserKind::Webkit if test.device.reduced_motion || test.device.dark => {
@@ -174,15 +176,15 @@ pub(crate) fn run(
     skip: Option<&str>,
     suite: Option<Suite>,
 ) -> TestResult {
-    let all = TOPICS.iter().copied().flatten();
-    let is_selected = |test: &&BrowserTest| {
-        test.name.contains(filter)
-            && skip.is_none_or(|skip| !test.name.contains(skip))
-            && suite.is_none_or(|suite| suite.contains(test))
-    };
-    let selected = all.filter(is_selected);
-    let (skipped, mut selected): (Vec<&BrowserTest>, Vec<&BrowserTest>) =
-        selected.partition(|test| skip_reason(test, kind).is_some());
+    let (skipped, mut selected): (Vec<&BrowserTest>, Vec<&BrowserTest>) = TOPICS
+        .iter()
+        .copied()
+        .flatten()
+        .filter(|test| test.name.contains(filter))
+        .filter(|test| skip.is_none_or(|skip| !test.name.contains(skip)))
+        .filter(|test| suite.is_none_or(|suite| suite.contains(test)))
+        .partition(|test| skip_reason(test, kind).is_some());
+
     // Group tests by device so that windows can be reused. Phones go first, because their long test
     // would otherwise run alone at the end.
     selected.sort_by_key(|test| {
@@ -192,57 +194,80 @@ pub(crate) fn run(
             test.device.width,
         )
     });
+
     for test in &skipped {
         let reason = skip_reason(test, kind).unwrap_or_default();
         println!("test {} ... skipped in {kind}: {reason}", test.name);
     }
+
     let server = TestServer::start(dist)?;
-    let queue = Mutex::new(selected.iter());
-    let outcomes: Vec<TestResult<(usize, usize)>> = std::thread::scope(|scope| {
-        let windows = (0..PARALLEL_TESTS.min(selected.len()))
-            .map(|_| scope.spawn(|| run_worker(&server, kind, &queue)));
-        let windows: Vec<_> = windows.collect();
-        let ended = windows.into_iter().map(|window| {
-            let ended = window.join();
-            ended.unwrap_or_else(|_| Err("a test panicked".into()))
-        });
-        ended.collect()
-    });
-    let (mut passed, mut failed) = (0, 0);
-    for outcome in outcomes {
-        let (worker_passed, worker_failed) = outcome?;
-        passed += worker_passed;
-        failed += worker_failed;
-    }
+    let Tally { passed, failed } = run_in_parallel(&server, kind, &selected)?;
     let skipped = skipped.len();
     println!("e2e in {kind}: {passed} passed, {failed} failed, {skipped} skipped");
     if failed == 0 && passed > 0 {
         return Ok(());
     }
+
     let program = std::env::current_exe().map_err(|error| error.to_string())?;
-    Err(format!(
-        "end-to-end tests failed; to rerun one: \"{}\" test --dist \"{}\" --browser {} --filter NAME",
+    let message = format!(
+        "end-to-end tests failed; to rerun one: \
+         \"{}\" test --dist \"{}\" --browser {} --filter NAME",
         program.display(),
         dist.display(),
         kind.to_string().to_lowercase()
-    ).into())
+    );
+    Err(message.into())
 }
 
-/// Runs tests from the queue until it is empty, and returns the numbers that passed and failed.
+/// The numbers of tests that passed and failed.
+#[derive(Default)]
+struct Tally {
+    passed: usize,
+    failed: usize,
+}
+
+/// Runs the tests on several workers, each with its own driver.
+fn run_in_parallel(
+    server: &TestServer,
+    kind: BrowserKind,
+    tests: &[&BrowserTest],
+) -> TestResult<Tally> {
+    let queue = Mutex::new(tests.iter());
+    let outcomes: Vec<_> = std::thread::scope(|scope| {
+        let workers: Vec<_> = (0..PARALLEL_TESTS.min(tests.len()))
+            .map(|_| scope.spawn(|| run_worker(server, kind, &queue)))
+            .collect();
+        workers.into_iter().map(ScopedJoinHandle::join).collect()
+    });
+
+    let mut total = Tally::default();
+    for outcome in outcomes {
+        let Ok(result) = outcome else {
+            return Err("a test panicked".into());
+        };
+        let tally = result?;
+        total.passed += tally.passed;
+        total.failed += tally.failed;
+    }
+    Ok(total)
+}
+
+/// Runs tests from the queue until it is empty.
 fn run_worker(
     server: &TestServer,
     kind: BrowserKind,
     queue: &Mutex<std::slice::Iter<'_, &BrowserTest>>,
-) -> TestResult<(usize, usize)> {
+) -> TestResult<Tally> {
     let driver = WebDriver::start(kind)?;
-    let (mut passed, mut failed) = (0, 0);
+    let mut tally = Tally::default();
     let mut window: Option<(DeviceProfile, Browser<'_>)> = None;
     loop {
         let next = queue.lock().map_err(|error| error.to_string())?.next();
         let Some(test) = next else {
-            return Ok((passed, failed));
+            return Ok(tally);
         };
         let start = Instant::now();
+
         // Reuse the window, except in Chromium, which opens a new one quickly.
         let browser = match window.take() {
             Some((device, browser)) if kind != BrowserKind::Chromium && device == test.device => {
@@ -254,21 +279,23 @@ fn run_worker(
                 Browser::open(&driver, test.device)
             }
         };
+
         let outcome = match browser {
             Ok(browser) => run_test(&browser, server, test)
                 .inspect_err(|_| save_screenshot(&browser, test.name))
                 .map(|()| browser),
             Err(failure) => Err(failure.context("preparing a window")),
         };
+
         let seconds = start.elapsed().as_secs_f64();
         match outcome {
             Ok(browser) => {
-                passed += 1;
+                tally.passed += 1;
                 println!("test {} ... ok ({seconds:.1} s)", test.name);
                 window = Some((test.device, browser));
             }
             Err(failure) => {
-                failed += 1;
+                tally.failed += 1;
                 println!(
                     "test {} ... FAILED ({seconds:.1} s)\n    {failure}",
                     test.name
@@ -288,6 +315,7 @@ fn run_test(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) -> T
     if errors.is_empty() {
         return outcome;
     }
+
     let message = format!("console errors: {}", errors.join("; "));
     match outcome {
         Ok(()) => Err(message.into()),
@@ -297,18 +325,19 @@ fn run_test(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) -> T
 
 fn load_and_run(browser: &Browser<'_>, server: &TestServer, test: &BrowserTest) -> TestResult {
     browser.navigate(&server.url(test.path))?;
+
     let (host, path) = WebHost::from_path(test.path);
-    if matches!(host, WebHost::Site | WebHost::Unprotected)
-        && !["host", "book"]
-            .iter()
-            .any(|prefix| path.starts_with(prefix))
-    {
+    let is_playground = matches!(host, WebHost::Site | WebHost::Unprotected)
+        && !path.starts_with("host")
+        && !path.starts_with("book");
+    if is_playground {
         browser.wait_ready()?;
     }
     if matches!(host, WebHost::Package | WebHost::Isolated) {
         let is_defined = "return !!customElements.get('raft-playground')";
         browser.wait("the element's script", is_defined)?;
     }
+
     (test.run)(browser, server)
 }
 

@@ -34,8 +34,13 @@ pub(super) const TESTS: &[BrowserTest] = &[
 /// Loads the element's script and checks its export.
 fn import(browser: &Browser<'_>, url: &str) -> TestResult {
     let body = format!(
-        "const {{ RaftPlaygroundElement }} = await import({});
-         same('the exported class', RaftPlaygroundElement === customElements.get('raft-playground'), true)",
+        r"
+        const {{ RaftPlaygroundElement }} = await import({});
+        same(
+            'the exported class',
+            RaftPlaygroundElement === customElements.get('raft-playground'),
+            true,
+        );",
         json!(url)
     );
     script(browser, &body).map(drop)
@@ -45,7 +50,9 @@ fn import(browser: &Browser<'_>, url: &str) -> TestResult {
 fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
     let body = r#"
-        const [player] = mount("<raft-playground src=/element-test.raft views='logs sequence' start=1s></raft-playground>");
+        const [player] = mount(
+            "<raft-playground src=/element-test.raft views='logs sequence' start=1s></raft-playground>",
+        );
         const { servers, time_us } = await player.state();
         same("the run", [servers.length, time_us], [6, 1e6]);
         same("access to the frame", frameOf(player).contentDocument, null);
@@ -55,6 +62,7 @@ fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         same("the link", (await player.toLink()).split(/[?#]/)[0], playground);
         return playground !== "";"#;
     let has_playground = script(browser, body)?;
+
     browser.switch_to_player_frame("raft-playground")?;
     let body = r#"
         await until(() => document.querySelectorAll(".cluster .server").length === 6);
@@ -63,6 +71,7 @@ fn cdn(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         return isShown(document.querySelector("[data-part=open-page]"));"#;
     let has_link = script(browser, body)?;
     browser.switch_to_frame(None)?;
+
     check_eq("the link to the playground", has_link, has_playground)
 }
 
@@ -71,13 +80,19 @@ fn stalled(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     import(browser, &server.url("raft-playground.js"))?;
     let body = r#"
         const real = { fetch, setTimeout };
-        window.setTimeout = (callback, ms) => real.setTimeout.call(window, callback, ms > 10000 ? 0 : ms);
-        window.fetch = (url, options) => String(url).endsWith(".wasm")
-            ? new Promise((_, reject) => options.signal.onabort = () => reject(options.signal.reason))
-            : real.fetch.call(window, url, options);
+        window.setTimeout = (callback, ms) =>
+            real.setTimeout.call(window, callback, ms > 10000 ? 0 : ms);
+        window.fetch = (url, options) =>
+            String(url).endsWith(".wasm")
+                ? new Promise(
+                      (_, reject) => (options.signal.onabort = () => reject(options.signal.reason)),
+                  )
+                : real.fetch.call(window, url, options);
+
         const [player] = mount("<raft-playground scenario=leader-crash></raft-playground>");
         const event = (name) => new Promise((resolve) => player.addEventListener(name, resolve));
         same("the reason", (await event("error")).detail.message.includes("stalled"), true);
+
         Object.assign(window, real);
         await event("ready");
 
@@ -90,13 +105,14 @@ fn stalled(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
 /// Opens a page with six players from the CDN. Returns the modules that the server has sent for it.
 fn view_six_players(browser: &Browser<'_>, server: &TestServer) -> TestResult<Vec<String>> {
-    browser.navigate("about:blank")?;
-    browser.navigate(&server.url(BLANK))?;
+    browser.load(&server.url(BLANK))?;
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
     let body = r#"
-        const html = "<raft-playground scenario=leader-crash views='cluster sequence' start=1s></raft-playground>";
+        const html =
+            "<raft-playground scenario=leader-crash views='cluster sequence' start=1s></raft-playground>";
         await Promise.all(mount(html.repeat(6)).map((player) => player.state()));"#;
     script(browser, body)?;
+
     for number in 1..=6 {
         // Browsers do not render a frame from another origin while it is off screen.
         let player = format!("raft-playground:nth-of-type({number})");
@@ -110,6 +126,7 @@ fn view_six_players(browser: &Browser<'_>, server: &TestServer) -> TestResult<Ve
         )?;
         browser.switch_to_frame(None)?;
     }
+
     let mut modules = server.take_requests();
     modules.retain(|path| path.contains(".wasm"));
     modules.sort();
@@ -123,6 +140,7 @@ fn cached(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     distinct.dedup();
     check("the main module and a lazy one load", distinct.len() > 1)?;
     check_eq("the downloads of the first page view", first, distinct)?;
+
     let second = view_six_players(browser, &own)?;
     check_eq("the downloads of the second page view", second, Vec::new())
 }
@@ -133,16 +151,28 @@ fn confined(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let body =
         r#"await mount("<raft-playground scenario=leader-crash></raft-playground>")[0].state()"#;
     script(browser, body)?;
+
     browser.switch_to_player_frame("raft-playground")?;
     let body = r#"
-        const isSent = (module) => new Promise((resolve) => {
-            const { port1, port2 } = new MessageChannel();
-            port1.onmessage = ({ data }) => resolve(data !== null);
-            parent.postMessage({ raftworks: 1, module }, "*", [port2]);
-        });
+        const isSent = (module) =>
+            new Promise((resolve) => {
+                const { port1, port2 } = new MessageChannel();
+                port1.onmessage = ({ data }) => resolve(data !== null);
+                parent.postMessage({ raftworks: 1, module }, "*", [port2]);
+            });
+
         const main = "raftworks-web_bg.wasm";
         same("the main module is sent", await isSent(main), true);
-        for (const name of [host + main, `/${main}`, `../${main}`, `..\\${main}`, `%2e%2e/${main}`, "embed.html", "embed.html?.wasm", [main]]) {
+        for (const name of [
+            host + main,
+            `/${main}`,
+            `../${main}`,
+            `..\\${main}`,
+            `%2e%2e/${main}`,
+            "embed.html",
+            "embed.html?.wasm",
+            [main],
+        ]) {
             same(`${name} is sent`, await isSent(name), false);
         }"#;
     let host = json!(server.url(""));
@@ -152,18 +182,27 @@ fn confined(browser: &Browser<'_>, server: &TestServer) -> TestResult {
 
 fn foreign(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     import(browser, "/raft-playground/raft-playground.js")?;
+
     let cdn = json!(server.other_origin_url("cdn/"));
     let body = r#"
         for (const folder of [cdn, "/redirect/"]) {
-            const [player] = mount(`<raft-playground scenario=leader-crash player=${folder}></raft-playground>`);
+            const [player] = mount(
+                `<raft-playground scenario=leader-crash player=${folder}></raft-playground>`,
+            );
             await player.state();
             const { sandbox } = frameOf(player);
-            same(`the sandbox for ${folder}`, [sandbox.contains("allow-scripts"), sandbox.contains("allow-same-origin")], [true, false]);
+            same(
+                `the sandbox for ${folder}`,
+                [sandbox.contains("allow-scripts"), sandbox.contains("allow-same-origin")],
+                [true, false],
+            );
             Object.assign(player, { scenario: null, src: "/element-test.raft" });
             contains("the error", await rejection(player.state()), "src cannot be used");
         }
 
-        const [player] = mount(`<raft-playground scenario=leader-crash player=${cdn}></raft-playground>`);
+        const [player] = mount(
+            `<raft-playground scenario=leader-crash player=${cdn}></raft-playground>`,
+        );
         await player.state();
         player.addEventListener("click", () => player.events.push("click"));
         player.addEventListener("caption", () => player.events.push(player.offsetHeight));
@@ -171,12 +210,14 @@ fn foreign(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         // A message from the page itself is not from the player.
         postMessage({ raftworks: 1, event: "ended" }, "*");"#;
     script(browser, &format!("const cdn = {cdn}; {body}"))?;
+
     browser.switch_to_player_frame("raft-playground")?;
     browser.run(
         "parent.postMessage({ raftworks: 1, event: 'click' }, '*');
          parent.postMessage({ raftworks: 1, event: 'caption', height: 1e9 }, '*')",
     )?;
     browser.switch_to_frame(None)?;
+
     let body = r#"
         const [player] = players();
         await until(() => player.events.length > 0);
@@ -191,19 +232,30 @@ fn missing(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             ["scenario=leader-crash player=/nowhere/", "copy node_modules/raft-playground"],
             ["scenario=leader-crash player=/blank/", "copy node_modules/raft-playground"],
             ["scenario=leader-crash player=//localhost:1/", "Content Security Policy"],
-            ["scenario=leader-crash player='javascript://x/%0Atop.pwned=1;//x/'", "not an http or https URL"],
+            [
+                "scenario=leader-crash player='javascript://x/%0Atop.pwned=1;//x/'",
+                "not an http or https URL",
+            ],
             ["src=nowhere.raft", "HTTP 404"],
             ["scenario=leader-crash text='servers 3'", "exactly one"],
             ["scenario=nothing height=200", "figure-7"],
         ];
+
         for (const [attributes, message] of cases) {
-            const [player] = mount(`<raft-playground ${attributes}><img src=icon.svg alt="" width=300 height=200></raft-playground>`);
+            const [player] = mount(
+                `<raft-playground ${attributes}><img src=icon.svg alt="" width=300 height=200></raft-playground>`,
+            );
             contains("the rejection", await rejection(player.state()), message);
+
             const alert = alertOf(player);
             contains("the alert", alert.innerText, message);
             const { x, y } = alert.getBoundingClientRect();
             const isOnTop = player.shadowRoot.elementFromPoint(x + 9, y + 9) === alert;
-            same("alert, poster and events", [isOnTop, isShown(player.firstChild), player.events], [true, true, ["error"]]);
+            same(
+                "alert, poster and events",
+                [isOnTop, isShown(player.firstChild), player.events],
+                [true, true, ["error"]],
+            );
         }"#;
     script(browser, body)?;
     browser.take_console_errors().map(drop)
@@ -214,32 +266,67 @@ fn hostile(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     // Relative URLs must not resolve to the blank host, which has a page for every path.
     browser.run("history.replaceState(null, '', '/nowhere/')")?;
     import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
+
     let strings = include_str!("../../../../crates/view/tests/hostile.json");
     let body = r#"
         console.error = console.warn = () => {};
         const create = (attributes) => {
             const player = document.createElement("raft-playground");
-            for (const [name, value] of Object.entries(attributes)) player.setAttribute(name, value);
+            for (const [name, value] of Object.entries(attributes))
+                player.setAttribute(name, value);
             document.body.replaceChildren(player);
             return player;
         };
-        const outline = (root) => [...root.querySelectorAll("*")].map((element) => `${element.localName} ${element.getAttributeNames()}`);
+        const outline = (root) =>
+            [...root.querySelectorAll("*")].map(
+                (element) => `${element.localName} ${element.getAttributeNames()}`,
+            );
         const frameOutline = async (player) => {
             const { srcdoc } = await until(() => frameOf(player));
             return outline(new DOMParser().parseFromString(srcdoc, "text/html"));
         };
+
         const expected = await frameOutline(create({ scenario: "x", loading: "eager" }));
-        const passed = ["seed", "start", "end", "speed", "views", "controls", "theme", "title", "width", "height"];
+        const passed = [
+            "seed",
+            "start",
+            "end",
+            "speed",
+            "views",
+            "controls",
+            "theme",
+            "title",
+            "width",
+            "height",
+        ];
         for (const value of strings) {
             for (const name of ["player", "src"]) {
-                const player = create(name === "src" ? { src: value } : { scenario: "leader-crash", player: value });
-                same(`${name}=${value} is rejected`, (await rejection(player.state())) !== "(resolved)", true);
-                same("the alert's elements and the frame", [alertOf(player).children.length, frameOf(player)], [0, null]);
+                const player = create(
+                    name === "src" ? { src: value } : { scenario: "leader-crash", player: value },
+                );
+                same(
+                    `${name}=${value} is rejected`,
+                    (await rejection(player.state())) !== "(resolved)",
+                    true,
+                );
+                same(
+                    "the alert's elements and the frame",
+                    [alertOf(player).children.length, frameOf(player)],
+                    [0, null],
+                );
             }
             for (const source of ["scenario", "text", "link"]) {
-                const player = create({ ...Object.fromEntries(passed.map((name) => [name, value])), [source]: source === "link" ? `#${value}` : value, loading: "eager" });
+                const player = create({
+                    ...Object.fromEntries(passed.map((name) => [name, value])),
+                    [source]: source === "link" ? `#${value}` : value,
+                    loading: "eager",
+                });
                 same(`the frame's markup for ${value}`, await frameOutline(player), expected);
-                same("the title's elements", player.shadowRoot.querySelector("b").children.length, 0);
+                same(
+                    "the title's elements",
+                    player.shadowRoot.querySelector("b").children.length,
+                    0,
+                );
             }
         }
 

@@ -1,6 +1,6 @@
 //! Tests the side panels: event list and filter, upcoming events and sequence diagram.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::reachability::run_command;
 use super::{BrowserTest, chromium_only, journey, test};
@@ -62,20 +62,25 @@ fn open(browser: &Browser<'_>, text: &str, ms: u32) -> TestResult {
 
 /// Sets a field's value and dispatches `input` and `change` events.
 fn set_field(browser: &Browser<'_>, selector: &str, value: &str) -> TestResult {
-    browser.wait(
-        selector,
-        &format!("return !!document.querySelector({selector:?})"),
-    )?;
-    browser.run(&format!(
-        "const f = document.querySelector({selector:?}); f.value = {value:?}; for (const type of ['input', 'change']) f.dispatchEvent(new Event(type, {{ bubbles: true }}))"
-    ))?;
+    browser.wait_for(selector)?;
+    let script = format!(
+        r"
+        const field = document.querySelector({selector:?});
+        field.value = {value:?};
+        for (const type of ['input', 'change'])
+            field.dispatchEvent(new Event(type, {{ bubbles: true }}));"
+    );
+    browser.run(&script)?;
     browser.wait_for_render()
 }
 
 /// Waits until an element that matches `selector` contains `text`.
 fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResult {
     let script = format!(
-        "return [...document.querySelectorAll({selector:?})].some(element => element.innerText.includes({text:?}))"
+        r"
+        return [...document.querySelectorAll({selector:?})].some((element) =>
+            element.innerText.includes({text:?}),
+        );"
     );
     browser.wait(text, &script).map(drop)
 }
@@ -83,41 +88,61 @@ fn wait_for_text(browser: &Browser<'_>, selector: &str, text: &str) -> TestResul
 fn events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=events]")?;
     // The list follows the playhead, and its current row is the event that "Why?" asks about.
-    let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && document.body.innerText.includes(`Why did event ${row.dataset.event} happen?`)";
+    let same = r"
+        const row = document.querySelector('[data-part=events] .now');
+        return (
+            row &&
+            +row.dataset.event + 1 === raftworks.state().event &&
+            document.body.innerText.includes(`Why did event ${row.dataset.event} happen?`)
+        );";
     browser.wait("the row at the playhead", same)?;
+
     browser.run("raftworks.seekTime(600000); raftworks.seek(raftworks.state().event)")?;
     browser.wait("the current row to follow a seek", same)?;
-    let rows = "return [...document.querySelectorAll('[data-part=events] [data-event]')].map(e => +e.dataset.event)";
+
+    let rows = r"
+        return [...document.querySelectorAll('[data-part=events] [data-event]')].map(
+            (row) => +row.dataset.event,
+        );";
     let number = browser.run(rows)?[1].clone();
     browser.click(&format!("[data-event='{number}']"))?;
     browser.wait(
         "the playhead to move to the clicked event",
         &format!("return raftworks.state().event === {number} + 1"),
     )?;
+
     event_filter(browser)
 }
 
 fn event_filter(browser: &Browser<'_>) -> TestResult {
     let wait_for_rows = |what: &str, condition: &str| {
         let script = format!(
-            "const rows = [...document.querySelectorAll('[data-part=events] [data-event]')].map(row => row.textContent); return rows.length > 0 && rows.every(text => {condition})"
+            r"
+            const rows = [...document.querySelectorAll('[data-part=events] [data-event]')].map(
+                (row) => row.textContent,
+            );
+            return rows.length > 0 && rows.every((text) => {condition});"
         );
         browser.wait(what, &script).map(drop)
     };
+
     set_field(browser, "[data-filter=text]", "Becomes LEADER")?;
     wait_for_rows("only elections won", "text.includes('becomes leader')")?;
+
     set_field(browser, "[data-filter=kind]", "Disk writes")?;
     wait_for_text(browser, FILTER_STATUS, "0 events found")?;
+
     set_field(browser, "[data-filter=text]", "")?;
     set_field(browser, "[data-filter=server]", "2")?;
     wait_for_rows("only the events of S2", "text.includes('S2')")?;
+
     // The filter survives closing the panel.
     browser.click("[data-command=close-panel]")?;
     browser.click("[data-tab=events]")?;
-    let values = browser.wait(
-        "the restored filter",
-        "const fields = [...document.querySelectorAll('[data-filter]')]; return fields.length > 0 && fields.map(field => field.value)",
-    )?;
+    let read_filter = r"
+        const fields = [...document.querySelectorAll('[data-filter]')];
+        return fields.length > 0 && fields.map((field) => field.value);";
+    let values = browser.wait("the restored filter", read_filter)?;
     check_eq(
         "the restored filter",
         values,
@@ -127,17 +152,24 @@ fn event_filter(browser: &Browser<'_>) -> TestResult {
 
 /// With 300,000 events, only the visible rows are rendered and searching does not block the UI.
 fn long_search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    browser.run("raftworks.open('servers 5\\nclient pause 0ms\\n'); raftworks.pause(); raftworks.seek(300000)")?;
+    let open_long_run = r"
+        raftworks.open('servers 5\nclient pause 0ms\n');
+        raftworks.pause();
+        raftworks.seek(300000);";
+    browser.run(open_long_run)?;
     browser.click("[data-tab=events]")?;
-    browser.wait(
-        "a virtualized list of rows",
-        "const n = document.querySelectorAll('[data-event]').length; return n > 3 && n < 60",
-    )?;
+    let has_few_rows = r"
+        const rows = document.querySelectorAll('[data-event]').length;
+        return rows > 3 && rows < 60;";
+    browser.wait("a virtualized list of rows", has_few_rows)?;
+
     set_field(browser, "[data-filter=text]", "nothing says this")?;
-    browser.wait(
-        "search progress",
-        "return /[1-9]\\d?% searched/.test(document.querySelector('[data-part=filter-status]').innerText)",
-    )?;
+    let is_searching = r"
+        return /[1-9]\d?% searched/.test(
+            document.querySelector('[data-part=filter-status]').innerText,
+        );";
+    browser.wait("search progress", is_searching)?;
+
     // Clearing the text ends the search at once.
     set_field(browser, "[data-filter=text]", "")?;
     wait_for_text(browser, FILTER_STATUS, "Showing all events")
@@ -146,26 +178,48 @@ fn long_search(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn upcoming_events(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-tab=events]")?;
     browser.click("[data-events=next]")?;
-    browser.wait("two messages in flight", "if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) { raftworks.step(1); return false; } return true")?;
+    let step_to_two_messages = r"
+        if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) {
+            raftworks.step(1);
+            return false;
+        }
+        return true;";
+    browser.wait("two messages in flight", step_to_two_messages)?;
     browser.wait_for_render()?;
+
     // Delivering the last message now moves it to the top of the list.
-    let last = "const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')]; const row = rows.at(-1); row.querySelector('[data-action=next-now]').id = 'chosen'; return row.querySelector('.next-text').innerText.replace(/:[^:]*$/, '')";
+    let last = r"
+        const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')];
+        const row = rows.at(-1);
+        row.querySelector('[data-action=next-now]').id = 'chosen';
+        return row.querySelector('.next-text').innerText.replace(/:[^:]*$/, '');";
     let text = browser.run(last)?;
     browser.click("#chosen")?;
-    browser.wait("the chosen message to be first in the queue", &format!("return document.querySelector('[data-part=coming] li .next-text').innerText.startsWith({text})"))?;
-    browser.wait("a message in flight", "if (!document.querySelector('[data-part=coming] [data-next=message]')) { raftworks.step(1); return false; } return true")?;
+    let is_first = format!(
+        r"
+        return document
+            .querySelector('[data-part=coming] li .next-text')
+            .innerText.startsWith({text});"
+    );
+    browser.wait("the chosen message to be first in the queue", &is_first)?;
+
+    let step_to_a_message = r"
+        if (!document.querySelector('[data-part=coming] [data-next=message]')) {
+            raftworks.step(1);
+            return false;
+        }
+        return true;";
+    browser.wait("a message in flight", step_to_a_message)?;
     browser.wait_for_render()?;
+
     browser.click("[data-next=message] [data-action=next-hold]")?;
-    browser.wait(
-        "the message to be held",
-        "return raftworks.state().messages.some(m => m.held)",
-    )?;
+    let is_held = "return raftworks.state().messages.some((message) => message.held)";
+    browser.wait("the message to be held", is_held)?;
+
     browser.click("[data-next=message] [data-action=next-release]")?;
+    let is_released = "return !raftworks.state().messages.some((message) => message.held)";
     browser
-        .wait(
-            "the message to be released",
-            "return !raftworks.state().messages.some(m => m.held)",
-        )
+        .wait("the message to be released", is_released)
         .map(drop)
 }
 
@@ -197,6 +251,7 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             browser.click(&format!("[data-action={action}]"))
         })?;
     }
+
     let (x, y) = browser.center_of(CANVAS)?;
     let event = browser.state()?["event"].clone();
     check_redraws(browser, "dragging redraws the diagram", || {
@@ -207,35 +262,62 @@ fn sequence(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         &browser.state()?["event"],
         &event,
     )?;
+
     // The wheel scrolls the page; Ctrl+wheel goes to the diagram.
     let wheel = format!(
-        "const turn = ctrlKey => document.querySelector('{CANVAS}').dispatchEvent(new WheelEvent('wheel', {{ bubbles: true, cancelable: true, ctrlKey, deltaY: -240 }})); return [turn(false), turn(true)]"
+        r"
+        const turn = (ctrlKey) =>
+            document
+                .querySelector('{CANVAS}')
+                .dispatchEvent(
+                    new WheelEvent('wheel', {{
+                        bubbles: true,
+                        cancelable: true,
+                        ctrlKey,
+                        deltaY: -240,
+                    }}),
+                );
+        return [turn(false), turn(true)];"
     );
     check_eq(
         "whether the wheel scrolls the page, without and with Ctrl",
         browser.run(&wheel)?,
         json!([true, false]),
     )?;
+
     browser.click("[data-action=zoom-all]")?;
     browser.wait_for_render()?;
+    check_pointer_gestures(browser, (x, y), &event)?;
+
+    // The selection is shared with the other views.
+    browser.click("[data-lane='1']")?;
+    wait_for_text(browser, "[data-part=inspector] h2", "S2")
+}
+
+/// Checks that a click left of the diagram's center moves the playhead away from `event`, and that
+/// a canceled one does not.
+fn check_pointer_gestures(browser: &Browser<'_>, (x, y): (f64, f64), event: &Value) -> TestResult {
     // `pointercancel` ends the gesture, so a later `pointerup` does not count as a click.
-    browser.run(&format!(
-        "for (const type of ['pointerdown', 'pointercancel', 'pointerup']) document.querySelector('{CANVAS}').dispatchEvent(new PointerEvent(type, {{ bubbles: true, clientX: {x} - 150, clientY: {y} }}))"
-    ))?;
+    let cancel_a_click = format!(
+        r"
+        for (const type of ['pointerdown', 'pointercancel', 'pointerup'])
+            document
+                .querySelector('{CANVAS}')
+                .dispatchEvent(
+                    new PointerEvent(type, {{ bubbles: true, clientX: {x} - 150, clientY: {y} }}),
+                );"
+    );
+    browser.run(&cancel_a_click)?;
     browser.wait_for_render()?;
     check_eq(
         "the current event after a canceled gesture",
         &browser.state()?["event"],
-        &event,
+        event,
     )?;
+
     browser.drag(&[(x - 150.0, y)])?;
-    browser.wait(
-        "the playhead to move",
-        &format!("return raftworks.state().event !== {event}"),
-    )?;
-    // The selection is shared with the other views.
-    browser.click("[data-lane='1']")?;
-    wait_for_text(browser, "[data-part=inspector] h2", "S2")
+    let has_moved = format!("return raftworks.state().event !== {event}");
+    browser.wait("the playhead to move", &has_moved).map(drop)
 }
 
 fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -244,27 +326,27 @@ fn sequence_by_touch(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     check_redraws(browser, "panning by touch redraws the diagram", || {
         browser.drag(&[(x, y), (x + 90.0, y)])
     })?;
+
     let event = browser.state()?["event"].clone();
     browser.drag(&[(x - 60.0, y)])?;
-    browser
-        .wait(
-            "the playhead to move",
-            &format!("return raftworks.state().event !== {event}"),
-        )
-        .map(drop)
+    let has_moved = format!("return raftworks.state().event !== {event}");
+    browser.wait("the playhead to move", &has_moved).map(drop)
 }
 
 fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, "servers 5\nseed 3\nclient pause 100ms\n", 1_000)?;
+
     browser.click("[data-command=add-server]")?;
     wait_for_text(browser, ".journal", "S6 starts with an empty log")?;
     browser.run("raftworks.seekTime(2000000)")?;
     wait_for_text(browser, ".journal", "S6 becomes a voter")?;
+
     run_command(browser, "change membership")?;
     browser.wait(
         "a sixth row",
         "return !!document.querySelector('[data-member=\"6\"]')",
     )?;
+
     // The selected server does not exist before it is added.
     browser.click("[data-key=server-6] .body")?;
     browser.press(&["v"])?;
@@ -279,6 +361,7 @@ fn add_server(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             check_eq("servers", &actual, &json!(servers))?;
         }
     }
+
     check_eq("violations", &browser.state()?["violations"], &json!([]))
 }
 
@@ -286,6 +369,7 @@ fn outdated_answer(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let answer = "document.querySelector('[data-part=answer]')";
     browser.click("[data-part=why] > button")?;
     browser.wait("the answer", &format!("return !!{answer}"))?;
+
     browser.run("raftworks.seekTime(300000); raftworks.act('crash 1')")?;
     browser
         .wait("the answer to close", &format!("return !{answer}"))
@@ -295,12 +379,14 @@ fn outdated_answer(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 /// Checks that one run violates a property with the rule disabled and passes with it enabled.
 fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let expect_part = |part: &str| {
-        let expect_part = format!("return !!document.querySelector('[data-part={part}]')");
-        browser.wait(part, &expect_part).map(drop)
+        let script = format!("return !!document.querySelector('[data-part={part}]')");
+        browser.wait(part, &script).map(drop)
     };
+
     browser.click("[data-nav=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
     expect_part("broken")?;
+
     browser.click("[data-command=enable-rule]")?;
     expect_part("with-the-rule")?;
     // With the rule disabled, there would be two leaders by this time.
@@ -313,23 +399,32 @@ fn disable_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         has_violation,
         json!(false),
     )?;
+
     browser.click("[data-command=disable-again]")?;
     expect_part("broken")?;
+
     // The marked step is the one that the cluster view shows.
     browser.click("[data-step]")?;
-    let is_marked = "return +document.querySelector('li:first-child > [data-step][aria-current]')?.dataset.step + 1 === raftworks.state().event";
+    let is_marked = r"
+        const marked = document.querySelector('li:first-child > [data-step][aria-current]');
+        return +marked?.dataset.step + 1 === raftworks.state().event;";
     browser.wait("the first step to be marked", is_marked)?;
+
     // Another rule, chosen by clicking its text, replaces the first.
     browser.click("[data-command=another-rule]")?;
     browser.click("[data-rule=commit-own-term] span")?;
     browser.click("[data-command=skip]")?;
     expect_part("broken")?;
-    let is_replaced = "const link = raftworks.link(); return link.includes('commit-own-term') && !link.includes('one-vote')";
+    let is_replaced = r"
+        const link = raftworks.link();
+        return link.includes('commit-own-term') && !link.includes('one-vote');";
     browser.wait("only the second rule to be disabled", is_replaced)?;
+
     browser.click("[data-command=enable-rule]")?;
     expect_part("with-the-rule")?;
     browser.click("[data-command=another-rule]")?;
     expect_part("rules")?;
+
     run_command(browser, "the election restriction")?;
     expect_part("where")?;
     browser.click("[data-nav=break-it]")?;

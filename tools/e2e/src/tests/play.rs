@@ -1,9 +1,9 @@
 //! Tests "Play with your cluster", which runs the learner's code in Explore.
 
 use raftworks_stages::Stage;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::build::{RUN, open, wait_for, wait_for_text};
+use super::build::{RUN, open, wait_for_text};
 use super::{BrowserTest, test};
 use crate::browser::{Browser, TestResult, check, check_eq};
 use crate::build_tab::run_tests;
@@ -19,7 +19,8 @@ const CAPTION: &str = "[data-part=play]";
 /// Passing a stage takes seconds, so all checks share one cluster.
 fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.act('crash 1')")?;
-    let own = digest(browser)?;
+    let own = browser.digest()?;
+
     // In the tests of stage 3, only server 1 gets writes as the leader.
     let handler = "function onClientRequest(command) {";
     let trap = format!("{handler} if (me === 5 && role === 'leader') null.x;");
@@ -27,6 +28,7 @@ fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let code = Stage::Replication.solution().replace(handler, &trap);
     let result = run_tests(browser, 3, &code)?;
     check_eq("the result", &result["kind"], &json!("pass"))?;
+
     browser.click("[data-command=play-with-cluster]")?;
     wait_for_text(browser, CAPTION, "Your code, stage 3")?;
     browser.run("raftworks.pause()")?;
@@ -40,34 +42,32 @@ fn play(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     violation(browser)?;
 
     browser.click("[data-command=back-to-code]")?;
-    wait_for(browser, "[data-brief=pass]")?;
+    browser.wait_for("[data-brief=pass]")?;
+
     browser.click("[data-nav=explore]")?;
     browser.click("[data-command=close-play]")?;
-    wait_for(browser, "[data-command=add-server]")?;
-    check_eq("the user's run", digest(browser)?, own)
+    browser.wait_for("[data-command=add-server]")?;
+    check_eq("the user's run", browser.digest()?, own)
 }
 
 fn reads(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     open(browser, 8, Stage::Reads.solution())?;
     browser.click("[data-menu=stages] summary")?;
     browser.click("[data-action=play-with-cluster]")?;
+
     browser.click(".toolbar [data-command=read]")?;
     browser.wait(
         "the read",
         "return raftworks.state().last_action?.startsWith('read x')",
     )?;
+
     browser.run("raftworks.pause()")?;
     let url = browser.wait(
         "the URL",
         "return location.hash.endsWith('view=cluster') && location.href",
     )?;
-    browser.navigate("about:blank")?;
-    browser.navigate(url.as_str().unwrap_or_default())?;
+    browser.load(url.as_str().unwrap_or_default())?;
     wait_for_text(browser, "[data-part=where]", "stage 8 of 8")
-}
-
-fn digest(browser: &Browser<'_>) -> TestResult<Value> {
-    browser.run("return raftworks.digest()")
 }
 
 fn seek(browser: &Browser<'_>, time_us: u64) -> TestResult {
@@ -83,10 +83,14 @@ fn act(browser: &Browser<'_>, action: &str) -> TestResult {
 }
 
 fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
-    let before = digest(browser)?;
-    let tools = "return [...document.querySelectorAll('.toolbar .tool[data-command]')].map(button => button.dataset.command).join(' ')";
+    let before = browser.digest()?;
+    let tools = r"
+        return [...document.querySelectorAll('.toolbar .tool[data-command]')]
+            .map((button) => button.dataset.command)
+            .join(' ');";
     let expected = json!("write partition more-tools");
     check_eq("the toolbar", browser.run(tools)?, expected)?;
+
     for key in ["a", "o", "e"] {
         browser.press(&[key])?;
     }
@@ -97,28 +101,32 @@ fn only_supported_actions(browser: &Browser<'_>) -> TestResult {
             .is_some_and(|error| error.contains("support"));
         check(action, is_refused)?;
     }
+
     browser.press(&["2"])?;
     wait_for_text(browser, "[data-part=inspector]", "Crash")?;
     let verbs = browser.text("[data-part=inspector]")?;
     check(&verbs, !verbs.contains("Remove"))?;
+
     browser.press(&["Escape"])?;
     let opened = "return document.querySelectorAll('dialog[open], [data-panel=settings]').length";
     check_eq("settings and editor", browser.run(opened)?, json!(0))?;
-    check_eq("the run", digest(browser)?, before)
+    check_eq("the run", browser.digest()?, before)
 }
 
 fn undo_and_branches(browser: &Browser<'_>) -> TestResult {
     seek(browser, 1_500_000)?;
-    let untouched = digest(browser)?;
+    let untouched = browser.digest()?;
+
     seek(browser, 1_000_000)?;
     act(browser, "crash leader")?;
-    wait_for(browser, "[data-part=branches]")?;
+    browser.wait_for("[data-part=branches]")?;
     seek(browser, 1_500_000)?;
     wait_for_text(browser, CAPTION, "can restart from stage 7")?;
-    check("the crash has an effect", digest(browser)? != untouched)?;
+    check("the crash has an effect", browser.digest()? != untouched)?;
+
     browser.click("[data-command=undo]")?;
     seek(browser, 1_500_000)?;
-    check_eq("the run after Undo", digest(browser)?, untouched)
+    check_eq("the run after Undo", browser.digest()?, untouched)
 }
 
 fn exception(browser: &Browser<'_>) -> TestResult {
@@ -126,6 +134,7 @@ fn exception(browser: &Browser<'_>) -> TestResult {
     seek(browser, 1_600_000)?;
     browser.click("[data-command=write]")?;
     browser.run("raftworks.play()")?;
+
     let headline = "S5 threw a TypeError on line";
     wait_for_text(browser, "[data-part=ending]", headline)?;
     browser.wait("the pause", "return !raftworks.state().playing")?;
@@ -138,6 +147,7 @@ fn violation(browser: &Browser<'_>) -> TestResult {
     act(browser, "partition 5 | rest")?;
     act(browser, "write x=1 to leader")?;
     seek(browser, 1_040_000)?;
+
     act(browser, "heal")?;
     act(browser, "campaign 5")?;
     browser.run("raftworks.play()")?;

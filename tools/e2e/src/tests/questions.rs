@@ -10,19 +10,28 @@ pub(super) const TESTS: &[BrowserTest] = &[test(
     by_keyboard,
 )];
 
-const TEXT: &str = "servers 3\\nuntil 3s\\nwhen leader name leader as old\\nthen after 100ms ask \"Will it lead?\" wrong \"For ever\" right \"Until it crashes\" because \"Leaders lead while they live.\"\\nthen after 100ms crash old\\nthen after 300ms say \"It crashed.\"\\n";
+/// The scenario, with its line breaks escaped for a JavaScript string.
+const TEXT: &str = concat!(
+    r"servers 3\n",
+    r"until 3s\n",
+    r"when leader name leader as old\n",
+    r#"then after 100ms ask "Will it lead?" wrong "For ever" right "Until it crashes" "#,
+    r#"because "Leaders lead while they live."\n"#,
+    r"then after 100ms crash old\n",
+    r#"then after 300ms say "It crashed."\n"#,
+);
 
 /// Opens the scenario and plays until the question appears.
 fn play(browser: &Browser<'_>) -> TestResult {
     browser.run(&format!(
         "raftworks.open('{TEXT}'); raftworks.speed(1); raftworks.play()"
     ))?;
-    browser
-        .wait(
-            "the question",
-            "return !!document.querySelector('[data-choice]:not(:disabled)') && !raftworks.state().playing",
-        )
-        .map(drop)
+
+    let is_asking = r"
+        return (
+            !!document.querySelector('[data-choice]:not(:disabled)') && !raftworks.state().playing
+        );";
+    browser.wait("the question", is_asking).map(drop)
 }
 
 fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -31,17 +40,23 @@ fn by_keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the first choice to get focus",
         "return document.activeElement?.dataset.choice === '0'",
     )?;
+
     browser.press(&["Tab", "Enter"])?;
-    browser.wait("the verdict", "const v = document.querySelector('[data-part=verdict]'); return v?.innerText.startsWith('Correct.') && v.parentElement.getAttribute('role') === 'status'")?;
+    let is_announced = r"
+        const verdict = document.querySelector('[data-part=verdict]');
+        return (
+            verdict?.innerText.startsWith('Correct.') &&
+            verdict.parentElement.getAttribute('role') === 'status'
+        );";
+    browser.wait("the verdict", is_announced)?;
     browser.wait(
         "Next to get focus",
         "return document.activeElement?.dataset.command === 'next-step'",
     )?;
+
     browser.press(&["Enter"])?;
+    let has_continued = "return raftworks.state().caption === 'It crashed.'";
     browser
-        .wait(
-            "playback to continue",
-            "return raftworks.state().caption === 'It crashed.'",
-        )
+        .wait("playback to continue", has_continued)
         .map(drop)
 }

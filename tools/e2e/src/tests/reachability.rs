@@ -189,7 +189,12 @@ const ROUTES: &[Route] = &[
 ];
 
 /// Script that saves the initial state in `window.before` and records downloads.
-const SETUP_SCRIPT: &str = "window.before = raftworks.state(); window.saved = []; HTMLAnchorElement.prototype.click = function () { window.saved.push(this.download); };";
+const SETUP_SCRIPT: &str = r"
+    window.before = raftworks.state();
+    window.saved = [];
+    HTMLAnchorElement.prototype.click = function () {
+        window.saved.push(this.download);
+    };";
 
 fn by_mouse(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     follow_all(browser, server, |route| route.by_mouse)
@@ -222,6 +227,7 @@ fn follow_all(
             ));
         }
     }
+
     if failures.is_empty() {
         return Ok(());
     }
@@ -237,40 +243,42 @@ fn follow_all(
 fn follow(browser: &Browser<'_>, server: &TestServer, route: &Route, steps: &[&str]) -> TestResult {
     let max_actions = if route.by_touch == Some(steps) { 3 } else { 2 };
     check("the task takes few actions", steps.len() <= max_actions)?;
-    browser.navigate("about:blank")?;
-    browser.navigate(&server.url(route.start_url))?;
+
+    browser.load(&server.url(route.start_url))?;
     browser.wait_ready()?;
     browser.run(SETUP_SCRIPT)?;
     browser.wait_for_render()?;
     let boxes = include_str!("../scripts/boxes.js");
     let before = browser.run(boxes)?;
+
     for step in steps {
         perform(browser, step)?;
     }
     browser.wait(route.reached, &format!("return {}", route.reached))?;
+
     if route.may_move == MayMove::Everything {
         return Ok(());
     }
     browser.wait_for_render()?;
     let after = browser.run(boxes)?;
-    let names = before
-        .as_object()
-        .into_iter()
-        .flat_map(|boxes| boxes.keys());
-    let is_reseated = |name: &str| route.may_move == MayMove::Servers && name.starts_with("server");
-    let moved = names.filter(|name| !is_reseated(name) && before[*name] != after[*name]);
-    let moved: Vec<String> = moved
-        .map(|name| {
-            format!(
-                "layout shift: {name} moved from {} to {}",
-                before[name], after[name]
-            )
-        })
-        .collect();
-    if moved.is_empty() {
+    let shifts = layout_shifts(&before, &after, route.may_move);
+    if shifts.is_empty() {
         return Ok(());
     }
-    Err(moved.join(", ").into())
+    Err(shifts.join(", ").into())
+}
+
+/// Describes each box that has moved although it may not. `scripts/boxes.js` measures the boxes.
+fn layout_shifts(before: &Value, after: &Value, may_move: MayMove) -> Vec<String> {
+    let mut shifts = Vec::new();
+    for (name, from) in before.as_object().into_iter().flatten() {
+        let to = &after[name];
+        let is_reseated = may_move == MayMove::Servers && name.starts_with("server");
+        if from != to && !is_reseated {
+            shifts.push(format!("layout shift: {name} moved from {from} to {to}"));
+        }
+    }
+    shifts
 }
 
 /// Runs a command by typing its name into the search.
@@ -281,18 +289,24 @@ pub(super) fn run_command(browser: &Browser<'_>, words: &str) -> TestResult {
 
 /// Performs one action of a [`Route`].
 fn perform(browser: &Browser<'_>, step: &str) -> TestResult {
-    let Some(words) = step.strip_prefix('>') else {
-        return if step.starts_with(['[', '.']) {
-            browser.click(step)
-        } else {
-            browser.press(&[step])
-        };
-    };
+    if let Some(words) = step.strip_prefix('>') {
+        pick_from_search(browser, words)
+    } else if step.starts_with(['[', '.']) {
+        browser.click(step)
+    } else {
+        browser.press(&[step])
+    }
+}
+
+/// Types `words` into the open search, and picks the selected result.
+fn pick_from_search(browser: &Browser<'_>, words: &str) -> TestResult {
     let field = "document.activeElement?.matches('[data-part=find] input')";
     browser.wait("the search field to get focus", &format!("return {field}"))?;
+
     browser.type_text(words)?;
     let typed = format!("return document.activeElement.value === {}", json!(words));
     browser.wait(words, &typed)?;
+
     let has_touchscreen = browser.run("return matchMedia('(pointer: coarse)').matches")?;
     if has_touchscreen == Value::Bool(true) {
         browser.click("[data-part=find] [aria-selected=true]")

@@ -21,19 +21,19 @@ const IS_OPEN: &str = "return !!document.querySelector('[data-verdict=violated].
 const IS_CLOSED: &str = "return !!document.querySelector('.player.explore .toolbar')";
 
 fn drop_file(browser: &Browser<'_>, name: &str, text: &str) -> TestResult {
-    let script = "const dataTransfer = new DataTransfer(); dataTransfer.items.add(new File([arguments[1]], arguments[0])); \
-        const event = new DragEvent('drop', { bubbles: true, cancelable: true }); \
-        Object.defineProperty(event, 'dataTransfer', { value: dataTransfer }); document.body.dispatchEvent(event)";
+    let script = r"
+        const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File([arguments[1]], arguments[0]));
+        const event = new DragEvent('drop', { bubbles: true, cancelable: true });
+        Object.defineProperty(event, 'dataTransfer', { value: dataTransfer });
+        document.body.dispatchEvent(event);";
     browser.run_with(script, &json!([name, text])).map(drop)
-}
-
-fn digest(browser: &Browser<'_>) -> TestResult<serde_json::Value> {
-    browser.run("return raftworks.digest()")
 }
 
 fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.act('crash 1')")?;
-    let own = digest(browser)?;
+    let own = browser.digest()?;
+
     // Bug trackers make people rename their attachments.
     drop_file(browser, "bug.txt", RECORDING)?;
     browser.wait("the recording", IS_OPEN)?;
@@ -51,7 +51,7 @@ fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         check(&verdicts, verdicts.contains(count))?;
     }
 
-    let recorded = digest(browser)?;
+    let recorded = browser.digest()?;
     for key in ["1", "c", "a", "u", "r"] {
         browser.press(&[key])?;
     }
@@ -62,29 +62,43 @@ fn dropped(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let controls =
         "return document.querySelectorAll('.tool, [data-part=verbs], [data-servers]').length";
     check_eq("the controls", browser.run(controls)?, json!(0))?;
-    check_eq("the recorded run", digest(browser)?, recorded)?;
+    check_eq("the recorded run", browser.digest()?, recorded)?;
 
     browser.click("[data-tab=steps]")?;
     // The panel scrolls to the current step after it has rendered.
     browser.wait_for_render()?;
     browser.click("[data-step]")?;
-    browser.wait("the first step", "return raftworks.state().violations.length === 0 && !!document.querySelector('li:first-child > [aria-current=step]')")?;
+    let is_at_first_step = r"
+        return (
+            raftworks.state().violations.length === 0 &&
+            !!document.querySelector('li:first-child > [aria-current=step]')
+        );";
+    browser.wait("the first step", is_at_first_step)?;
+
     browser.click("[data-command=close-recording]")?;
     browser.wait("Explore", IS_CLOSED)?;
-    check_eq("the user's run", digest(browser)?, own.clone())?;
+    check_eq("the user's run", browser.digest()?, own.clone())?;
 
     drop_file(browser, "bug.raftrec", RECORDING)?;
     browser.wait(
         "the URL",
         "return location.hash === '#tab=explore&recording=file'",
     )?;
+
     browser.run("window.isOld = true; location.reload()")?;
-    browser.wait("the notice", "return !window.isOld && document.querySelector('[data-part=notice]')?.innerText.includes('cannot contain a recording')")?;
-    check_eq("the user's run after a reload", digest(browser)?, own)
+    let has_notice = r"
+        return (
+            !window.isOld &&
+            document
+                .querySelector('[data-part=notice]')
+                ?.innerText.includes('cannot contain a recording')
+        );";
+    browser.wait("the notice", has_notice)?;
+    check_eq("the user's run after a reload", browser.digest()?, own)
 }
 
 fn bad_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {
-    let own = digest(browser)?;
+    let own = browser.digest()?;
     for (text, message) in [
         (
             RECORDING.replacen("\"start\"", "\"<b>\"", 1),
@@ -103,7 +117,7 @@ fn bad_file(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             &format!("return {error}?.innerText.includes('{message}')"),
         )?;
     }
-    check_eq("the user's run", digest(browser)?, own)
+    check_eq("the user's run", browser.digest()?, own)
 }
 
 fn reported(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -113,14 +127,21 @@ fn reported(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "a.raftrec",
         &RECORDING.replacen("\"seed\":", field, 1),
     )?;
-    let is_at_failure = "return document.querySelector('[data-part=recording] .headline')?.innerText === 'The test reported: <b>Oops</b>.' \
-        && document.querySelector('[data-part=violation]')?.innerText.trim() === 'Test failed'";
+
+    let is_at_failure = r"
+        return (
+            document.querySelector('[data-part=recording] .headline')?.innerText ===
+                'The test reported: <b>Oops</b>.' &&
+            document.querySelector('[data-part=violation]')?.innerText.trim() === 'Test failed'
+        );";
     browser.wait("the reported failure", is_at_failure)?;
+
     browser.click("[data-verdict=violated] .finding")?;
     browser.wait(
         "the violation",
         "return raftworks.state().violations.length > 0",
     )?;
+
     browser.click("[data-verdict=reported] .finding")?;
     browser
         .wait("the reported failure again", is_at_failure)
@@ -134,22 +155,24 @@ fn example(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.wait("the recording", IS_OPEN)?;
     let is_focused = "return document.activeElement.matches('[data-part=recording]')";
     browser.wait("the focus to move to the recording", is_focused)?;
-    let (recorded, link) = (digest(browser)?, browser.run("return raftworks.link()")?);
+
+    let recorded = browser.digest()?;
+    let link = browser.run("return raftworks.link()")?;
     check_eq(
         "the link",
         link,
         server.url("index.html#recording=raft-io-0.5.0").into(),
     )?;
+
     browser.click("[data-command=close-recording]")?;
     browser.wait(
         "the first tab",
         "return !!document.querySelector('.player.learn')",
     )?;
 
-    browser.navigate("about:blank")?;
-    browser.navigate(&server.url("index.html#recording=raft-io-0.5.0"))?;
+    browser.load(&server.url("index.html#recording=raft-io-0.5.0"))?;
     browser.wait("the linked recording", IS_OPEN)?;
-    check_eq("the linked run", digest(browser)?, recorded)
+    check_eq("the linked run", browser.digest()?, recorded)
 }
 
 fn element(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -158,13 +181,17 @@ fn element(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         const [player, bad] = mount(`
             <raft-playground recording="recordings/noraft-0.4.0.raftrec"></raft-playground>
             <raft-playground recording="icon.svg" loading="eager"></raft-playground>`);
+
         const state = await player.state();
         same("the position", [state.playing, state.event], [false, state.events]);
         same("the violation", state.violations.at(-1).property, "Leader Completeness");
         await until(() => isShown(inside(player, "[data-verdict=unchecked] h2")));
+
         contains("the error", await rejection(player.act("crash 1")), "not change it");
+
         await player.seek(0);
         same("the violations at the start", (await player.state()).violations, []);
+
         await until(() => alertOf(bad).textContent.includes("not a recording"));"#;
     script(browser, body)?;
     // The element logs the error of the second player.

@@ -65,9 +65,11 @@ fn expected_text(outcome: Outcome<'_>) -> String {
 fn check_cases(browser: &Browser<'_>, cases: &[(&str, Outcome<'_>)]) -> TestResult {
     for &(code, outcome) in cases.iter().chain(&[("", Outcome::Harmless)]) {
         let result = run_tests(browser, 1, &cases::source(code))?;
-        let (text, expected) = (result["text"].to_string(), expected_text(outcome));
+        let text = result["text"].to_string();
+        let expected = expected_text(outcome);
         let description = format!("`{code}` gives “{expected}”, not {text}");
         check(&description, text.contains(&expected))?;
+
         if let Outcome::Syntax(line, column) = outcome {
             let script = format!("{CURSOR} return line === {line} && column === {column}");
             browser.wait(&format!("the cursor at the error in `{code}`"), &script)?;
@@ -77,27 +79,36 @@ fn check_cases(browser: &Browser<'_>, cases: &[(&str, Outcome<'_>)]) -> TestResu
 }
 
 /// Declares the `line` and `column` of the editor's cursor.
-const CURSOR: &str = "
-const root = document.querySelector('[data-part=editor] > div').shadowRoot;
-const { state } = root.querySelector('.cm-content').cmTile.view;
-const { head } = state.selection.main, { number: line, from } = state.doc.lineAt(head), column = head - from + 1;";
+const CURSOR: &str = r"
+    const root = document.querySelector('[data-part=editor] > div').shadowRoot;
+    const { state } = root.querySelector('.cm-content').cmTile.view;
+    const { head } = state.selection.main;
+    const { number: line, from } = state.doc.lineAt(head);
+    const column = head - from + 1;";
 
 fn digest(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let solution = Stage::Reads.solution();
-    let mut command = Command::new(raftworks()?);
-    let name = format!("raftworks-solution-{}.js", std::process::id());
-    let file = std::env::temp_dir().join(name);
-    std::fs::write(&file, solution).map_err(|error| error.to_string())?;
-    command.args(["test", "--stage=8", "--json"]).arg(&file);
-    let output = command.output();
-    let _ = std::fs::remove_file(&file);
-    let output = output.map_err(|error| error.to_string())?;
-    let native: Value =
-        serde_json::from_slice(&output.stdout).map_err(|error| error.to_string())?;
+    let native = test_with_cli(solution)?;
     let result = run_tests(browser, 8, solution)?;
+
     check_eq("the result", &result["headline"], &json!("Stage 8 passed."))?;
     check("the CLI prints a digest", native["digest"].is_string())?;
     check_eq("the digest", &result["digest"], &native["digest"])
+}
+
+/// Tests `code` in stage 8 with the CLI, and returns its report.
+fn test_with_cli(code: &str) -> TestResult<Value> {
+    let mut command = Command::new(raftworks()?);
+    let name = format!("raftworks-solution-{}.js", std::process::id());
+    let file = std::env::temp_dir().join(name);
+    std::fs::write(&file, code).map_err(|error| error.to_string())?;
+
+    command.args(["test", "--stage=8", "--json"]).arg(&file);
+    let output = command.output();
+    let _ = std::fs::remove_file(&file);
+
+    let stdout = output.map_err(|error| error.to_string())?.stdout;
+    serde_json::from_slice(&stdout).map_err(|error| error.to_string().into())
 }
 
 fn watchdog(browser: &Browser<'_>, _: &TestServer) -> TestResult {
@@ -110,23 +121,22 @@ fn watchdog(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn lost_connection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     wait_for_tab(browser)?;
+
     // The first two workers fail as they do without a connection.
-    browser.run(
-        "const RealWorker = Worker;
-         let failures = 2;
-         window.Worker = function (url, options) {
-           if (failures-- <= 0) return new RealWorker(url, options);
-           const worker = Object.assign(new EventTarget(), { postMessage() {}, terminate() {} });
-           setTimeout(() => worker.dispatchEvent(new Event('error')));
-           return worker;
-         };
-         document.querySelector('[data-command=run-tests]').click()",
-    )?;
-    for selector in ["[data-part=engine-disconnected]", "[data-brief=failure]"] {
-        let script = format!("return !!document.querySelector('{selector}')");
-        browser.wait(selector, &script)?;
-    }
-    Ok(())
+    let run_with_failing_workers = r"
+        const RealWorker = Worker;
+        let failures = 2;
+        window.Worker = function (url, options) {
+            if (failures-- <= 0) return new RealWorker(url, options);
+            const worker = Object.assign(new EventTarget(), { postMessage() {}, terminate() {} });
+            setTimeout(() => worker.dispatchEvent(new Event('error')));
+            return worker;
+        };
+        document.querySelector('[data-command=run-tests]').click();";
+    browser.run(run_with_failing_workers)?;
+
+    browser.wait_for("[data-part=engine-disconnected]")?;
+    browser.wait_for("[data-brief=failure]")
 }
 
 fn not_bundled(browser: &Browser<'_>, server: &TestServer) -> TestResult {
@@ -136,11 +146,14 @@ fn not_bundled(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     }
     let own = TestServer::start(copy.folder())?;
     visit(browser, server, &own.url(BUILD))?;
+
     let result = run_tests(browser, 8, Stage::Reads.solution())?;
     let text = result["text"].to_string();
     check(&text, text.contains("built without the JavaScript engine"))?;
+
     let editor = browser.text("[data-part=editor-unavailable]")?;
     check(&editor, editor.contains("built without the editor"))?;
+
     // Discard the errors for the missing files.
     browser.take_console_errors().map(drop)
 }

@@ -30,9 +30,12 @@ fn navigation_race(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         "the URL to be written",
         "return location.hash.includes('v=')",
     )?;
-    browser.run(
-        "const before = location.hash; location.hash = 'v=2&scenario=figure-7'; history.replaceState(null, '', before)",
-    )?;
+
+    let race = r"
+        const before = location.hash;
+        location.hash = 'v=2&scenario=figure-7';
+        history.replaceState(null, '', before);";
+    browser.run(race)?;
     let is_open = "return raftworks.state().scenario === 'figure-7'";
     browser.wait("the linked scenario", is_open).map(drop)
 }
@@ -40,35 +43,30 @@ fn navigation_race(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn link(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seekTime(600000)")?;
     browser.run("raftworks.act('crash follower')")?;
-    let digest = browser.run("return raftworks.digest()")?;
+    let digest = browser.digest()?;
+
     browser.click("[data-command=share]")?;
     browser.wait(
         "the link",
         "return document.querySelector('[data-part=link]')?.value.includes('do=')",
     )?;
     let link = browser.run("return document.querySelector('[data-part=link]').value")?;
-    let link = link.as_str().unwrap_or_default().to_owned();
-    let frame = "const code = document.querySelector('[data-part=frame-code]').value; const page = new DOMParser().parseFromString(code, 'text/html'); return page.querySelector('iframe').src";
-    let frame = browser.run(frame)?;
-    let frame = frame.as_str().unwrap_or_default().to_owned();
+    let link = link.as_str().unwrap_or_default();
+
+    let read_frame_url = r"
+        const code = document.querySelector('[data-part=frame-code]').value;
+        const page = new DOMParser().parseFromString(code, 'text/html');
+        return page.querySelector('iframe').src;";
+    let frame_url = browser.run(read_frame_url)?;
+    let frame_url = frame_url.as_str().unwrap_or_default();
+
     // The link also works in an embed and when the site is served from a subdirectory.
-    let fragment = link
-        .split_once('#')
-        .map(|(_, fragment)| fragment)
-        .unwrap_or_default();
-    for url in [
-        link.clone(),
-        frame,
-        server.url(&format!("some/folder/index.html#{fragment}")),
-    ] {
-        browser.navigate("about:blank")?;
-        browser.navigate(&url)?;
+    let (_, fragment) = link.split_once('#').unwrap_or_default();
+    let subdirectory_url = server.url(&format!("some/folder/index.html#{fragment}"));
+    for url in [link, frame_url, subdirectory_url.as_str()] {
+        browser.load(url)?;
         browser.wait_ready()?;
-        check_eq(
-            "digest",
-            browser.run("return raftworks.digest()")?,
-            digest.clone(),
-        )?;
+        check_eq("digest", browser.digest()?, digest.clone())?;
     }
     Ok(())
 }
@@ -77,12 +75,12 @@ fn panic(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run("raftworks.pause(); raftworks.seekTime(700000); raftworks.act('crash 4')")?;
     browser.wait_for_render()?;
     let before = browser.state()?;
-    let digest = browser.run("return raftworks.digest()")?;
+    let digest = browser.digest()?;
+
     browser.run("try { raftworks.panic() } catch {}")?;
-    browser.wait(
-        "the panic screen",
-        "return document.querySelector('.guard')?.innerText.includes('deliberate panic for testing')",
-    )?;
+    let has_panicked = r"
+        return document.querySelector('.guard')?.innerText.includes('deliberate panic for testing');";
+    browser.wait("the panic screen", has_panicked)?;
     let reported = browser.take_console_errors()?;
     check(
         "the console reports only the panic",
@@ -90,20 +88,20 @@ fn panic(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             .iter()
             .all(|line| line.contains("panic") || line.contains("unreachable")),
     )?;
+
     browser.click("#go-on")?;
     browser.wait_ready()?;
-    check_eq("digest", browser.run("return raftworks.digest()")?, digest)?;
+    check_eq("digest", browser.digest()?, digest)?;
     check_eq("event", &browser.state()?["event"], &before["event"])?;
     check_eq(
         "the panic screen after recovery",
         browser.run("return document.querySelector('.guard')")?,
         Value::Null,
     )?;
+
     browser.press(&["Right"])?;
+    let has_stepped = format!("return raftworks.state().event > {}", before["event"]);
     browser
-        .wait(
-            "stepping to work after recovery",
-            &format!("return raftworks.state().event > {}", before["event"]),
-        )
+        .wait("stepping to work after recovery", &has_stepped)
         .map(drop)
 }

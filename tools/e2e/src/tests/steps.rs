@@ -56,40 +56,51 @@ fn press(browser: &Browser<'_>, key: &str) -> TestResult<Value> {
     look(browser)
 }
 
-fn wait_for(browser: &Browser<'_>, selector: &str) -> TestResult {
-    let script = format!("return !!document.querySelector('{selector}')");
-    browser.wait(selector, &script).map(drop)
-}
-
 fn first_screen(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let first = look(browser)?;
     let text = first["text"].as_str().unwrap_or_default();
     check_eq("sentences", text.matches('.').count(), 3)?;
     check("the text names consensus", text.contains("consensus"))?;
     check_eq("filled buttons", &first["filled"], &json!(1))?;
-    let seen = "const seen = element => element.checkVisibility({ visibilityProperty: true }) && element.getClientRects().length; const { width, height } = document.querySelector('.stage').getBoundingClientRect(); return [[...document.querySelectorAll('button, summary, a[href], input, select, [role=slider]')].filter(seen).length, width * height / innerWidth / innerHeight]";
-    let seen = browser.run(seen)?;
+
+    let measure = r"
+        const isShown = (element) =>
+            element.checkVisibility({ visibilityProperty: true }) &&
+            element.getClientRects().length;
+        const { width, height } = document.querySelector('.stage').getBoundingClientRect();
+        return [
+            [
+                ...document.querySelectorAll(
+                    'button, summary, a[href], input, select, [role=slider]',
+                ),
+            ].filter(isShown).length,
+            (width * height) / innerWidth / innerHeight,
+        ];";
+    let seen = browser.run(measure)?;
+    let (controls, covered_fraction) = (seen[0].as_u64(), seen[1].as_f64());
     check(
         &format!("few controls, and the cluster covers half of the screen (found {seen})"),
-        seen[0].as_u64() <= Some(MAX_CONTROLS) && seen[1].as_f64() >= Some(0.5),
+        controls <= Some(MAX_CONTROLS) && covered_fraction >= Some(0.5),
     )?;
+
     // Heartbeats still flow long after the start.
     browser.run("raftworks.seekTime(20000000); window.seen = raftworks.state().event")?;
     browser.wait("another event", "return raftworks.state().event > seen")?;
+
     let stopped = click(browser, "[data-command=play]")?;
     check_eq("playing after Pause", &stopped["playing"], &json!(false))?;
     check_eq("the text", &stopped["text"], &first["text"])?;
     check_eq("the URL", browser.run("return location.hash")?, json!(""))?;
 
     browser.run("localStorage.setItem('raftworks-chapter', 'leader-election')")?;
-    browser.navigate("about:blank")?;
-    browser.navigate(&server.url("index.html"))?;
+    browser.load(&server.url("index.html"))?;
     browser.wait_ready()?;
     check_eq(
         "the button",
         &*browser.text(START)?,
         "Continue with chapter 2",
     )?;
+
     let chapter = click(browser, START)?;
     check_eq(
         "the chapter",
@@ -97,19 +108,24 @@ fn first_screen(browser: &Browser<'_>, server: &TestServer) -> TestResult {
         &json!("leader-election"),
     )?;
     browser.wait("the chapter's URL", "return location.hash !== ''")?;
+
     browser.run("history.back()")?;
-    wait_for(browser, "[data-part=introduction]")
+    browser.wait_for("[data-part=introduction]")
 }
 
 /// Checks that a held step is visibly paused and usable, with the layout of the `first` one.
 fn check_hold(step: &Value, first: &Value) -> TestResult {
     let expected = json!({
-        "playButton": "Play", "filled": step["filled"].as_u64().min(Some(1)), "unreachable": 0,
-        "layout": first["layout"], "focus": "next-step",
+        "playButton": "Play",
+        "filled": step["filled"].as_u64().min(Some(1)),
+        "unreachable": 0,
+        "layout": first["layout"],
+        "focus": "next-step",
     });
     for (name, value) in expected.as_object().into_iter().flatten() {
         check_eq(&format!("{name} in {step}"), &step[name], value)?;
     }
+
     let text = step["text"].as_str().unwrap_or_default();
     check(
         &format!("{step} has text"),
@@ -120,7 +136,9 @@ fn check_hold(step: &Value, first: &Value) -> TestResult {
 fn whole_course(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let is_phone = browser.run("return innerWidth < 520")? == true;
     let first = click(browser, START)?;
-    let (mut step, mut visited) = (first.clone(), Vec::new());
+
+    let mut step = first.clone();
+    let mut visited = Vec::new();
     for _ in 0..MAX_PRESSES {
         if step["playing"] == false {
             check_hold(&step, &first)?;
@@ -128,13 +146,15 @@ fn whole_course(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             check(&format!("no button covers a server in {step}"), is_clear)?;
             visited.push(step["step"].as_str().unwrap_or_default().to_owned());
         }
+
         // A step that ended just before the click would be missed, so play slowly.
         browser.run("raftworks.speed(0.001)")?;
         let is_last = step["scenario"] == "log-compaction" && browser.run(HAS_CHAPTER_END)? == true;
         let text = step["text"].clone();
         step = click(browser, NEXT)?;
+
         if is_last {
-            wait_for(browser, "[data-part=recap]")?;
+            browser.wait_for("[data-part=recap]")?;
             check_course(&visited)?;
             return recap_opens_a_chapter(browser);
         }
@@ -147,7 +167,11 @@ fn whole_course(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 
 fn recap_opens_a_chapter(browser: &Browser<'_>) -> TestResult {
     browser.run("document.querySelector('.recap [data-scenario=earlier-terms]').click()")?;
-    let is_open = "return !document.querySelector('dialog[open]') && document.querySelector('.sentence').innerText.includes('Figure 8')";
+    let is_open = r"
+        return (
+            !document.querySelector('dialog[open]') &&
+            document.querySelector('.sentence').innerText.includes('Figure 8')
+        );";
     browser.wait("chapter 7", is_open).map(drop)
 }
 
@@ -155,12 +179,14 @@ fn recap_opens_a_chapter(browser: &Browser<'_>) -> TestResult {
 fn check_course(visited: &[String]) -> TestResult {
     let mut visited = visited.to_vec();
     visited.dedup();
+
     let counts: Vec<usize> = visited
         .iter()
         .filter_map(|label| label.strip_prefix("1 of ")?.parse().ok())
         .collect();
     let chapter = |&count: &usize| (1..=count).map(move |step| format!("{step} of {count}"));
     let expected: Vec<String> = counts.iter().flat_map(chapter).collect();
+
     check_eq("the steps", visited, expected)?;
     check_eq("the chapters visited", counts.len(), 11)
 }
@@ -170,7 +196,9 @@ fn keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.run(&format!("document.querySelector('{START}').focus()"))?;
     let first = press(browser, "Enter")?;
     browser.run("raftworks.speed(0.001)")?;
-    let (mut step, mut visited) = (first.clone(), Vec::new());
+
+    let mut step = first.clone();
+    let mut visited = Vec::new();
     for key in ["Enter", "Right", "Space"].iter().cycle().take(MAX_PRESSES) {
         if step["scenario"] != first["scenario"] {
             break;
@@ -183,14 +211,12 @@ fn keyboard(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     }
     visited.dedup();
     check("the chapter has several steps", visited.len() > 3)?;
-    for expected in visited.iter().rev() {
+
+    for (position, text) in visited.iter().rev() {
         let step = press(browser, "Left")?;
-        check_eq(
-            "the step",
-            (&step["step"], &step["text"]),
-            (&expected.0, &expected.1),
-        )?;
+        check_eq("the step", (&step["step"], &step["text"]), (position, text))?;
     }
+
     press(browser, "Left")?;
-    wait_for(browser, "[data-part=introduction]")
+    browser.wait_for("[data-part=introduction]")
 }

@@ -13,9 +13,14 @@ use crate::ui_states::VIEWS;
 /// Returns a description of each text and control that cannot be seen.
 pub(super) const SCRIPT: &str = include_str!("../scripts/visibility.js");
 
-const NEEDS_SCROLLING: &str = "const text = document.querySelector('.narration-text'); return text.scrollHeight > text.clientHeight + 1";
+const NEEDS_SCROLLING: &str = r"
+    const text = document.querySelector('.narration-text');
+    return text.scrollHeight > text.clientHeight + 1;";
 
 const BREAK_IT: &str = "index.html#tab=break-it";
+
+/// Upper bound on the pauses in the course, so that a dead end fails the test.
+const MAX_PAUSES: usize = 400;
 
 /// With reduced motion, Break it goes straight to the failure.
 const fn without_motion(device: DeviceProfile) -> DeviceProfile {
@@ -89,11 +94,10 @@ fn every_view(browser: &Browser<'_>, server: &TestServer) -> TestResult {
     let mut all = Vec::new();
     for view in VIEWS {
         view.show(browser, server)?;
-        all.extend(
-            findings(browser)?
-                .iter()
-                .map(|finding| format!("{}: {finding}", view.name)),
-        );
+        for finding in findings(browser)? {
+            all.push(format!("{}: {finding}", view.name));
+        }
+
         // Discard console errors, because the crash screen's view causes a deliberate panic.
         browser.take_console_errors()?;
     }
@@ -114,6 +118,7 @@ fn every_step_fits(browser: &Browser<'_>, server: &TestServer) -> TestResult {
             }
             Ok(found)
         })?;
+
         browser.run("localStorage.clear()")?;
         browser.navigate(&server.url("index.html"))?;
         browser.wait_ready()?;
@@ -128,23 +133,28 @@ fn walk_course(
     choice: i32,
     inspect: impl Fn(&Browser<'_>) -> TestResult<Vec<String>>,
 ) -> TestResult {
-    const IS_OVER: &str = "return document.querySelector('[data-part=where]').textContent.startsWith('11.') && !!document.querySelector('[data-part=chapter-end]')";
+    const IS_OVER: &str = r"
+        return (
+            document.querySelector('[data-part=where]').textContent.startsWith('11.') &&
+            !!document.querySelector('[data-part=chapter-end]')
+        );";
     let advance = format!(
         "const CHOICE = {choice};\n{}",
         include_str!("../scripts/advance.js")
     );
+
     browser.click("[data-command=start-course]")?;
     browser.wait(
         "the course",
         "return !!document.querySelector('.step-next')",
     )?;
-    let (mut all, mut position) = (Vec::new(), json!("the first step"));
-    for _ in 0..400 {
-        all.extend(
-            inspect(browser)?
-                .iter()
-                .map(|finding| format!("{position}: {finding}")),
-        );
+
+    let mut all = Vec::new();
+    let mut position = json!("the first step");
+    for _ in 0..MAX_PAUSES {
+        for finding in inspect(browser)? {
+            all.push(format!("{position}: {finding}"));
+        }
         if browser.run(IS_OVER)? == true {
             return check_no_findings(&all);
         }
@@ -163,16 +173,17 @@ fn show_failure(browser: &Browser<'_>, rule: &str) -> TestResult {
 
 fn every_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     browser.click("[data-nav=break-it]")?;
-    let list = "const rows = [...document.querySelectorAll('[data-rule]')]; return rows.length > 0 && rows.map(row => row.dataset.rule)";
+    let list = r"
+        const rows = [...document.querySelectorAll('[data-rule]')];
+        return rows.length > 0 && rows.map((row) => row.dataset.rule);";
+
     let mut all = Vec::new();
     for rule in texts(&browser.wait("the rules", list)?) {
         browser.click(".more-rules > summary")?;
         show_failure(browser, &rule)?;
-        all.extend(
-            findings(browser)?
-                .iter()
-                .map(|finding| format!("{rule}: {finding}")),
-        );
+        for finding in findings(browser)? {
+            all.push(format!("{rule}: {finding}"));
+        }
         browser.click("[data-command=another-rule]")?;
     }
     check_no_findings(&all)
@@ -181,12 +192,18 @@ fn every_rule(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn one_step_at_a_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     let shows = |selector: &str| {
         let script = format!(
-            "const open = document.querySelector('.open-step'); return open.checkVisibility() && open.textContent === document.querySelector('{selector} .step-text').textContent"
+            r"
+            const open = document.querySelector('.open-step');
+            return (
+                open.checkVisibility() &&
+                open.textContent === document.querySelector('{selector} .step-text').textContent
+            );"
         );
         browser
             .wait(&format!("the text of {selector}"), &script)
             .map(drop)
     };
+
     show_failure(browser, "one-vote")?;
     shows("li.decisive")?;
     check_no_findings(&findings(browser)?)?;
@@ -195,6 +212,7 @@ fn one_step_at_a_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
         browser.run(NEEDS_SCROLLING)?,
         json!(false),
     )?;
+
     for step in ["li:first-child", "li:last-child"] {
         browser.click(&format!(".cause-steps {step} button"))?;
         shows(step)?;
@@ -206,6 +224,7 @@ fn one_step_at_a_time(browser: &Browser<'_>, _: &TestServer) -> TestResult {
 fn detection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
     show_failure(browser, "one-vote")?;
     check_no_findings(&findings(browser)?)?;
+
     for (style, problem) in [
         // The picture and the text share a row of the grid.
         (
@@ -226,9 +245,14 @@ fn detection(browser: &Browser<'_>, _: &TestServer) -> TestResult {
             "covers server-1",
         ),
     ] {
-        browser.run(&format!(
-            "const sheet = new CSSStyleSheet(); sheet.replaceSync('{style}'); document.adoptedStyleSheets = [sheet]"
-        ))?;
+        let add_style = format!(
+            r"
+            const sheet = new CSSStyleSheet();
+            sheet.replaceSync('{style}');
+            document.adoptedStyleSheets = [sheet];"
+        );
+        browser.run(&add_style)?;
+
         let found = findings(browser)?;
         check(
             &format!("one of {found:?} {problem}"),
