@@ -4,8 +4,12 @@ const [events] = arguments;
 raftworks.seek(events);
 
 const bar = document.querySelector("[data-part=bar]");
-const simulated = raftworks.state().time_us / bar.getAttribute("aria-valuemax");
 const box = bar.getBoundingClientRect();
+const timelineMs = () => Number(bar.getAttribute("aria-valuemax"));
+
+// The timeline extends beyond the simulated part. A drag to there would simulate more events.
+const lengthMs = timelineMs();
+const simulated = raftworks.state().time_us / 1000 / lengthMs;
 
 /** Sends a pointer event at a fraction of the timeline's width. */
 const point = (type, fraction) =>
@@ -34,6 +38,7 @@ return (async () => {
     times.push(moveMs + raftworks.frames().at(-1));
   }
   point("pointerup", 0.5 * simulated);
+  if (timelineMs() !== lengthMs) throw new Error("the drags made the run longer");
 
   times.sort((a, b) => a - b);
   return [times[50], times[98]];
