@@ -12,19 +12,17 @@ const SCRIPT_URL = import.meta.url;
 const SOURCE_ATTRIBUTES = ["scenario", "src", "text", "link", "recording"];
 const STRING_ATTRIBUTES = [
   ...SOURCE_ATTRIBUTES,
-  ...[
-    "player",
-    "seed",
-    "start",
-    "end",
-    "speed",
-    "views",
-    "controls",
-    "theme",
-    "loading",
-    "width",
-    "height",
-  ],
+  "player",
+  "seed",
+  "start",
+  "end",
+  "speed",
+  "views",
+  "controls",
+  "theme",
+  "loading",
+  "width",
+  "height",
 ];
 const BOOLEAN_ATTRIBUTES = ["autoplay", "loop", "together"];
 const ATTRIBUTES = [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "title"];
@@ -63,8 +61,12 @@ const VISIBILITY_POLL_MS = 250;
 const RETRY_DELAYS_MS = [2000, 4000, 8000, 16000, 32000, 64000];
 /** Time without a single byte after which a download counts as failed. */
 const STALL_TIMEOUT_MS = 15000;
+/** Distance from the viewport at which a lazy player starts to load. */
+const LAZY_MARGIN = "600px";
+/** Limits on what an untrusted player can do to the page. */
 const MAX_HEIGHT_PX = 4000;
 const MAX_FAILURE_CHARS = 1000;
+
 const SETUP_HELP =
   'Copy the files of the raft-playground package to your site and set the player attribute: for example, copy node_modules/raft-playground to public/raft-playground and set player="/raft-playground/".';
 const FRAMING_HELP =
@@ -119,6 +121,7 @@ function createPlayIcon() {
     [62, 199],
     [27, 90],
   ];
+
   const icon = draw("svg", { viewBox: "0 0 240 240", "aria-hidden": "true" });
   icon.append(
     ...servers.map(([cx, cy]) => draw("circle", { class: "cluster", cx, cy, r: 20 })),
@@ -161,6 +164,7 @@ async function fetchPlayer(folder) {
   if (folder && !base) throw new Error(`player="${folder}" is not an http or https URL.`);
   const url = base ? new URL("embed.html", base) : defaultPlayerUrl();
   if (!url) throw new Error(`The player was not found. ${SETUP_HELP}`);
+
   const response = await fetch(url).catch(() => {
     throw new DownloadError(
       `Could not load the player from ${url}. Check the connection. A player on another origin needs CORS headers, and the page's Content Security Policy must allow it.`,
@@ -172,6 +176,7 @@ async function fetchPlayer(folder) {
   // Servers for single-page apps answer every path with the app itself.
   if (!html.includes('data-mode="embed"'))
     throw new Error(`The player was not found at ${url}. ${SETUP_HELP}`);
+
   // The origin is taken from the response, because the request may have been redirected.
   const finalUrl = new URL(response.url);
   const isLocal = finalUrl.origin === location.origin;
@@ -186,6 +191,7 @@ async function fetchPlayer(folder) {
 /** Downloads the file that the attribute `name` points to, which is `src` or `recording`. */
 async function fetchFile(name, src, player) {
   const isScenario = name === "src";
+
   // Otherwise, anyone who can write the element could send the site's private pages elsewhere.
   if (!player.isTrusted) {
     throw new Error(
@@ -194,10 +200,14 @@ async function fetchFile(name, src, player) {
   }
   const url = httpUrl(src);
   if (!url) throw new Error(`${name}="${src}" is not an http or https URL.`);
+
   const response = await fetch(url).catch(() => null);
   if (response?.ok) return response.text();
-  const message = `Could not load the ${isScenario ? "scenario" : name} from ${url}${response ? ` (HTTP ${response.status})` : ""}.`;
-  throw !response || response.status >= 500 ? new DownloadError(message) : new Error(message);
+
+  const status = response ? ` (HTTP ${response.status})` : "";
+  const message = `Could not load the ${isScenario ? "scenario" : name} from ${url}${status}.`;
+  const isTemporary = !response || response.status >= 500;
+  throw isTemporary ? new DownloadError(message) : new Error(message);
 }
 
 /** Downloads a file, or resolves to null after an HTTP error. Rejects if the download stalls. */
@@ -205,9 +215,12 @@ async function fetchBytes(url, options) {
   const stall = new AbortController();
   const watch = () => setTimeout(() => stall.abort(), STALL_TIMEOUT_MS);
   let timer = watch();
+
   try {
     const response = await fetch(url, { ...options, signal: stall.signal });
     if (!response.ok) return null;
+
+    // A copy of the body is read only to restart the timer whenever bytes arrive.
     const progress = response.clone().body.getReader();
     while (!(await progress.read()).done) {
       clearTimeout(timer);
@@ -232,6 +245,7 @@ async function fetchModule(name, player) {
   // A sandboxed frame is untrusted, so it must not be able to read anything from the page's origin.
   if (typeof name !== "string" || !MODULE_NAME.test(name)) return null;
   if (player.isLocal && name !== MAIN_MODULE) return null;
+
   const url = new URL(name, player.url).href;
   if (!moduleDownloads.has(url)) {
     // A local request matches <link rel="preload" as="fetch">, in the only form that Safari reuses.
@@ -255,6 +269,7 @@ function preloadModule(player) {
   const main = player.isLocal ? MAIN_MODULE : `${MAIN_MODULE}?${build}`;
   // A player that does not name its build might ask for another URL.
   const preloads = new Map(build ? [[main, fetchModule(main, player)]] : []);
+
   return (name) => {
     const download = preloads.get(name) ?? fetchModule(name, player);
     preloads.delete(name);
@@ -279,8 +294,10 @@ function createFrame(player, query, fragment) {
     frame.dataset.preloaded = MAIN_MODULE;
     return frame;
   }
+
   // CDNs serve HTML as text/plain, so the document is passed in srcdoc instead of by URL.
   const page = parsePlayer(player.html);
+  // In srcdoc, 'self' does not match the player's origin, and its relative URLs need a <base>.
   for (const policy of page.querySelectorAll('meta[http-equiv="Content-Security-Policy"]')) {
     policy.content = policy.content
       .replace("base-uri 'none'", "base-uri 'self'")
@@ -288,12 +305,18 @@ function createFrame(player, query, fragment) {
   }
   page.head.prepend(Object.assign(page.createElement("base"), { href: player.url }));
   Object.assign(page.documentElement.dataset, { query, fragment, modules: "element" });
+
   frame.setAttribute("sandbox", "allow-scripts allow-popups allow-popups-to-escape-sandbox");
   frame.srcdoc = `<!doctype html>${page.documentElement.outerHTML}`;
   return frame;
 }
 
 const darkPreference = () => matchMedia("(prefers-color-scheme: dark)");
+
+/** The alpha above which a background counts as opaque, out of 255. */
+const OPAQUE_ALPHA = 127;
+/** The brightness below which a background counts as dark, out of 255. */
+const DARK_BRIGHTNESS = 110;
 
 /** Returns "light" or "dark", judging by the first opaque background behind the element. */
 function pageTheme(element) {
@@ -306,12 +329,14 @@ function pageTheme(element) {
     context.fillStyle = getComputedStyle(node).backgroundColor;
     context.fillRect(0, 0, 1, 1);
     const [red, green, blue, alpha] = context.getImageData(0, 0, 1, 1).data;
-    if (alpha > 127) return 0.3 * red + 0.6 * green + 0.1 * blue < 110 ? "dark" : "light";
+    const brightness = 0.3 * red + 0.6 * green + 0.1 * blue;
+    if (alpha > OPAQUE_ALPHA) return brightness < DARK_BRIGHTNESS ? "dark" : "light";
   }
+
+  // Without a background, the browser paints the default one of the page's color scheme.
   const scheme = getComputedStyle(document.documentElement).colorScheme;
-  return scheme.includes("dark") && (!scheme.includes("light") || darkPreference().matches)
-    ? "dark"
-    : "light";
+  const isDark = scheme.includes("dark") && (!scheme.includes("light") || darkPreference().matches);
+  return isDark ? "dark" : "light";
 }
 
 /** Calls an observer's `disconnect` when the signal aborts. Returns the observer. */
@@ -365,10 +390,12 @@ class Session {
     this.frame?.contentWindow?.postMessage({ raftworks: PROTOCOL, ...message }, "*");
   }
 
+  /** Runs a command in the player, which it loads if necessary. Resolves to the answer. */
   async call(name, argument) {
     this.wanted.resolve();
     await this.ready.promise;
     if (this.signal.aborted) throw this.signal.reason;
+
     const call = this.#nextCall++;
     const result = deferred();
     this.post({ call, name, argument });
@@ -376,6 +403,7 @@ class Session {
     return result.promise;
   }
 
+  /** Completes the call that a message of the player answers. */
   settle({ answer, value, error }) {
     const result = this.#calls.get(answer);
     this.#calls.delete(answer);
@@ -401,6 +429,7 @@ const scheduler = {
   active: null,
   timer: undefined,
 
+  /** Chooses the session that may play, if possible `preferred`, and suspends the others. */
   update(preferred) {
     // A player outside the viewport stops by itself.
     const inViewport = [...this.sessions].filter((session) => session.isInViewport);
@@ -430,6 +459,7 @@ const scheduler = {
   paused(session) {
     if (session.isSuspended || !this.sessions.has(session)) return;
     if (session.state.ended) return this.remove(session);
+
     // Pausing one player must not start the next.
     for (const other of this.sessions) {
       if (other === session || other.isVisible) this.sessions.delete(other);
@@ -469,9 +499,11 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     // Unlike <style>, a constructed style sheet needs no 'unsafe-inline' in the page's policy.
     const sheet = new CSSStyleSheet();
     sheet.replaceSync(STYLES);
+
     this.#alert.setAttribute("role", "alert");
     this.#button.addEventListener("click", () => this.#session?.wanted.resolve());
     this.#box.append(createElement("slot"), this.#spacer, this.#button, this.#alert);
+
     const root = this.attachShadow({ mode: "open" });
     root.adoptedStyleSheets = [sheet, this.#sizeSheet];
     root.append(this.#box);
@@ -491,6 +523,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       // Material for MkDocs runs `element.src = element.src`, which must not remove the attribute.
       if (value !== undefined) this[name] = value;
     }
+
     this.#readInlineText();
     this.#children.observe(this, { childList: true, characterData: true, subtree: true });
     this.#scheduleUpdate();
@@ -598,6 +631,13 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.#warnings.add(message);
   }
 
+  #warnOfUnknownAttributes() {
+    for (const name of this.getAttributeNames()) {
+      if (!ATTRIBUTES.includes(name) && !GLOBAL_ATTRIBUTE.test(name))
+        this.#warn(`Ignoring the unknown attribute "${name}".`);
+    }
+  }
+
   /** Returns the value of an enumerated attribute, or "" if it is missing or invalid. */
   #keyword(name) {
     const value = this.getAttribute(name)?.toLowerCase() ?? "";
@@ -618,6 +658,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     const text = SOURCE_ATTRIBUTES.some((name) => this[name])
       ? this.text
       : this.#inlineText.replace(/^\n/, "");
+
     const controls = this.#keyword("controls");
     const query = {
       scenario,
@@ -639,12 +680,10 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   /** Applies the current attributes and children. Does nothing if they have not changed. */
   #update() {
     if (!this.isConnected) return;
-    for (const name of this.getAttributeNames()) {
-      if (!ATTRIBUTES.includes(name) && !GLOBAL_ATTRIBUTE.test(name))
-        this.#warn(`Ignoring the unknown attribute "${name}".`);
-    }
+    this.#warnOfUnknownAttributes();
     this.#updateSize();
     this.#box.classList.toggle("has-poster", this.querySelector(":scope > :not(script)") !== null);
+
     this.#readInlineText();
     const settings = this.#settings();
     const key = JSON.stringify(settings);
@@ -652,6 +691,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       this.#sessionKey = key;
       this.#startSession(settings);
     }
+
     if (this.together) scheduler.remove(this.#session);
     this.#updateLoading();
     this.#updateTitle(settings);
@@ -680,8 +720,9 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     const name = query.scenario
       .replaceAll("-", " ")
       .replace(/^./, (letter) => letter.toUpperCase());
-    const title =
-      this.title || /^[ \t]*title[ \t]+"(.*?)"/m.exec(text)?.[1] || name || "Raft playground";
+    const scenarioTitle = /^[ \t]*title[ \t]+"(.*?)"/m.exec(text)?.[1];
+    const title = this.title || scenarioTitle || name || "Raft playground";
+
     this.#button.lastChild.textContent = title;
     this.#button.setAttribute("aria-label", `Play: ${title}`);
     this.#box.dataset.title = title;
@@ -694,6 +735,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     const chosen = this.#keyword("theme");
     const session = this.#session;
     if (!session?.frame) return;
+
     const page = pageTheme(this);
     const theme = chosen === "light" || chosen === "dark" ? chosen : page;
     // Browsers paint an opaque background behind a frame whose color scheme differs from its own.
@@ -705,28 +747,34 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.#session?.close(
       new DOMException("The player was restarted with new settings.", "AbortError"),
     );
-    const session = (this.#session = new Session(this));
+    const session = new Session(this);
+    this.#session = session;
     this.#box.classList.remove("connected", "revealed", "failed");
     this.#alert.hidden = true;
 
+    this.#watchViewport(session);
+    this.#load(session, settings).catch((error) =>
+      this.#fail(session, error.message, { isDownload: error instanceof DownloadError }),
+    );
+  }
+
+  /** Tracks whether the element is in or near the viewport, until the session ends. */
+  #watchViewport(session) {
     const near = new IntersectionObserver(
       (entries) => {
         session.isNear = entries.at(-1).isIntersecting;
         this.#updateLoading();
       },
-      { rootMargin: "600px" },
+      { rootMargin: LAZY_MARGIN },
     );
     const visible = new IntersectionObserver((entries) => {
       session.isInViewport = entries.at(-1).isIntersecting;
       scheduler.update();
     });
     for (const observer of [near, visible]) until(session.signal, observer).observe(this);
-
-    this.#load(session, settings).catch((error) =>
-      this.#fail(session, error.message, error instanceof DownloadError),
-    );
   }
 
+  /** Waits until the session is wanted, downloads its files, and adds its frame. */
   async #load(session, settings) {
     await session.wanted.promise;
     session.isLoading = true;
@@ -737,6 +785,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if ([query.scenario, src, settings.text, link, recording].filter(Boolean).length !== 1) {
       throw new Error("Set exactly one of the attributes scenario, src, text, link and recording.");
     }
+
     const player = await fetchPlayer(settings.player);
     const getModule = preloadModule(player);
     const text = src ? await fetchFile("src", src, player) : settings.text;
@@ -745,25 +794,30 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if (!query.scenario && !link && !recording && !text.trim())
       throw new Error("The scenario is empty.");
 
-    const search = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
-    // A recording opens at its violation, even after a click.
-    search.set(
-      "autoplay",
-      this.autoplay || (this.#keyword("loading") === "click" && !recording) ? "1" : "0",
-    );
-    if (recording) search.set("recording", "file");
     const fragment = text ? new URLSearchParams({ text }).toString() : link.replace(/^[^#]*#?/, "");
-    session.frame = createFrame(player, search.toString(), fragment);
+    session.frame = createFrame(player, this.#frameQuery(settings), fragment);
     session.frame.title = session.title;
     this.#connect(session, player, getModule);
+    this.#followPageTheme(session.signal);
     this.#box.append(session.frame);
     if (hadFocus) session.frame.focus();
   }
 
-  /** Listens to the frame, and follows the page's theme, until the session ends. */
+  /** Returns the query string that passes the settings to the frame. */
+  #frameQuery({ query, recording }) {
+    const search = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
+    // A recording opens at its violation, even after a click.
+    const autoplay = this.autoplay || (this.#keyword("loading") === "click" && !recording);
+    search.set("autoplay", autoplay ? "1" : "0");
+    if (recording) search.set("recording", "file");
+    return search.toString();
+  }
+
+  /** Listens to the frame until the session ends. Fails if the frame does not answer in time. */
   #connect(session, player, getModule) {
     const { frame, signal } = session;
     let timeout;
+
     const onLoad = () => {
       const help = player.isLocal ? FRAMING_HELP : POLICY_HELP;
       const message = `The player at ${player.url} did not start. ${help}`;
@@ -772,72 +826,93 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       this.#updateTheme();
       session.post({ hello: true, recording: session.recording });
     };
-    const sendModule = async (name, port) => {
-      const bytes = await getModule(name);
-      if (bytes !== STALLED) port?.postMessage(bytes);
-      // A running player keeps its run, and requests the module directly.
-      else if ("duration" in session.state) port?.postMessage(null);
-      else this.#fail(session, "The download has stalled. Check the connection.", true);
-    };
+    frame.addEventListener("load", onLoad, { signal });
+
     const onMessage = ({ source, data, ports }) => {
       if (source !== frame.contentWindow || data?.raftworks !== PROTOCOL) return;
-      if (data.module) return sendModule(data.module, ports[0]);
+      if (data.module) return this.#sendModule(session, getModule(data.module), ports[0]);
       clearTimeout(timeout);
       this.#receive(session, data);
     };
+    addEventListener("message", onMessage, { signal });
+  }
+
+  /** Passes the result of a module's download to the frame's `port`. */
+  async #sendModule(session, download, port) {
+    const bytes = await download;
+    if (bytes !== STALLED) {
+      port?.postMessage(bytes);
+    } else if ("duration" in session.state) {
+      // A running player keeps its run, and requests the module directly.
+      port?.postMessage(null);
+    } else {
+      this.#fail(session, "The download has stalled. Check the connection.", { isDownload: true });
+    }
+  }
+
+  /** Updates the player's theme whenever the page may have changed its own, until `signal` aborts. */
+  #followPageTheme(signal) {
     const onThemeChange = () => {
       this.#updateTheme();
       setTimeout(() => this.#updateTheme(), THEME_TRANSITION_MS);
     };
-    frame.addEventListener("load", onLoad, { signal });
-    addEventListener("message", onMessage, { signal });
+
     darkPreference().addEventListener("change", onThemeChange, { signal });
     const themeSwitches = until(signal, new MutationObserver(onThemeChange));
     for (const node of [document.documentElement, document.body])
       themeSwitches.observe(node, { attributes: true });
   }
 
+  /** Handles a message of the player, which may be untrusted. */
   #receive(session, data) {
     this.#box.classList.add("connected");
-    if (data.failure)
-      return this.#fail(
-        session,
-        String(data.failure).slice(0, MAX_FAILURE_CHARS),
-        data.isDownload === true,
-      );
+    if (data.failure) {
+      const message = String(data.failure).slice(0, MAX_FAILURE_CHARS);
+      return this.#fail(session, message, { isDownload: data.isDownload === true });
+    }
+
     // The poster would hide the progress of a replay, or the news of a lost connection.
     if (data.hasStatus) this.#box.classList.add("revealed");
     if (data.state) session.state = { ...data.state };
-    if (data.height > 0)
-      this.#spacer.style.minHeight =
-        this.#spacer.style.maxHeight = `${Math.min(data.height, MAX_HEIGHT_PX)}px`;
+    if (data.height > 0) {
+      const { style } = this.#spacer;
+      style.minHeight = style.maxHeight = `${Math.min(data.height, MAX_HEIGHT_PX)}px`;
+    }
     if ("answer" in data) session.settle(data);
-    if (!PLAYER_EVENTS.includes(data.event)) return;
-    if (data.event === "ready") {
+    if (PLAYER_EVENTS.includes(data.event)) this.#relayEvent(session, data);
+  }
+
+  /** Reacts to an event of the player, and then fires it on the element. */
+  #relayEvent(session, { event, detail }) {
+    if (event === "ready") {
       // The poster is about to disappear, and the focus would go with it.
       if (this.querySelector(":focus")) session.frame.focus({ preventScroll: true });
       this.#box.classList.add("revealed");
       this.#failedDownloads = 0;
       session.ready.resolve();
-    } else if (data.event === "play") {
+    } else if (event === "play") {
       // The idle heartbeats of a figure must not pause another player.
       if (!this.together && this.#keyword("controls") !== "button")
         scheduler.played(session, this.autoplay && !session.hasPlayed);
       session.hasPlayed = true;
-    } else if (data.event === "pause") {
+    } else if (event === "pause") {
       scheduler.paused(session);
     }
-    this.dispatchEvent(new CustomEvent(data.event, { detail: data.detail }));
+
+    this.dispatchEvent(new CustomEvent(event, { detail }));
   }
 
-  #fail(session, message, isDownload = false) {
+  /** Ends the session, and shows `message`. A failed download is retried with backoff. */
+  #fail(session, message, { isDownload = false } = {}) {
     if (session.signal.aborted) return;
     session.close(new Error(message));
     console.error(`<raft-playground>: ${message}`);
+
     this.#box.classList.remove("revealed");
     this.#box.classList.add("failed");
     this.#alert.textContent = `Raft playground: ${message}`;
     this.#alert.hidden = false;
+
     // The cause may have been a lost connection.
     const retry = () => {
       if (this.#session !== session) return;
@@ -847,6 +922,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     addEventListener("online", retry, { once: true });
     const delayMs = isDownload && RETRY_DELAYS_MS[this.#failedDownloads++];
     if (delayMs) setTimeout(retry, delayMs);
+
     this.dispatchEvent(new CustomEvent("error", { detail: { message } }));
   }
 }

@@ -10,19 +10,26 @@ const isPage = document.getElementById("app")?.dataset.mode === "page";
 
 // Search text that is typed before the module has loaded is handed over once it has.
 let typed = "";
+
 const keepTyped = (event) => {
   if (!event.isTrusted || event.key.length !== 1 || event.ctrlKey || event.metaKey || event.altKey)
     return;
   if (typed || event.key === "/") typed += event.key;
 };
+
 // Dispatches a key press, and returns whether the playground handled it.
 const take = (key) =>
   !document.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+
+const FRAME_MS = 16;
+
+// Opens the search, trying again until the playground takes the key, and then types the text.
 const handOver = () => {
-  if (typed && !take("/")) return setTimeout(handOver, 16);
+  if (typed && !take("/")) return setTimeout(handOver, FRAME_MS);
   removeEventListener("keydown", keepTyped);
   for (const key of typed.slice(1)) take(key);
 };
+
 if (isPage) {
   addEventListener("keydown", keepTyped);
   addEventListener("raftworks:ready", handOver, { once: true });
@@ -32,15 +39,19 @@ if (isPage) {
 // the link and the default options here, Safari would download the module twice.
 const AS_PRELOADED = { mode: "no-cors", credentials: "include" };
 
+const FIRST_RETRY_MS = 500;
+const MAX_RETRY_MS = 4000;
+
 // Downloads a file. Network and server errors are retried with exponential backoff.
 async function download(name, { options, onRetry }) {
   const url = new URL(name, import.meta.url);
-  for (let delayMs = 500; ; delayMs = Math.min(delayMs * 2, 4000)) {
+  for (let delayMs = FIRST_RETRY_MS; ; delayMs = Math.min(delayMs * 2, MAX_RETRY_MS)) {
     const response = await fetch(url, options).catch(() => null);
     if (response?.status >= 400 && response.status < 500)
       throw new Error(`${url}: HTTP ${response.status}`);
     const bytes = response?.ok && (await response.arrayBuffer().catch(() => null));
     if (bytes) return bytes;
+
     // Only the default options can follow a redirect to another origin.
     options = {};
     onRetry?.();
@@ -50,11 +61,23 @@ async function download(name, { options, onRetry }) {
   }
 }
 
+// Waits until the module's script can be downloaded. Returns whether that took a retry.
+async function waitForScript() {
+  let wasUnreachable = false;
+  try {
+    await download("raftworks-web.js", { onRetry: () => (wasUnreachable = true) });
+  } catch {
+    return false;
+  }
+  return wasUnreachable;
+}
+
 async function boot() {
   if (typeof WebAssembly !== "object") {
     say("The playground requires WebAssembly, which this browser does not support.");
     return;
   }
+
   try {
     const [bytes, program] = await Promise.all([
       download("raftworks-web_bg.wasm", { options: isPage ? AS_PRELOADED : {} }),
@@ -65,13 +88,11 @@ async function boot() {
     // Browsers do not retry a failed import, so the page reloads once the script is reachable
     // again. In an embed, the element does that.
     if (isPage) {
-      let wasUnreachable = false;
-      await download("raftworks-web.js", { onRetry: () => (wasUnreachable = true) }).catch(
-        () => (wasUnreachable = false),
-      );
+      const wasUnreachable = await waitForScript();
       if (wasUnreachable) return location.reload();
       addEventListener("online", () => location.reload(), { once: true });
     }
+
     // The guard reports panics.
     if (!window.raftworksGuard?.isDown()) {
       say("The simulator could not be loaded. Check the connection and reload the page.");
@@ -88,6 +109,7 @@ let isCheckingVersion = false;
 async function reloadIfOutdated({ type }) {
   if (isCheckingVersion) return;
   isCheckingVersion = true;
+
   try {
     const response = await fetch(import.meta.url, { cache: "no-store" });
     if (!response.ok || (await response.text()).includes(BUILD)) return;

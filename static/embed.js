@@ -4,12 +4,14 @@
 (() => {
   "use strict";
   const PROTOCOL = 1;
+  /** A change of the width by at most this much may be only the page's scrollbar. */
   const SCROLLBAR_PX = 24;
   const MAIN_MODULE = "raftworks-web_bg.wasm";
   /** The generated script that names the lazy modules. */
   const LOADER = "__wasm_split.js";
   /** `cargo xtask build` replaces this text with a hash of the modules. */
   const BUILD = "build-unknown";
+
   const root = document.documentElement;
   const isSandboxed = root.dataset.modules === "element";
   let isConnected = false;
@@ -43,15 +45,18 @@
   window.fetch = async (resource, options) => {
     const url = String(resource);
     if (!url.startsWith(folder) || !url.endsWith(".wasm")) return fetchDirectly(resource, options);
+
     const name = url.slice(folder.length);
     if (name !== MAIN_MODULE) lazyModules.add(name);
     const isWithElement = isSandboxed || window.frameElement?.dataset.preloaded === name;
     const bytes = isWithElement && (await requestModule(name));
+
     // A direct request follows redirects, and gives the caller the real error.
     if (!bytes) return fetchDirectly(resource, options);
     return new Response(bytes, { headers: { "Content-Type": "application/wasm" } });
   };
 
+  /** The commands that the element can call, by name. */
   const CALLS = new Map(
     Object.entries({
       // Like the play button, this continues past a pending invitation.
@@ -79,14 +84,17 @@
   /** Returns the values that the element's properties and events are derived from. */
   function snapshot() {
     const state = raftworks.state();
-    const leaders = state.servers.filter((server) => server.up && server.role === "leader");
+    // A deposed leader may not know of its successor yet, so the highest term counts.
+    const [leader] = state.servers
+      .filter((server) => server.up && server.role === "leader")
+      .sort((a, b) => b.term - a.term);
     return {
       time: state.time_us / 1e6,
       duration: state.end_us === null ? Infinity : state.end_us / 1e6,
       paused: !state.playing,
       ended: state.ended,
       speed: state.speed,
-      leader: leaders.sort((a, b) => b.term - a.term)[0]?.id ?? null,
+      leader: leader?.id ?? null,
       commitIndex: Math.max(...state.servers.map((server) => server.commit_index)),
       caption: state.caption,
       violations: state.violations,
@@ -94,13 +102,16 @@
     };
   }
 
+  /** The snapshot of the last report. */
   let previous;
 
   /** Sends the current state, followed by an event for each change since the last report. */
   function report() {
-    const [before, now] = [previous, snapshot()];
+    const before = previous;
+    const now = snapshot();
     previous = now;
     post({ state: now });
+
     if (before.paused && !now.paused) emit("play");
     if (before.time !== now.time) emit("timeupdate", { time: now.time });
     if (before.leader !== now.leader) emit("leaderchange", { leader: now.leader });
@@ -114,11 +125,25 @@
     if (!before.ended && now.ended) emit("ended");
   }
 
+  const pixels = (value) => parseFloat(value) || 0;
+
+  /** Returns the height of the narration's whole text and of the controls that go with it. */
+  function heightOfNarration(player, narration) {
+    const text = narration.querySelector(".narration-text") ?? narration;
+    const textTop = text.getBoundingClientRect().top - text.scrollTop;
+    const textHeight = Math.max(
+      0,
+      ...[...text.children].map((child) => child.getBoundingClientRect().bottom - textTop),
+    );
+    const controlsHeight =
+      player.querySelector(".step-controls, .challenge-bar")?.offsetHeight ?? 0;
+    return pixels(getComputedStyle(narration).paddingTop) + textHeight + controlsHeight;
+  }
+
   /** Returns the height in which nothing is cut off or squeezed, whatever the frame's height is. */
   function neededHeight() {
     const player = document.querySelector(".embed");
     const style = getComputedStyle(player);
-    const pixels = (value) => parseFloat(value) || 0;
 
     // embed.css gives each view its preferred height as flex-basis.
     const views = [...player.querySelectorAll(":scope > .stage, .views > *")];
@@ -131,16 +156,7 @@
 
     const narration = player.querySelector(".narration");
     if (!narration) return 0;
-    const text = narration.querySelector(".narration-text") ?? narration;
-    const textTop = text.getBoundingClientRect().top - text.scrollTop;
-    const textHeight = Math.max(
-      0,
-      ...[...text.children].map((child) => child.getBoundingClientRect().bottom - textTop),
-    );
-    const controlsHeight =
-      player.querySelector(".step-controls, .challenge-bar")?.offsetHeight ?? 0;
-    const narrationHeight =
-      pixels(getComputedStyle(narration).paddingTop) + textHeight + controlsHeight;
+    const narrationHeight = heightOfNarration(player, narration);
 
     const isStacked = pixels(style.rowGap) > 0;
     const content = isStacked
@@ -157,6 +173,7 @@
   function reportHeight() {
     if (innerWidth === 0 || !document.querySelector(".embed")) return;
     const height = neededHeight();
+
     // A new height can toggle the page's scrollbar. Treating that as a resize would oscillate.
     const isResized = Math.abs(innerWidth - reported.width) > SCROLLBAR_PX;
     if (!isResized && height <= reported.height) return;
@@ -172,13 +189,16 @@
   }
 
   function start() {
+    // The first report compares with this, and so announces the initial playback, caption and leader.
     previous = { ...snapshot(), paused: true, caption: null, leader: null };
     post({ state: { ...snapshot(), paused: true } });
     reportHeight();
     emit("ready");
     report();
+
     addEventListener("raftworks:change", report);
     addEventListener("resize", reportHeight);
+
     // The cluster view changes with every frame, but only these parts affect the height.
     const content = new MutationObserver((changes) => {
       const matters = ({ target }) =>
@@ -192,7 +212,8 @@
     });
   }
 
-  function fail(message, isDownload = false) {
+  /** Reports the first failure, now or once connected. The element retries if it `isDownload`. */
+  function fail(message, { isDownload = false } = {}) {
     failure ??= { failure: message, isDownload };
     if (isConnected) post(failure);
   }
@@ -226,10 +247,11 @@
   async function restartIfOutdated() {
     if (isCheckingBuild) return;
     isCheckingBuild = true;
+
     try {
       if (!(await isOutdated())) return;
       await refreshCache();
-      if (isConnected) fail("The player has been updated. Restarting…", true);
+      if (isConnected) fail("The player has been updated. Restarting…", { isDownload: true });
       else location.reload();
     } catch {
       // The connection is lost, which the player already reports.
@@ -238,11 +260,13 @@
     }
   }
 
+  /** Answers the element's `hello`, and starts to report once the player is ready. */
   function connect() {
     isConnected = true;
     post(failure ?? {});
     if (failure) return;
     if (window.raftworks) return start();
+
     const reportStatus = () => {
       if (document.querySelector("#boot.retrying, [data-part=replaying]"))
         post({ hasStatus: true });
@@ -250,6 +274,7 @@
     const loading = new MutationObserver(reportStatus);
     loading.observe(document.body, { childList: true, subtree: true });
     reportStatus();
+
     addEventListener("raftworks:ready", () => loading.disconnect(), { once: true });
     addEventListener("raftworks:ready", start, { once: true });
   }
@@ -262,6 +287,7 @@
     if (isNewTheme && window.raftworks && !raftworks.state().playing) raftworks.pause();
   }
 
+  /** Runs a call of the element, and posts its result or error. */
   function answer({ call, name, argument }) {
     try {
       const value = CALLS.get(name)(argument);
@@ -296,15 +322,18 @@
   addEventListener("raftworks:refused", () =>
     fail(document.querySelector("[role=alert]").textContent),
   );
-  addEventListener(
-    "unhandledrejection",
-    ({ reason }) =>
-      window.raftworks || fail(`The player could not be loaded: ${reason?.message}`, true),
-  );
+
+  addEventListener("unhandledrejection", ({ reason }) => {
+    if (window.raftworks) return;
+    fail(`The player could not be loaded: ${reason?.message}`, { isDownload: true });
+  });
+  // The error event of a script that fails to load does not bubble.
   addEventListener(
     "error",
-    ({ target }) => target.src && fail(`The player could not load ${target.src}.`, true),
-    true,
+    ({ target }) => {
+      if (target.src) fail(`The player could not load ${target.src}.`, { isDownload: true });
+    },
+    { capture: true },
   );
   addEventListener("message", ({ source, data }) => {
     if (source !== parent || parent === window || data?.raftworks !== PROTOCOL) return;

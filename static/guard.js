@@ -51,6 +51,7 @@
       };
       window.addEventListener(type, stop, { capture: true });
     }
+
     window.requestAnimationFrame = () => 0;
   };
 
@@ -60,13 +61,21 @@
     window.location.reload();
   };
 
-  const showCrashDialog = (message) => {
-    if (hasCrashed) return;
-    hasCrashed = true;
-    disableApp();
+  const button = (id, textContent, onclick) =>
+    element("button", { className: "button", id, type: "button", textContent, onclick });
+
+  // Returns a link that downloads the unsaved file.
+  const unsavedFileLink = () => {
+    const [download, textContent, ...lines] = unsaved.split("\n");
+    const href = URL.createObjectURL(new Blob([lines.join("\n")]));
+    return element("a", { download, textContent, href });
+  };
+
+  const createDialog = (message) => {
     const link = lastGoodLink || window.location.href;
     const start = new URL(window.location.href);
     start.hash = "";
+
     const title = "Raftworks crashed";
     const dialog = element(
       "div",
@@ -90,29 +99,23 @@
       element(
         "div",
         { className: "actions" },
-        element("button", {
-          className: "button",
-          id: "go-on",
-          type: "button",
-          textContent: "Resume from the last good state",
-          onclick: () => reloadAt(link),
-        }),
-        element("button", {
-          className: "button",
-          id: "start-over",
-          type: "button",
-          textContent: "Start over",
-          onclick: () => reloadAt(start.href),
-        }),
+        button("go-on", "Resume from the last good state", () => reloadAt(link)),
+        button("start-over", "Start over", () => reloadAt(start.href)),
       ),
     );
-    if (unsaved) {
-      const [download, textContent, ...lines] = unsaved.split("\n");
-      const href = URL.createObjectURL(new Blob([lines.join("\n")]));
-      dialog.lastChild.before(element("a", { download, textContent, href }));
-    }
+    if (unsaved) dialog.lastChild.before(unsavedFileLink());
+
     dialog.setAttribute("role", "alertdialog");
     dialog.setAttribute("aria-label", title);
+    return dialog;
+  };
+
+  const showCrashDialog = (message) => {
+    if (hasCrashed) return;
+    hasCrashed = true;
+    disableApp();
+
+    const dialog = createDialog(message);
     const app = document.getElementById("app");
     if (app) app.replaceChildren();
     document.body.append(element("main", {}, dialog));

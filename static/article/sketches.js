@@ -3,6 +3,10 @@
 (() => {
   "use strict";
   const MAJORITY = 3;
+  /** The value of x before the writes. */
+  const INITIAL_VALUE = 3;
+  /** The number of writes that each server is sent. */
+  const WRITES = 2;
   const list = new Intl.ListFormat("en-GB");
   const lanesOf = (figure) => [...figure.querySelectorAll(".lane")];
 
@@ -20,7 +24,7 @@
     ];
 
     get isFinished() {
-      return this.step === 2;
+      return this.step === WRITES;
     }
 
     tap(name) {
@@ -32,6 +36,7 @@
       // The style sheet moves the writes. A second press skips ahead.
       const flights = () => figure.getAnimations({ subtree: true });
       if (figure.dataset.step > this.step) return flights().forEach((flight) => flight.finish());
+
       figure.dataset.step = this.step + 1;
       show(figure, "Skip to the result", "");
       await Promise.allSettled(flights().map((flight) => flight.finished));
@@ -48,8 +53,10 @@
         const history = received.length ? `got ${received.join(", then ")}` : "";
         lane.querySelector(".server").classList.toggle("down", !isUp);
         lane.querySelector(".role").textContent = isUp ? history : "down";
-        lane.querySelector(".value").textContent = `x = ${received.at(-1) ?? 3}`;
+        lane.querySelector(".value").textContent = `x = ${received.at(-1) ?? INITIAL_VALUE}`;
       }
+
+      // The figure is one step ahead while its writes are in flight.
       if (figure.dataset.step > this.step) return;
       show(figure, ["Send both writes", "Next", "Replay"][this.step], this.caption());
     }
@@ -57,7 +64,8 @@
     caption() {
       if (this.step === 0)
         return "Two clients are about to write to both servers at the same moment.";
-      const [first, second] = this.servers.map(({ received }) => received.at(-1) ?? 3);
+
+      const [first, second] = this.servers.map(({ received }) => received.at(-1) ?? INITIAL_VALUE);
       const values = `S1 stores x = ${first}, and S2 stores x = ${second}.`;
       if (this.servers.some(({ received }) => received.length < this.step))
         return `A server misses the writes that arrive while it is down. ${values}`;
@@ -92,6 +100,7 @@
       const { A, B } = this.groups;
       const names = lanesOf(figure).map((lane) => lane.dataset.server);
       for (const name of names) if (A.size < MAJORITY) A.add(name);
+
       const others = names.filter((name) => !A.has(name));
       for (const name of [...others, ...names.reverse()]) if (B.size < MAJORITY) B.add(name);
     }
@@ -111,6 +120,7 @@
     caption(shared) {
       if (this.isFinished)
         return `${list.format(shared)} ${shared.length > 1 ? "are" : "is"} in both groups. Group A leaves only two servers out, so any three include one of its members.`;
+
       const missing = ["three servers", "two more", "one more"][this.groups[this.current].size];
       const goal = this.current === "B" ? " Can you avoid those of group A?" : "";
       return `Pick ${missing} for group ${this.current}.${goal}`;
@@ -123,6 +133,7 @@
   async function activate({ target }) {
     const control = target.closest?.(".sketch :is(button, .lane)");
     if (!control) return;
+
     const figure = control.closest(".sketch");
     const sketch = (states[figure.id] ??= new SKETCHES[figure.id]());
     const { server, command } = control.dataset;

@@ -50,6 +50,7 @@ function connectSearch(box) {
     if (matchMedia("(pointer: coarse)").matches) field.blur();
     else list.querySelector("a")?.click();
   });
+
   // Back restores the field's text, but not the results.
   addEventListener("pageshow", () => field.value && update());
 }

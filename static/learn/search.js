@@ -62,6 +62,13 @@ function deletions(word) {
   return [word, ...Array.from(word, (_, index) => word.slice(0, index) + word.slice(index + 1))];
 }
 
+/** Counts the terms and pairs in an entry of `search.json`. Its aliases count as further titles. */
+function indexPage(kind, [url, title, section, text, aliases]) {
+  const titles = [title, ...aliases].map(termsOf);
+  const terms = [...titles, termsOf(text)].flatMap(withPairs);
+  return { kind, url, title, section, text, titles, counts: count(terms), length: terms.length };
+}
+
 class Index {
   #pages = [];
   /** The number of pages that contain each term. */
@@ -71,25 +78,14 @@ class Index {
 
   constructor(kinds) {
     for (const [kind, entries] of Object.entries(kinds)) {
-      const pages = entries.map(([url, title, section, text, aliases]) => {
-        const titles = [title, ...aliases].map(termsOf);
-        const terms = [...titles, termsOf(text)].flatMap(withPairs);
-        return {
-          kind,
-          url,
-          title,
-          section,
-          text,
-          titles,
-          counts: count(terms),
-          length: terms.length,
-        };
-      });
+      // A page's length is compared with that of the other pages of its kind.
+      const pages = entries.map((entry) => indexPage(kind, entry));
       const average = sum(pages, (page) => page.length) / pages.length;
       this.#pages.push(
         ...pages.map((page) => ({ ...page, relativeLength: page.length / average })),
       );
     }
+
     this.#frequencies = count(this.#pages.flatMap((page) => [...page.counts.keys()]));
     const uses = count(this.#pages.flatMap((page) => words(`${page.title} ${page.text}`)));
     this.#vocabulary = [...uses.keys()].sort((a, b) => uses.get(b) - uses.get(a));
@@ -109,6 +105,7 @@ class Index {
       const ofItsKind = results.filter(({ kind }) => kind === page.kind);
       if (ofItsKind.length < KINDS[page.kind].limit) results.push(page);
     }
+
     return results.map(({ url, title, section, text }) => ({
       url,
       title,
@@ -141,9 +138,11 @@ class Index {
       const uses = page.counts.get(key) ?? 0;
       return (this.#weight(key) * uses * (K1 + 1)) / (uses + saturation);
     });
+
     const inTitle = Math.max(
       ...page.titles.map((title) => this.#resemblance(withPairs(title), withPairs(terms))),
     );
+
     const isExact = page.titles[0].toSorted().join() === terms.toSorted().join();
     return KINDS[page.kind].boost * (isExact ? EXACT_BOOST : 1) * (inText + TITLE_WEIGHT * inTitle);
   }

@@ -22,10 +22,12 @@ const { metafile } = await build({
 });
 copyFileSync("node_modules/quickjs-wasi/quickjs.wasm", "public/quickjs.wasm");
 
+// Returns the folder of the package that a file belongs to, or `[]` for a file of ours.
 const packageOf = (file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? [];
 const packages = new Set(Object.keys(metafile.inputs).flatMap(packageOf).sort());
 writeFileSync(`public/${LICENSES}`, [...packages].map(notice).join(`\n${"-".repeat(80)}\n\n`));
 
+// Returns the name, version and license text of the package in `folder`.
 function notice(folder) {
   const { name, version } = JSON.parse(readFileSync(`${folder}/package.json`, "utf8"));
   const file = readdirSync(folder).find((file) => /^licen[sc]e/i.test(file));

@@ -34,8 +34,11 @@ import { theme } from "./editor/theme.js";
 const MAX_DROPPED_BYTES = 1 << 20;
 // The number of lines that stay visible above a mark or a function.
 const CONTEXT_LINES = 2;
+// The space above those lines.
+const TOP_MARGIN_PX = 4;
 
 const isTouch = () => matchMedia("(pointer: coarse)").matches;
+const countTodos = (text) => text.split("// TODO").length - 1;
 
 // The state and scroll position of the user's own file while it is not shown, so that its undo
 // history survives a look at the solution or at another tab.
@@ -66,13 +69,15 @@ class Editor {
     this.#texts = [apiItems.of(items), EditorState.phrases.of(Object.fromEntries(phrases))];
     this.#container = container;
     this.#onEdit = onEdit;
+
     const host = container.appendChild(document.createElement("div"));
     const root = host.attachShadow({ mode: "open" });
     this.#view = new EditorView({
       root,
       parent: root,
-      dispatchTransactions: (all) => this.#apply(all),
+      dispatchTransactions: (transactions) => this.#apply(transactions),
     });
+
     const { signal } = this.#listeners;
     root.addEventListener("keydown", (event) => this.#handleKey(event, onRun), { signal });
     root.addEventListener("drop", (event) => this.#handleDrop(event), { signal, capture: true });
@@ -94,6 +99,7 @@ class Editor {
     if (isOtherFile || props.tested !== previous.tested || changed("mark") || changed("error")) {
       this.#view.dispatch({ effects: setMarks.of(props) });
     }
+
     // Playback must not scroll the text away from someone who is typing.
     const followsMark = props.mark && (props.mark.isFailure || !this.#view.hasFocus);
     if (followsMark && (isOtherFile || changed("mark")))
@@ -120,12 +126,15 @@ class Editor {
     if (isEdit) this.#onEdit(this.#view.state.doc.toString());
   }
 
+  // Keeps the shown file in `parked`, if it is the user's own.
   #park() {
     if (this.#shown.readOnly === false) parked = { state: this.#view.state, scroll: this.#scroll };
   }
 
+  // Switches to a read-only text, or to the user's file as it was parked.
   #open({ text, readOnly }) {
     this.#park();
+
     const all = [extensions(readOnly), this.#texts, this.#trackScrolling()];
     if (parked && !readOnly) {
       const effects = StateEffect.reconfigure.of(all);
@@ -133,7 +142,9 @@ class Editor {
     } else {
       this.#view.setState(EditorState.create({ doc: text, extensions: all }));
     }
-    const scroll = (this.#scroll = readOnly ? undefined : parked?.scroll);
+
+    const scroll = readOnly ? undefined : parked?.scroll;
+    this.#scroll = scroll;
     this.#pendingReveal = () =>
       this.#view.dispatch({ effects: scroll ?? EditorView.scrollIntoView(0) });
   }
@@ -149,15 +160,16 @@ class Editor {
     const { state } = this.#view;
     const changes = difference(state.doc, state.toText(text));
     if (changes.empty) return;
+
     this.#isUpdating = true;
     try {
       this.#view.dispatch({ changes, annotations: isolateHistory.of("full") });
     } finally {
       this.#isUpdating = false;
     }
+
     // A new stage adds stubs and TODO comments, which would be out of sight.
-    const todos = (file) => file.split("// TODO").length;
-    if (todos(text) > todos(state.doc.toString())) {
+    if (countTodos(text) > countTodos(state.doc.toString())) {
       let first;
       changes.iterChangedRanges((from) => (first ??= from));
       this.#pendingReveal = () =>
@@ -167,6 +179,7 @@ class Editor {
     }
   }
 
+  // Performs the pending scroll, unless the editor is hidden.
   #reveal() {
     if (!this.#container.clientHeight) return;
     const reveal = this.#pendingReveal;
@@ -179,6 +192,7 @@ class Editor {
     const view = this.#view;
     const lines = markedLines(view.state);
     if (!lines) return;
+
     const { top, bottom } = view.scrollDOM.getBoundingClientRect();
     const [first, last] = [lines.first, lines.last].map((line) => view.lineBlockAt(line.from));
     const isVisible =
@@ -204,7 +218,7 @@ class Editor {
   #scrollToTop(position, height) {
     const { defaultLineHeight, scrollDOM } = this.#view;
     const spare = Math.max(0, scrollDOM.clientHeight - height);
-    const yMargin = Math.min(spare, CONTEXT_LINES * defaultLineHeight) + 4;
+    const yMargin = Math.min(spare, CONTEXT_LINES * defaultLineHeight) + TOP_MARGIN_PX;
     return EditorView.scrollIntoView(position, { y: "start", yMargin });
   }
 
@@ -220,6 +234,7 @@ class Editor {
     // Outside the shadow root, the event's target is the host, so the playground could not tell
     // typing from its single-key shortcuts. Only the command palette's shortcut may pass.
     if (key !== "Mod-k" || event.defaultPrevented) event.stopPropagation();
+
     // The file is saved already, and the browser would offer to save the page.
     if (key === "Mod-s" || key === "Mod-Enter") event.preventDefault();
     if (key === "Mod-Enter" && !event.repeat) onRun();
@@ -233,10 +248,13 @@ class Editor {
     event.preventDefault();
     if (!file.name.endsWith(".js") || this.#view.state.readOnly) return;
     event.stopPropagation();
+
     const text = file.size <= MAX_DROPPED_BYTES ? await file.text().catch(() => null) : null;
+    // While the file was being read, the editor may have been closed or switched to another text.
     const { state } = this.#view;
     if (this.#listeners.signal.aborted || state.readOnly) return;
     if (text === null) return showMessage(this.#view, state.phrase("cannot open", file.name));
+
     const changes = difference(state.doc, state.toText(text));
     this.#view.dispatch({ changes, annotations: isolateHistory.of("full") });
   }
@@ -296,6 +314,7 @@ function typeOverSelection({ inputType, data, cancelable }, view) {
   const { from, to } = state.selection.main;
   if (inputType !== "insertText" || !data || !cancelable || from === to || state.readOnly)
     return false;
+
   const insert = () =>
     state.update(state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
   const isHandled = state
@@ -310,6 +329,7 @@ function typeOverSelection({ inputType, data, cancelable }, view) {
 function preventZoomOnFocus(signal) {
   const viewport = document.querySelector("meta[name=viewport]");
   if (!viewport || !CSS.supports("-webkit-touch-callout", "none")) return;
+
   const { content } = viewport;
   viewport.content = `${content}, maximum-scale=1`;
   signal.addEventListener("abort", () => (viewport.content = content));

@@ -30,6 +30,7 @@ export async function start(
     interruptHandler,
     timezoneOffset: 0,
   });
+
   const exported = vm.evalCode(runtime, "runtime.js");
   const functions = Object.fromEntries(
     exported.keys().map((name) => [name, exported.getProp(name)]),
@@ -46,11 +47,13 @@ export async function start(
     return interrupts > maxInterrupts ? INTERRUPTED : reply;
   }
 
+  // Returns the string in `result`. Its length is checked before it is copied out of QuickJS.
   function read(result) {
     if (!result.isString) {
       vm.getException().dispose();
       return OUT_OF_MEMORY;
     }
+
     const length = vm.getProp(result, lengthKey).consume((handle) => handle.toNumber());
     return length <= maxReplyChars ? result.toString() : REPLY_TOO_LONG;
   }
@@ -63,11 +66,17 @@ export async function start(
       try {
         return fatal ?? call(name, text);
       } catch (error) {
-        if (error instanceof WebAssembly.RuntimeError) return (fatal = CRASHED);
-        // Firefox reports a stack overflow as an `InternalError`. QuickJS's errors have a handle.
-        const isOverflow = !error.handle && ["RangeError", "InternalError"].includes(error.name);
-        return (fatal = isOverflow ? STACK_OVERFLOW : OUT_OF_MEMORY);
+        fatal = classify(error);
+        return fatal;
       }
     },
   };
+}
+
+// Returns the result of `invoke` for an exception that has escaped from QuickJS.
+function classify(error) {
+  if (error instanceof WebAssembly.RuntimeError) return CRASHED;
+  // Firefox reports a stack overflow as an `InternalError`. QuickJS's errors have a handle.
+  const isOverflow = !error.handle && ["RangeError", "InternalError"].includes(error.name);
+  return isOverflow ? STACK_OVERFLOW : OUT_OF_MEMORY;
 }

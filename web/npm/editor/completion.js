@@ -13,6 +13,10 @@ import { keymap } from "@codemirror/view";
 import { apiItems, isMember, renderItem } from "./documentation.js";
 import { findDefinition, isLocal, textOf } from "./syntax.js";
 
+// The number of characters that are examined before the typed word, and after the cursor.
+const LOOKBEHIND_CHARS = 200;
+const LOOKAHEAD_CHARS = 100;
+
 const words = (text) => text.split(" ");
 
 const GLOBALS = words(
@@ -22,6 +26,7 @@ const GLOBALS = words(
 const ARRAY_MEMBERS = words(
   "at concat every filter find findIndex forEach includes length map pop push slice some sort splice",
 );
+// The members to offer after each name, besides the documented ones.
 const MEMBERS = new Map([
   ["console", ["log"]],
   ["Date", []],
@@ -50,29 +55,35 @@ function complete(context) {
   const { state, pos } = context;
   const node = syntaxTree(state).resolveInner(pos, -1);
   if (state.readOnly || /Comment|RegExp|TemplateString|Number/.test(node.name)) return null;
+
   const from = context.matchBefore(/[\w$]*/).from;
-  const before = state.sliceDoc(Math.max(0, from - 200), from);
+  const before = state.sliceDoc(Math.max(0, from - LOOKBEHIND_CHARS), from);
   let options = [];
   if (node.name === "String") options = strings(before);
   else if (/(^|[^.])\.$/.test(before)) options = members(state, before, from);
   else if (from < pos || context.explicit) options = names(context, node, before);
+
   // The first option with a label wins, so the documented ones come first.
   const labels = new Set();
   options = options.filter(({ label }) => !labels.has(label) && labels.add(label));
   return options.length ? { from, options, validFor: /^[\w$]*$/ } : null;
 }
 
+// Returns the options for the first word of a string, whose opening quote ends `before`.
 function strings(before) {
   const [, values = []] = STRINGS.find(([pattern]) => pattern.test(before.slice(0, -1))) ?? [];
   return values.map(plain);
 }
 
+// Returns the options after a dot, with which `before` ends.
 function members(state, before, from) {
   const owner = /\blog\[[^\]]*\]\??\.$/.test(before) ? "entry" : /([\w$]*)\??\.$/.exec(before)[1];
   const items = state.facet(apiItems);
   const own = items.filter((item) => item.owners.includes(owner)).map(documented);
   if (MEMBERS.has(owner)) return [...own, ...MEMBERS.get(owner).map(plain)];
   if (own.length) return [...own, ...propertiesInFile(state, from, owner).map(plain)];
+
+  // Nothing is known about the owner, so it may be a request, an entry or a collection.
   const fields = items.filter(
     (item) => item.kind === "field" && !item.owners.some((name) => MEMBERS.has(name)),
   );
@@ -96,18 +107,23 @@ function propertiesInFile(state, from, owner) {
   return found;
 }
 
+// Returns the options for a name that does not follow a dot.
 function names(context, node, before) {
   const { state } = context;
   const items = state.facet(apiItems);
   const ofKind = (...kinds) => items.filter((item) => kinds.includes(item.kind));
   const missingHandlers = () =>
     ofKind("handler").filter((handler) => !findDefinition(state, handler.name));
-  if (/(^|\n)function\s+$/.test(before)) {
-    const hasParameters = /^[\w$]*\s*\(/.test(state.sliceDoc(context.pos, context.pos + 100));
+
+  const namesTopLevelFunction = /(^|\n)function\s+$/.test(before);
+  if (namesTopLevelFunction) {
+    const after = state.sliceDoc(context.pos, context.pos + LOOKAHEAD_CHARS);
+    const hasParameters = /^[\w$]*\s*\(/.test(after);
     return missingHandlers().map((handler) =>
       hasParameters ? documented(handler) : stub(handler, ""),
     );
   }
+
   // The user is choosing a new name.
   if (node.name === "VariableDefinition") return [];
   if (node.parent?.name === "PatternProperty") return ofKind("field").map(documented);
@@ -118,13 +134,12 @@ function names(context, node, before) {
       item && (isMember(item) || item.kind === "parameter" || !isLocal(state, node, label));
     return applies ? documented(item) : { label, boost: 1 };
   };
+  const startsLine = /(^|\n)$/.test(before);
   return [
     ...(localCompletionSource(context)?.options ?? []).map(describe),
     ...ofKind("function", "constant").map(documented),
     ...(node.name === "PropertyDefinition" ? ofKind("field").map(documented) : []),
-    ...(/(^|\n)$/.test(before)
-      ? missingHandlers().map((handler) => stub(handler, "function "))
-      : []),
+    ...(startsLine ? missingHandlers().map((handler) => stub(handler, "function ")) : []),
     ...GLOBALS.map(plain),
   ];
 }

@@ -12,6 +12,9 @@ import {
 
 import { isLocal, textOf } from "./syntax.js";
 
+// The time that the cursor is given to arrive at a tapped name.
+const TAP_DELAY_MS = 50;
+
 // The documented names. `Item` in editor.rs describes them.
 export const apiItems = Facet.define({ combine: (values) => values[0] ?? [] });
 
@@ -36,19 +39,30 @@ function itemAt(state, position, side) {
   const range = state.wordAt(position);
   if (!range || (range.from === position && side < 0) || (range.to === position && side > 0))
     return null;
+
   const node = syntaxTree(state).resolveInner(range.from, 1);
   const name = textOf(state, range);
-  const find = (wanted) => state.facet(apiItems).find((item) => item.name === wanted);
-  if (node.name === "PropertyName" && node.parent.name === "MemberExpression") {
-    const owner = textOf(state, node.parent.firstChild);
-    // `console.log` is not the replicated log, but `saved.log` is.
-    const item = find(owner === "console" ? owner : name);
-    const isMatch =
-      item && (owner === "console" || item.kind === "variable" || isOwnedBy(item, owner));
-    return isMatch ? { item, range } : null;
-  }
-  const item = find(name);
-  return item && describes(state, item, node) ? { item, range } : null;
+  const isProperty = node.name === "PropertyName" && node.parent.name === "MemberExpression";
+  const item = isProperty ? memberItem(state, node, name) : namedItem(state, node, name);
+  return item ? { item, range } : null;
+}
+
+const findItem = (state, name) => state.facet(apiItems).find((item) => item.name === name);
+
+// Returns the item for the `name` after a dot.
+function memberItem(state, node, name) {
+  const owner = textOf(state, node.parent.firstChild);
+  // `console.log` is not the replicated log, but `saved.log` is.
+  if (owner === "console") return findItem(state, owner);
+
+  const item = findItem(state, name);
+  return item && (item.kind === "variable" || isOwnedBy(item, owner)) ? item : null;
+}
+
+// Returns the item for any other `name`.
+function namedItem(state, node, name) {
+  const item = findItem(state, name);
+  return item && describes(state, item, node) ? item : null;
 }
 
 // Returns whether `node`, which has the item's name, also has its meaning.
@@ -73,7 +87,8 @@ const pinned = StateField.define({
   create: () => null,
   update(tooltip, { effects, docChanged, selection }) {
     const effect = effects.findLast((candidate) => candidate.is(pin));
-    return effect ? effect.value : docChanged || selection ? null : tooltip;
+    if (effect) return effect.value;
+    return docChanged || selection ? null : tooltip;
   },
   provide: (field) => showTooltip.from(field),
 });
@@ -129,6 +144,6 @@ export const documentation = [
   EditorView.domEventObservers({
     // A touchscreen cannot hover. The cursor arrives at the tapped name after this event.
     click: (_, view) =>
-      matchMedia("(hover: none)").matches && setTimeout(() => showAtCursor(view), 50),
+      matchMedia("(hover: none)").matches && setTimeout(() => showAtCursor(view), TAP_DELAY_MS),
   }),
 ];

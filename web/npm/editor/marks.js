@@ -20,17 +20,20 @@ const MAX_HEAD_LINES = 4;
 // Sets `tested`, `mark` and `error`.
 export const setMarks = StateEffect.define();
 
+// The last test result: the `tested` text, its `mark` and `error`, and the `edits` made since.
 const result = StateField.define({
   create: () => ({}),
   update(value, { changes, docChanged, effects, newDoc, startState }) {
     if (docChanged && value.tested)
       value = { ...value, edits: value.edits.composeDesc(changes.desc) };
+
     for (const effect of effects.filter((candidate) => candidate.is(setMarks))) {
       const { mark, error } = effect.value;
       const tested = effect.value.tested == null ? newDoc : startState.toText(effect.value.tested);
       const edits = value.tested?.eq(tested) ? value.edits : difference(tested, newDoc).desc;
       value = { tested, edits, mark, error };
     }
+
     // Undoing all edits restores the marks, even those in text that was deleted.
     const isRestored = docChanged && value.tested?.eq(newDoc);
     return isRestored ? { ...value, edits: ChangeSet.empty(newDoc.length).desc } : value;
@@ -41,6 +44,7 @@ const result = StateField.define({
 export function markedLines(state) {
   const { tested, edits, mark } = state.field(result);
   if (!mark || mark.first < 1 || mark.first > Math.min(mark.last, tested.lines)) return undefined;
+
   const from = edits.mapPos(tested.line(mark.first).from, 1);
   const to = edits.mapPos(tested.line(Math.min(mark.last, tested.lines)).to, -1);
   if (from >= to && !edits.empty) return undefined;
@@ -51,6 +55,7 @@ export function markedLines(state) {
 export function errorPosition(state) {
   const { edits, error } = state.field(result);
   if (!error || !edits.empty) return undefined;
+
   const [number, column] = error;
   if (number > state.doc.lines) return state.doc.length;
   const line = state.doc.line(Math.max(1, number));
@@ -62,8 +67,8 @@ export function errorPosition(state) {
 function markedRows(state) {
   const lines = markedLines(state);
   if (!lines) return [];
-  const { edits, mark } = state.field(result);
-  const tone = !edits.empty ? "is-stale" : mark.isFailure ? "is-failure" : "is-call";
+
+  const tone = toneOf(state.field(result));
   const rows = [];
   let openParentheses = 0;
   for (let number = lines.first.number; number <= lines.last.number; number++) {
@@ -77,6 +82,13 @@ function markedRows(state) {
   return rows;
 }
 
+// Returns the class that gives the mark its color.
+function toneOf({ edits, mark }) {
+  if (!edits.empty) return "is-stale";
+  return mark.isFailure ? "is-failure" : "is-call";
+}
+
+// Adds classes to a row of the gutter.
 class RowMarker extends GutterMarker {
   constructor(classes) {
     super();
@@ -107,6 +119,7 @@ class StepMarker extends GutterMarker {
   }
 }
 
+// Puts the step's number beside the mark's head, or between its first two lines if it has several.
 function stepMarkers(state) {
   const step = state.field(result).mark?.step;
   const [first, second] = markedRows(state).filter((row) => row.isHead);
@@ -131,9 +144,11 @@ function firstParseError(state) {
 function errorUnderline(state) {
   const position = errorPosition(state) ?? firstParseError(state);
   if (position === undefined) return Decoration.none;
+
   const isBlank = !state.sliceDoc(position, position + 1).trim();
   const start = isBlank ? state.sliceDoc(0, position).trimEnd().length - 1 : position;
   if (start < 0) return Decoration.none;
+
   const word = state.wordAt(start);
   const { from, to } = word?.to > start ? word : { from: start, to: start + 1 };
   return Decoration.set(Decoration.mark({ class: "syntax-error" }).range(from, to));
@@ -141,20 +156,26 @@ function errorUnderline(state) {
 
 // Returns the styles of each TODO comment, including the comment lines that continue it.
 function findTodos(state) {
-  const [text, gutter] = [[], []];
+  const text = [];
+  const gutter = [];
   let lastLine = -1;
+
   const enter = ({ name, from, to }) => {
     if (name !== "LineComment") return;
     const line = state.doc.lineAt(from);
     const [keyword] = /^\/\/\s*TODO\b/.exec(state.sliceDoc(from, to)) ?? [];
     const isContinued = line.number === lastLine + 1 && !state.sliceDoc(line.from, from).trim();
     if (!keyword && !isContinued) return;
+
     lastLine = line.number;
     text.push(Decoration.line({ class: "todo" }).range(line.from));
     gutter.push(new RowMarker("todo").range(line.from));
-    const end = from + keyword?.length;
-    if (keyword) text.push(Decoration.mark({ class: "strong" }).range(end - "TODO".length, end));
+    if (keyword) {
+      const end = from + keyword.length;
+      text.push(Decoration.mark({ class: "strong" }).range(end - "TODO".length, end));
+    }
   };
+
   syntaxTree(state).iterate({ enter });
   return { text: Decoration.set(text, true), gutter: RangeSet.of(gutter) };
 }
@@ -169,6 +190,7 @@ const todos = StateField.define({
   ],
 });
 
+// Provides `facet` with `make(classes)` at each marked row.
 const forRows = (facet, make) =>
   facet.compute([result], (state) =>
     RangeSet.of(markedRows(state).map((row) => make(row.classes).range(row.from))),

@@ -22,10 +22,12 @@ export function findDefinition(state, name) {
 export function isLocal(state, node, name) {
   let statement = node;
   while (statement.parent?.parent) statement = statement.parent;
+
   let isFound = false;
   statement.cursor().iterate((inner) => {
     if (inner.name !== "VariableDefinition" && inner.name !== "PropertyName") return;
     if (textOf(state, inner) !== name) return;
+
     const { parent, nextSibling } = inner.node;
     const isShorthand = parent.name === "PatternProperty" && nextSibling?.name !== ":";
     isFound ||= inner.name === "PropertyName" ? isShorthand : !parent.parent?.type.isTop;
@@ -35,14 +37,16 @@ export function isLocal(state, node, name) {
 
 // Returns one replacement that turns the document `from` into `to` and keeps their common ends.
 export function difference(from, to) {
-  const [a, b] = [from.toString(), to.toString()];
-  if (a === b) return ChangeSet.empty(a.length);
-  const shorter = Math.min(a.length, b.length);
-  let [start, end] = [0, 0];
-  while (start < shorter && a[start] === b[start]) start++;
-  while (start + end < shorter && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
-  return ChangeSet.of(
-    { from: start, to: a.length - end, insert: to.slice(start, b.length - end) },
-    a.length,
-  );
+  const before = from.toString();
+  const after = to.toString();
+  if (before === after) return ChangeSet.empty(before.length);
+
+  const shorter = Math.min(before.length, after.length);
+  let prefix = 0;
+  while (prefix < shorter && before[prefix] === after[prefix]) prefix++;
+  let suffix = 0;
+  while (prefix + suffix < shorter && before.at(-1 - suffix) === after.at(-1 - suffix)) suffix++;
+
+  const insert = to.slice(prefix, after.length - suffix);
+  return ChangeSet.of({ from: prefix, to: before.length - suffix, insert }, before.length);
 }
