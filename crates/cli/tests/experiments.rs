@@ -4,7 +4,9 @@
 use raftworks_labs::experiment::statistics::{Sample, Statistic};
 use serde_json::json;
 
-use crate::common::{file, json, raftworks, stderr, stdout};
+use crate::common::{
+    assert_stderr_contains, assert_stdout_contains, file, json, raftworks, stderr, stdout, words,
+};
 
 /// Asserts that a command fails with status 1, and returns its last line.
 fn failure(arguments: &[&str]) -> String {
@@ -19,15 +21,18 @@ fn experiments_explain_that_a_fixed_timeout_elects_no_leader() {
     let text = "servers 3\nheartbeat 100ms\nelection-timeout 1000ms\nlatency 150us\n\
                 when leader after 1s crash leader\n";
     let path = file("fixed.raft", text.as_bytes());
+
     for command in [["bench"].as_slice(), &["bench", "--metric", "load"]] {
         let verdict = failure(&[command, &[&path, "--seeds", "0..10"]].concat());
         for part in ["No leader was elected", "never happened", "such as 1s..2s"] {
             assert!(verdict.contains(part), "{verdict}");
         }
     }
+
     let csv = raftworks(&["bench", &path, "--seeds", "0..10", "--csv"]);
     assert_eq!(csv.status.code(), Some(1));
     assert!(stdout(&csv).contains("not_measured") && stderr(&csv).contains("No leader"));
+
     // A setting that does measure something makes the comparison useful.
     let range = "election-timeout 1s..2s";
     let compared = raftworks(&["bench", &path, "--seeds", "0..10", "--compare", range]);
@@ -64,6 +69,7 @@ fn bench_and_reports_agree_on_the_downtime_of_an_isolated_leader() {
 fn a_few_seeds_support_no_verdict() {
     let path = crate::common::scenario("leader-crash");
     let slow = "election-timeout 400ms..500ms";
+
     let output = stdout(&raftworks(&[
         "bench",
         &path,
@@ -91,10 +97,13 @@ fn plan_timeouts_simulates_the_given_cluster() {
         let result = json(&[&["plan", "timeouts", "--json"], arguments].concat());
         result["current"]["failover_ms"]["mean"].as_f64().unwrap()
     };
+
     let path = file("three.raft", b"servers 3\nlatency 1ms\n");
     assert!(mean(&[&path, "--loss", "10%"]) > 1.05 * mean(&[&path]));
+
     let verdict = failure(&["plan", "timeouts", "--round-trip", "1ms", "--servers", "2"]);
     assert!(verdict.contains("no quorum"), "{verdict}");
+
     let verdict = failure(&["plan", "timeouts", "--round-trip", "1ms", "--loss", "1"]);
     assert!(verdict.contains("lost or late"), "{verdict}");
 }
@@ -109,7 +118,8 @@ fn plan_timeouts_never_shortens_the_timeout_of_etcd() {
         let command = format!(
             "plan timeouts --servers 3 --round-trip 1ms --heartbeat-interval 100 {arguments}"
         );
-        let text = stdout(&raftworks(&command.split(' ').collect::<Vec<_>>()));
+        let text = stdout(&raftworks(&words(&command)));
+
         let advice = format!("{verb}: --heartbeat-interval 100 --election-timeout {timeout_ms}\n");
         assert!(text.contains(&advice), "{text}");
         assert!(text.contains("Other implementations differ"), "{text}");
@@ -133,24 +143,22 @@ fn plan_timeouts_rejects_settings_that_are_impossible() {
         ),
     ] {
         let command = format!("plan timeouts --round-trip 1ms {arguments}");
-        let output = raftworks(&command.split(' ').collect::<Vec<_>>());
+        let output = raftworks(&words(&command));
         assert_eq!(output.status.code(), Some(2), "{arguments}");
-        assert!(stderr(&output).contains(reason), "{}", stderr(&output));
+        assert_stderr_contains(&output, reason);
     }
 }
 
 #[test]
 fn the_book_compares_the_prediction_with_measured_etcd_failovers() {
     let book = include_str!("../../../docs/election-timeouts.md");
-    let measured = include_str!("../../../docs/data/etcd-failovers-ms.txt").lines();
-    let measured = Sample::new(measured.map(|line| line.parse().unwrap()));
-    let scenario = book.split("Save this as `etcd.raft`").nth(1).unwrap();
-    let scenario = scenario
-        .split("```")
-        .nth(1)
-        .unwrap()
-        .trim_start_matches("raft");
-    let path = file("etcd.raft", scenario.as_bytes());
+    let failovers_ms = include_str!("../../../docs/data/etcd-failovers-ms.txt");
+    let measured = Sample::new(failovers_ms.lines().map(|line| line.parse().unwrap()));
+
+    let instructions = book.split("Save this as `etcd.raft`").nth(1).unwrap();
+    let block = instructions.split("```").nth(1).unwrap();
+    let path = file("etcd.raft", block.trim_start_matches("raft").as_bytes());
+
     let result = json(&[
         "plan",
         "timeouts",
@@ -169,6 +177,7 @@ fn the_book_compares_the_prediction_with_measured_etcd_failovers() {
     let predicted = |name: &str| current["failover_ms"][name].as_f64().unwrap();
     let (low, high) = measured.confidence_interval(Statistic::MEDIAN);
     assert!((low..=high).contains(&predicted("p50")));
+
     for row in [
         format!(
             "| Measured | {} | {:.0} | {low:.0} to {high:.0} | {:.0} |",
@@ -199,13 +208,14 @@ fn plan_timeouts_accounts_for_per_server_timers() {
         "servers 3; latency 1ms; server 1 heartbeat 60ms; server 2 election-timeout 2s..3s; \
          loss 1%; server 3 election-timeout 2s..3s; at 0s disk all latency 1ms; at 1s crash 1",
     );
+
     let output = raftworks(&["plan", "timeouts", &path]);
     for part in [
         "a heartbeat every 50ms..60ms",
         "precedence: server 2 election-timeout 2s..3s; server 3 election-timeout 2s..3s.",
         "includes these per-server settings: server 1 heartbeat 60ms.",
     ] {
-        assert!(stdout(&output).contains(part), "{}", stdout(&output));
+        assert_stdout_contains(&output, part);
     }
     assert!(stderr(&output).contains("faults are not simulated"));
 }
@@ -222,7 +232,7 @@ fn availability_counts_the_servers_that_are_down_and_is_never_rounded_to_certain
         ),
     ] {
         let command = format!("plan quorum --voters {arguments}");
-        let output = stdout(&raftworks(&command.split(' ').collect::<Vec<_>>()));
+        let output = stdout(&raftworks(&words(&command)));
         assert!(output.contains(expected), "{output}");
     }
 }
@@ -231,6 +241,7 @@ fn availability_counts_the_servers_that_are_down_and_is_never_rounded_to_certain
 fn comparisons_warn_about_per_server_settings_that_take_precedence() {
     let path = inline("servers 3; until 1s; server 2 heartbeat 20ms; server 3 pre-vote on");
     let sweep = "heartbeat 9ms,30ms";
+
     let warnings = stderr(&raftworks(&[
         "bench", &path, "--seeds", "0..1", "--sweep", sweep,
     ]));

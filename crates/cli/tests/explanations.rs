@@ -13,11 +13,8 @@ const ETCD: &str = "election-timeout 1s..2s; heartbeat 100ms; latency 1ms; optio
 
 /// Explains the scenario whose lines are separated by `;`.
 fn explain(scenario: &str) -> String {
-    let arguments = ["run", "-", "--explain"];
-    stdout(&raftworks_with_stdin(
-        &arguments,
-        &scenario.replace("; ", "\n"),
-    ))
+    let text = scenario.replace("; ", "\n");
+    stdout(&raftworks_with_stdin(&["run", "-", "--explain"], &text))
 }
 
 /// Returns the JSON form of [`explain`].
@@ -197,6 +194,7 @@ fn slow_cluster_has_long_waits_and_no_outage() {
         let report = &explain_json(&scenario)["explanation"];
         let headline = report["headline"].as_str().unwrap();
         assert_says(headline, &[ALWAYS_WORKING, "The longest wait"]);
+
         let wait_ms = report["requests"]["longest_wait_us"].as_u64().unwrap() / 1_000;
         assert!(expected_ms.contains(&wait_ms), "{steps}: {headline}");
     }

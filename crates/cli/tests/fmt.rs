@@ -1,6 +1,9 @@
 //! Tests `raftworks fmt`.
 
-use crate::common::{file, raftworks, raftworks_with_stdin, scenario, scenarios, stderr, stdout};
+use crate::common::{
+    assert_stderr_contains, file, raftworks, raftworks_with_stdin, scenario, scenarios, stderr,
+    stdout,
+};
 
 #[test]
 fn reports_every_error_with_its_position() {
@@ -8,8 +11,10 @@ fn reports_every_error_with_its_position() {
         "several.raft",
         b"servrs 3\nat 1s crsh leader\nat 2s crash leader\nexpect leader soon\n",
     );
+
     let output = raftworks(&["fmt", "--check", &invalid]);
     assert_eq!(output.status.code(), Some(2));
+
     let message = stderr(&output);
     for part in [
         "several.raft:1:1\n",
@@ -35,6 +40,7 @@ fn reports_every_semantic_error() {
         "misfits.raft",
         b"servers 3\nuntil 2s\nat 1s crash 7\nat 1s crash ghost\nexpect leader by 5s\n",
     );
+
     let message = stderr(&raftworks(&["fmt", "--check", &invalid]));
     assert_eq!(message.matches("error: ").count(), 3, "{message}");
     for part in ["raft:3:13", "raft:4:", "raft:5:", "a server from 1 to 3"] {
@@ -77,6 +83,7 @@ fn fmt_formats_in_place_and_keeps_comments() {
         text.contains("servers 3\n") && text.contains("at 1000ms crash leader"),
         "{text}"
     );
+
     assert_eq!(raftworks(&["fmt", "--check", &path]).status.code(), Some(0));
     assert_eq!(
         stdout(&raftworks(&["fmt", &path])),
@@ -85,18 +92,10 @@ fn fmt_formats_in_place_and_keeps_comments() {
 
     let piped = raftworks_with_stdin(&["fmt", "--stdin"], UNFORMATTED);
     assert_eq!(stdout(&piped), text, "a pipe gets the same");
-    assert_eq!(
-        raftworks_with_stdin(&["fmt", "--stdin", "--check"], UNFORMATTED)
-            .status
-            .code(),
-        Some(1)
-    );
-    assert_eq!(
-        raftworks_with_stdin(&["fmt", "--stdin", "--check"], &text)
-            .status
-            .code(),
-        Some(0)
-    );
+
+    let check = |input: &str| raftworks_with_stdin(&["fmt", "--stdin", "--check"], input);
+    assert_eq!(check(UNFORMATTED).status.code(), Some(1));
+    assert_eq!(check(&text).status.code(), Some(0));
 }
 
 #[test]
@@ -104,25 +103,19 @@ fn fmt_leaves_invalid_files_unchanged() {
     let invalid = file("untidy-wrong.raft", b"servers   many\n");
     let output = raftworks(&["fmt", &invalid]);
     assert_eq!(output.status.code(), Some(2));
-    assert!(
-        stderr(&output).contains("untidy-wrong.raft:1:11\n"),
-        "{}",
-        stderr(&output)
-    );
+    assert_stderr_contains(&output, "untidy-wrong.raft:1:11\n");
     assert_eq!(
         std::fs::read(&invalid).expect("the file"),
         b"servers   many\n"
     );
-    assert_eq!(
-        raftworks_with_stdin(&["fmt", "--stdin"], "servers many")
-            .status
-            .code(),
-        Some(2)
-    );
+
+    let piped = raftworks_with_stdin(&["fmt", "--stdin"], "servers many");
+    assert_eq!(piped.status.code(), Some(2));
+
     assert_eq!(
         raftworks(&["fmt"]).status.code(),
         Some(2),
-        "nothing to tidy"
+        "nothing to format"
     );
 }
 

@@ -1,10 +1,15 @@
 //! Tests `raftworks fuzz`, `merge` and `shrink`.
 
 use std::fs;
+use std::process::Output;
 
-use crate::common::{file, json, json_lines, raftworks, scenario, stderr, stdout, temp_path};
 use raftworks_view::i18n;
 use serde_json::Value;
+
+use crate::common::{
+    assert_stderr_contains, assert_stdout_contains, file, json, json_lines, raftworks, scenario,
+    stderr, stdout, temp_path, words,
+};
 
 /// Arguments that let servers vote twice per term, so that some seeds fail.
 const DOUBLE_VOTE_ARGUMENTS: [&str; 4] = ["--seeds", "0..40", "--disable-rule", "one-vote"];
@@ -17,31 +22,18 @@ fn fuzz(extra_arguments: &[&str]) -> Value {
 
 #[test]
 fn results_are_independent_of_threads_and_chunk_size() {
-    let one = fuzz(&[
-        "--seeds",
-        "3..43",
-        "--threads",
-        "1",
-        "--chunk",
-        "1000",
-        "--coverage",
-    ]);
-    let many = fuzz(&[
-        "--seeds",
-        "3..43",
-        "--threads",
-        "3",
-        "--chunk",
-        "7",
-        "--coverage",
-    ]);
+    let one = fuzz(&words("--seeds 3..43 --threads 1 --chunk 1000 --coverage"));
+    let many = fuzz(&words("--seeds 3..43 --threads 3 --chunk 7 --coverage"));
     assert_eq!(one, many);
+
     assert_eq!(one["ok"], true, "{one:#}");
     assert_eq!(one["seeds"], 40);
     assert_eq!(one["source"], "swarm");
     assert_eq!(one["missing"], serde_json::json!([]));
+
     let other = fuzz(&["--seeds", "4..44"]);
     assert_ne!(one["digest"], other["digest"]);
+
     let events = one["events"].as_u64().expect("a number");
     assert!(events > 10_000, "{events}");
     for name in [
@@ -68,10 +60,12 @@ fn failures_are_reported_with_their_seed() {
         "{text}"
     );
     assert!(text.contains(" events/s on "), "{text}");
+
     let outcome = fuzz(&DOUBLE_VOTE_ARGUMENTS);
     let failures = outcome["failures"].as_array().expect("failures");
     let first = &failures[0];
     assert_eq!(first["property"], "One Vote per Term", "{first}");
+
     let line = format!(
         "seed {}, event {} at {}: One Vote per Term: ",
         first["seed"],
@@ -79,7 +73,11 @@ fn failures_are_reported_with_their_seed() {
         i18n::time(first["time_us"].as_u64().expect("a time"))
     );
     assert!(text.contains(&line), "{line} is not in\n{text}");
-    let seeds: Vec<u64> = failures.iter().filter_map(|f| f["seed"].as_u64()).collect();
+
+    let seeds: Vec<u64> = failures
+        .iter()
+        .filter_map(|failure| failure["seed"].as_u64())
+        .collect();
     assert!(seeds.is_sorted() && !seeds.is_empty(), "{seeds:?}");
 }
 
@@ -92,76 +90,50 @@ fn protection_option_applies_to_generated_scenarios() {
     assert_ne!(outcome["digest"], fuzz(&encrypted[..2])["digest"]);
 }
 
+/// Fuzzes `seeds` without the rule of one vote per term, and returns the path of the results.
+fn double_vote_results(seeds: &str, options: &[&str]) -> String {
+    let path = temp_path(&format!("seeds-{seeds}.jsonl"));
+    let arguments = ["--seeds", seeds, "--disable-rule", "one-vote"];
+    fuzz(&[&arguments[..], options, &["--json-lines", &path]].concat());
+    path
+}
+
+fn parse_stdout(output: &Output) -> Value {
+    serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{}", stderr(output)))
+}
+
 /// Merging the ranges from several machines gives the same result as one run over all seeds.
 #[test]
 fn merge_combines_disjoint_ranges() {
-    let parts = ["0..13", "13..30", "30..40"];
-    let mut files = Vec::new();
-    for (number, seeds) in parts.iter().enumerate() {
-        let path = temp_path(&format!("part-{number}.jsonl"));
-        let arguments = [
-            "--seeds",
-            seeds,
-            "--disable-rule",
-            "one-vote",
-            "--chunk",
-            "5",
-        ];
-        fuzz(&[&arguments[..], &["--json-lines", &path]].concat());
-        files.push(path);
-    }
-    let merge = |files: &[&String], extra_arguments: &[&str]| {
-        let mut arguments = vec!["merge"];
-        arguments.extend(files.iter().map(|path| path.as_str()));
-        arguments.extend(extra_arguments);
-        raftworks(&arguments)
-    };
-    let read = |output: &std::process::Output| -> Value {
-        serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{}", stderr(output)))
-    };
-    let all: Vec<&String> = files.iter().collect();
-    let merged = merge(&all, &["--json"]);
-    assert_eq!(merged.status.code(), Some(1), "some seeds failed");
-    let (merged, whole) = (read(&merged), fuzz(&DOUBLE_VOTE_ARGUMENTS));
-    assert_eq!(merged, whole, "whatever the order of the files");
-    assert_eq!(read(&merge(&[all[2], all[0], all[1]], &["--json"])), whole);
+    let [first, second, third] =
+        ["0..13", "13..30", "30..40"].map(|seeds| double_vote_results(seeds, &["--chunk", "5"]));
+    let whole = fuzz(&DOUBLE_VOTE_ARGUMENTS);
 
-    let gap = merge(&[all[0], all[2]], &[]);
-    assert!(
-        stdout(&gap).contains("missing: seeds 13..30\n"),
-        "{}",
-        stdout(&gap)
-    );
-    let twice = merge(&[all[0], all[1], all[0], all[2]], &["--json"]);
-    assert_eq!(read(&twice)["duplicates"], 3, "the lines of the first file");
-    assert_eq!(read(&twice)["digest"], whole["digest"]);
+    let merged = raftworks(&["merge", &first, &second, &third, "--json"]);
+    assert_eq!(merged.status.code(), Some(1), "some seeds failed");
+    assert_eq!(parse_stdout(&merged), whole);
+
+    let shuffled = json(&["merge", &third, &first, &second, "--json"]);
+    assert_eq!(shuffled, whole, "whatever the order of the files");
+
+    let gap = raftworks(&["merge", &first, &third]);
+    assert_stdout_contains(&gap, "missing: seeds 13..30\n");
+
+    let twice = json(&["merge", &first, &second, &first, &third, "--json"]);
+    assert_eq!(twice["duplicates"], 3, "the lines of the first file");
+    assert_eq!(twice["digest"], whole["digest"]);
 
     // Overlapping ranges and results from a different source cannot be merged.
-    let overlap = temp_path("overlap.jsonl");
-    fuzz(&[
-        "--seeds",
-        "10..20",
-        "--disable-rule",
-        "one-vote",
-        "--json-lines",
-        &overlap,
-    ]);
-    let output = merge(&[all[0], &overlap], &[]);
+    let overlap = double_vote_results("10..20", &[]);
+    let output = raftworks(&["merge", &first, &overlap]);
     assert_eq!(output.status.code(), Some(2));
-    assert!(
-        stderr(&output).contains("seeds 10..20 overlap with 10..13"),
-        "{}",
-        stderr(&output)
-    );
+    assert_stderr_contains(&output, "seeds 10..20 overlap with 10..13");
+
     let other = temp_path("other-kind.jsonl");
     fuzz(&["--seeds", "50..52", "--json-lines", &other]);
-    let output = merge(&[all[0], &other], &[]);
+    let output = raftworks(&["merge", &first, &other]);
     assert_eq!(output.status.code(), Some(2));
-    assert!(
-        stderr(&output).contains("cannot merge"),
-        "{}",
-        stderr(&output)
-    );
+    assert_stderr_contains(&output, "cannot merge");
 }
 
 #[test]
@@ -171,51 +143,41 @@ fn merge_fails_on_missing_seeds_and_invalid_files() {
     assert_eq!(raftworks(&["merge", &path]).status.code(), Some(0));
     let exact = raftworks(&["merge", &path, "--seeds", "2..10"]);
     assert_eq!(exact.status.code(), Some(0), "{}", stdout(&exact));
+
     let output = raftworks(&["merge", &path, "--seeds", "0..11"]);
     assert_eq!(output.status.code(), Some(1));
-    assert!(
-        stdout(&output).contains("missing: seeds 10..11"),
-        "{}",
-        stdout(&output)
-    );
+    assert_stdout_contains(&output, "missing: seeds 10..11");
+
     assert_eq!(
         raftworks(&["merge", "no-such-file.jsonl"]).status.code(),
         Some(2)
     );
     let empty = file("empty.jsonl", b"");
     assert_eq!(raftworks(&["merge", &empty]).status.code(), Some(2));
+
     let invalid = file("not-lines.jsonl", b"{\"fuzz\": 7}\n");
     let output = raftworks(&["merge", &invalid]);
     assert_eq!(output.status.code(), Some(2));
-    assert!(
-        stderr(&output).contains("(format version 5)"),
-        "{}",
-        stderr(&output)
-    );
+    assert_stderr_contains(&output, "(format version 5)");
 }
 
 /// `--resume` completes a file that has missing chunks and a truncated last line.
 #[test]
 fn resume_runs_only_the_missing_seeds() {
     let path = temp_path("resumed.jsonl");
-    let arguments = [
-        "--seeds",
-        "0..30",
-        "--chunk",
-        "5",
-        "--threads",
-        "1",
-        "--json-lines",
-        &path,
-    ];
+    let mut arguments = words("--seeds 0..30 --chunk 5 --threads 1 --json-lines");
+    arguments.push(&path);
     let whole = fuzz(&arguments);
+
     let text = fs::read_to_string(&path).expect("the lines");
     let lines: Vec<&str> = text.lines().collect();
     assert_eq!(lines.len(), 6);
     let truncated = format!("{}\n{}\n{}", lines[4], lines[1], &lines[2][..40]);
     fs::write(&path, truncated).expect("a file");
+
     let resumed = fuzz(&[&arguments[..], &["--resume"]].concat());
     assert_eq!(resumed, whole);
+
     let lines = json_lines(&path);
     let mut starts: Vec<u64> = lines
         .iter()
@@ -235,11 +197,7 @@ fn resume_runs_only_the_missing_seeds() {
     .concat();
     let output = raftworks(&other);
     assert_eq!(output.status.code(), Some(2));
-    assert!(
-        stderr(&output).contains("from results of \"swarm\""),
-        "{}",
-        stderr(&output)
-    );
+    assert_stderr_contains(&output, "from results of \"swarm\"");
     assert_eq!(json_lines(&path).len(), 6);
 }
 
@@ -247,6 +205,7 @@ fn resume_runs_only_the_missing_seeds() {
 fn resume_keeps_a_last_line_that_is_not_truncated() {
     let path = temp_path("unterminated.jsonl");
     let arguments = ["--seeds", "0..5", "--json-lines", &path, "--resume"];
+
     fs::write(&path, "my notes").expect("a file");
     let foreign = raftworks(&[&["fuzz"], &arguments[..]].concat());
     assert!(stderr(&foreign).contains("not a JSON object"));
@@ -266,22 +225,16 @@ fn resume_keeps_a_last_line_that_is_not_truncated() {
 #[test]
 fn sigint_stops_cleanly() {
     use std::process::{Command, Stdio};
+
     let path = temp_path("interrupted.jsonl");
     let _ = fs::remove_file(&path);
-    let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
-        .args([
-            "fuzz",
-            "--seeds",
-            "0..100000000",
-            "--chunk",
-            "4",
-            "--json",
-            "--json-lines",
-            &path,
-        ])
+    let child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
+        .args(words("fuzz --seeds 0..100000000 --chunk 4 --json"))
+        .args(["--json-lines", &path])
         .stdout(Stdio::piped())
         .spawn()
         .expect("the command runs");
+
     // Wait for output rather than for a fixed time, so that the test is not timing-dependent.
     while fs::read_to_string(&path).map_or(0, |text| text.lines().count()) < 3 {
         std::thread::yield_now();
@@ -292,11 +245,9 @@ fn sigint_stops_cleanly() {
         .status()
         .expect("a signal");
     assert!(sent.success());
-    let mut text = String::new();
-    let mut out = child.stdout.take().expect("its output");
-    std::io::Read::read_to_string(&mut out, &mut text).expect("text");
-    let status = child.wait().expect("it ends");
-    let outcome: Value = serde_json::from_str(&text).expect("JSON");
+
+    let output = child.wait_with_output().expect("it ends");
+    let outcome = parse_stdout(&output);
     let lines = json_lines(&path);
     let seeds: u64 = lines
         .iter()
@@ -307,8 +258,11 @@ fn sigint_stops_cleanly() {
         "what is summed up is what is written"
     );
     assert!(seeds >= 12, "{seeds}");
-    assert_eq!(outcome["verdict"] == "inconclusive", seeds < 200);
-    assert_eq!(status.code(), Some(i32::from(seeds < 200)));
+
+    // An interrupted search passes only if it has run at least 200 seeds.
+    let is_inconclusive = seeds < 200;
+    assert_eq!(outcome["verdict"] == "inconclusive", is_inconclusive);
+    assert_eq!(output.status.code(), Some(i32::from(is_inconclusive)));
     assert!(!outcome["missing"].as_array().expect("gaps").is_empty());
     assert_eq!(raftworks(&["merge", &path]).status.code(), Some(0));
 }
@@ -317,11 +271,13 @@ fn sigint_stops_cleanly() {
 fn fuzzing_a_scenario_checks_its_expectations() {
     let good = raftworks(&["fuzz", &scenario("leader-crash"), "--seeds", "0..20"]);
     assert_eq!(good.status.code(), Some(0), "{}", stdout(&good));
+
     let text = b"servers 3\nuntil 1s\nexpect leader 1 by 1s\n";
     let path = file("server-1-leads.raft", text);
     let outcome = fuzz(&[&path, "--seeds", "0..20"]);
     let failing = outcome["failing"].as_u64().expect("a number");
     assert!(failing > 5 && failing < 20, "servers are alike: {failing}");
+
     let first = &outcome["failures"][0];
     assert_eq!(first["property"], "Expectation");
     let detail = first["detail"].as_str().expect("text");
@@ -343,6 +299,7 @@ fn shrunk_failures_reproduce_the_violation() {
     ]
     .concat();
     assert_eq!(raftworks(&arguments).status.code(), Some(1));
+
     let files: Vec<String> = fs::read_dir(&folder)
         .expect("the folder")
         .map(|file| file.expect("a file").path().to_string_lossy().into_owned())
@@ -351,17 +308,15 @@ fn shrunk_failures_reproduce_the_violation() {
         files.iter().any(|path| path.contains("one-vote-per-term-")),
         "{files:?}"
     );
+
     for path in &files {
         let text = fs::read_to_string(path).expect("the file");
         assert!(text.contains("rule one-vote off"), "{text}");
         assert!(text.contains("\nexpect violates "), "{text}");
+
         let output = raftworks(&["run", path]);
         assert_eq!(output.status.code(), Some(0), "{}\n{text}", stdout(&output));
-        assert!(
-            stdout(&output).contains("expected violation"),
-            "{}",
-            stdout(&output)
-        );
+        assert_stdout_contains(&output, "expected violation");
     }
 }
 
@@ -369,6 +324,7 @@ fn shrunk_failures_reproduce_the_violation() {
 fn each_cause_of_one_property_is_shrunk_and_preserved() {
     let folder = temp_path("small");
     let _ = fs::remove_dir_all(&folder);
+
     let property = "--property=configuration-preconditions";
     let result = fuzz(&[
         "--seeds=0..60",
@@ -402,13 +358,11 @@ fn shrink_minimizes_a_scenario_file() {
     let text = "title \"Two logs\"\nservers 5\nseed 99\nuntil 5s\nloss 3%\nlog 1: 1 2\nlog 2: 2 2\n\
                 client pause 10ms..20ms timeout 200ms\nat 1s crash leader\nat 2s restart down\n";
     let path = file("two-logs.raft", text.as_bytes());
+
     let output = raftworks(&["shrink", &path]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
-    assert!(
-        stderr(&output).contains("shrunk to 0 steps and 2 servers in "),
-        "{}",
-        stderr(&output)
-    );
+    assert_stderr_contains(&output, "shrunk to 0 steps and 2 servers in ");
+
     let shrunk = stdout(&output);
     assert!(
         shrunk.contains("\nservers 2\n") && shrunk.contains("\nlog 1: 1 2\n"),
@@ -425,18 +379,12 @@ fn shrink_minimizes_a_scenario_file() {
     assert_eq!(raftworks(&["run", &to]).status.code(), Some(0));
 
     let first = raftworks(&["shrink", &path, "--max-runs", "3"]);
-    assert!(
-        stderr(&first).contains("(stopped early)"),
-        "{}",
-        stderr(&first)
-    );
+    assert_stderr_contains(&first, "(stopped early)");
+
     let nothing = raftworks(&["shrink", &scenario("leader-crash")]);
     assert_eq!(nothing.status.code(), Some(1));
-    assert!(
-        stderr(&nothing).contains("nothing to shrink"),
-        "{}",
-        stderr(&nothing)
-    );
+    assert_stderr_contains(&nothing, "nothing to shrink");
+
     let other = raftworks(&["shrink", &path, "--property", "Election Safety"]);
     assert_eq!(other.status.code(), Some(1), "it violates another one");
     assert_eq!(
@@ -482,11 +430,16 @@ fn failing_seeds_that_are_not_listed_are_counted() {
     let arguments = ["--seeds", "0..200", "--disable-rule", "one-vote"];
     let failing = fuzz(&arguments)["failing"].as_u64().expect("a number");
     assert!(failing > 100, "more than one record can store");
+
     let text = stdout(&raftworks(&[&["fuzz"], &arguments[..]].concat()));
     // A seed can have several lines.
-    let lines = text.lines().filter(|line| line.starts_with("seed "));
-    let mut listed: Vec<_> = lines.map(|line| line.split(',').next()).collect();
+    let mut listed: Vec<_> = text
+        .lines()
+        .filter(|line| line.starts_with("seed "))
+        .map(|line| line.split(',').next())
+        .collect();
     listed.dedup();
+
     let expected = format!("and {} more seeds\n", failing - listed.len() as u64);
     assert!(text.contains(&expected), "{text}");
 }

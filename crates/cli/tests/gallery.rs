@@ -20,22 +20,28 @@ struct Entry {
 }
 
 fn entries() -> Vec<Entry> {
-    let rows = GALLERY.lines().filter_map(|line| line.strip_prefix("| [`"));
-    rows.map(|row| {
-        let (name, rest) = row.split_once("`](../index.html#").expect(row);
-        let (fragment, rest) = rest.split_once(") | ").expect(row);
-        // Only the table of course chapters has a column for the file.
-        let file = match rest.split_once(" | ") {
-            Some((file, _)) => format!("chapters/{}", file.trim_matches('`')),
-            None => format!("{name}.raft"),
-        };
-        Entry {
-            name,
-            fragment,
-            file,
-        }
-    })
-    .collect()
+    GALLERY
+        .lines()
+        .filter_map(|line| line.strip_prefix("| [`"))
+        .map(parse_entry)
+        .collect()
+}
+
+/// Parses a table row, starting at the scenario's name.
+fn parse_entry(row: &'static str) -> Entry {
+    let (name, rest) = row.split_once("`](../index.html#").expect(row);
+    let (fragment, rest) = rest.split_once(") | ").expect(row);
+
+    // Only the table of course chapters has a column for the file.
+    let file = match rest.split_once(" | ") {
+        Some((file, _)) => format!("chapters/{}", file.trim_matches('`')),
+        None => format!("{name}.raft"),
+    };
+    Entry {
+        name,
+        fragment,
+        file,
+    }
 }
 
 #[test]
@@ -76,6 +82,7 @@ fn links_open_the_named_scenario() {
     for Entry { name, fragment, .. } in entries() {
         let source = share_link::decode(fragment).map(|link| link.source);
         assert_eq!(source, Ok(ScenarioSource::BuiltIn(name)));
+
         let opens_learn_tab = share_link::tab(fragment, &[]) == Some(Tab::Learn);
         let is_chapter = scenarios::chapter(name).is_some();
         assert_eq!(opens_learn_tab, is_chapter, "{name}");
@@ -102,6 +109,7 @@ fn the_book_and_the_playground_have_the_same_recap() {
         .lines()
         .filter(|line| line.ends_with(".md) |"))
         .collect();
+
     let lines = scenarios::recap::sections()
         .into_iter()
         .flat_map(|section| section.lines);

@@ -46,6 +46,7 @@ fn a_built_in_name_runs_like_its_file() {
         "attacks/forge-votes",
     ] {
         assert!(names.contains(&name.to_owned()), "{name}");
+
         let by_name = stdout(&outside_checkout(&format!("run {name}")));
         assert!(by_name.contains("digest"), "{name}");
         assert_eq!(by_name, stdout(&raftworks(&["run", &scenario(name)])));
@@ -92,6 +93,7 @@ fn completions_and_man_pages_cover_every_command() {
             );
         }
     }
+
     let folder = temp_path("man");
     std::fs::create_dir_all(&folder).expect("a folder");
     let output = raftworks(&["man", &folder]);
@@ -100,6 +102,7 @@ fn completions_and_man_pages_cover_every_command() {
         let page = std::fs::read_to_string(format!("{folder}/raftworks-{command}.1"));
         assert!(page.expect("a page").contains(".TH raftworks"), "{command}");
     }
+
     let output = raftworks(&["man", "/no/such/folder"]);
     assert_eq!(output.status.code(), Some(2));
 }
@@ -107,6 +110,16 @@ fn completions_and_man_pages_cover_every_command() {
 mod python {
     mod slow {
         use super::super::*;
+
+        /// Returns whether an argument of `command` is a built-in scenario or one `.raft` file.
+        fn names_a_scenario(command: &str, built_in: &[String]) -> bool {
+            words(command).into_iter().any(|word| {
+                let is_file = word
+                    .rsplit_once('.')
+                    .is_some_and(|(stem, extension)| stem != "*" && extension == "raft");
+                is_file || built_in.iter().any(|name| name == word)
+            })
+        }
 
         #[test]
         #[ignore = "slow; run by `cargo xtask test --full`"]
@@ -116,35 +129,24 @@ mod python {
             std::fs::rename(temp_path("raft.py"), temp_path("adapter.py")).unwrap();
 
             let names = built_in_names();
-            let helps = help("")
-                + &commands()
-                    .iter()
-                    .map(|command| help(command))
-                    .collect::<String>();
-
-            let mut count = 0;
-            for example in helps
+            let mut helps = help("");
+            helps.extend(commands().iter().map(|command| help(command)));
+            let examples: Vec<&str> = helps
                 .lines()
                 .filter_map(|line| line.strip_prefix("  raftworks "))
-            {
-                let names_a_scenario = words(example).into_iter().any(|word| {
-                    let is_file = word
-                        .rsplit_once('.')
-                        .is_some_and(|(stem, extension)| stem != "*" && extension == "raft");
-                    is_file || names.iter().any(|name| name == word)
-                });
-                if names_a_scenario {
-                    let output = outside_checkout(example);
-                    assert!(
-                        output.status.success(),
-                        "{example}: {}{}",
-                        stdout(&output),
-                        stderr(&output)
-                    );
-                    count += 1;
-                }
+                .filter(|example| names_a_scenario(example, &names))
+                .collect();
+            assert!(examples.len() >= 8, "{helps}");
+
+            for example in examples {
+                let output = outside_checkout(example);
+                assert!(
+                    output.status.success(),
+                    "{example}: {}{}",
+                    stdout(&output),
+                    stderr(&output)
+                );
             }
-            assert!(count >= 8, "{helps}");
         }
     }
 }

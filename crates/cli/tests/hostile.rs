@@ -31,6 +31,7 @@ pub(crate) fn scenario_with(text: &str) -> String {
     while value.len() > 64 {
         value.pop();
     }
+
     fixture("hostile.raft")
         .replace("$TEXT", &quoted(text))
         .replace("$VALUE", &quoted(&value))
@@ -45,9 +46,9 @@ fn quoted(text: &str) -> String {
 
 /// Returns whether a terminal would interpret the character instead of displaying it.
 #[cfg(target_os = "linux")]
-fn controls_terminal(c: char) -> bool {
-    let is_bidi = matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    is_bidi || c.is_control() && c != '\n' && c != '\t'
+fn controls_terminal(character: char) -> bool {
+    let is_bidi = matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    is_bidi || character.is_control() && character != '\n' && character != '\t'
 }
 
 /// Runs a shell command in a pseudo-terminal and returns everything that the terminal receives.
@@ -77,16 +78,23 @@ fn svg_text(svg: &str, tag: &str) -> String {
     const SHAPES: [&str; 10] = [
         "svg", "title", "desc", "style", "g", "rect", "circle", "line", "path", "text",
     ];
+
     let document = roxmltree::Document::parse(svg).expect("well-formed XML");
     for node in document.descendants().filter(roxmltree::Node::is_element) {
         assert!(SHAPES.contains(&node.tag_name().name()), "{node:?}");
-        let mut values = node.attributes().map(|attribute| attribute.value());
-        assert!(!values.any(|value| value.contains("pwned")), "{node:?}");
+        assert!(
+            !node
+                .attributes()
+                .any(|attribute| attribute.value().contains("pwned")),
+            "{node:?}"
+        );
         let is_style = node.has_tag_name("style");
         assert!(!is_style || !node.text().unwrap_or_default().contains("pwned"));
     }
-    let element = document.descendants().find(|node| node.has_tag_name(tag));
-    element
+
+    document
+        .descendants()
+        .find(|node| node.has_tag_name(tag))
         .and_then(|node| node.text())
         .expect("text")
         .to_owned()
@@ -97,15 +105,20 @@ fn charts_are_well_formed_and_csv_has_one_field_for_the_text() {
     for text in strings() {
         // A semicolon separates settings.
         let setting = format!("title {}", quoted(&text.replace(['\0', ';'], "")));
-        let (path, chart) = (file("a.raft", PLAIN), temp_path("a.svg"));
+        let path = file("a.raft", PLAIN);
+        let chart = temp_path("a.svg");
         let bench = ["bench", &path, "--seeds", "0..2", "--compare", &setting];
         let output = raftworks(&[&bench[..], &["--csv", "-o", &chart]].concat());
         assert!(output.status.success(), "{}", stderr(&output));
+
         let svg = std::fs::read_to_string(&chart).expect("a chart");
         assert!(svg_text(&svg, "desc").contains("--compare"));
+
         let mut table = csv::Reader::from_reader(&output.stdout[..]);
-        let rows: Result<Vec<_>, _> = table.records().collect();
-        let rows = rows.expect("rows of equal length");
+        let rows: Vec<_> = table
+            .records()
+            .collect::<Result<_, _>>()
+            .expect("rows of equal length");
         assert!(
             rows.iter().flatten().any(|field| field == setting),
             "{rows:?}"
@@ -122,6 +135,7 @@ fn csv_fields_are_never_formulas() {
         assert_eq!(fields.len(), 2, "{line}");
         fields[0].to_owned()
     };
+
     for text in strings() {
         let apostrophe = if text.starts_with('=') { "'" } else { "" };
         assert_eq!(parse(&text), format!("{apostrophe}{text}"));
@@ -136,6 +150,7 @@ fn the_printed_markdown_is_exactly_one_image() {
         let path = file("a.raft", scenario_with(&text).as_bytes());
         let image = temp_path(&format!("{}.svg", text.replace(['\0', '/'], "")));
         let line = stdout(&raftworks(&["render", &path, "--at", "5ms", "-o", &image]));
+
         let events: Vec<Event<'_>> =
             Parser::new_ext(&line, Options::ENABLE_STRIKETHROUGH | Options::ENABLE_MATH).collect();
         let [
@@ -148,6 +163,7 @@ fn the_printed_markdown_is_exactly_one_image() {
         else {
             panic!("not an image: {line}");
         };
+
         let mut alt = String::new();
         for event in inside {
             let Event::Text(part) = event else {
@@ -159,6 +175,7 @@ fn the_printed_markdown_is_exactly_one_image() {
             alt,
             escape::terminal(&text.replace(['\n', '\r', '\t'], " "))
         );
+
         let target = percent_encoding::percent_decode_str(dest_url).decode_utf8_lossy();
         assert_eq!(target, image);
     }
@@ -220,6 +237,7 @@ mod slow {
             ("plan timeouts --round-trip \"$TEXT\"", false),
             ("\"$TEXT\"", false),
         ];
+
         file("plain.raft", PLAIN);
         let mut failures = Vec::new();
         for text in strings()
@@ -231,6 +249,7 @@ mod slow {
             let path = file(&format!("{argument}.raft"), scenario_with(text).as_bytes());
             file("broken.raft", format!("servers 3 x{text}\n").as_bytes());
             let _ = std::fs::remove_file(temp_path("results.jsonl"));
+
             let link = stdout(&raftworks(&["link", &path]));
             let setting = format!("title {}", quoted(&argument.replace(';', "")));
             let variables = [
@@ -239,6 +258,7 @@ mod slow {
                 ("LINK", link.trim()),
                 ("SETTING", &setting),
             ];
+
             for (command, accepts) in COMMANDS {
                 let shown = in_terminal(
                     &format!("\"$RAFTWORKS\" {command}; echo \"<$?>\""),
@@ -251,6 +271,7 @@ mod slow {
                 }
             }
         }
+
         assert!(failures.is_empty(), "{}", failures.join("\n"));
     }
 

@@ -17,6 +17,7 @@ fn two_leaders_are_explained_by_both_votes_and_the_crash() {
         "--seed=3",
         "--explain",
     ]));
+
     let (_, steps) = output.split_once("Violations\n").expect(&output);
     let steps = steps.split("\n\n").next().expect("steps").to_lowercase();
     let (before, after) = steps.split_once("crash").expect(&output);
@@ -34,8 +35,7 @@ fn fuzz_accepts_liveness_as_a_property() {
             .status
             .code()
     };
-    assert_eq!(
-        [code("liveness"), code("election-safety")],
-        [Some(1), Some(0)]
-    );
+
+    assert_eq!(code("liveness"), Some(1));
+    assert_eq!(code("election-safety"), Some(0));
 }

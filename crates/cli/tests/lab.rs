@@ -1,25 +1,16 @@
 //! Tests of `bench` and `plan`.
 
-use crate::common::{json, raftworks, stderr, stdout};
+use crate::common::{assert_stderr_contains, json, raftworks, scenario, stderr, stdout, words};
 
 #[test]
 fn plan_quorum_reports_fault_tolerance() {
-    let result = json(&[
-        "plan",
-        "quorum",
-        "--voters",
-        "1,2,3,4,5",
-        "--down",
-        "2",
-        "--json",
-    ]);
+    let result = json(&words("plan quorum --voters 1,2,3,4,5 --down 2 --json"));
     assert_eq!(result["fault_tolerance"], 2);
     assert_eq!(result["remaining_fault_tolerance"], 1);
-    let (now, more) = (
-        &result["availability"],
-        &result["availability_with_extra_voter"],
-    );
-    assert!(now.as_f64() > more.as_f64(), "a sixth server does not help");
+
+    let now = result["availability"].as_f64();
+    let with_extra_voter = result["availability_with_extra_voter"].as_f64();
+    assert!(now > with_extra_voter, "a sixth server does not help");
 }
 
 #[test]
@@ -39,24 +30,18 @@ fn plan_quorum_rejects_invalid_arguments() {
     ] {
         let output = raftworks(&[&["plan", "quorum"], arguments].concat());
         assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
-        assert!(stderr(&output).contains(reason), "{}", stderr(&output));
+        assert_stderr_contains(&output, reason);
     }
 }
 
 #[test]
 fn bench_reproduces_figure_16() {
-    let output = raftworks(&[
-        "bench",
-        "--preset",
-        "figure-16",
-        "--seeds",
-        "0..100",
-        "--json",
-    ]);
+    let output = raftworks(&words("bench --preset figure-16 --seeds 0..100 --json"));
     let lines: Vec<serde_json::Value> = stdout(&output)
         .lines()
         .map(|line| serde_json::from_str(line).unwrap())
         .collect();
+
     assert_eq!(lines.len(), 11);
     for line in lines {
         let (ours, published) = (&line["p50"], &line["published"]["p50"]);
@@ -68,17 +53,18 @@ fn bench_reproduces_figure_16() {
 
 #[test]
 fn bench_measures_failover_time() {
-    let file = crate::common::scenario("leader-crash");
+    let file = scenario("leader-crash");
     let result = json(&["bench", &file, "--seeds", "0..20", "--json"]);
     assert_eq!(result["samples"], 20);
     assert!(result["p50"].as_f64() < result["p99"].as_f64());
+
     let command = result["command"].as_str().unwrap();
     assert!(command.starts_with("raftworks bench ") && command.contains("--seeds 0..20"));
 }
 
 #[test]
 fn bench_rejects_invalid_arguments() {
-    let file = crate::common::scenario("leader-crash");
+    let file = scenario("leader-crash");
     for (arguments, reason) in [
         (["--compare", "latncy 5ms"].as_slice(), "did you mean"),
         (&["--compare", "seed 5"], "has no effect"),
@@ -112,7 +98,7 @@ fn bench_rejects_invalid_arguments() {
     ] {
         let output = raftworks(&[&["bench", &file], arguments].concat());
         assert_eq!(output.status.code(), Some(2), "{arguments:?}");
-        assert!(stderr(&output).contains(reason), "{}", stderr(&output));
+        assert_stderr_contains(&output, reason);
     }
 }
 
@@ -120,6 +106,7 @@ fn bench_rejects_invalid_arguments() {
 fn bench_needs_requests_to_measure_latency() {
     let file = empty_temp_dir("silent").join("silent.raft");
     std::fs::write(&file, "servers 3\nuntil 100ms\n").unwrap();
+
     let output = raftworks(&["bench", file.to_str().unwrap(), "--metric", "latency"]);
     assert_eq!(output.status.code(), Some(1));
     assert!(stdout(&output).contains("No requests were sent"));
@@ -135,10 +122,8 @@ fn empty_temp_dir(name: &str) -> std::path::PathBuf {
 
 #[test]
 fn bench_draws_charts() {
-    let (file, dir) = (
-        crate::common::scenario("leader-crash"),
-        empty_temp_dir("charts"),
-    );
+    let file = scenario("leader-crash");
+    let dir = empty_temp_dir("charts");
     let bench = |more: &[&str], name: &str| {
         let path = dir.join(name);
         let first = [
@@ -153,11 +138,14 @@ fn bench_draws_charts() {
         assert!(output.status.success(), "{}", stderr(&output));
         (stdout(&output), std::fs::read_to_string(path).unwrap())
     };
-    let latency = ["--sweep", "latency 1ms,5ms,20ms"];
+
     let (_, one) = bench(&[], "one.svg");
     assert!(one.contains("class=\"curve") && one.contains("<desc>raftworks bench"));
+
+    let latency = ["--sweep", "latency 1ms,5ms,20ms"];
     let (table, sweep) = bench(&latency, "sweep.svg");
     assert!(table.contains("latency 5ms") && sweep.contains("by latency"));
+
     let (csv, _) = bench(&[&latency[..], &["--csv"]].concat(), "sweep.svg");
     assert_eq!(csv.lines().count(), 4, "{csv}");
     assert!(csv.lines().next().unwrap().contains(",latency,"), "{csv}");
@@ -170,6 +158,7 @@ fn bench_names_the_bottleneck() {
     std::fs::write(&file, text).unwrap();
     let file = file.to_str().unwrap();
     let bench = |measure| ["bench", file, "--seeds", "0..5", "--metric", measure];
+
     let result = json(&[&bench("latency")[..], &["--json"]].concat());
     // A write crosses four links and waits for one disk.
     assert_eq!(result["p50"], 34.0);
@@ -212,14 +201,8 @@ fn a_sweep_of_the_rate_replaces_the_client() {
 
 #[test]
 fn plan_quorum_finds_critical_sites() {
-    let sites = ["--site", "1,2:0.001", "--site", "3,4,5:0.001"];
-    let result = json(
-        &[
-            &["plan", "quorum", "--voters", "1,2,3,4,5", "--json"],
-            &sites[..],
-        ]
-        .concat(),
-    );
+    let command = "plan quorum --voters 1,2,3,4,5 --json --site 1,2:0.001 --site 3,4,5:0.001";
+    let result = json(&words(command));
     assert_eq!(
         result["survives_site_failure"],
         serde_json::json!([true, false])
@@ -228,22 +211,25 @@ fn plan_quorum_finds_critical_sites() {
 
 #[test]
 fn plan_quorum_plans_a_membership_change() {
-    let result = json(&[
-        "plan", "quorum", "--voters", "1,2,3", "--to", "4,5,6", "--json",
-    ]);
+    let result = json(&words("plan quorum --voters 1,2,3 --to 4,5,6 --json"));
     let actions = |way: &str| -> Vec<String> {
-        let steps = result[way].as_array().unwrap().iter();
-        steps.map(|step| step["action"].to_string()).collect()
+        let steps = result[way].as_array().unwrap();
+        steps
+            .iter()
+            .map(|step| step["action"].to_string())
+            .collect()
     };
     assert_eq!(actions("one_at_a_time").len(), 9);
     assert_eq!(actions("joint_consensus")[1], "\"reconfigure 4 5 6\"");
+
     let second = &result["one_at_a_time"][1];
     assert_eq!(second["voters"], 4);
     assert_eq!(second["fault_tolerance"], 1);
     assert!(second["warning"].is_string());
+
     // The actions are valid scenario lines, and the cluster completes all of them.
-    let actions = actions("one_at_a_time").into_iter().enumerate();
-    let lines = actions.map(|(index, action)| {
+    let steps = actions("one_at_a_time");
+    let lines = steps.iter().enumerate().map(|(index, action)| {
         let action = action.trim_matches('"');
         format!("at {}ms {action}\n", 1000 + index * 300)
     });
@@ -251,22 +237,17 @@ fn plan_quorum_plans_a_membership_change() {
     let text = head.to_owned() + &lines.collect::<String>();
     let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("plan.raft");
     std::fs::write(&file, text).unwrap();
+
     let run = raftworks(&["run", file.to_str().unwrap()]);
     assert!(run.status.success(), "{}{}", stdout(&run), stderr(&run));
 }
 
 #[test]
 fn plan_quorum_reports_disjoint_quorums() {
-    let arguments = [
-        "plan",
-        "quorum",
-        "--voters",
-        "1,2,3,4,5",
-        "--quorum-sizes",
-        "2,2",
-    ];
+    let arguments = words("plan quorum --voters 1,2,3,4,5 --quorum-sizes 2,2");
     let output = raftworks(&[&arguments[..], &["--json"]].concat());
     assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
+
     let result: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
     assert_eq!(
         result["disjoint_quorums"],
@@ -290,8 +271,9 @@ mod slow {
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn bench_compares_settings() {
-        let file = crate::common::scenario("leader-crash");
-        let (fast, same) = ("election-timeout 50ms..100ms; heartbeat 20ms", "loss 0%");
+        let file = scenario("leader-crash");
+        let fast = "election-timeout 50ms..100ms; heartbeat 20ms";
+        let same = "loss 0%";
         let arguments = [
             "bench",
             &file,
@@ -302,10 +284,12 @@ mod slow {
             "--compare",
             same,
         ];
+
         let output = stdout(&raftworks(&arguments));
         assert!(output.contains("% lower ("), "{output}");
         assert!(output.contains("not significant"), "{output}");
         assert!(output.contains("--compare 'loss 0%'"), "{output}");
+
         let table = stdout(&raftworks(&[&arguments[..], &["--csv"]].concat()));
         let lines: Vec<&str> = table.lines().collect();
         assert_eq!(lines.len(), 4, "{table}");
@@ -321,6 +305,7 @@ mod slow {
         std::fs::write(&file, "servers 3\nuntil 2s\noption apply 10ms\n").unwrap();
         let file = file.to_str().unwrap();
         let load = ["bench", file, "--metric", "load", "--seeds", "0..1"];
+
         let levels: Vec<serde_json::Value> = stdout(&raftworks(&[&load[..], &["--json"]].concat()))
             .lines()
             .map(|line| serde_json::from_str(line).unwrap())
@@ -329,13 +314,15 @@ mod slow {
         let rate = highest.unwrap()["requests_per_second"].as_u64().unwrap();
         assert!([50, 100].contains(&rate), "{rate}");
         assert_eq!(levels.last().unwrap()["below_knee"], false);
+
         let csv = stdout(&raftworks(&[&load[..], &["--csv"]].concat()));
         assert_eq!(csv.lines().count(), 1 + levels.len(), "{csv}");
+
         let dead = empty_temp_dir("dead").join("dead.raft");
         std::fs::write(&dead, "servers 3\nuntil 2s\nat 0s crash all\n").unwrap();
-        let dead = raftworks(&["bench", dead.to_str().unwrap(), "--metric", "load"]);
-        assert_eq!(dead.status.code(), Some(1));
-        assert!(stdout(&dead).contains("No leader was elected"));
+        let output = raftworks(&["bench", dead.to_str().unwrap(), "--metric", "load"]);
+        assert_eq!(output.status.code(), Some(1));
+        assert!(stdout(&output).contains("No leader was elected"));
     }
 
     #[test]
@@ -343,6 +330,7 @@ mod slow {
     fn plan_timeouts_adapts_to_the_network() {
         let near = json(&["plan", "timeouts", "--round-trip", "1ms", "--json"]);
         let far = json(&["plan", "timeouts", "--round-trip", "80ms", "--json"]);
+
         let shortest =
             |result: &serde_json::Value| result["recommended"]["election_timeout_us"][0].as_u64();
         assert!(shortest(&near) >= Some(100_000) && shortest(&far) > shortest(&near));

@@ -6,6 +6,7 @@ use crate::common::{file, raftworks, stderr, stdout};
 fn assert_verdict(arguments: &[&str], passes: bool) {
     let output = raftworks(arguments);
     let text = stdout(&output);
+
     let (code, word) = if passes {
         (0, "PASSED: ")
     } else {
@@ -44,6 +45,7 @@ fn a_preset_fails_if_there_are_too_few_runs_to_compare_anything() {
         stdout(&output)
             .ends_with("FAILED: 0 matched, 0 within sampling error, 0 differed, 4 not compared\n")
     );
+
     let json = raftworks(&[&arguments[..], &["--json"]].concat());
     assert_eq!(json.status.code(), Some(1));
 }
@@ -52,6 +54,7 @@ fn a_preset_fails_if_there_are_too_few_runs_to_compare_anything() {
 fn bench_overrides_a_title() {
     let text = "title \"Old\"\nservers 3\nuntil 2s\nat 1s crash leader\n";
     let path = file("titled.raft", text.as_bytes());
+
     let output = raftworks(&[
         "bench",
         &path,

@@ -1,6 +1,8 @@
 //! Tests `raftworks link` and `--link`.
 
-use crate::common::{raftworks, scenario, stderr, stdout};
+use crate::common::{
+    assert_stderr_contains, assert_stdout_contains, raftworks, scenario, stderr, stdout,
+};
 
 /// Returns a link from an older version, in which the user crashed server 2 at 400 ms. The playhead
 /// is at 600 ms.
@@ -23,29 +25,18 @@ fn link_replays_the_same_run() {
         "https://example.org/",
     ]));
     assert!(link.starts_with("https://example.org/#v=2&engine="));
-    let (by_link, by_file) = (
-        raftworks(&["run", "--link", &link]),
-        raftworks(&["run", &file]),
-    );
-    assert_eq!(
-        (stdout(&by_link), stderr(&by_link)),
-        (stdout(&by_file), String::new())
-    );
+
+    let by_link = raftworks(&["run", "--link", &link]);
+    let by_file = raftworks(&["run", &file]);
+    assert_eq!(stdout(&by_link), stdout(&by_file));
+    assert_eq!(stderr(&by_link), "");
 }
 
 #[test]
 fn link_replays_user_actions_and_warns_about_version_mismatch() {
     let output = raftworks(&["run", "--explain", "--link", &shared_link(&"0".repeat(16))]);
-    assert!(
-        stdout(&output).contains("S2 is down."),
-        "{}",
-        stdout(&output)
-    );
-    assert!(
-        stderr(&output).contains("made with Raftworks 0.0.1"),
-        "{}",
-        stderr(&output)
-    );
+    assert_stdout_contains(&output, "S2 is down.");
+    assert_stderr_contains(&output, "made with Raftworks 0.0.1");
 }
 
 #[test]
@@ -62,10 +53,12 @@ fn invalid_link_is_rejected_with_a_reason() {
     for (link, expected) in table {
         let output = raftworks(&["run", "--link", link]);
         assert_eq!(output.status.code(), Some(2), "{link}");
-        assert!(stderr(&output).contains(expected), "{}", stderr(&output));
+        assert_stderr_contains(&output, expected);
     }
+
     let late = raftworks(&["link", &scenario("leader-crash"), "--at", "1000s"]);
     assert!(stderr(&late).contains("after the end of the scenario"));
+
     let both = raftworks(&["run", &scenario("leader-crash"), "--link", "#v=2"]);
     assert_eq!(both.status.code(), Some(2));
 }

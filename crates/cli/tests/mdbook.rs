@@ -15,6 +15,7 @@ const SCENARIO: &str = "title \"It crashes\"\nservers 3\n\nwhen leader after 1ms
 fn preprocess(source: &str, content: &str) -> Output {
     std::fs::create_dir_all(temp_path("src/a")).expect("a directory");
     file("src/a/b.md", source.as_bytes());
+
     let inner = json!({"Chapter": {"path": "a/b.md", "content": content, "sub_items": []}});
     let outer = json!({"Chapter": {"path": "a.md", "content": "# Out", "sub_items": [inner]}});
     let config = json!({"preprocessor": {"raftworks": {"player": "../"}}});
@@ -26,6 +27,7 @@ fn preprocess(source: &str, content: &str) -> Output {
 fn processed(chapter: &str) -> String {
     let output = preprocess(chapter, chapter);
     assert!(output.status.success(), "{}", stderr(&output));
+
     let book: Value = serde_json::from_str(&stdout(&output)).expect("a book");
     assert_eq!(book["items"][0]["Chapter"]["content"], "# Out");
     let content = &book["items"][0]["Chapter"]["sub_items"][0]["Chapter"]["content"];
@@ -52,6 +54,7 @@ fn a_block_becomes_a_player_with_a_poster() {
     let content = processed(&format!(
         "```raft play start=\"It leads\" text loop end=2s\n{SCENARIO}```\n\n```raft\nservers 3\n```\n"
     ));
+
     for part in [
         "<code class=\"language-python\">title &quot;It crashes&quot;&#10;",
         " loop end=\"2000000us\" title=\"It crashes\" text=\"title &quot;It crashes&quot;&#10;servers 3&#10;",
@@ -90,6 +93,7 @@ fn a_player_stays_inside_its_container() {
         lines.join("\n")
     };
     let inside = "Paragraph before end HtmlBlock player end Paragraph after end";
+
     for (chapter, expected) in [
         (format!("before\n{}", block("")), inside.to_owned()),
         (
@@ -120,8 +124,10 @@ fn a_hostile_file_adds_nothing_but_a_player() {
         file("src/lesson.raft", hostile::scenario_with(&text).as_bytes());
         let content = processed("- ```raft play file=../lesson.raft text start=150ms\n  ```\n");
         assert_eq!(outline(&content), "List Item HtmlBlock player end end end");
-        let tags = content.split('<').skip(1);
-        let tags: Vec<&str> = tags
+
+        let tags: Vec<&str> = content
+            .split('<')
+            .skip(1)
             .filter_map(|tag| tag.split([' ', '>']).next())
             .collect();
         assert_eq!(
@@ -150,6 +156,7 @@ fn an_include_is_rejected_because_it_can_close_the_block() {
 fn assert_block_fails(options: &str, body: &str, position: &str, message: &str) {
     let block = format!("```raft {options}\n{body}```").replace('\n', "\n> ");
     let chapter = format!("# In\n\n> {block}\n");
+
     let output = preprocess(&chapter, &chapter);
     let error = stderr(&output);
     assert_eq!(output.status.code(), Some(2), "{options}");
@@ -163,6 +170,7 @@ fn assert_block_fails(options: &str, body: &str, position: &str, message: &str) 
 fn errors_point_at_the_block_or_the_file() {
     std::fs::create_dir_all(temp_path("src/a")).expect("a directory");
     file("src/a/bad.raft", b"servers 3\nat 1s crsh 1\n");
+
     for (options, body, position, message) in [
         ("play", "servers 3\nat 1s crsh 1\n", "b.md:5:9", "crsh"),
         ("play file=bad.raft", "", "bad.raft:2:7", "crsh"),
@@ -198,6 +206,7 @@ fn a_recording_becomes_a_player_with_its_violation_as_the_poster() {
     std::fs::create_dir_all(temp_path("src/a")).expect("a directory");
     let recording = include_bytes!("../../../docs/recordings/noraft-0.4.0.raftrec");
     file("src/a/bug.raftrec", recording);
+
     let content = processed("```raft play file=bug.raftrec loading=click\n```\n");
     for part in [
         "<raft-playground recording=\"bug.raftrec\" loading=\"click\" title=\"noraft 0.4.0\">",

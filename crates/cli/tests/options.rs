@@ -1,16 +1,17 @@
 //! Tests that no option is silently ignored, and that negative verdicts and empty experiments exit
 //! with status 1.
 
-use crate::common::{file, json, raftworks, stderr, stdout, temp_path};
+use crate::common::{file, json, raftworks, stderr, stdout, temp_path, words};
 
 /// Runs a command, in which `FILE` stands for a file with `scenario`, and checks its exit status
 /// and output. Underscores in an argument stand for spaces.
 #[track_caller]
 fn assert_outcome(command: &str, scenario: &str, code: i32, expected: &str) {
     let path = file("a.raft", scenario.as_bytes());
-    let word = |word: &str| word.replace('_', " ").replace("FILE", &path);
-    let words: Vec<String> = command.split(' ').map(word).collect();
-    let output = raftworks(&words.iter().map(String::as_str).collect::<Vec<_>>());
+    let expand = |word: &str| word.replace('_', " ").replace("FILE", &path);
+    let arguments: Vec<String> = command.split(' ').map(expand).collect();
+
+    let output = raftworks(&arguments.iter().map(String::as_str).collect::<Vec<_>>());
     let text = stdout(&output) + &stderr(&output);
     assert_eq!(output.status.code(), Some(code), "{command}: {text}");
     assert!(text.contains(expected), "{command}: {text}");
@@ -19,7 +20,8 @@ fn assert_outcome(command: &str, scenario: &str, code: i32, expected: &str) {
 #[test]
 fn membership_plan_counts_servers_that_are_down() {
     let command = "plan quorum --voters 1,2,3 --to 1,2,4 --down 3 --json";
-    let plans = json(&command.split(' ').collect::<Vec<_>>());
+    let plans = json(&words(command));
+
     let first = &plans["one_at_a_time"][0];
     assert_eq!(first["action"], "remove 3");
     assert_eq!(first["fault_tolerance"], 0);
@@ -30,7 +32,7 @@ fn membership_plan_counts_servers_that_are_down() {
 #[test]
 fn membership_plan_requires_a_quorum_without_calling_the_change_impossible() {
     let command = "plan quorum --voters 1,2 --to 1 --down 2";
-    let output = raftworks(&command.split(' ').collect::<Vec<_>>());
+    let output = raftworks(&words(command));
     let verdict = "FAILED: the current voters cannot commit entries, which a plan requires";
     assert!(stdout(&output).contains(verdict));
 }
@@ -91,10 +93,12 @@ fn fuzz_reports_options_that_have_no_effect() {
         let command = format!("fuzz FILE --seeds 0..2 --property {property}");
         assert_outcome(&command, idle, code, expected);
     }
+
     let unmet = file("unmet.raft", b"servers 3\nuntil 1s\nexpect term 9 by 1s\n");
     let results = temp_path("results.jsonl");
     let fuzz = ["fuzz", &unmet, "--json-lines", &results];
     raftworks(&[&fuzz[..], &["--seeds=0..2"]].concat());
+
     let resume = [&fuzz[..], &["--seeds=1..2", "--resume"]].concat();
     for command in [&resume[..], &["merge", &results, "--seeds=1..2"]] {
         assert!(stderr(&raftworks(command)).contains("outside --seeds 1..2"));

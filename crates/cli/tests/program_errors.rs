@@ -38,15 +38,13 @@ struct Fifo(Receiver<()>);
 
 impl Fifo {
     fn create() -> Fifo {
-        let (path, (sender, receiver)) = (temp_path("fifo"), mpsc::channel());
+        let path = temp_path("fifo");
         let _ = std::fs::remove_file(&path);
-        assert!(
-            Command::new("mkfifo")
-                .arg(&path)
-                .status()
-                .expect("mkfifo")
-                .success()
-        );
+        let status = Command::new("mkfifo").arg(&path).status().expect("mkfifo");
+        assert!(status.success());
+
+        // Opening blocks until there is a writer, and reading ends once the last writer is gone.
+        let (sender, receiver) = mpsc::channel();
         std::thread::spawn(move || {
             let mut fifo = std::fs::File::open(path).expect("the FIFO");
             sender.send(()).expect("the test waits");
@@ -101,12 +99,14 @@ fn a_program_that_hangs_exits_or_floods_is_ended() {
         let fifo = Fifo::create();
         let arguments = format!("fuzz a.raft --seeds 0..1 --reply-timeout {timeout}");
         let text = error(&arguments, &format!("{GRANDCHILD} {STARTED}; {script}"));
+
         let context = [
             r#""type":"start""#,
             "standard error:\n    oops",
             "help: reproduce",
         ];
         assert_contains(&text, &[&[message][..], &context].concat());
+
         fifo.wait_until_open();
         fifo.assert_closes();
     }
@@ -117,6 +117,7 @@ fn an_invalid_reply_is_quoted_and_its_field_is_named() {
     prepare();
     let all = r#""bad","capabilities":{"reports_status":true,"reports_log":true,"reports_messages":true}"#;
     let declaring = STARTED.replace(r#""bad""#, all);
+
     for (fields, message) in [
         (r#""output":[]"#, "unknown field `output`"),
         (
@@ -160,6 +161,7 @@ fn an_invalid_reply_is_quoted_and_its_field_is_named() {
             &[message, &output, r#"last input: {"seq":2,"type":"start""#],
         );
     }
+
     for (script, message) in [
         (
             r#"echo '{"seq":2,"status":{}}'"#,
@@ -202,10 +204,12 @@ fn a_failed_handshake_is_explained() {
     ] {
         assert_contains(&error("fuzz", &script), &[message, r#""type":"hello""#]);
     }
+
     assert_contains(
         &error("fuzz --reply-timeout 20ms", "sleep 600"),
         &["within 120ms"],
     );
+
     let missing = command("fuzz", &["./missing"])
         .output()
         .expect("the command runs");
@@ -223,6 +227,7 @@ mod python {
         let start = "def on_start(self, disk):";
         let exit = format!("{start}\n        if self.setup.node == 7: raise SystemExit(4)");
         file("raft.py", example(&[(start, &exit)]).as_bytes());
+
         let arguments = "fuzz a.raft --seeds 0..9 --threads 1 --json-lines a.jsonl";
         let text = error(arguments, "python3 -S raft.py");
         assert_contains(
@@ -246,16 +251,16 @@ mod python {
     #[ignore = "needs Python; run by `cargo xtask test`"]
     fn no_process_is_left_after_success() {
         prepare();
-        let (fifo, script) = (
-            Fifo::create(),
-            format!("{GRANDCHILD} python3 -S raft.py; touch exited"),
-        );
+        let fifo = Fifo::create();
+
+        let script = format!("{GRANDCHILD} python3 -S raft.py; touch exited");
         let output = command("run a.raft", &["sh", "-c", &script]).output();
         exits_with(0, &output.expect("the command runs"));
         assert!(
             std::fs::exists(temp_path("exited")).expect("a path"),
             "it may exit by itself"
         );
+
         fifo.wait_until_open();
         fifo.assert_closes();
     }
@@ -264,14 +269,17 @@ mod python {
     #[ignore = "needs Python; run by `cargo xtask test`"]
     fn no_process_is_left_after_a_signal() {
         use std::os::unix::process::CommandExt as _;
+
         prepare();
         let stubborn = format!("trap '' INT TERM; {STARTED}; {GRANDCHILD} sleep 600");
         let fuzzing = format!("{STARTED}; {GRANDCHILD} exec python3 -S replies.py");
         let replies = "import json, sys\nprint('{\"seq\":2}', flush=True)\n\
             for line in sys.stdin: print(json.dumps({'seq': json.loads(line)['seq']}), flush=True)\n";
         file("replies.py", replies.as_bytes());
+
         // This search is inconclusive however many seeds precede the signal.
         file("short.raft", b"servers 1\nuntil 1s\nat 2s settle");
+
         for (signal, arguments, script, code) in [
             // Not INT, which a background job inherits as ignored unless it installs a handler.
             ("TERM", "run a.raft", &stubborn, None),
@@ -284,22 +292,19 @@ mod python {
             ),
         ] {
             let fifo = Fifo::create();
-            let mut command = command(arguments, &["sh", "-c", script]);
-            command
+            let mut child = command(arguments, &["sh", "-c", script])
                 .process_group(0)
                 .stdout(Stdio::null())
-                .stderr(Stdio::null());
-            let mut child = command.spawn().expect("the command runs");
+                .stderr(Stdio::null())
+                .spawn()
+                .expect("the command runs");
             fifo.wait_until_open();
+
             // Like a terminal, signal the whole process group.
             let kill = format!("kill -s {signal} -- -{}", child.id());
-            assert!(
-                Command::new("sh")
-                    .args(["-c", &kill])
-                    .status()
-                    .expect("sh")
-                    .success()
-            );
+            let status = Command::new("sh").args(["-c", &kill]).status().expect("sh");
+            assert!(status.success());
+
             assert_eq!(child.wait().expect("it ends").code(), code, "{arguments}");
             fifo.assert_closes();
         }

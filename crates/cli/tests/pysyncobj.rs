@@ -11,8 +11,10 @@ use crate::common::stdout;
 fn fuzz(arguments: &str, options: &[&str]) -> Output {
     install(include_str!("../../../adapters/pysyncobj/adapter.py"));
     let python = std::env::var("PYSYNCOBJ_PYTHON").expect("PYSYNCOBJ_PYTHON is set");
-    let mut command = command(&format!("fuzz {arguments}"), &[&python, "raft.py"]);
-    command.args(options).output().expect("the command runs")
+    command(&format!("fuzz {arguments}"), &[&python, "raft.py"])
+        .args(options)
+        .output()
+        .expect("the command runs")
 }
 
 /// Runs one seed at a time until one fails. Without `--seeds`, the search would have a time limit.

@@ -94,6 +94,7 @@ fn check_charts(rasterize: Rasterizer) {
 
         let svg = std::fs::read_to_string(&path).expect("a chart");
         let image = check_colors(rasterize, &svg, &LIGHT);
+
         let document = roxmltree::Document::parse(&svg).expect("XML");
         let curve = document
             .descendants()

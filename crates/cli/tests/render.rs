@@ -1,6 +1,6 @@
 //! Tests `raftworks render`.
 
-use crate::common::{file, raftworks, scenario, stderr, stdout};
+use crate::common::{assert_stderr_contains, file, raftworks, scenario, stderr, stdout};
 
 /// Renders the leader-crash scenario with these options.
 fn render(options: &[&str]) -> String {
@@ -13,9 +13,11 @@ fn render(options: &[&str]) -> String {
 fn renders_stills_and_animations() {
     let still = render(&["--at", "1s"]);
     assert!(still.starts_with("<svg ") && !still.contains("@keyframes"));
+
     let range = ["--from", "900ms", "--to", "1s"];
     let animation = render(&range);
     assert!(animation.contains("@keyframes") && animation.contains(" leader\""));
+
     let dark = render(&[&range[..], &["--theme", "dark"]].concat());
     assert!(dark.contains("data-theme=\"dark\""));
 }
@@ -60,16 +62,20 @@ fn every_view_can_be_animated_between_captions() {
 fn labels_stay_readable_on_a_phone() {
     // The width of a README on a 390 px screen.
     const PHONE_WIDTH: f64 = 358.0;
+
     for view in ["cluster", "logs", "sequence"] {
         let svg = render(&["--view", view, "--from", "500ms", "--to", "1s"]);
         let document = roxmltree::Document::parse(&svg).expect("XML");
+
         let number =
             |node: roxmltree::Node<'_, '_>, name| node.attribute(name)?.parse::<f64>().ok();
         let scale = PHONE_WIDTH / number(document.root_element(), "width").expect("a width");
-        let sizes = document
+        let font_size = document
             .descendants()
-            .filter_map(|node| number(node, "font-size"));
-        let smallest = sizes.reduce(f64::min).expect("labels") * scale;
+            .filter_map(|node| number(node, "font-size"))
+            .reduce(f64::min)
+            .expect("labels");
+        let smallest = font_size * scale;
         assert!(smallest >= 8.5, "{view}: {smallest} px");
     }
 }
@@ -80,6 +86,7 @@ fn the_logs_of_figure_7_fit_the_default_width() {
     let svg = stdout(&raftworks(&[
         "render", &file, "--view", "logs", "--at", "1ms",
     ]));
+
     let document = roxmltree::Document::parse(&svg).expect("XML");
     let is_entry = |node: &roxmltree::Node<'_, '_>| {
         node.attribute("class")
@@ -116,7 +123,7 @@ fn invalid_options_are_errors() {
     for (options, message) in cases {
         let output = raftworks(&[&["render", &file][..], options].concat());
         assert_eq!(output.status.code(), Some(2), "{options:?}");
-        assert!(stderr(&output).contains(message), "{}", stderr(&output));
+        assert_stderr_contains(&output, message);
     }
 }
 
@@ -142,6 +149,7 @@ const RECORDING: &str = concat!(
 fn a_recording_is_animated_up_to_its_violation() {
     let output = raftworks(&["render", RECORDING]);
     assert!(output.status.success(), "{}", stderr(&output));
+
     let svg = stdout(&output);
     let (title, _) = svg.split_once("</title>").expect("a title");
     assert!(title.contains("Step 1, at "), "{title}");
@@ -154,6 +162,7 @@ fn a_recording_is_animated_up_to_its_violation() {
 
     let still = stdout(&raftworks(&["render", RECORDING, "--at", "10ms"]));
     assert!(still.starts_with("<svg ") && !still.contains("@keyframes"));
+
     let text = std::fs::read(RECORDING).expect("the recording");
     let renamed = file("attachment.txt", &text);
     assert!(stdout(&raftworks(&["render", &renamed])) == svg);
@@ -164,6 +173,7 @@ fn a_bad_recording_is_rejected_with_its_position() {
     let text = std::fs::read_to_string(RECORDING).expect("the recording");
     let line = text.lines().position(|line| line.contains("\"start\""));
     let position = format!("bad.raftrec:{}:", line.expect("a start") + 1);
+
     for (text, option, expected) in [
         (
             text.replacen("\"start\"", "\"begin\"", 1),
@@ -188,7 +198,7 @@ fn a_bad_recording_is_rejected_with_its_position() {
     ] {
         let output = raftworks(&["render", &file("bad.raftrec", text.as_bytes()), option]);
         assert_eq!(output.status.code(), Some(2));
-        assert!(stderr(&output).contains(expected), "{}", stderr(&output));
+        assert_stderr_contains(&output, expected);
     }
 }
 
@@ -196,6 +206,7 @@ fn a_bad_recording_is_rejected_with_its_position() {
 fn a_still_shows_an_overwritten_entry() {
     let text = "servers 3\nat 1ms campaign 1\nat 1s isolate 1\nthen write x=2 to 1 from client 0\nat 2s heal\n";
     let path = file("overwritten.raft", text.as_bytes());
+
     let svg = stdout(&raftworks(&["render", &path, "--at", "2200ms"]));
     let (_, drawing) = svg.rsplit_once("</style>").unwrap();
     assert!(drawing.contains("overwritten") && drawing.contains("was lost"));

@@ -7,7 +7,10 @@ use std::process::Command;
 use raftworks_labs::security::{AttackOutcome, THREATS};
 use raftworks_sim::Protection;
 
-use crate::common::{file, json, raftworks, raftworks_with_stdin, scenario, stderr, stdout};
+use crate::common::{
+    assert_stderr_contains, assert_stdout_contains, file, json, json_lines, raftworks,
+    raftworks_with_stdin, scenario, scenarios, stderr, stdout,
+};
 
 const ONE_WRITE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/one-write.raft");
 
@@ -15,6 +18,7 @@ const ONE_WRITE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/one-write.ra
 fn passing_scenario_exits_with_0_and_prints_its_digest() {
     let output = raftworks(&["run", ONE_WRITE]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+
     let text = stdout(&output);
     assert!(text.starts_with("One write\nseed 3, "), "{text}");
     assert!(text.ends_with(", no violations\n"), "{text}");
@@ -30,17 +34,24 @@ fn json_has_the_documented_fields() {
     assert_eq!(outcome["time_us"], 2_000_000);
     assert_eq!(outcome["violations"], serde_json::json!([]));
     assert_eq!(outcome["digest"].as_str().map(str::len), Some(16));
-    assert!(outcome["events"].as_u64().is_some_and(|n| n > 100));
+    assert!(
+        outcome["events"]
+            .as_u64()
+            .is_some_and(|events| events > 100)
+    );
     assert_eq!(outcome["expectations"][0]["holds"], true);
+
     let servers = outcome["servers"].as_array().expect("servers");
     assert_eq!(servers.len(), 5);
     let leaders = servers.iter().filter(|server| server["role"] == "leader");
     assert_eq!(leaders.count(), 1);
+
     for server in servers {
         assert_eq!(server["up"], true);
         assert_eq!(server["state"]["x"], "7");
         assert_eq!(server["commit_index"], 2);
         assert_eq!(server["last_applied"], 2);
+
         let first = serde_json::json!({ "index": 1, "term": 1, "kind": "noop" });
         assert_eq!(server["log"][0], first);
         assert_eq!(server["log"][1]["kind"], "command");
@@ -54,6 +65,7 @@ fn reports_skipped_and_untriggered_steps() {
     let text = "servers 4\nmembers 1 2 3\nuntil 3s\n\nat 1s add voter 4\n\
                 when fall-back crash 1\nthen restart 1\nat 2s crash 3\nat 2500ms crash 3\nat 4s heal\n";
     let path = file("in-vain.raft", text.as_bytes());
+
     let output = raftworks(&["run", &path]);
     assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
     let text = stdout(&output);
@@ -68,10 +80,12 @@ fn reports_skipped_and_untriggered_steps() {
     for expected in expected {
         assert!(text.contains(expected), "{expected:?} in {text}");
     }
+
     let outcome = json(&["run", &path, "--json"]);
     assert_eq!(outcome["waiting"], serde_json::json!([6, 10]));
     assert_eq!(outcome["skipped"][0]["lines"], serde_json::json!([5]));
     assert_eq!(outcome["skipped"][1]["time_us"], 2_500_000);
+
     // A run without skipped steps prints neither message.
     let output = raftworks(&["run", ONE_WRITE]);
     let text = stdout(&output);
@@ -85,6 +99,7 @@ fn reports_skipped_and_untriggered_steps() {
 fn digest_is_determined_by_file_and_seed() {
     let file = scenario("leader-crash");
     let digest = |arguments: &[&str]| json(arguments)["digest"].clone();
+
     let own = digest(&["run", &file, "--json"]);
     assert_eq!(own, digest(&["run", &file, "--json"]));
     assert_eq!(own, digest(&["run", &file, "--json", "--seed", "11"]));
@@ -97,6 +112,7 @@ fn failed_expectation_exits_with_1() {
     let file = file("wrong.raft", b"servers 3\nexpect term 9 by 1s\n");
     let output = raftworks(&["run", &file, "--until", "1.5s"]);
     assert_eq!(output.status.code(), Some(1));
+
     let text = stdout(&output);
     assert!(
         text.contains("\u{2717} line 2: expect term 9 by 1s"),
@@ -114,10 +130,12 @@ fn expected_violation_exits_with_0() {
     let output = raftworks(&["run", &path]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
     assert!(stdout(&output).contains("expected violation after event"));
+
     let path = file("unsound.raft", unsound.as_bytes());
     let output = raftworks(&["run", &path]);
     assert_eq!(output.status.code(), Some(1));
     assert!(stdout(&output).contains("\nviolation after event"));
+
     // The run also fails if an expected violation does not occur.
     let path = file(
         "sound.raft",
@@ -144,8 +162,9 @@ fn invalid_input_exits_with_2_and_reports_the_position() {
     ] {
         let output = raftworks(&["run", path]);
         assert_eq!(output.status.code(), Some(2), "{path}");
-        assert!(stderr(&output).contains(expected), "{}", stderr(&output));
+        assert_stderr_contains(&output, expected);
     }
+
     let output = raftworks(&["run", &wrong, "--until", "soon"]);
     assert_eq!(output.status.code(), Some(2));
     assert!(stderr(&output).contains("such as 150ms"));
@@ -161,19 +180,22 @@ fn events_are_written_as_json_lines() {
         "--events",
         &path,
     ]);
-    let text = std::fs::read_to_string(&path).expect("the events");
-    let lines: Vec<serde_json::Value> = text
-        .lines()
-        .map(|line| serde_json::from_str(line).expect("JSON"))
-        .collect();
+
+    let lines = json_lines(&path);
     assert_eq!(outcome["events"], lines.len());
     for (number, line) in lines.iter().enumerate() {
         assert_eq!(line["event"], number);
         assert!(line["time_us"].is_u64() && line["kind"].is_string());
     }
+
     let crash = lines.iter().find(|line| line["action"] == "crash old");
     assert_eq!(crash.expect("the crash")["author"], "scenario");
 }
+
+/// The JSON keys whose values are names of enum variants.
+const ENUM_KEYS: [&str; 9] = [
+    "kind", "note", "effect", "role", "reason", "mode", "end", "outcome", "verdict",
+];
 
 /// Collects every JSON key and enum value that must be documented.
 fn collect_names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
@@ -185,11 +207,10 @@ fn collect_names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
                 if name != "state" {
                     collect_names(value, into);
                 }
-                let words = [
-                    "kind", "note", "effect", "role", "reason", "mode", "end", "outcome", "verdict",
-                ];
-                if let Some(word) = value.as_str().filter(|_| words.contains(&name.as_str())) {
-                    into.insert(word.to_owned());
+                if ENUM_KEYS.contains(&name.as_str())
+                    && let Some(variant) = value.as_str()
+                {
+                    into.insert(variant.to_owned());
                 }
             }
         }
@@ -204,30 +225,16 @@ fn collect_names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
 
 #[test]
 fn every_json_name_is_documented() {
-    let document = include_str!("../../../docs/json.md");
     let mut found = BTreeSet::new();
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let files = std::fs::read_dir(folder).expect("the scenarios");
-    let paths = files.map(|file| file.expect("a file").path());
-    for file in paths.filter(|path| {
-        path.extension()
-            .is_some_and(|extension| extension == "raft")
-    }) {
-        let name = file
-            .file_stem()
-            .expect("a name")
-            .to_string_lossy()
-            .into_owned();
-        let path = crate::common::file(&format!("{name}.jsonl"), b"");
-        let file = file.to_string_lossy().into_owned();
-        collect_names(
-            &json(&["run", &file, "--json", "--events", &path]),
-            &mut found,
-        );
-        for line in std::fs::read_to_string(&path).expect("the events").lines() {
-            collect_names(&serde_json::from_str(line).expect("JSON"), &mut found);
+    for name in scenarios() {
+        let events = file(&format!("{name}.jsonl"), b"");
+        let outcome = json(&["run", &scenario(&name), "--json", "--events", &events]);
+        collect_names(&outcome, &mut found);
+        for event in json_lines(&events) {
+            collect_names(&event, &mut found);
         }
     }
+
     let wrong = file(
         "names.raft",
         b"servers 2\nlog 1: 1 2\nlog 2: 2 2\nexpect term 99 by 1s\n",
@@ -236,6 +243,8 @@ fn every_json_name_is_documented() {
     assert_eq!(outcome["violations"][0]["property"], "Log Matching");
     assert_eq!(outcome["ok"], false);
     collect_names(&outcome, &mut found);
+
+    let document = include_str!("../../../docs/json.md");
     assert!(found.len() > 50, "{found:?}");
     for name in found {
         assert!(
@@ -249,6 +258,7 @@ fn every_json_name_is_documented() {
 fn events_include_captions_and_descriptions() {
     let path = file("said.jsonl", b"");
     raftworks(&["run", ONE_WRITE, "--events", &path]);
+
     let text = std::fs::read_to_string(&path).expect("the events");
     assert_eq!(text.matches("\"caption\":\"").count(), 2, "{text}");
     assert!(text.contains("starts an election in term 1: its election timeout expired"));
@@ -275,11 +285,13 @@ fn refuses_to_overwrite_the_scenario_or_read_endless_input() {
 fn error_truncates_and_sanitizes_the_source_line() {
     let long = format!("title \"{}\" \u{1b}[31m", "\u{fc}".repeat(400));
     let path = file("odd.raft", long.as_bytes());
+
     let message = stderr(&raftworks(&["run", &path]));
     let lines: Vec<&str> = message.lines().collect();
     assert!(lines[1].ends_with("odd.raft:1:410"), "{message}");
     assert!(!message.contains('\u{1b}'));
     assert!(lines[3].chars().count() <= 150, "{message}");
+
     let marker = lines[4].find('^').expect("a marker");
     assert_eq!(lines[3].chars().nth(marker), Some('\u{fffd}'), "{message}");
 }
@@ -294,6 +306,7 @@ fn closed_pipe_does_not_panic() {
         .spawn()
         .expect("the command runs");
     drop(child.stdout.take());
+
     let output = child.wait_with_output().expect("it ends");
     assert_eq!(output.status.code(), Some(0));
     assert_eq!(stderr(&output), "");
@@ -303,6 +316,7 @@ fn closed_pipe_does_not_panic() {
 fn explain_prints_an_outage_in_progress() {
     let text = "servers 5\nuntil 3s\n\nat 10ms timeout 1\nat 1s crash 1 3 4\nthen write x = 9\n";
     let path = file("told.raft", text.as_bytes());
+
     let output = stdout(&raftworks(&["run", "--explain", &path]));
     for part in [
         " at startup. There was still none at the end.",
@@ -314,6 +328,7 @@ fn explain_prints_an_outage_in_progress() {
     ] {
         assert!(output.contains(part), "{part:?} in {output}");
     }
+
     let outcome = json(&["run", "--explain", "--json", &path]);
     let outage = &outcome["explanation"]["outages"][1];
     assert_eq!(outage["duration_us"], 2_000_000);
@@ -337,6 +352,7 @@ fn output_that_cannot_be_written_is_an_error() {
             .stdout(full.expect("a full disk"))
             .output()
             .expect("the command runs");
+
         assert_eq!(output.status.code(), Some(2), "{arguments:?}");
         assert!(
             stderr(&output).starts_with("error: cannot write"),
@@ -361,11 +377,7 @@ fn empty_scenario_file_is_an_error() {
         for command in ["run", "fuzz"] {
             let output = raftworks(&[command, &path]);
             assert_eq!(output.status.code(), Some(2));
-            assert!(
-                stderr(&output).contains("contains no scenario"),
-                "{}",
-                stderr(&output)
-            );
+            assert_stderr_contains(&output, "contains no scenario");
         }
     }
 }
@@ -388,13 +400,11 @@ fn recording_is_not_mistaken_for_a_scenario() {
 fn healed_quorum_that_does_not_recover_fails() {
     let text = "servers 3\nrule timer-after-append off\nuntil 30s\nat 1s settle\n";
     let path = file("no-calm.raft", text.as_bytes());
+
     let output = raftworks(&["run", &path]);
     assert_eq!(output.status.code(), Some(1));
-    assert!(
-        stdout(&output).contains("\u{2717} Liveness: servers"),
-        "{}",
-        stdout(&output)
-    );
+    assert_stdout_contains(&output, "\u{2717} Liveness: servers");
+
     let output = raftworks(&["fuzz", &path, "--seeds", "0..2"]);
     assert_eq!(output.status.code(), Some(1));
 }
@@ -405,6 +415,7 @@ fn member_that_keeps_lagging_is_named() {
                 client every 10ms outstanding 8\nat 10ms timeout 1\nat 500ms crash 3\n\
                 at 4s set 1 -> 3 latency 40ms\nthen restart 3\n";
     let path = file("lagging.raft", text.as_bytes());
+
     let output = stdout(&raftworks(&["run", &path, "--explain"]));
     assert!(output.contains("S3 lacks committed"), "{output}");
 }
@@ -415,6 +426,7 @@ fn compares_an_application_with_crdts() {
     for options in ["", "option snapshots 2\n"] {
         let text = [include_str!("../../../scenarios/crdt/bank.raft"), options].concat();
         let run = json(&["run", &file("bank.raft", text.as_bytes()), "--json"]);
+
         let bank = &run["crdt"];
         assert_eq!(bank["raft"]["digest"], run["digest"]);
         assert_eq!(bank["raft"]["final_value"], 20);
@@ -440,12 +452,14 @@ fn summarizes_an_attack() {
     let text = "servers 3\nclient pause 50ms\noption protection mac\nuntil 2s\n\n\
                 when leader tap all -> all\nthen after 100ms forge timeout-now from 1 to 2\n";
     let scenario = file("tapped.raft", text.as_bytes());
+
     let out = stdout(&raftworks(&["run", &scenario]));
     assert!(
         out.contains("\nan eavesdropper read ") && out.contains("; 0 stayed encrypted\n"),
         "{out}"
     );
     assert!(out.contains("\n1 message rejected as forged\n"), "{out}");
+
     let attack = &json(&["run", &scenario, "--json"])["attack"];
     assert!(
         attack["commands_read"].as_u64() > Some(0) && attack["forged"] == 1,
@@ -496,12 +510,9 @@ mod slow {
             "endless.raft",
             b"servers 1\nuntil 60min\nat 0s every 1us heal\n",
         );
+
         let output = raftworks(&["run", &path]);
         assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
-        assert!(
-            stderr(&output).contains("limit of 5000000 events"),
-            "{}",
-            stderr(&output)
-        );
+        assert_stderr_contains(&output, "limit of 5000000 events");
     }
 }

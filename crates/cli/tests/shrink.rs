@@ -6,6 +6,7 @@ use crate::common::{file, json, raftworks, stderr, stdout, temp_path};
 fn fuzz_and_shrink(arguments: &[&str]) -> String {
     let found = json(&[&["fuzz", "--json", "--seeds=0..10"], arguments].concat());
     let seed = found["failures"][0]["seed"].to_string();
+
     let output = raftworks(&[&["shrink", "--max-runs=300", "--seed", &seed], arguments].concat());
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     stdout(&output)
@@ -15,6 +16,7 @@ fn fuzz_and_shrink(arguments: &[&str]) -> String {
 fn a_random_scenario_is_shrunk_by_its_seed() {
     let shrunk = fuzz_and_shrink(&["--disable-rule=one-vote"]);
     assert!(shrunk.contains("expect violates"), "{shrunk}");
+
     let path = file("shrunk.raft", shrunk.as_bytes());
     assert_eq!(raftworks(&["run", &path]).status.code(), Some(0));
 }
@@ -25,6 +27,7 @@ fn an_unmet_expectation_keeps_its_cause_and_its_request() {
         b"servers 3\nuntil 3s\nat 600ms snapshot 3\nat 700ms crash 1 2\nat 800ms write x=5\n\
         at 2500ms restart 1\nexpect leader by 1s\nexpect x=5 by 2s\n";
     let path = file("unmet.raft", text);
+
     let shrunk = fuzz_and_shrink(&[&path]);
     for kept in ["crash 1 2", "write x=5", "\nexpect x=5", "until 2s"] {
         assert!(shrunk.contains(kept), "{kept}: {shrunk}");

@@ -22,11 +22,11 @@ const GO: &str = "-- go run .";
 
 /// Runs `raftworks` in the current test's directory.
 fn run(arguments: &str) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_raftworks"));
-    command
+    Command::new(env!("CARGO_BIN_EXE_raftworks"))
         .args(arguments.split(' '))
-        .current_dir(temp_path(""));
-    command.output().expect("the command runs")
+        .current_dir(temp_path(""))
+        .output()
+        .expect("the command runs")
 }
 
 /// Replaces the current test's directory with a new project.
@@ -45,6 +45,7 @@ fn report(arguments: &str) -> Value {
     let output = run(&format!("test --json --stage {arguments}"));
     let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     exits_with(i32::from(report["ok"] != true), &output);
+
     assert_eq!(report.as_object().expect("an object").len(), 13);
     assert_documented(&report);
     report
@@ -54,15 +55,14 @@ fn assert_documented(value: &Value) {
     let page = include_str!("../../../docs/json.md");
     let (_, section) = page.split_once("## `test --json`").expect("the section");
     let section = section.split("\n## ").next().unwrap_or_default();
+
     for (name, field) in value.as_object().into_iter().flatten() {
         assert!(section.contains(&format!("`{name}`")), "{name}");
         assert_documented(field);
     }
-    value
-        .as_array()
-        .into_iter()
-        .flatten()
-        .for_each(assert_documented);
+    for element in value.as_array().into_iter().flatten() {
+        assert_documented(element);
+    }
 }
 
 /// Writes `source` to the file `name`, with `new` after the only occurrence of `anchor`. Returns the
@@ -83,6 +83,7 @@ fn assert_passes_like_javascript(program: &str, seeds: u32) {
         let [theirs, ours] = [program, "raft.js"]
             .map(|code| report(&format!("{stage} --seeds 1..{} {code}", seeds + 1)));
         assert_eq!(theirs["status"], "passed", "{theirs:#}");
+
         let count = |name| theirs["totals"][name].as_u64().expect(name);
         assert_eq!(count("seeds") + count("inconclusive"), u64::from(seeds));
         assert_eq!(
@@ -96,11 +97,13 @@ fn assert_passes_like_javascript(program: &str, seeds: u32) {
 fn a_pass_has_the_digest_of_the_library_with_any_number_of_threads() {
     let source = Stage::Commit.solution();
     file("raft.js", source.as_bytes());
+
     let load = |_| Ok(std::rc::Rc::new(Script::load(QuickJs::new()?, source).unwrap()) as _);
     let Report::Passed(pass) = Session::new(Stage::Commit, 1..6, None).run(load) else {
         panic!("the solution fails");
     };
     let verdict = format!("PASSED: stage 4, {} scenarios and 5 seeds", pass.scenarios);
+
     for threads in [1, 7] {
         let output = run(&format!(
             "test --stage 4 --seeds 1..6 --threads {threads} raft.js"
@@ -124,6 +127,7 @@ fn a_stage_with_too_many_inconclusive_runs_is_not_passed() {
         "function onHeartbeatTimeout() {",
         resign,
     );
+
     let arguments = "4 --seeds 1..21 raft.js";
     let report = report(arguments);
     assert_eq!(
@@ -149,6 +153,7 @@ fn a_failure_has_the_explanation_of_the_playground_and_a_recording() {
     new_project("js");
     let source = Stage::Replication.starting_file();
     file("raft.js", source.as_bytes());
+
     let load = |_| Ok(std::rc::Rc::new(Script::load(QuickJs::new()?, source).unwrap()) as _);
     let Report::Failed(failure) = Session::new(Stage::Replication, SEEDS, None).run(load) else {
         panic!("the starting file passes");
@@ -171,6 +176,7 @@ fn a_failure_has_the_explanation_of_the_playground_and_a_recording() {
     let report = report("3 ./raft.js");
     let path = report["failure"]["recording"].as_str().unwrap();
     assert_contains(&text, &[&format!("Recording: {path}\n")]);
+
     let recorded = RecordedRun::play(&Recording::parse(&read(path)).unwrap()).unwrap();
     assert_eq!(recorded.name, "raft.js");
     assert_eq!(recorded.opening_moment(), expected.moment());
@@ -188,30 +194,29 @@ fn a_failure_has_the_explanation_of_the_playground_and_a_recording() {
 fn a_recording_replaces_no_other_and_is_optional() {
     new_project("js");
     let path = |options| report(&format!("1 {options}raft.js"))["failure"]["recording"].clone();
+
     let first = path("");
     file(first.as_str().unwrap(), b"mine");
     assert!(path("").as_str().unwrap().ends_with("_2.raftrec"));
     assert_eq!(read(first.as_str().unwrap()), "mine");
+
     assert_eq!(path("--output-dir raft.js/x "), Value::Null);
 }
 
 #[test]
 fn an_exception_shows_its_line_the_call_and_the_output() {
-    let (source, anchor) = (
-        Stage::Election.solution(),
-        "function onRequestVote(request, peer) {",
-    );
+    let source = Stage::Election.solution();
+    let anchor = "function onRequestVote(request, peer) {";
     let line = insert(
         "raft.js",
         source,
         anchor,
         "\n  console.log('\\x1b[2Jasked by', peer);\n  log[9].term;",
     );
+
     let text = exits_with(1, &run("test --stage 1 raft.js"));
-    let (position, code) = (
-        format!("--> raft.js:{line}:3"),
-        format!("{line} |   log[9].term;"),
-    );
+    let position = format!("--> raft.js:{line}:3");
+    let code = format!("{line} |   log[9].term;");
     let parts = [
         "TypeError",
         &position,
@@ -222,6 +227,7 @@ fn an_exception_shows_its_line_the_call_and_the_output() {
     ];
     assert_contains(&text, &parts);
     assert!(!text.contains('\u{1b}'));
+
     let report = report("1 raft.js");
     assert_eq!(report["line"], line);
     assert_eq!(report["failure"]["call"]["handler"], "onRequestVote");
@@ -237,6 +243,7 @@ fn a_file_that_cannot_run_fails_with_a_report() {
         file("raft.js", source.as_bytes());
         let text = exits_with(1, &run("test --stage 1 raft.js"));
         assert_contains(&text, &[excerpt, "FAILED: stage 1, the file cannot run\n"]);
+
         let report = report("1 raft.js");
         assert_eq!(
             (&report["status"], &report["line"]),
@@ -249,6 +256,7 @@ fn a_file_that_cannot_run_fails_with_a_report() {
 fn all_stages_are_tested_and_reported_as_text_json_and_junit() {
     file("raft.js", Stage::Commit.solution().as_bytes());
     let arguments = "test --stage all --seeds 1..3 --junit results.xml raft.js";
+
     let text = exits_with(1, &run(arguments));
     assert_contains(
         &text,
@@ -259,41 +267,48 @@ fn all_stages_are_tested_and_reported_as_text_json_and_junit() {
 
     let json = exits_with(1, &run(&format!("{arguments} --json")));
     let stages: Vec<Value> = serde_json::from_str(&json).expect("an array");
-    let xml = read("results.xml");
-    let xml = roxmltree::Document::parse(&xml).expect("XML");
+    let junit = read("results.xml");
+    let xml = roxmltree::Document::parse(&junit).expect("XML");
     let suites: Vec<_> = xml
         .descendants()
         .filter(|node| node.has_tag_name("testsuite"))
         .collect();
     assert_eq!((stages.len(), suites.len()), (8, 8));
     for (stage, suite) in stages.iter().zip(suites) {
-        let count = |tag| {
-            suite
-                .descendants()
-                .filter(|node| node.has_tag_name(tag))
-                .count()
-        };
-        let scenarios = stage["scenarios"].as_array().expect("the scenarios");
-        assert_eq!(count("testcase"), scenarios.len() + 1);
-        assert_eq!(count("failure") == 0, stage["ok"] == true, "{stage:#}");
-        for (attribute, tag) in [
-            ("tests", "testcase"),
-            ("failures", "failure"),
-            ("skipped", "skipped"),
-        ] {
-            assert_eq!(
-                suite.attribute(attribute),
-                Some(count(tag).to_string().as_str())
-            );
-        }
-        let failed = scenarios
-            .iter()
-            .find(|scenario| scenario["status"] == "failed");
+        assert_junit_matches_json(suite, stage);
+    }
+}
+
+/// Checks that a JUnit `testsuite` and the JSON report of its stage agree.
+fn assert_junit_matches_json(suite: roxmltree::Node<'_, '_>, stage: &Value) {
+    let count = |tag| {
+        suite
+            .descendants()
+            .filter(|node| node.has_tag_name(tag))
+            .count()
+    };
+    let scenarios = stage["scenarios"].as_array().expect("the scenarios");
+    assert_eq!(count("testcase"), scenarios.len() + 1);
+    assert_eq!(count("failure") == 0, stage["ok"] == true, "{stage:#}");
+
+    for (attribute, tag) in [
+        ("tests", "testcase"),
+        ("failures", "failure"),
+        ("skipped", "skipped"),
+    ] {
         assert_eq!(
-            failed.map_or(&Value::Null, |scenario| &scenario["name"]),
-            &stage["run"]["scenario"]
+            suite.attribute(attribute),
+            Some(count(tag).to_string().as_str())
         );
     }
+
+    let failed = scenarios
+        .iter()
+        .find(|scenario| scenario["status"] == "failed");
+    assert_eq!(
+        failed.map_or(&Value::Null, |scenario| &scenario["name"]),
+        &stage["run"]["scenario"]
+    );
 }
 
 #[test]
@@ -301,6 +316,7 @@ fn the_time_limit_ends_the_tests_without_a_pass() {
     file("raft.js", Stage::Election.solution().as_bytes());
     let arguments = "1 --seeds 0..1000000 --time-limit 200ms raft.js";
     assert_eq!(report(arguments)["status"], "timed_out");
+
     let text = exits_with(1, &run(&format!("test --stage {arguments}")));
     assert_contains(
         &text,
@@ -314,13 +330,16 @@ fn the_time_limit_ends_the_tests_without_a_pass() {
 #[test]
 fn a_crash_of_the_javascript_engine_still_gives_a_result() {
     file("raft.js", Stage::Election.solution().as_bytes());
+
     // The system kills each process that has used one second of CPU time.
     let script = r#"ulimit -t 1; exec "$0" test --json --stage 1 --seeds 0..1000000 raft.js"#;
-    let mut command = Command::new("sh");
-    command
+    let output = Command::new("sh")
         .args(["-c", script, env!("CARGO_BIN_EXE_raftworks")])
-        .current_dir(temp_path(""));
-    let json = exits_with(1, &command.output().expect("the shell runs"));
+        .current_dir(temp_path(""))
+        .output()
+        .expect("the shell runs");
+
+    let json = exits_with(1, &output);
     let report: Value = serde_json::from_str(&json).expect("JSON");
     assert_eq!(report["status"], "aborted");
     assert_contains(
@@ -334,6 +353,7 @@ fn a_file_in_another_encoding_gets_a_report() {
     let latin_1 = [b"// \xa75.2\n", Stage::Election.solution().as_bytes()].concat();
     file("raft.js", &latin_1);
     assert_eq!(report("1 --seeds 0..0 raft.js")["status"], "passed");
+
     file("raft.js", b"\xff\xfel\0e\0t\0 \0a\0");
     assert_eq!(report("1 raft.js")["status"], "not_loaded");
 }
@@ -353,6 +373,7 @@ fn an_engine_that_is_stuck_in_a_built_in_is_abandoned() {
         "raft.js",
         b"function onStart() { Array.prototype.reverse.call({ length: 2 ** 52 }); }",
     );
+
     let report = report("1 --reply-timeout 300ms --threads 1 raft.js");
     assert_eq!(report["status"], "aborted", "{report:#}");
     assert_contains(
@@ -403,22 +424,25 @@ fn new_writes_nothing_if_a_file_exists() {
 
 #[test]
 fn a_project_has_every_task_and_stub_in_its_own_names() {
-    for (option, language, source, field) in [
+    for (option, language, source_file, field) in [
         ("js", SourceLanguage::JavaScript, "raft.js", "leaderId"),
         ("python", SourceLanguage::Python, "raft.py", "leader_id"),
         ("go", SourceLanguage::Go, "raft.go", "LeaderID"),
     ] {
         new_project(option);
-        let (readme, source) = (read("README.md"), read(source));
+        let readme = read("README.md");
         let (_, tasks) = readme.split_once("## Stage 1").unwrap();
+
         let stubs = tasks
             .split("```js")
             .skip(1)
             .filter_map(|block| block.split("```").next());
-        let code = stubs.fold(source, |code, stub| code + stub);
+        let code = stubs.fold(read(source_file), |code, stub| code + stub);
+
         for (handler, _) in HANDLERS {
             assert_contains(&code, &[&format!(" {}(", language.name(handler))]);
         }
+
         for stage in Stage::ALL {
             assert_contains(
                 tasks,
@@ -433,6 +457,7 @@ fn a_project_has_every_task_and_stub_in_its_own_names() {
         }
         assert_contains(tasks, &[field]);
     }
+
     new_project("js --stage 5");
     assert_eq!(read("raft.js"), Stage::Repair.starting_file());
 }
@@ -451,6 +476,7 @@ fn a_misspelled_field_in_a_reply_is_an_error() {
             seq=1; while read input; do echo '{{"seq":'$((seq += 1))',{fields}}}'; done"#
         );
         file("raft.sh", script.as_bytes());
+
         let report = report("1 --threads 1 -- sh raft.sh");
         assert_contains(&report["message"].to_string(), &["unknown field", name]);
     }
@@ -465,6 +491,7 @@ fn go_starts_and_passes_like_javascript() {
         report(&format!("1 {GO}"))["digest"],
         report("1 raft.js")["digest"]
     );
+
     file("raft.go", GO_SOLUTION.as_bytes());
     assert_passes_like_javascript(GO, 3);
 }
@@ -484,6 +511,7 @@ fn go_failures_have_their_line_names_and_output() {
         let source = GO_SOLUTION.replace("import ", "import \"fmt\"\nimport ");
         let new = format!("\n\tfmt.Println(\"asked by\", peer)\n\t{statement}");
         let line = insert("raft.go", &source, anchor, &new);
+
         let text = exits_with(1, &run(&format!("test --stage 1 --threads 1 {GO}")));
         let position = format!("--> raft.go:{line}:");
         assert_contains(
@@ -531,16 +559,18 @@ mod python {
         file("submissions/bob, jr/stage-3.js", b"let a = ;");
 
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/grading/grade.py");
-        let mut command = Command::new("python3");
-        command
+        let output = Command::new("python3")
             .args([script, "submissions", "--seeds", "1..3"])
             .args(["--stage", "1", "--stage", "3"])
-            .current_dir(temp_path(""));
-        command.env("RAFTWORKS", env!("CARGO_BIN_EXE_raftworks"));
-        let table = exits_with(0, &command.output().expect("Python runs"));
+            .current_dir(temp_path(""))
+            .env("RAFTWORKS", env!("CARGO_BIN_EXE_raftworks"))
+            .output()
+            .expect("Python runs");
+        let table = exits_with(0, &output);
+
         let mut reader = csv::Reader::from_reader(table.as_bytes());
-        let rows: Vec<_> = reader.records().map(|row| row.expect("a row")).collect();
-        let rows: Vec<_> = rows
+        let records: Vec<_> = reader.records().map(|row| row.expect("a row")).collect();
+        let rows: Vec<_> = records
             .iter()
             .map(|row| [&row[0], &row[1], &row[2], &row[3]])
             .collect();
@@ -560,6 +590,7 @@ mod python {
         install(&example(&[]));
         std::fs::rename(temp_path("raft.py"), temp_path("node.py")).unwrap();
         exits_with(0, &run("new --lang python ."));
+
         assert_rejected("test --stage 1 -- python3 node.py", "uses the node API");
         assert_rejected("fuzz -- python3 raft.py", "only `raftworks test`");
     }
@@ -569,7 +600,9 @@ mod python {
     fn the_python_project_starts_like_the_javascript_one() {
         new_project("python");
         file("raft.js", Stage::Election.starting_file().as_bytes());
-        let (python, javascript) = (report(&format!("1 {PYTHON}")), report("1 raft.js"));
+
+        let python = report(&format!("1 {PYTHON}"));
+        let javascript = report("1 raft.js");
         assert_eq!(python["status"], "failed");
         assert_eq!(python["digest"], javascript["digest"]);
     }
@@ -588,6 +621,7 @@ mod python {
         ] {
             let new = format!("\n        print('asked by', peer)\n        {statement}");
             let line = insert("raft.py", PYTHON_SOLUTION, anchor, &new);
+
             let text = exits_with(1, &run(&format!("test --stage 1 {PYTHON}")));
             let code = format!("{line} {gutter}         {statement}");
             assert_contains(
@@ -614,6 +648,7 @@ mod python {
             "class Raft(Server):",
             "\n    log = [Entry(term=0)]\n",
         );
+
         let report = report(&format!("3 --threads 1 {PYTHON}"));
         assert_eq!(report["status"], "not_repeatable", "{report:#}");
         assert_contains(&report["details"].to_string(), &["share", "hash map"]);
@@ -643,10 +678,12 @@ mod python {
                 "def on_election_timeout(self):",
                 &new,
             );
+
             let report = report(&format!("1 --threads 1 --reply-timeout 4s {PYTHON}"));
             assert_eq!(report["status"], "aborted");
             assert_contains(&report["message"].to_string(), &[message]);
             assert_eq!(report["failure"].is_object(), has_run, "{report:#}");
+
             if has_run {
                 assert_eq!(report["failure"]["call"]["handler"], "on_election_timeout");
                 let json = read(report["failure"]["recording"].as_str().unwrap());
@@ -679,6 +716,7 @@ mod python {
                 "raft.py",
                 PYTHON_SOLUTION.replace("class Raft(", classes).as_bytes(),
             );
+
             let report = report(&format!("7 --seeds 0..0 {PYTHON}"));
             assert_eq!(report["status"], "passed", "{report:#}");
         }
@@ -695,6 +733,7 @@ mod slow {
         let digest = |seeds: &str| report(&format!("1 {seeds}raft.js"))["digest"].clone();
         assert_eq!(digest(""), digest(&format!("--seeds {SEEDS:?} ")));
         assert_ne!(digest("--seeds 1..3 "), digest("--seeds 5000..5002 "));
+
         for seeds in ["5", "3..1", "0..1000001"] {
             exits_with(2, &run(&format!("test --stage 1 --seeds {seeds} raft.js")));
         }

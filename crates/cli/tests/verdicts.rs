@@ -21,16 +21,20 @@ fn assert_verdict(arguments: &[&str], code: i32, verdict: &str) {
         stderr(&output)
     );
     assert_eq!(output.status.code(), Some(code), "{text}");
-    if arguments[0] != "fmt" {
-        let output = raftworks(&[arguments, &["--json"]].concat());
-        let json: Value = serde_json::from_slice(&output.stdout).expect("only JSON");
-        let result = json.get(0).unwrap_or(&json);
-        assert_eq!(result["ok"], code == 0, "{json}");
-        assert_eq!(output.status.code(), Some(code));
-        if ["run", "fuzz", "merge"].contains(&arguments[0]) {
-            let (word, _) = verdict.split_once(':').expect("a verdict");
-            assert_eq!(result["verdict"], word.to_lowercase(), "{json}");
-        }
+
+    // `fmt` has no `--json`.
+    if arguments[0] == "fmt" {
+        return;
+    }
+
+    let output = raftworks(&[arguments, &["--json"]].concat());
+    let json: Value = serde_json::from_slice(&output.stdout).expect("only JSON");
+    let result = json.get(0).unwrap_or(&json);
+    assert_eq!(result["ok"], code == 0, "{json}");
+    assert_eq!(output.status.code(), Some(code));
+    if ["run", "fuzz", "merge"].contains(&arguments[0]) {
+        let (word, _) = verdict.split_once(':').expect("a verdict");
+        assert_eq!(result["verdict"], word.to_lowercase(), "{json}");
     }
 }
 
@@ -39,6 +43,7 @@ fn run_reports_each_kind_of_failure() {
     let conflict = "servers 2\nuntil 1ms\nlog 1: 1 2\nlog 2: 2 2\n";
     let expected = format!("{conflict}expect violates log-matching by 1ms\n");
     let stuck = "servers 3\nrule timer-after-append off\nuntil 30s\nat 1s settle\n";
+
     for (text, code, verdict) in [
         (&b"servers 3\n"[..], 0, "PASSED: no violations"),
         (PASSING, 0, "PASSED: 1 of 1 expectation, no violations"),
@@ -83,6 +88,7 @@ fn fuzz_merge_and_resume_agree_on_inconclusive_seeds() {
     let results = temp_path("results.jsonl");
     let fuzz = ["fuzz", &scenario, "--chunk=2", "--json-lines", &results];
     let all = |count| format!("INCONCLUSIVE: {count} seeds, no failures; {count} inconclusive");
+
     assert_verdict(&[&fuzz[..], &["--seeds=3..6"]].concat(), 1, &all(3));
     assert_verdict(
         &[&fuzz[..], &["--seeds=1..6", "--resume"]].concat(),
@@ -94,6 +100,7 @@ fn fuzz_merge_and_resume_agree_on_inconclusive_seeds() {
     let text = stdout(&raftworks(&["merge", &results]));
     let line = "5 inconclusive runs, first with seed 1: the run ended without a result";
     assert!(text.contains(line), "{text}");
+
     let totals = json(&["merge", &results, "--json"]);
     assert_eq!(totals["inconclusive"], 5);
     assert_eq!(totals["first_inconclusive"]["seed"], 1);
@@ -104,6 +111,7 @@ fn a_search_for_one_property_is_inconclusive_only_if_that_property_is_unchecked(
     let scenario = file("a.raft", b"servers 3\nuntil 1s\nat 2s settle\n");
     let results = temp_path("results.jsonl");
     let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines", &results];
+
     for (property, code, verdict) in [
         ("election-safety", 0, "PASSED: 2 seeds, no failures"),
         (
@@ -131,6 +139,7 @@ fn fmt_counts_files() {
     let good = file("good.raft", PASSING);
     let unformatted = file("unformatted.raft", b"servers   3\n");
     let bad = file("bad.raft", b"servers many\nseed few\n");
+
     assert_verdict(
         &["fmt", "--check", &good],
         0,
@@ -141,6 +150,7 @@ fn fmt_counts_files() {
         1,
         "FAILED: 1 of 2 files not formatted",
     );
+
     assert_verdict(
         &["fmt", &good, &unformatted],
         0,
@@ -168,6 +178,7 @@ fn fuzz_and_merge_count_seeds() {
         );
         assert_verdict(&["merge", &results], code, verdict);
     }
+
     assert_verdict(
         &["merge", &results, "--seeds=0..5"],
         1,
@@ -177,8 +188,10 @@ fn fuzz_and_merge_count_seeds() {
 
 #[test]
 fn coverage_is_printed_only_on_request() {
-    let (scenario, results) = (file("a.raft", PASSING), temp_path("results.jsonl"));
+    let scenario = file("a.raft", PASSING);
+    let results = temp_path("results.jsonl");
     let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines", &results];
+
     for command in [&fuzz[..], &["merge", &results]] {
         for format in [&[][..], &["--json"]] {
             let covers = |flags: &[&str]| {
@@ -206,10 +219,8 @@ error: unknown action \"crsh\"
   = help: did you mean \"crash\"?
 ";
     assert_eq!(stderr(&output), expected);
-    assert_eq!(
-        (output.status.code(), stdout(&output)),
-        (Some(2), String::new())
-    );
+    assert_eq!(output.status.code(), Some(2));
+    assert_eq!(stdout(&output), "");
 }
 
 #[test]
@@ -217,6 +228,7 @@ fn errors_give_their_position_once_and_offer_help() {
     let syntax = file("syntax.jsonl", b"\n{\"server\" 1}\n");
     let unclosed = file("unclosed.jsonl", b"{\"server\": 1\n");
     let short = file("short.raft", b"servers");
+
     for (arguments, position) in [
         (&["run", &short][..], "short.raft:1:8"),
         (
@@ -241,6 +253,7 @@ fn errors_give_their_position_once_and_offer_help() {
         let output = raftworks(arguments);
         let message = stderr(&output);
         let lines: Vec<&str> = message.lines().collect();
+
         assert_eq!(output.status.code(), Some(2), "{message}");
         assert!(lines[0].starts_with("error: "), "{message}");
         assert!(lines[1].ends_with(position), "{position}: {message}");
@@ -292,6 +305,7 @@ fn fuzz_and_merge_count_the_runs_that_need_not_recover() {
         b"servers 3\nuntil 2s\nat 1s settle all\nat 1s crash 1 2\n",
     );
     let results = temp_path("minority.jsonl");
+
     let fuzz = raftworks(&[
         "fuzz",
         &path,

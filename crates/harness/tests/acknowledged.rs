@@ -56,6 +56,7 @@ fn a_scenario_is_extended_only_to_show_a_loss() {
     let run = |text: &str| harness.run_with_seed(&scenario(text), 1);
 
     assert!(!harness.run(&scenario(LAST_WRITE)).tally().unseen_replies);
+
     let survives = run(LAST_WRITE);
     assert_eq!(survives.result.verdict(), Verdict::Passed);
     assert_eq!(survives.scenario().steps.len(), 2);

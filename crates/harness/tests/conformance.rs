@@ -62,6 +62,7 @@ fn correct_adapters_pass_the_checks_that_apply_to_them() {
     let core = harness_for::<CoreNode>().conformance();
     core.assert_passed();
     assert_contains(&core, "removing a voter, learners, joint changes");
+
     let textbook = harness_for::<Textbook<false>>().conformance();
     textbook.assert_passed();
     assert_contains(
@@ -77,6 +78,7 @@ fn an_adapter_that_reports_nothing_passes() {
         redescribe(result, |info| *info = MessageInfo::Other);
     });
     adapter.capabilities = Capabilities::NONE;
+
     harness(adapter).conformance().assert_passed();
 }
 
@@ -85,12 +87,14 @@ fn catches_timer_mistakes() {
     let never_set =
         textbook(|_, result| remove(result, |output| matches!(output, Output::WakeAt(_))));
     assert_caught(never_set, "timers", "Use `Io::wake_at` in `start`");
+
     let set_once = textbook(|input, result| {
         if input.is_some() {
             remove(result, |output| matches!(output, Output::WakeAt(_)));
         }
     });
     assert_caught(set_once, "timers", "The timer does not repeat");
+
     let silent =
         textbook(|_, result| remove(result, |output| matches!(output, Output::Send { .. })));
     assert_caught(silent, "timers", "sent no message for 3 seconds");
@@ -119,22 +123,23 @@ fn catches_lost_proposals() {
 #[test]
 fn catches_declared_reports_that_are_empty() {
     let no_progress = changing(|_, result| {
-        result
-            .status
-            .iter_mut()
-            .for_each(|status| status.followers.clear());
+        if let Some(status) = &mut result.status {
+            status.followers.clear();
+        }
     });
     assert_caught(no_progress, "replication", "must set `Status::followers`");
+
     let no_status = textbook(|_, result| (result.status, result.log) = (None, None));
     assert_caught(no_status, "timers", "`status` must give the role and term");
+
     let no_log = textbook(|_, result| {
         result.log = None;
-        result
-            .status
-            .iter_mut()
-            .for_each(|status| status.last_index = 0);
+        if let Some(status) = &mut result.status {
+            status.last_index = 0;
+        }
     });
     assert_caught(no_log, "replication", "it must set `Status::last_index`");
+
     let undescribed = textbook(|_, result| redescribe(result, |info| *info = MessageInfo::Other));
     assert_caught(undescribed, "replication", "`describe`");
 }
@@ -154,6 +159,7 @@ fn catches_misdescribed_messages() {
         });
     });
     assert_caught(swapped_vote, "failover", "a `RequestVote` does not match");
+
     let swapped_append = textbook(|_, result| {
         redescribe(result, |info| {
             if let MessageInfo::AppendEntries {
@@ -171,6 +177,7 @@ fn catches_misdescribed_messages() {
         "replication",
         "`describe` fills in `AppendEntries`",
     );
+
     let no_acknowledgment = textbook(|_, result| {
         redescribe(result, |info| {
             if let MessageInfo::AppendEntriesReply { success, .. } = info {
@@ -193,9 +200,11 @@ fn catches_persistence_mistakes() {
         "replication",
         "The check also found that no server ever synced its records",
     );
+
     let late_sync =
         textbook(|_, result| result.outputs.sort_by_key(|output| *output == Output::Sync));
     assert_caught(late_sync, "replication", "sync them before sending");
+
     let no_write =
         textbook(|_, result| remove(result, |output| matches!(output, Output::Write(_))));
     assert_caught(
@@ -203,6 +212,7 @@ fn catches_persistence_mistakes() {
         "replication",
         "must pass its state to `Io::write`",
     );
+
     let no_recovery = starting(|_, disk| disk.truncate(1));
     assert_caught(
         no_recovery,
@@ -220,6 +230,7 @@ fn catches_snapshots_that_are_not_restored() {
         "snapshots",
         "pass it to `Io::restore` on the server that installs",
     );
+
     let not_loaded = changing(|input, result| {
         if input.is_none() {
             remove(result, |output| matches!(output, Output::Restore(_)));
@@ -244,12 +255,12 @@ fn catches_a_joining_server_that_counts_itself_as_a_voter() {
         "waiting to join",
         "counts itself as a voter",
     );
+
     let unreported = Tampered {
         result: |_, result| {
-            result
-                .status
-                .iter_mut()
-                .for_each(|status| status.membership = None);
+            if let Some(status) = &mut result.status {
+                status.membership = None;
+            }
         },
         ..adapter
     };
@@ -328,6 +339,7 @@ fn catches_declared_capabilities_that_do_nothing() {
 fn catches_a_capability_without_its_prerequisite() {
     let mut adapter = textbook(|_, _| {});
     adapter.capabilities.reports_status = false;
+
     let report = harness(adapter).conformance();
     let expected = "the adapter declares `reports_log`, which requires `reports_status`";
     assert_eq!(

@@ -29,6 +29,7 @@ impl<const ORDERED: bool, const LATER: bool> RaftNode for Counter<ORDERED, LATER
 
     fn start(setup: &Setup, _: &[()], io: &mut Io<Self>) -> Self {
         io.wake_after(1);
+
         let peers = setup
             .voters
             .iter()
@@ -47,6 +48,7 @@ impl<const ORDERED: bool, const LATER: bool> RaftNode for Counter<ORDERED, LATER
     fn step(&mut self, input: Input<u64>, io: &mut Io<Self>) {
         assert!(io.now_us() >= self.now_us, "time ran backward");
         self.now_us = io.now_us();
+
         match input {
             Input::Timer => {
                 assert!(self.is_in_order, "out of order");
@@ -98,6 +100,7 @@ fn an_ordered_connection_loses_messages_only_while_it_is_broken() {
     let text = "servers 3\nloss 100%\nuntil 2s\nexpect leader by 1s";
     let harness = harness(ordered);
     harness.run(&scenario(text)).assert_passed();
+
     let partitioned = harness.run(&scenario(&format!("{text}\nat 0s partition 1 | 2 | 3")));
     assert_eq!(
         partitioned.failure().unwrap().kind,
@@ -130,14 +133,13 @@ fn searching_and_shrinking_keep_to_the_declared_cluster_sizes() {
         ..Tampered::new::<Textbook<true>>()
     };
     let harness = harness(library);
-    assert_eq!(
-        harness.fuzz().failure().unwrap().scenario.cluster.servers,
-        5
-    );
-    assert_eq!(
-        harness.run(&scenario("servers 3")).failure().unwrap().kind,
-        FailureKind::Unsupported
-    );
+
+    let search = harness.fuzz();
+    assert_eq!(search.failure().unwrap().scenario.cluster.servers, 5);
+
+    let too_small = harness.run(&scenario("servers 3"));
+    assert_eq!(too_small.failure().unwrap().kind, FailureKind::Unsupported);
+
     assert_contains(&harness.conformance(), "needs a cluster of three servers");
 }
 
@@ -184,6 +186,7 @@ fn conformance_says_that_no_leader_was_elected() {
 fn stalls_end_before_liveness_is_checked() {
     /// The server and the duration of each stall.
     static STALLS: Mutex<Vec<(u64, u64)>> = Mutex::new(Vec::new());
+
     let mut adapter = Tampered::new::<Textbook<false>>();
     adapter.capabilities.stalls = true;
     adapter.drops = |setup, input| {
@@ -194,8 +197,10 @@ fn stalls_end_before_liveness_is_checked() {
         stalls.push((setup.id, stall.duration_us));
         true
     };
+
     let text = "servers 3\nuntil 3s\nat 100ms stall 2 20ms\nat 1s settle all";
     harness(adapter).run(&scenario(text)).assert_passed();
+
     let stalls = STALLS.lock().expect("no panic");
     assert_eq!(stalls[..2], [(2, 20_000), (2, 0)]);
 }

@@ -1,5 +1,7 @@
 //! Tests that a report blames the right cause, and keeps the files of other failures.
 
+use std::path::PathBuf;
+
 use raftworks_harness::{Input, MessageInfo, NodeRole, Report};
 use raftworks_sim::external::{Opaque, Output, StepResult};
 
@@ -36,12 +38,14 @@ fn an_undescribed_message_may_be_a_vote() {
     let text = "servers 3\nexpect leader by 2s";
     let undescribed = run(text, |_, result| {
         describe_votes_as(result, MessageInfo::Other);
-        let statuses = result.status.iter_mut();
-        for status in statuses.filter(|status| status.role == NodeRole::Candidate) {
+        if let Some(status) = &mut result.status
+            && status.role == NodeRole::Candidate
+        {
             status.role = NodeRole::Follower;
         }
     });
     undescribed.assert_passed();
+
     let no_vote = run(text, |_, result| {
         describe_votes_as(result, MessageInfo::HeartbeatReply);
     });
@@ -69,6 +73,7 @@ fn an_unjustified_commit_is_explained() {
         &run(text, |_, result| commit_everything(result)),
         "Entry 1 has been stored by server 1, but a quorum is a majority of servers 1 2 3.",
     );
+
     let commits_on_refusal = run(text, |_, result| {
         let is_refusal = |output: &Output| {
             matches!(
@@ -89,23 +94,33 @@ fn an_unjustified_commit_is_explained() {
     );
 }
 
+#[derive(PartialEq, Eq, Debug)]
+struct SavedFiles {
+    scenario: PathBuf,
+    recording: PathBuf,
+}
+
+fn saved_files(report: &Report) -> SavedFiles {
+    let failure = report.failure().unwrap();
+    SavedFiles {
+        scenario: failure.scenario_path.clone().unwrap(),
+        recording: failure.recording_path.clone().unwrap(),
+    }
+}
+
 #[test]
 fn different_failures_with_the_same_seed_keep_their_own_files() {
     let harness = harness_for::<Textbook<false>>();
-    let files = |report: Report| {
-        let failure = report.failure().unwrap().clone();
-        (
-            failure.scenario_path.unwrap(),
-            failure.recording_path.unwrap(),
-        )
-    };
     let save = |servers| {
         let text = format!("servers {servers}\nat 0s crash all\nexpect leader by 1s");
-        files(harness.run(&scenario(&text)))
+        saved_files(&harness.run(&scenario(&text)))
     };
+
     let (first, second) = (save(3), save(5));
-    assert!(first.0 != second.0 && first.1 != second.1);
+    assert_ne!(first.scenario, second.scenario);
+    assert_ne!(first.recording, second.recording);
+
     for saved in [first, second] {
-        assert_eq!(files(harness.run_file(&saved.0)), saved);
+        assert_eq!(saved_files(&harness.run_file(&saved.scenario)), saved);
     }
 }

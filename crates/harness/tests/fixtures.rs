@@ -23,11 +23,14 @@ pub(crate) fn harness(implementation: impl Implementation + 'static) -> Harness 
         .unwrap_or("main")
         .replace("::", "-");
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
+
     // Lift both default time limits, so that no result depends on the speed of the machine.
-    let harness = Harness::with_implementation(implementation)
+    Harness::with_implementation(implementation)
         .seeds(Harness::DEFAULT_SEEDS)
-        .shrink_time_limit(Duration::MAX);
-    harness.fail_fast(true).threads(1).output_dir(directory)
+        .shrink_time_limit(Duration::MAX)
+        .fail_fast(true)
+        .threads(1)
+        .output_dir(directory)
 }
 
 pub(crate) fn harness_for<N: RaftNode>() -> Harness {
@@ -93,19 +96,19 @@ impl Implementation for Tampered {
         setup: &Setup,
         disk: &[Opaque],
     ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
-        let (mut setup, mut disk) = (setup.clone(), disk.to_vec());
+        let mut setup = setup.clone();
+        let mut disk = disk.to_vec();
         (self.start)(&mut setup, &mut disk);
+
         let (inner, mut result) = self.inner.start(&setup, &disk)?;
         (self.result)(None, &mut result);
-        let mistakes = self.clone();
-        Ok((
-            Box::new(TamperedNode {
-                inner,
-                setup,
-                mistakes,
-            }),
-            result,
-        ))
+
+        let node = TamperedNode {
+            inner,
+            setup,
+            mistakes: self.clone(),
+        };
+        Ok((Box::new(node), result))
     }
 }
 

@@ -1,6 +1,6 @@
 //! Tests of the search for a violated guarantee behind a broken rule.
 
-use raftworks_harness::{Harness, NodeRole, RaftNode, Verdict};
+use raftworks_harness::{Harness, NodeRole, RaftNode, Status, Verdict};
 use raftworks_sim::external::{EntryKind, Input, Opaque, Output, StepResult};
 
 use crate::core_adapter::CoreNode;
@@ -34,6 +34,7 @@ fn harm_leads_the_report_and_survives_shrinking_and_replay() {
     let failure = report.failure().unwrap();
     assert!(failure.kind.is_harm(), "{report}");
     assert!(failure.original_steps > Some(failure.steps()), "{report}");
+
     assert_contains(
         &report,
         "Rules broken earlier in this run: Up-to-Date Vote (I4) at",
@@ -59,8 +60,11 @@ fn bugs_that_break_a_rule_first_go_on_to_do_harm() {
     ] {
         let harness = core_without(rule).fail_fast(false);
         let report = harness.seeds(0..100).count_failures();
-        let mut counts = report.failure_counts().iter();
-        assert!(counts.any(|count| count.kind.is_harm()), "{rule}: {report}");
+        let counts = report.failure_counts();
+        assert!(
+            counts.iter().any(|count| count.kind.is_harm()),
+            "{rule}: {report}"
+        );
     }
 }
 
@@ -86,6 +90,7 @@ fn the_suggested_line_accepts_the_design() {
     let write = scenario("servers 3\nuntil 2s\nat 1s write x=1");
     assert_contains(&optimist().run(&write), "`.ignore(\"commit-justified\")`");
     assert_contains(&optimist().run(&write), "declare `commit_quorum`");
+
     optimist()
         .ignore("commit-justified")
         .run(&write)
@@ -107,6 +112,7 @@ fn a_skipped_command_is_harm_only_if_another_server_applies_it() {
         let is_second = |output: &Output| matches!(output, Output::Apply { index: 2, .. });
         result.outputs.retain(|output| !is_second(output));
     }
+
     let run = |result| {
         let library = Tampered {
             result,
@@ -115,6 +121,7 @@ fn a_skipped_command_is_harm_only_if_another_server_applies_it() {
         let text = "servers 3\nuntil 2s\nat 1s write x=1\nat 1100ms write y=2\nat 1200ms write z=3";
         harness(library).fail_fast(false).run(&scenario(text))
     };
+
     assert_contains(&run(|_, result| skip(result)), NO_HARM);
 
     let on_followers = run(|_, result| {
@@ -129,17 +136,25 @@ fn a_skipped_command_is_harm_only_if_another_server_applies_it() {
 #[test]
 fn a_wrong_description_violates_no_guarantee() {
     type Mistake = fn(Option<&Input<Opaque>>, &mut StepResult);
+
+    fn misreport(step: &mut StepResult, change: fn(&mut Status)) {
+        if let Some(status) = &mut step.status {
+            change(status);
+        }
+    }
+
     let mistakes: [Mistake; 5] = [
-        |_, step| _ = step.status.as_mut().map(|it| it.role = NodeRole::Follower),
-        |_, step| _ = step.status.as_mut().map(|it| it.role = NodeRole::Leader),
-        |_, step| _ = step.status.as_mut().map(|it| it.term = it.last_index),
-        |_, step| _ = step.status.as_mut().map(|it| it.commit_index = 0),
+        |_, step| misreport(step, |status| status.role = NodeRole::Follower),
+        |_, step| misreport(step, |status| status.role = NodeRole::Leader),
+        |_, step| misreport(step, |status| status.term = status.last_index),
+        |_, step| misreport(step, |status| status.commit_index = 0),
         |_, step| {
             for entry in step.log.iter_mut().flat_map(|log| &mut log.entries) {
                 entry.kind = EntryKind::Noop;
             }
         },
     ];
+
     for result in mistakes {
         let library = Tampered {
             result,

@@ -74,14 +74,19 @@ fn recovered_worlds(members: &str) -> Vec<ScenarioWorld> {
         implementation: Some(External::new(Adapter::<AddsVoter>::new())),
         ..Scenario::parse(&text).unwrap()
     });
-    let worlds = (0..20).map(|seed| {
+
+    let mut worlds = Vec::new();
+    for seed in 0..20 {
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         while world.next_event_by(scenario.until).is_some() {}
         assert_eq!(world.node_error(), None);
-        world
-    });
-    let has_recovered = |world: &ScenarioWorld| world.hosts()[0].node().term().0 == 1;
-    let worlds: Vec<_> = worlds.filter(has_recovered).collect();
+
+        let has_recovered = world.hosts()[0].node().term().0 == 1;
+        if has_recovered {
+            worlds.push(world);
+        }
+    }
+
     assert!(!worlds.is_empty());
     worlds
 }

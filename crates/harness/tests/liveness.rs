@@ -21,6 +21,22 @@ fn never_campaigns_again() -> Tampered {
     }
 }
 
+/// Returns our core behind an adapter that drops every write.
+fn loses_writes() -> Tampered {
+    Tampered {
+        drops: |_, input| matches!(input, Input::Propose(_)),
+        ..Tampered::new::<CoreNode>()
+    }
+}
+
+/// Returns our core behind an adapter that drops every `Input::Read`.
+fn loses_reads() -> Tampered {
+    Tampered {
+        drops: |_, input| matches!(input, Input::Read(_)),
+        ..Tampered::new::<CoreNode>()
+    }
+}
+
 fn run(harness: &Harness, text: &str) -> Report {
     harness.run(&scenario(text))
 }
@@ -41,6 +57,7 @@ fn a_liveness_failure_is_shrunk_explained_and_reproduced_from_its_files() {
         failure.kind == FailureKind::Liveness && failure.steps() <= 10,
         "{report}"
     );
+
     assert_contains(&report, "FAILED: Liveness in 1 of");
     assert_contains(&report, "no leader within");
     assert_contains(&report, "assumes election timeouts of 150 to 300 ms");
@@ -49,9 +66,11 @@ fn a_liveness_failure_is_shrunk_explained_and_reproduced_from_its_files() {
 
     let again = harness.run_file(failure.scenario_path.as_ref().unwrap());
     assert_eq!(again.failure().unwrap().detail, failure.detail);
+
     let text = std::fs::read_to_string(failure.recording_path.as_ref().unwrap()).unwrap();
     let (_, recovery) = Recording::parse(&text).unwrap().play().unwrap();
     assert_eq!(recovery.verdict().unwrap().to_string(), failure.detail);
+
     harness
         .ignore("liveness")
         .seeds(0..failure.seed + 1)
@@ -61,14 +80,9 @@ fn a_liveness_failure_is_shrunk_explained_and_reproduced_from_its_files() {
 
 #[test]
 fn a_write_must_complete_and_members_must_catch_up() {
-    let loses_writes = Tampered {
-        drops: |_, input| matches!(input, Input::Propose(_)),
-        ..Tampered::new::<CoreNode>()
-    };
-    assert_contains(
-        &run(&harness(loses_writes), RESTART_ALL),
-        "a client received no response",
-    );
+    let report = run(&harness(loses_writes()), RESTART_ALL);
+    assert_contains(&report, "a client received no response");
+
     let is_deaf = Tampered {
         drops: |setup, _| setup.id == 3,
         ..Tampered::new::<CoreNode>()
@@ -83,6 +97,7 @@ fn a_bare_quorum_must_recover_but_a_minority_need_not() {
     let harness = harness(never_campaigns_again());
     let quorum = run(&harness, &format!("{RESTART_ALL}\nat 2s crash 3"));
     assert_contains(&quorum, "servers 1 2 are healthy; ");
+
     assert_waived(
         &run(&harness, &format!("{RESTART_ALL}\nat 2s crash 2 3")),
         "The lasting faults",
@@ -103,12 +118,14 @@ fn a_removed_server_may_disrupt_the_cluster() {
         at 2900ms crash 1 2
         at 3s settle all
         at 3s write x=1";
+
     // In the worst case, the removed server always times out first.
     let disrupted = Tampered {
         drops: |setup, input| setup.incarnation > 0 && setup.id < 3 && *input == Input::Timer,
         ..Tampered::new::<CoreNode>()
     };
     assert_waived(&run(&harness(disrupted), text), "A removed server");
+
     let undisturbed = Tampered {
         drops: |setup, input| setup.incarnation > 0 && *input == Input::Timer,
         ..Tampered::new::<CoreNode>()
@@ -118,29 +135,23 @@ fn a_removed_server_may_disrupt_the_cluster() {
 
 #[test]
 fn a_read_may_wait_forever_for_a_leader_without_a_no_op() {
-    let loses_reads = Tampered {
-        drops: |_, input| matches!(input, Input::Read(_)),
-        ..Tampered::new::<CoreNode>()
-    };
-    let report = run(
-        &harness(loses_reads),
-        &RESTART_ALL.replace("write x=1", "read x"),
-    );
+    let text = RESTART_ALL.replace("write x=1", "read x");
+    let report = run(&harness(loses_reads()), &text);
     report.assert_passed();
     assert!(report.checked().contains(&"Liveness"));
 }
 
 #[test]
 fn unanswered_reads_do_not_hold_up_the_last_reads() {
-    let loses_reads = External::new(Tampered {
-        drops: |_, input| matches!(input, Input::Read(_)),
-        ..Tampered::new::<CoreNode>()
-    });
+    let library = External::new(loses_reads());
+
     let mut failures = 0;
-    for outcome in (0..30).map(|seed| generate(&loses_reads, seed, &Filter::default())) {
+    for outcome in (0..30).map(|seed| generate(&library, seed, &Filter::default())) {
         let has_last_reads = outcome.world.scenario().to_string().contains(" log\n");
         let is_held_up = outcome.world.clients()[0].queued().next().is_some();
-        let is_excused = outcome.liveness.is_some_and(|it| it.excuse.is_some());
+        let is_excused = outcome
+            .liveness
+            .is_some_and(|liveness| liveness.excuse.is_some());
         assert!(is_excused || !(has_last_reads && is_held_up));
         failures += u32::from(outcome.failure.is_some());
     }
@@ -156,6 +167,7 @@ fn liveness_is_checked_without_a_status() {
         persistence: true,
         ..Capabilities::NONE
     };
+
     let report = run(&harness(adapter), RESTART_ALL);
     assert_contains(&report, "a client received no response");
 }
@@ -163,18 +175,11 @@ fn liveness_is_checked_without_a_status() {
 #[test]
 fn narrow_timeouts_excuse_only_a_slow_election() {
     let narrow = format!("election-timeout 150ms..160ms\n{RESTART_ALL}");
-    assert_contains(
-        &run(&harness(never_campaigns_again()), &narrow),
-        "no leader within",
-    );
-    let loses_writes = Tampered {
-        drops: |_, input| matches!(input, Input::Propose(_)),
-        ..Tampered::new::<CoreNode>()
-    };
-    assert_contains(
-        &run(&harness(loses_writes), &narrow),
-        "a client received no response",
-    );
+    let report = run(&harness(never_campaigns_again()), &narrow);
+    assert_contains(&report, "no leader within");
+
+    let report = run(&harness(loses_writes()), &narrow);
+    assert_contains(&report, "a client received no response");
 
     let fixed = format!("election-timeout 200ms\n{RESTART_ALL}");
     let report = run(&harness_for::<Textbook<false>>(), &fixed);
@@ -194,10 +199,12 @@ fn a_correct_library_never_fails_however_narrow_its_timeouts_are() {
             election_max_us,
             heartbeat_us: 50_000,
         });
+
         for (sizes, seeds) in [(None, 100), (Some([7, 7]), 30)] {
             library.capabilities.cluster_sizes = sizes;
             let report = harness(library.clone()).seeds(0..seeds).fuzz();
             assert_eq!(report.verdict_counts().failed, 0, "{report}");
+
             if election_max_us >= 157_500 {
                 report.assert_passed();
             }
@@ -235,16 +242,13 @@ fn a_request_that_a_healthy_leader_never_answers_is_a_failure_although_a_retry_s
 
 #[test]
 fn a_server_that_the_scenario_has_stopped_is_no_suspect() {
-    let mut loses_writes = Tampered {
-        drops: |_, input| matches!(input, Input::Propose(_)),
-        ..Tampered::new::<CoreNode>()
-    };
-    loses_writes.capabilities.stalls = true;
+    let mut library = loses_writes();
+    library.capabilities.stalls = true;
 
     for fault in ["crash", "pause"] {
         let text =
             format!("servers 3\nuntil 3s\nat 2s settle all\nat 2s {fault} 2\nat 2s write y=1");
-        let report = run(&harness(loses_writes.clone()), &text);
+        let report = run(&harness(library.clone()), &text);
         assert_contains(&report, "FAILED: Liveness");
         assert!(!report.to_string().contains("S2 has sent"), "{report}");
     }

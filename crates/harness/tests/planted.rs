@@ -18,12 +18,18 @@ const BACKGROUND_APPLY: Capabilities = Capabilities {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Bug {
-    /// The queue to the state machine has room for eight entries, and drops the rest.
+    /// The queue to the state machine drops the entries that do not fit.
     QueueOverflows,
-    /// A request that at least 30 others have overtaken resets the term on the disk. The next input
+    /// A request that many others have overtaken resets the term on the disk. The next input
     /// repairs it.
     ResetsTerm,
 }
+
+/// The room in the queue with [`Bug::QueueOverflows`], in entries.
+const QUEUE_CAPACITY: usize = 8;
+
+/// The number of later messages that must overtake one to trigger [`Bug::ResetsTerm`].
+const VERY_LATE_BY: u64 = 30;
 
 /// The example library, with a queue between it and its state machine.
 struct Planted(Option<Bug>);
@@ -81,9 +87,11 @@ impl Node for PlantedNode {
             .step(now_us, &input.map_message(|message| numbered(message).1))?;
         self.note_status(&result);
         self.number_messages(&mut result.outputs);
+
         if self.bug == Some(Bug::ResetsTerm) {
             self.reset_or_repair_term(input, &mut result.outputs);
         }
+
         match input {
             Input::PauseApply => self.queue = Some(Vec::new()),
             Input::ResumeApply => result.outputs.extend(self.queue.take().expect("paused")),
@@ -93,7 +101,7 @@ impl Node for PlantedNode {
             let is_apply = |output: &mut Output| matches!(output, Output::Apply { .. });
             queue.extend(result.outputs.extract_if(.., is_apply));
             if self.bug == Some(Bug::QueueOverflows) {
-                queue.truncate(8);
+                queue.truncate(QUEUE_CAPACITY);
             }
         }
         Ok(result)
@@ -120,10 +128,13 @@ impl PlantedNode {
     fn reset_or_repair_term(&mut self, input: &Input<Opaque>, outputs: &mut Vec<Output>) {
         let mut is_very_late = false;
         if let Input::Message { from, message } = input {
-            let (number, highest) = (numbered(message).0, self.received.entry(*from).or_default());
-            is_very_late = number + 30 <= *highest && number >> 32 == *highest >> 32;
+            let (number, _) = numbered(message);
+            let highest = self.received.entry(*from).or_default();
+            let is_same_incarnation = number >> 32 == *highest >> 32;
+            is_very_late = number + VERY_LATE_BY <= *highest && is_same_incarnation;
             *highest = number.max(*highest);
         }
+
         if is_very_late || self.has_stale_term {
             self.has_stale_term = is_very_late;
             let record = Opaque::new(Update::Vote {
@@ -148,12 +159,14 @@ fn planted(bug: Bug) -> Harness {
 fn a_slow_state_machine_causes_no_false_alarm() {
     let harness = harness(Planted(None));
     harness.conformance().assert_passed();
+
     let still_paused =
         "servers 3\nuntil 2s\nat 1s settle all\nat 1s pause-apply all\nat 1s write x=1";
     assert_ne!(
         harness.run(&scenario(still_paused)).verdict(),
         Verdict::Failed
     );
+
     harness.seeds(0..300).fuzz().assert_passed();
 }
 
@@ -200,6 +213,7 @@ fn a_crash_just_after_a_very_late_message_reveals_a_stale_term() {
         .seeds(0..1_000)
         .shrink_runs(0)
         .fuzz();
+
     let failure = report.failure().expect("a failure");
     assert_eq!(
         failure.kind,
@@ -213,13 +227,13 @@ fn a_crash_just_after_a_very_late_message_reveals_a_stale_term() {
 fn a_command_that_is_compacted_before_it_is_applied_counts_as_skipped() {
     let library = Tampered {
         result: |_, result| {
-            let Some(status) = result
-                .status
-                .as_mut()
-                .filter(|status| status.commit_index > 0)
-            else {
+            let Some(status) = &mut result.status else {
                 return;
             };
+            if status.commit_index == 0 {
+                return;
+            }
+
             (status.snapshot_index, status.snapshot_term) = (status.commit_index, status.term);
             let is_lost = |output: &Output| matches!(output, Output::Apply { index: 2, .. });
             result.outputs.retain(|output| !is_lost(output));
@@ -234,6 +248,7 @@ fn a_command_that_is_compacted_before_it_is_applied_counts_as_skipped() {
         at 600ms write x=2
         at 700ms abandon
         at 700ms write x=3";
+
     let report = harness(library).run(&scenario(text));
     let failure = report.failure().expect("a failure");
     assert_eq!(

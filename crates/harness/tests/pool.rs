@@ -31,11 +31,13 @@ fn results_arrive_in_order_even_if_the_first_job_finishes_last() {
         3 => release.send(()).unwrap(),
         _ => {}
     };
+
     let mut order = Vec::new();
     let result = pool(2).run(0..4, perform, |job, ()| {
         order.push(job);
         ControlFlow::Continue(())
     });
+
     assert_eq!((result, order), (Ok(()), vec![0, 1, 2, 3]));
 }
 
@@ -46,11 +48,13 @@ fn a_hang_is_reported_after_the_results_before_it() {
             hang();
         }
     };
+
     let mut order = Vec::new();
     let result = pool(3).run(0.., perform, |job, ()| {
         order.push(job);
         ControlFlow::Continue(())
     });
+
     let hang = result.unwrap_err();
     assert_eq!(order, [0, 1]);
     assert_eq!((hang.job, hang.function.as_str()), (2, "sleep"));
@@ -68,9 +72,11 @@ fn a_thread_keeps_its_state_until_it_hangs_and_is_replaced() {
             finished_jobs
         }
     });
+
     for hangs in [false, false, true, false] {
         workers.submit(hangs);
     }
+
     let results = std::iter::from_fn(|| workers.next_result());
     let counts: Vec<Option<u32>> = results.map(|result| Some(result.ok()?.1)).collect();
     assert_eq!(counts, [Some(1), Some(2), None, Some(1)]);

@@ -71,10 +71,14 @@ impl RaftNode for Dictator {
     }
 
     fn status(&self) -> Status {
-        let role = self.is_leader.then_some(NodeRole::Leader);
+        let role = if self.is_leader {
+            NodeRole::Leader
+        } else {
+            NodeRole::Follower
+        };
         Status {
             term: 1,
-            role: role.unwrap_or_default(),
+            role,
             commit_index: self.commit_index,
             last_index: self.log.len() as u64,
             ..Status::default()
@@ -99,12 +103,15 @@ fn run(sends: bool) -> Report {
 
 #[test]
 fn an_entry_that_never_left_the_leader_may_be_replaced() {
-    run(false).assert_passed();
+    let sends = false;
+    run(sends).assert_passed();
 }
 
 #[test]
 fn replacing_an_entry_that_was_sent_violates_log_matching() {
-    let report = run(true);
+    let sends = true;
+    let report = run(sends);
+
     let kind = report.failure().map(|failure| &failure.kind);
     let expected = FailureKind::Violation(Property::LogMatching);
     assert_eq!(kind, Some(&expected), "{report}");

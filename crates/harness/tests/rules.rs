@@ -37,8 +37,10 @@ fn run(text: &str) -> (ScenarioWorld, Vec<String>) {
     while world.next_event_by(scenario.until).is_some() {
         expectations.observe(&world);
     }
+
     let error = world.node_error().filter(|_| world.violations().is_empty());
     assert_eq!(error, None, "{text}");
+
     let violations = world
         .violations()
         .iter()
@@ -52,8 +54,10 @@ fn run(text: &str) -> (ScenarioWorld, Vec<String>) {
 }
 
 fn warns_about_progress(world: &ScenarioWorld) -> bool {
-    let mut warnings = world.warnings().iter();
-    warnings.any(|warning| warning.property == Property::MatchTruthful)
+    world
+        .warnings()
+        .iter()
+        .any(|warning| warning.property == Property::MatchTruthful)
 }
 
 #[test]
@@ -72,10 +76,12 @@ fn each_disabled_rule_fails_through_the_adapter() {
         if !is_caught {
             errors.push(format!("{name}: passes without the rule"));
         }
+
         let (control, failures) = run(&text.replace(&format!("rule {name} off"), ""));
         if !failures.is_empty() || warns_about_progress(&control) {
             errors.push(format!("{name}: fails with the rule: {failures:?}"));
         }
     }
+
     assert!(errors.is_empty(), "{}", errors.join("\n"));
 }

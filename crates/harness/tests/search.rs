@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::sync::atomic::AtomicBool;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use raftworks_harness::{
@@ -26,8 +25,9 @@ fn kind(report: &Report) -> Option<&FailureKind> {
 fn recording(report: &Report) -> Recording {
     let path = report
         .failure()
-        .and_then(|failure| failure.recording_path.as_ref());
-    Recording::parse(&std::fs::read_to_string(path.unwrap()).unwrap()).unwrap()
+        .and_then(|failure| failure.recording_path.as_ref())
+        .unwrap();
+    Recording::parse(&std::fs::read_to_string(path).unwrap()).unwrap()
 }
 
 #[test]
@@ -40,32 +40,38 @@ fn correct_implementations_pass() {
     }
 }
 
+/// Checks that generated scenarios keep to `capabilities`, and returns the words of their actions.
+fn generated_words(capabilities: Capabilities) -> BTreeSet<String> {
+    let harness = harness(Tampered {
+        capabilities,
+        ..Tampered::new::<CoreNode>()
+    });
+
+    let mut words = BTreeSet::new();
+    for trial in (0..100).map(|seed| harness.run_seed(seed)) {
+        let scenario = trial.scenario();
+        let cluster = &scenario.cluster;
+        assert_eq!(capabilities.unsupported_setting(cluster), None);
+        assert!(3 * cluster.heartbeat_us <= cluster.election_timeout.min_us);
+
+        for action in scenario
+            .steps
+            .iter()
+            .filter_map(|step| step.directive.action())
+        {
+            assert!(capabilities.supports(action), "{action}");
+            assert!(!matches!(action, Action::Fault(fault) if fault.is_outside_fault_model()));
+            words.extend(action.to_string().split(' ').map(str::to_owned));
+        }
+    }
+    words
+}
+
 #[test]
 fn scenarios_use_every_declared_feature_and_no_other() {
-    let verbs = |capabilities| {
-        let harness = harness(Tampered {
-            capabilities,
-            ..Tampered::new::<CoreNode>()
-        });
-        let mut verbs = BTreeSet::new();
-        for trial in (0..100).map(|seed| harness.run_seed(seed)) {
-            let scenario = trial.scenario();
-            let cluster = &scenario.cluster;
-            assert_eq!(capabilities.unsupported_setting(cluster), None);
-            assert!(3 * cluster.heartbeat_us <= cluster.election_timeout.min_us);
-            for action in scenario
-                .steps
-                .iter()
-                .filter_map(|step| step.directive.action())
-            {
-                assert!(capabilities.supports(action), "{action}");
-                assert!(!matches!(action, Action::Fault(fault) if fault.is_outside_fault_model()));
-                verbs.extend(action.to_string().split(' ').map(str::to_owned));
-            }
-        }
-        verbs
-    };
-    let (all, basic) = (verbs(CoreNode::CAPABILITIES), verbs(Capabilities::NONE));
+    let all = generated_words(CoreNode::CAPABILITIES);
+    let basic = generated_words(Capabilities::NONE);
+
     for word in [
         "restart",
         "torn",
@@ -79,6 +85,7 @@ fn scenarios_use_every_declared_feature_and_no_other() {
     ] {
         assert!(all.contains(word) && !basic.contains(word), "{word}");
     }
+
     for word in [
         "drop",
         "duplicate",
@@ -97,13 +104,15 @@ fn scenarios_use_every_declared_feature_and_no_other() {
 #[test]
 fn the_text_of_a_generated_scenario_replays_its_run() {
     let harness = core_without("commit-own-term");
-    let failing = (0..60)
+    let failing: Vec<_> = (0..60)
         .map(|seed| harness.run_seed(seed))
-        .filter(|trial| trial.result.failure.is_some());
-    let failing: Vec<_> = failing.collect();
+        .filter(|trial| trial.result.failure.is_some())
+        .collect();
     assert!(!failing.is_empty());
+
     for trial in failing {
-        let (text, result) = (trial.scenario().to_string(), trial.result);
+        let text = trial.scenario().to_string();
+        let result = trial.result;
         let again = harness.run_with_seed(&scenario(&text), result.seed).result;
         assert_eq!(
             (again.digest, again.failure),
@@ -123,22 +132,17 @@ fn a_bug_is_found_shrunk_saved_and_recorded() {
         "{report}"
     );
     assert_eq!(report.seeds(), failure.seed + 1);
+
     let path = failure.scenario_path.as_ref().unwrap();
     assert_eq!(report.violated(), ["Up-to-Date Vote"]);
     assert_contains(&report, &format!("Scenario: {}", path.display()));
     assert_contains(&report, &format!("RAFTWORKS_SEEDS={}", failure.seed));
-    assert!(
-        report.to_string().contains(
-            &failure.scenario.steps[0]
-                .directive
-                .action()
-                .unwrap()
-                .to_string()
-        )
-    );
+    let first_action = failure.scenario.steps[0].directive.action().unwrap();
+    assert!(report.to_string().contains(&first_action.to_string()));
 
     let (world, _) = recording(&report).play().unwrap();
     assert_eq!(world.violations()[0].detail.to_string(), failure.detail);
+
     assert_eq!(
         harness.run_file(path).failure().unwrap().detail,
         failure.detail
@@ -180,6 +184,7 @@ fn the_lowest_failing_seed_is_reported_with_any_number_of_threads() {
         &counted,
         &format!("FAILED: Up-to-Date Vote in {} of 200 seeds", count.runs),
     );
+
     for threads in [1, 8] {
         let report = harness.clone().threads(threads).fuzz();
         assert_eq!(report.failure().unwrap().seed, count.first_seed);
@@ -214,6 +219,7 @@ fn a_test_in_which_every_run_ends_at_a_known_failure_is_inconclusive() {
     let harness = core_without("vote-after-write").set_aside("vote-durable");
     let is_set_aside = |&seed: &u64| !harness.run_seed(seed).result.ignored.is_empty();
     let seed = (0..100).find(is_set_aside).expect("a server votes");
+
     let search = harness.clone().seeds(seed..seed + 1).fuzz();
     assert_contains(&search, "INCONCLUSIVE: every run ended at a known failure");
 
@@ -253,6 +259,7 @@ fn a_warning_is_reported_but_does_not_fail() {
         ..Tampered::new::<Textbook<false>>()
     };
     let text = "servers 3\nuntil 1s\nat 1ms timeout 1\nat 200ms write x=1\nat 800ms timeout 2";
+
     let report = harness(forgets_commits).run(&scenario(text));
     report.assert_passed();
     assert_contains(
@@ -270,6 +277,7 @@ fn a_property_is_checked_only_if_it_was_evaluated() {
         &report,
         &format!("Properties checked: {} ", report.checked().len()),
     );
+
     assert_contains(
         &report,
         "Linearizability; Liveness Not exercised by these runs.",
@@ -319,22 +327,23 @@ fn shrinking_keeps_an_expected_violation_that_comes_first() {
         ..Tampered::new::<Textbook<false>>()
     };
     let harness = harness(adapter);
+
     let report = harness.shrink(&scenario(text));
     let failure = report.failure().unwrap();
     assert_eq!(failure.kind.name(), "State Machine Safety");
     assert_eq!(failure.steps(), 1, "{report}");
+
     let again = harness.run_file(failure.scenario_path.as_ref().unwrap());
     assert_eq!(kind(&again), Some(&failure.kind), "{again}");
 }
 
 #[test]
 fn a_bad_scenario_file_is_an_error_with_its_position() {
-    let (harness, path) = (
-        harness_for::<CoreNode>(),
-        concat!(env!("CARGO_TARGET_TMPDIR"), "/bad.raft"),
-    );
+    let harness = harness_for::<CoreNode>();
+    let path = concat!(env!("CARGO_TARGET_TMPDIR"), "/bad.raft");
     std::fs::write(path, "servers 3\nat 1s crsh 2").unwrap();
     assert_contains(&harness.run_file(path), "bad.raft:2:7: expected");
+
     let missing = harness.run_file("missing.raft");
     assert_eq!(missing.verdict(), Verdict::Failed);
     assert_contains(&missing, "FAILED: cannot read missing.raft");
@@ -351,6 +360,7 @@ fn an_adapter_error_is_not_a_violation_and_cannot_be_ignored() {
         },
         ..Tampered::new::<Textbook<false>>()
     };
+
     let report = harness(adapter).ignore("command 99").fuzz();
     assert_eq!(
         kind(&report),
@@ -371,6 +381,7 @@ fn a_nondeterministic_failure_is_explained_and_recorded_but_not_shrunk() {
         result: |_, result| result.outputs.retain(|output| *output != Output::Sync),
         ..Tampered::new::<Textbook<false>>()
     };
+
     let report = harness(adapter).fuzz();
     assert_eq!(report.failure().unwrap().original_steps, None);
     assert_contains(
@@ -378,7 +389,9 @@ fn a_nondeterministic_failure_is_explained_and_recorded_but_not_shrunk() {
         "The first difference is on server 1 at 0s, when it starts: first run: WakeAt(",
     );
     assert_contains(&report, "The usual causes are");
-    assert!(!recording(&report).play().unwrap().0.violations().is_empty());
+
+    let (world, _) = recording(&report).play().unwrap();
+    assert!(!world.violations().is_empty());
 }
 
 /// A node that misbehaves when it is told to time out after a restart, and in another place if it
@@ -387,6 +400,7 @@ struct Fragile<const MODE: u8> {
     has_restarted: bool,
 }
 
+// The values of `MODE`. A const parameter cannot be an enum.
 const PANICS: u8 = 0;
 const BLOCKS: u8 = 1;
 const FLOODS: u8 = 2;
@@ -472,9 +486,12 @@ fn a_hang_or_panic_after_a_broken_rule_is_harm() {
     ] {
         library.capabilities.reports_status = true;
         library.result = |_, result| {
-            let command = None;
-            result.outputs.push(Output::Apply { index: 1, command });
+            result.outputs.push(Output::Apply {
+                index: 1,
+                command: None,
+            });
         };
+
         let harness = harness(library).step_timeout(Duration::from_millis(500));
         let report = harness
             .fail_fast(false)
@@ -497,6 +514,7 @@ fn a_step_with_endless_outputs_fails_before_the_memory_runs_out() {
 fn a_shrunk_scenario_fails_with_the_bug_and_passes_without_it() {
     let report = harness_for::<Textbook<true>>().fuzz();
     let path = report.failure().unwrap().scenario_path.as_ref().unwrap();
+
     let with_bug = harness_for::<Textbook<true>>().run_file(path);
     assert_eq!(with_bug.verdict(), Verdict::Failed);
     harness_for::<Textbook<false>>()
@@ -507,18 +525,20 @@ fn a_shrunk_scenario_fails_with_the_bug_and_passes_without_it() {
 #[test]
 fn a_failure_is_on_disk_while_it_is_shrunk() {
     static WAS_SAVED: AtomicBool = AtomicBool::new(false);
+
     fn directory() -> PathBuf {
         PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("saved-before-shrinking")
     }
+
     fn unshrunk_files() -> usize {
-        let files = std::fs::read_dir(directory())
+        std::fs::read_dir(directory())
             .into_iter()
             .flatten()
-            .flatten();
-        files
+            .flatten()
             .filter(|file| file.file_name().to_string_lossy().contains("unshrunk"))
             .count()
     }
+
     let _ = std::fs::remove_dir_all(directory());
     let library = Tampered {
         start: |_, _| {
@@ -528,6 +548,7 @@ fn a_failure_is_on_disk_while_it_is_shrunk() {
         },
         ..Tampered::new::<Textbook<true>>()
     };
+
     let report = harness(library).output_dir(directory()).fuzz();
     assert!(WAS_SAVED.load(Ordering::Relaxed), "{report}");
     assert_eq!(unshrunk_files(), 0);
@@ -564,9 +585,11 @@ fn the_suggested_pattern_sets_the_failure_aside() {
     for harness in [figure_8, harness_for::<Textbook<true>>()] {
         let harness = harness.run_command("run {file}").shrink_runs(0);
         let report = harness.fuzz();
-        let (text, seed) = (report.to_string(), report.failure().unwrap().seed);
-        let (_, pattern) = text.split_once("add `--set-aside '").expect(&text);
-        let (pattern, _) = pattern.split_once("'`").unwrap();
+        let text = report.to_string();
+        let seed = report.failure().unwrap().seed;
+        let (_, rest) = text.split_once("add `--set-aside '").expect(&text);
+        let (pattern, _) = rest.split_once("'`").unwrap();
+
         let harness = harness.seeds(seed..seed + 1);
         let continued = harness.clone().ignore(pattern).fuzz();
         assert_eq!(
@@ -583,14 +606,9 @@ fn the_suggested_pattern_sets_the_failure_aside() {
 #[test]
 fn violations_of_one_property_are_counted_by_cause() {
     let harness = core_without("commit-own-term");
-    let seed = harness
-        .clone()
-        .shrink_runs(0)
-        .fuzz()
-        .failure()
-        .unwrap()
-        .seed;
-    let mut result = harness.run_seed(seed).result;
+    let search = harness.clone().shrink_runs(0).fuzz();
+    let mut result = harness.run_seed(search.failure().unwrap().seed).result;
+
     let mut report = harness.empty_report();
     let cause = result.failure.as_ref().unwrap().cause;
     for (cause, explanation) in [
@@ -617,10 +635,12 @@ mod slow {
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn a_later_seed_replaces_one_that_does_not_shrink_to_ten_steps() {
         let harness = core_without("vote-by-last-term").ignore("up-to-date-vote");
+
         // Most failures shrink well, but that of this seed does not.
         let report = harness.clone().seeds(486..487).fuzz();
         assert_contains(&report, "The scenario comes from seed");
         assert_contains(&report, "and shrinks further.");
+
         let failure = report.failure().unwrap();
         assert!(failure.steps() <= 10, "{report}");
         let explained = harness.explain_seed(&harness.run_seed(failure.seed));
@@ -632,6 +652,7 @@ mod slow {
             &report,
             &format!("found with seed {found}. Shrinking changed the seed to {shrunk}."),
         );
+
         let replay = harness.run_file(failure.scenario_path.as_ref().unwrap());
         assert_eq!(
             replay.failure().unwrap().scenario_path,

@@ -44,7 +44,11 @@ struct Altered {
     edit: Arc<Edit>,
 }
 
-struct AlteredNode(Box<dyn Node>, Setup, Arc<Edit>);
+struct AlteredNode {
+    inner: Box<dyn Node>,
+    setup: Setup,
+    edit: Arc<Edit>,
+}
 
 impl Implementation for Altered {
     fn name(&self) -> &'static str {
@@ -60,17 +64,22 @@ impl Implementation for Altered {
         setup: &Setup,
         disk: &[Opaque],
     ) -> Result<(Box<dyn Node>, StepResult), NodeError> {
-        let (node, mut result) = Adapter::<CoreNode>::new().start(setup, disk)?;
+        let (inner, mut result) = Adapter::<CoreNode>::new().start(setup, disk)?;
         (self.edit)(setup, &mut result);
-        let node = AlteredNode(node, setup.clone(), Arc::clone(&self.edit));
+
+        let node = AlteredNode {
+            inner,
+            setup: setup.clone(),
+            edit: Arc::clone(&self.edit),
+        };
         Ok((Box::new(node), result))
     }
 }
 
 impl Node for AlteredNode {
     fn step(&mut self, now_us: u64, input: &Input<Opaque>) -> Result<StepResult, NodeError> {
-        let mut result = self.0.step(now_us, input)?;
-        (self.2)(&self.1, &mut result);
+        let mut result = self.inner.step(now_us, input)?;
+        (self.edit)(&self.setup, &mut result);
         Ok(result)
     }
 }
@@ -97,11 +106,12 @@ fn finish(mut world: ScenarioWorld) -> ScenarioWorld {
     world
 }
 
+fn run(scenario: Arc<Scenario>) -> ScenarioWorld {
+    finish(ScenarioWorld::new(scenario, 1))
+}
+
 fn run_altered(edit: impl Fn(&Setup, &mut StepResult) + Send + Sync + 'static) -> ScenarioWorld {
-    finish(ScenarioWorld::new(
-        scenario(EVERYTHING, CoreNode::CAPABILITIES, edit),
-        1,
-    ))
+    run(scenario(EVERYTHING, CoreNode::CAPABILITIES, edit))
 }
 
 fn assert_passes(world: &ScenarioWorld) {
@@ -115,18 +125,22 @@ fn first_violation(world: &ScenarioWorld) -> ViolationDetail {
 
 /// Removes from `result` everything that `capabilities` does not declare.
 fn hide_undeclared(capabilities: Capabilities, result: &mut StepResult) {
-    result.status.take_if(|_| !capabilities.reports_status);
-    result.log.take_if(|_| !capabilities.reports_log);
-    if let Some(status) = result
-        .status
-        .as_mut()
-        .filter(|_| !capabilities.reports_progress)
+    if !capabilities.reports_status {
+        result.status = None;
+    }
+    if !capabilities.reports_log {
+        result.log = None;
+    }
+    if !capabilities.reports_progress
+        && let Some(status) = &mut result.status
     {
         status.followers.clear();
     }
-    for output in &mut result.outputs {
-        if let (Output::Send { info, .. }, false) = (output, capabilities.reports_messages) {
-            *info = MessageInfo::Other;
+    if !capabilities.reports_messages {
+        for output in &mut result.outputs {
+            if let Output::Send { info, .. } = output {
+                *info = MessageInfo::Other;
+            }
         }
     }
 }
@@ -142,11 +156,10 @@ fn exactly_the_properties_that_the_reports_allow_are_evaluated() {
             ..CoreNode::CAPABILITIES
         };
         let edit = move |_: &Setup, result: &mut StepResult| hide_undeclared(capabilities, result);
-        let world = finish(ScenarioWorld::new(
-            scenario(EVERYTHING, capabilities, edit),
-            1,
-        ));
+
+        let world = run(scenario(EVERYTHING, capabilities, edit));
         assert_passes(&world);
+
         // Only a truncation evaluates I12, and this run need not have one.
         for property in PROPERTIES
             .into_iter()
@@ -171,8 +184,11 @@ fn seeking_replays_the_tape_without_running_the_node() {
         scenario("servers 3\nclient pause 5ms", CoreNode::CAPABILITIES, count),
         1,
     );
+
     run.seek_time(Time(2_000_000));
-    let (digest, steps_before) = (run.world().digest(), steps.load(Ordering::Relaxed));
+    let digest = run.world().digest();
+    let steps_before = steps.load(Ordering::Relaxed);
+
     run.seek_time(Time(500_000));
     run.seek_time(Time(2_000_000));
     assert_eq!(run.world().digest(), digest);
@@ -186,6 +202,7 @@ fn branch(scenario: Arc<Scenario>, clone_runs_ahead: bool) -> ScenarioWorld {
     if clone_runs_ahead {
         finish(world.clone());
     }
+
     world.act(Time(1_000_000), Action::TimeOut(Selector::Follower));
     finish(world)
 }
@@ -204,12 +221,21 @@ fn a_branch_detects_nondeterminism() {
         let unknown_request = u64::MAX - counter.fetch_add(1, Ordering::Relaxed);
         result.outputs.push(Output::Reject(unknown_request));
     };
+
     let world = branch(scenario(EVERYTHING, CoreNode::CAPABILITIES, edit), true);
     assert_eq!(
         world.node_error().map(|error| error.kind),
         Some(NodeErrorKind::Nondeterminism)
     );
     assert_eq!(world.violations(), []);
+}
+
+fn empty_message(to: u64) -> Output {
+    Output::Send {
+        to,
+        message: Opaque::new(()),
+        info: MessageInfo::Other,
+    }
 }
 
 #[test]
@@ -221,17 +247,10 @@ fn a_sync_holds_back_later_output_and_a_crash_discards_it() {
             .iter()
             .any(|output| matches!(output, Output::Write(_)))
         {
-            let (message, info) = (Opaque::new(()), MessageInfo::Other);
-            result.outputs = vec![
-                Output::Sync,
-                Output::Send {
-                    to: 2,
-                    message,
-                    info,
-                },
-            ];
+            result.outputs = vec![Output::Sync, empty_message(2)];
         }
     };
+
     let first_send = |text: &str| {
         let mut world =
             ScenarioWorld::new(scenario(text, CoreNode::CAPABILITIES, send_after_sync), 1);
@@ -242,6 +261,7 @@ fn a_sync_holds_back_later_output_and_a_crash_discards_it() {
             }
         }
     };
+
     assert_eq!(first_send(text), Some(Time(60_000)));
     assert_eq!(
         first_send(&format!("{text}at 30ms crash 1\nat 40ms restart 1")),
@@ -292,6 +312,7 @@ fn skipping_or_changing_a_command_is_a_violation() {
             ViolationDetail::AppliedUnlikeLog { .. }
         ));
     }
+
     let is_skipped = |output: &Output| matches!(output, Output::Apply { index: 5, .. });
     let world = run_altered(move |_, result| result.outputs.retain(|output| !is_skipped(output)));
     assert!(matches!(
@@ -307,14 +328,14 @@ fn a_commit_index_that_decreases_is_only_a_warning() {
             .outputs
             .iter()
             .any(|output| matches!(output, Output::Apply { .. }));
-        if let Some(status) = result
-            .status
-            .as_mut()
-            .filter(|status| status.role == NodeRole::Leader && !applies)
+        if let Some(status) = &mut result.status
+            && status.role == NodeRole::Leader
+            && !applies
         {
             status.commit_index = status.commit_index.saturating_sub(1);
         }
     });
+
     assert_passes(&world);
     assert!(
         world
@@ -341,6 +362,7 @@ fn acknowledge_late(index: u64) -> ScenarioWorld {
         success: true,
         match_index: Some(index),
     };
+
     let held = Mutex::new(None);
     let edit = move |setup: &Setup, result: &mut StepResult| {
         let mut held = held.lock().unwrap();
@@ -359,15 +381,14 @@ fn acknowledge_late(index: u64) -> ScenarioWorld {
             }
         }
     };
-    finish(ScenarioWorld::new(
-        scenario(text, CoreNode::CAPABILITIES, edit),
-        1,
-    ))
+
+    run(scenario(text, CoreNode::CAPABILITIES, edit))
 }
 
 #[test]
 fn a_late_acknowledgment_may_name_a_replaced_entry_but_not_one_that_never_arrived() {
     assert_eq!(acknowledge_late(2).violations(), []);
+
     let detail = first_violation(&acknowledge_late(3));
     assert!(matches!(detail, ViolationDetail::FalseAck { .. }));
 }
@@ -375,18 +396,19 @@ fn a_late_acknowledgment_may_name_a_replaced_entry_but_not_one_that_never_arrive
 #[test]
 fn invalid_reports_are_adapter_errors_and_no_violations() {
     type Case = (fn(&mut StepResult), &'static str);
-    fn send(to: u64) -> Output {
-        let (message, info) = (Opaque::new(()), MessageInfo::Other);
-        Output::Send { to, message, info }
-    }
+
     fn log(first: u64, kind: EntryKind) -> LogChange {
         let entries = vec![EntryInfo { term: 1, kind }];
         LogChange { first, entries }
     }
+
     let cases: [Case; 10] = [
-        (|result| result.outputs.push(send(0)), "named server 0"),
         (
-            |result| result.outputs.push(send(4)),
+            |result| result.outputs.push(empty_message(0)),
+            "named server 0",
+        ),
+        (
+            |result| result.outputs.push(empty_message(4)),
             "sent a message to itself",
         ),
         (
@@ -439,12 +461,14 @@ fn invalid_reports_are_adapter_errors_and_no_violations() {
             "counts itself as a voter",
         ),
     ];
+
     for (edit, expected) in cases {
         let world = run_altered(move |setup, result| {
             if setup.id == 4 {
                 edit(result);
             }
         });
+
         let error = world.node_error().expect(expected);
         assert!(
             error.to_string().starts_with("server 4: ") && error.message.contains(expected),
@@ -468,6 +492,7 @@ fn repeated_jumps_of_the_applied_index_are_an_adapter_error() {
         command: None,
     };
     let world = run_altered(move |_, result| result.outputs.extend((1..100).map(jumps)));
+
     let error = world.node_error().expect("an error");
     assert!(
         error.message.contains("an applied entry at index 3000"),
@@ -496,8 +521,10 @@ fn a_panic_is_a_violation_with_its_message_and_location() {
         implementation: Some(External::new(adapter)),
         ..Scenario::parse(EVERYTHING).unwrap()
     };
-    let world = finish(ScenarioWorld::new(Arc::new(scenario), 1));
+
+    let world = run(Arc::new(scenario));
     assert_eq!(world.violations()[0].property, Property::RunsOn);
+
     let error = world.node_error().unwrap();
     assert_eq!(error.kind, NodeErrorKind::Panic);
     assert!(
@@ -515,6 +542,7 @@ fn an_action_that_needs_an_undeclared_feature_is_skipped() {
         ..CoreNode::CAPABILITIES
     };
     let mut world = ScenarioWorld::new(scenario("servers 3", capabilities, |_, _| {}), 1);
+
     let event = world.act(Time(0), Action::TimeOut(Selector::All));
     let unsupported = SkipReason::NotPossible(FailedPrecondition::Unsupported);
     assert!(matches!(
@@ -539,7 +567,7 @@ const LOST_VOTE: &str = "
     until 1s";
 
 fn violated_properties(scenario: Arc<Scenario>) -> Vec<Property> {
-    let world = finish(ScenarioWorld::new(scenario, 1));
+    let world = run(scenario);
     assert_eq!(world.node_error(), None);
     world
         .violations()
@@ -552,12 +580,15 @@ fn violated_properties(scenario: Arc<Scenario>) -> Vec<Property> {
 fn only_the_leader_may_replace_a_recovered_vote() {
     let recover_vote = |candidate: u64| {
         let edit = move |setup: &Setup, result: &mut StepResult| {
-            if let Some(status) = result.status.as_mut().filter(|_| setup.incarnation > 0) {
+            if setup.incarnation > 0
+                && let Some(status) = &mut result.status
+            {
                 status.voted_for = Some(candidate);
             }
         };
         violated_properties(scenario(LOST_VOTE, CoreNode::CAPABILITIES, edit))
     };
+
     assert_eq!(recover_vote(2), []);
     assert_eq!(recover_vote(4), [Property::VoteDurable]);
 }
@@ -566,17 +597,24 @@ fn only_the_leader_may_replace_a_recovered_vote() {
 fn only_the_leader_may_get_a_second_vote() {
     let vote_again = |candidate: u64| {
         let edit = move |setup: &Setup, result: &mut StepResult| {
-            for output in result.outputs.iter_mut().filter(|_| setup.id == 3) {
+            if setup.id != 3 {
+                return;
+            }
+            for output in &mut result.outputs {
                 if let Output::Send { to, info, .. } = output
                     && let MessageInfo::AppendEntriesReply { term, .. } = *info
                 {
-                    let granted = true;
-                    (*to, *info) = (candidate, MessageInfo::RequestVoteReply { term, granted });
+                    *to = candidate;
+                    *info = MessageInfo::RequestVoteReply {
+                        term,
+                        granted: true,
+                    };
                 }
             }
         };
         violated_properties(scenario(LOST_VOTE, CoreNode::CAPABILITIES, edit))
     };
+
     assert_eq!(vote_again(2), []);
     assert!(vote_again(4).contains(&Property::OneVotePerTerm));
 }
@@ -596,21 +634,19 @@ fn only_a_joint_change_may_follow_an_uncommitted_change() {
             until 1s"
         );
         let scenario = crate::core_adapter::behind_adapter(Scenario::parse(&text).unwrap());
-        let world = finish(ScenarioWorld::new(Arc::new(scenario), 1));
-        let violated = world
+        run(Arc::new(scenario))
+    };
+
+    let joint = second_change("reconfigure 1 4 5");
+    assert_eq!(joint.violations(), []);
+    assert!(joint.evaluations(Property::ConfigurationRules) > 0);
+
+    let single = second_change("add voter 5");
+    assert!(
+        single
             .violations()
             .iter()
-            .map(|violation| violation.property);
-        (
-            violated.collect::<Vec<_>>(),
-            world.evaluations(Property::ConfigurationRules) > 0,
-        )
-    };
-    assert_eq!(second_change("reconfigure 1 4 5"), (Vec::new(), true));
-    assert!(
-        second_change("add voter 5")
-            .0
-            .contains(&Property::ConfigurationRules)
+            .any(|violation| violation.property == Property::ConfigurationRules)
     );
 }
 
@@ -639,6 +675,7 @@ fn a_reply_to_a_deposed_leader_acknowledges_nothing() {
             }
         }
     };
+
     assert_eq!(
         violated_properties(scenario(text, CoreNode::CAPABILITIES, edit)),
         []
@@ -652,10 +689,8 @@ fn reads_that_go_through_the_log_leave_concurrent_writes_intact() {
         ..CoreNode::CAPABILITIES
     };
     let text = "servers 3\nclient every 1ms..5ms outstanding 8 reads 50% index\nuntil 2s";
-    assert_passes(&finish(ScenarioWorld::new(
-        scenario(text, capabilities, |_, _| {}),
-        1,
-    )));
+
+    assert_passes(&run(scenario(text, capabilities, |_, _| {})));
 }
 
 #[test]
@@ -671,6 +706,7 @@ fn a_repeated_vote_request_is_compared_with_the_current_log() {
         at 300ms timeout 2
         at 400ms heal
         until 2s";
+
     let is_reported = |repeats_request: bool| {
         let edit = move |_: &Setup, result: &mut StepResult| {
             for output in &mut result.outputs {
@@ -700,5 +736,6 @@ fn a_repeated_vote_request_is_compared_with_the_current_log() {
         let violated = violated_properties(scenario(text, CoreNode::CAPABILITIES, edit));
         violated.contains(&Property::UpToDateVote)
     };
+
     assert!(is_reported(false) && !is_reported(true));
 }

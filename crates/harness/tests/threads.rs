@@ -9,6 +9,17 @@ use raftworks_harness::{
 /// The time between two turns, which is enough to deliver a message.
 const TURN_US: u64 = 100_000;
 
+// The values of `STALLS`.
+const THREADED: bool = true;
+const SEQUENTIAL: bool = false;
+
+/// Server 2's reply in the election of term 1.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Vote {
+    Granted,
+    Refused,
+}
+
 /// One step of one of two servers: its new state, and its message to the other.
 #[derive(Clone, Copy)]
 struct Turn {
@@ -64,6 +75,7 @@ impl<const STALLS: bool> RaftNode for Scripted<STALLS> {
         if input != Input::Timer {
             return;
         }
+
         io.wake_after(TURN_US);
         if let Some(turn) = self.script.next()
             && turn.server == self.state.server
@@ -73,7 +85,8 @@ impl<const STALLS: bool> RaftNode for Scripted<STALLS> {
             if turn.is_durable {
                 io.sync();
             }
-            io.send(3 - turn.server, turn.message);
+            let other = if turn.server == 1 { 2 } else { 1 };
+            io.send(other, turn.message);
         }
     }
 
@@ -100,15 +113,17 @@ impl<const STALLS: bool> RaftNode for Scripted<STALLS> {
 }
 
 /// Lets server 1 ask for a vote in term 1, continues with `turns`, and returns the violated property.
-fn violation<const STALLS: bool>(granted: bool, turns: &[Turn]) -> Option<Property> {
+fn violation<const STALLS: bool>(vote: Vote, turns: &[Turn]) -> Option<Property> {
     let request = MessageInfo::RequestVote {
         term: 1,
         last_log_index: 0,
         last_log_term: 0,
     };
+    let granted = vote == Vote::Granted;
     let reply = MessageInfo::RequestVoteReply { term: 1, granted };
     let election = [turn(1, Candidate, 1, request), turn(2, Follower, 1, reply)];
     let script = [&election, turns].concat();
+
     let adapter = Adapter::with_start(move |setup, disk, io| Scripted::<STALLS> {
         script: script.clone().into_iter(),
         ..Scripted::start(setup, disk, io)
@@ -117,6 +132,7 @@ fn violation<const STALLS: bool>(granted: bool, turns: &[Turn]) -> Option<Proper
     let report = Harness::with_implementation(adapter)
         .fail_fast(true)
         .run(&scenario);
+
     match report.failure()?.kind {
         FailureKind::Violation(property) => Some(property),
         _ => panic!("{report}"),
@@ -129,11 +145,15 @@ const HEARTBEAT: MessageInfo = MessageInfo::Heartbeat { term: 1 };
 fn unreported_leader_needs_threads_votes_and_a_later_term() {
     let violated = Some(Property::AppendsFromLeaders);
     let deposed = [turn(1, Follower, 2, HEARTBEAT)];
-    assert_eq!(violation::<true>(true, &deposed), None);
-    assert_eq!(violation::<false>(true, &deposed), violated);
-    assert_eq!(violation::<true>(false, &deposed), violated);
+    assert_eq!(violation::<THREADED>(Vote::Granted, &deposed), None);
+    assert_eq!(violation::<SEQUENTIAL>(Vote::Granted, &deposed), violated);
+    assert_eq!(violation::<THREADED>(Vote::Refused, &deposed), violated);
+
     let in_same_term = [turn(1, Follower, 1, HEARTBEAT)];
-    assert_eq!(violation::<true>(true, &in_same_term), violated);
+    assert_eq!(
+        violation::<THREADED>(Vote::Granted, &in_same_term),
+        violated
+    );
 }
 
 #[test]
@@ -148,17 +168,29 @@ fn unreported_entry_needs_threads_and_must_be_gone_in_a_later_term() {
         success: true,
         match_index: Some(1),
     };
+
     let gone = turn(2, Follower, 2, ack);
-    assert_eq!(violation::<true>(true, &[append, gone]), None);
-    assert_eq!(violation::<false>(true, &[append, gone]), violated);
+    assert_eq!(violation::<THREADED>(Vote::Granted, &[append, gone]), None);
+    assert_eq!(
+        violation::<SEQUENTIAL>(Vote::Granted, &[append, gone]),
+        violated
+    );
+
     let in_same_term = turn(2, Follower, 1, ack);
-    assert_eq!(violation::<true>(true, &[append, in_same_term]), violated);
+    assert_eq!(
+        violation::<THREADED>(Vote::Granted, &[append, in_same_term]),
+        violated
+    );
+
     let only_in_memory = Turn {
         log: &[1],
         is_durable: false,
         ..gone
     };
-    assert_eq!(violation::<true>(true, &[append, only_in_memory]), violated);
+    assert_eq!(
+        violation::<THREADED>(Vote::Granted, &[append, only_in_memory]),
+        violated
+    );
 }
 
 #[test]
@@ -186,7 +218,14 @@ fn thread_may_compare_a_candidate_with_a_log_that_has_changed_since_the_request(
             },
         ]
     };
-    assert_eq!(violation::<true>(true, &vote_with(&[])), None);
-    assert_eq!(violation::<false>(true, &vote_with(&[])), violated);
-    assert_eq!(violation::<true>(true, &vote_with(&[1])), violated);
+
+    assert_eq!(violation::<THREADED>(Vote::Granted, &vote_with(&[])), None);
+    assert_eq!(
+        violation::<SEQUENTIAL>(Vote::Granted, &vote_with(&[])),
+        violated
+    );
+    assert_eq!(
+        violation::<THREADED>(Vote::Granted, &vote_with(&[1])),
+        violated
+    );
 }

@@ -56,12 +56,14 @@ fn a_search_tolerates_a_tenth_of_inconclusive_runs_but_counts_them() {
     let run = |text| harness.run_with_seed(&scenario(text), 7).result;
     let passed = run("servers 3\nuntil 1s");
     let never_settled = run("servers 3\nuntil 1s\nat 2s settle");
+
     let mut report = harness.empty_report();
     for _ in 0..9 {
         report.add(&passed);
     }
     report.add(&never_settled);
     assert_contains(&report, "PASSED: no failures; 1 of 10 runs inconclusive");
+
     report.add(&never_settled);
     assert_contains(
         &report,
@@ -104,6 +106,7 @@ fn a_guarantee_must_be_checked_or_turned_off() {
             ..Capabilities::NONE
         })
         .seeds(0..10);
+
     let report = harness.fuzz();
     assert_contains(
         &report,
@@ -142,6 +145,7 @@ fn each_check_that_is_off_has_a_remedy() {
         persistence: true,
         ..with_rpcs
     };
+
     for (capabilities, remedy) in [
         (with_rpcs, "`reports_log`"),
         (elections, "`reports_messages`"),
@@ -186,6 +190,7 @@ fn reading_back_finds_a_lost_write_that_no_other_check_sees() {
         result: |_, result| result.outputs.push(Output::Restore(0)),
         ..Tampered::new::<Textbook<false>>()
     });
+
     let mut has_read_back = false;
     for trial in (0..30).map(|seed| harness.run_seed(seed)) {
         // A run gets its last reads only if nothing has failed before.
@@ -206,6 +211,7 @@ fn a_leader_that_wins_its_term_again_must_have_the_acknowledged_writes() {
         at 1s wipe 1 2
         at 2s restart 1 2
         at 2100ms timeout 1";
+
     let report = harness_for::<Textbook<false>>()
         .only(ShrinkTarget::from_name("Leader Completeness").unwrap())
         .run(&scenario(text));
@@ -226,6 +232,7 @@ fn undescribed_votes_do_not_count_as_checked() {
         },
         ..Tampered::new::<Textbook<false>>()
     };
+
     let report = harness(library).seeds(0..10).fuzz();
     assert_contains(&report, "no failures; 4 checks off");
     assert_contains(
@@ -251,6 +258,7 @@ fn a_declared_feature_that_is_never_used_leaves_its_guarantee_unchecked() {
         },
         ..Tampered::new::<Textbook<false>>()
     };
+
     let report = harness(library).ignore("liveness/read").seeds(0..50).fuzz();
     assert_eq!(report.verdict(), Verdict::Inconclusive, "{report}");
     for part in [

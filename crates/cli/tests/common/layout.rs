@@ -14,6 +14,7 @@ pub(crate) fn failure_lines<'a>(report: &'a str, name: &str) -> Vec<&'a str> {
             .position(|line| starts.iter().any(|start| line.starts_with(start)))
             .expect(report)
     };
+
     let headline = lines
         .iter()
         .position(|line| line.contains(" (seed "))
@@ -35,5 +36,6 @@ pub(crate) fn failure_lines<'a>(report: &'a str, name: &str) -> Vec<&'a str> {
     {
         assert!(line.chars().count() <= MAX_COLUMNS, "{line}");
     }
+
     [&lines[headline..heading], &scenario].concat()
 }

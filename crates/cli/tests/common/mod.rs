@@ -3,6 +3,7 @@
 pub(crate) mod layout;
 pub(crate) mod python;
 
+use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
@@ -16,7 +17,6 @@ pub(crate) fn raftworks(arguments: &[&str]) -> Output {
 
 /// Runs the `raftworks` binary with the given standard input.
 pub(crate) fn raftworks_with_stdin(arguments: &[&str], stdin: &str) -> Output {
-    use std::io::Write as _;
     let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
         .args(arguments)
         .stdin(Stdio::piped())
@@ -24,9 +24,11 @@ pub(crate) fn raftworks_with_stdin(arguments: &[&str], stdin: &str) -> Output {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the command runs");
+
     let mut input = child.stdin.take().expect("its input");
     input.write_all(stdin.as_bytes()).expect("it reads");
     drop(input);
+
     child.wait_with_output().expect("it ends")
 }
 
@@ -38,28 +40,26 @@ pub(crate) fn scenario(name: &str) -> String {
 /// Returns the sorted names of the top-level built-in scenarios.
 pub(crate) fn scenarios() -> Vec<String> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let files = std::fs::read_dir(folder).expect("the scenarios");
-    let mut names: Vec<String> = files
-        .map(|file| file.expect("a file").path())
-        .filter(|path| {
-            path.extension()
-                .is_some_and(|extension| extension == "raft")
-        })
-        .map(|path| {
-            path.file_stem()
-                .expect("a name")
-                .to_string_lossy()
-                .into_owned()
-        })
-        .collect();
+    let mut names = Vec::new();
+    for file in std::fs::read_dir(folder).expect("the scenarios") {
+        let path = file.expect("a file").path();
+        if path
+            .extension()
+            .is_some_and(|extension| extension == "raft")
+        {
+            let name = path.file_stem().expect("a name");
+            names.push(name.to_string_lossy().into_owned());
+        }
+    }
+
     names.sort();
     names
 }
 
 /// Returns a path in the current test's own temporary directory, so tests can run in parallel.
 pub(crate) fn temp_path(name: &str) -> String {
-    let test = std::thread::current();
-    let test = test.name().unwrap_or_default().replace("::", "-");
+    let thread = std::thread::current();
+    let test = thread.name().unwrap_or_default().replace("::", "-");
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
     std::fs::create_dir_all(&folder).expect("a folder");
     folder.join(name).to_string_lossy().into_owned()
@@ -82,6 +82,18 @@ pub(crate) fn stderr(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("text")
 }
 
+#[track_caller]
+pub(crate) fn assert_stdout_contains(output: &Output, part: &str) {
+    let text = stdout(output);
+    assert!(text.contains(part), "{part:?} is not in\n{text}");
+}
+
+#[track_caller]
+pub(crate) fn assert_stderr_contains(output: &Output, part: &str) {
+    let text = stderr(output);
+    assert!(text.contains(part), "{part:?} is not in\n{text}");
+}
+
 /// Runs the `raftworks` binary and parses its standard output as JSON.
 pub(crate) fn json(arguments: &[&str]) -> serde_json::Value {
     let output = raftworks(arguments);
@@ -99,13 +111,16 @@ pub(crate) fn json_lines(path: &str) -> Vec<serde_json::Value> {
 
 /// Splits a command into words. Text in double quotes is one word.
 pub(crate) fn words(command: &str) -> Vec<&str> {
-    let parts = command.split('"').enumerate();
-    let words = parts.flat_map(|(index, part)| {
+    let mut words = Vec::new();
+    for (index, part) in command.split('"').enumerate() {
         let is_quoted = index % 2 == 1;
-        let quoted = is_quoted.then_some(part).into_iter();
-        quoted.chain(part.split_whitespace().filter(move |_| !is_quoted))
-    });
-    words.collect()
+        if is_quoted {
+            words.push(part);
+        } else {
+            words.extend(part.split_whitespace());
+        }
+    }
+    words
 }
 
 /// Returns the help of a command such as `plan quorum`, or the top-level help for an empty name.
@@ -124,6 +139,7 @@ pub(crate) fn commands() -> Vec<String> {
         );
         commands.push(parent);
     }
+
     assert!(commands.len() > 15, "{commands:?}");
     commands
 }

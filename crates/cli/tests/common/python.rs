@@ -17,11 +17,12 @@ pub(crate) fn install(program: &str) {
 
 /// Returns the example Raft, with the first text of each pair replaced by the second.
 pub(crate) fn example(mutations: &[(&str, &str)]) -> String {
-    let mutate = |text: String, (old, new): &(&str, &str)| {
-        assert_eq!(text.matches(old).count(), 1, "{old}");
-        text.replace(old, new)
-    };
-    mutations.iter().fold(EXAMPLE.to_owned(), mutate)
+    let mut program = EXAMPLE.to_owned();
+    for (old, new) in mutations {
+        assert_eq!(program.matches(old).count(), 1, "{old}");
+        program = program.replace(old, new);
+    }
+    program
 }
 
 /// Returns a command that runs `raftworks ARGUMENTS -- PROGRAM` in the current test's directory.
@@ -35,8 +36,9 @@ pub(crate) fn command(arguments: &str, program: &[&str]) -> Command {
 /// Runs `raftworks ARGUMENTS -- python3 raft.py` in the current test's directory.
 pub(crate) fn with_python(arguments: &str) -> Output {
     // `-S` skips site-packages, which starts faster and shows that none is needed.
-    let output = command(arguments, &["python3", "-S", "raft.py"]).output();
-    output.expect("the command runs")
+    command(arguments, &["python3", "-S", "raft.py"])
+        .output()
+        .expect("the command runs")
 }
 
 /// Checks the exit code, and returns standard output followed by standard error.

@@ -11,9 +11,11 @@ pub(crate) fn generate(
     style: &str,
     flaw: &str,
 ) -> PathBuf {
+    // From 2025 on, the lab's API and its persister have packages of their own.
     let is_split = year >= 2025;
     let module = if year >= 2023 { "6.5840" } else { "6.824" };
     let package = if is_split { "raft1" } else { "raft" };
+
     let write = |name: &str, text: &str| {
         let path = root.join(name);
         fs::create_dir_all(path.parent().expect("a parent")).expect("a folder");
@@ -21,21 +23,16 @@ pub(crate) fn generate(
     };
     let in_package = |name: &str, text: &str| write(&format!("{package}/{name}"), text);
     let read = |name: &str| fs::read_to_string(testdata.join(name)).expect("a file");
-    _ = fs::remove_dir_all(root);
 
+    _ = fs::remove_dir_all(root);
     let version = if is_split { "1.22" } else { "1.15" };
     write("go.mod", &format!("module MODULE\n\ngo {version}\n"));
     write("labrpc/labrpc.go", LABRPC);
+
     in_package("replica.go", &read("replica/replica.go"));
     in_package("replica_test.go", &read("replica/replica_test.go"));
     in_package("style.go", &read(&format!("styles/{style}.go")));
-    let hidden_from = match flaw {
-        "hides-no-ops" => 0,
-        "hides-no-ops-later" => 20,
-        _ => i32::MAX,
-    };
-    let constants = format!("const flaw, hiddenFrom = {flaw:?}, {hidden_from}");
-    in_package("flaw.go", &format!("package raft\n\n{constants}\n"));
+    in_package("flaw.go", &flaw_file(flaw));
 
     let save = if year >= 2023 {
         "Save"
@@ -43,7 +40,6 @@ pub(crate) fn generate(
         "SaveStateAndSnapshot"
     };
     let persister = PERSISTER.replace("SAVE", save);
-    let mut shim = SHIM.replace("SAVE", save);
     if is_split {
         write(
             "raftapi/api.go",
@@ -53,18 +49,13 @@ pub(crate) fn generate(
             "tester1/persister.go",
             &format!("package tester\n{persister}{ANNOTATE}"),
         );
-        shim = shim
-            .replace("IMPORTS", "\"MODULE/raftapi\"; tester \"MODULE/tester1\"")
-            .replace("ApplyMsg", "raftapi.ApplyMsg")
-            .replace("*Persister", "*tester.Persister")
-            .replace("RESULT {", "raftapi.Raft { tester.Annotate(\"started\");");
     } else {
         in_package(
             "persister.go",
             &format!("package raft\n{persister}{APPLY_MSG}"),
         );
-        shim = shim.replace("IMPORTS", "").replace("RESULT", "*Raft");
     }
+
     // Raftworks recognizes the rules of these years by the text of their testers.
     match year {
         2021 => in_package(
@@ -75,8 +66,32 @@ pub(crate) fn generate(
         2026.. => in_package("daemon_test.go", DAEMON_TEST),
         _ => {}
     }
-    in_package("raft.go", &shim);
+
+    in_package("raft.go", &shim_file(save, is_split));
     root.join(package)
+}
+
+/// Returns the constants that select a flaw in `replica.go`.
+fn flaw_file(flaw: &str) -> String {
+    let hidden_from = match flaw {
+        "hides-no-ops" => 0,
+        "hides-no-ops-later" => 20,
+        _ => i32::MAX,
+    };
+    format!("package raft\n\nconst flaw, hiddenFrom = {flaw:?}, {hidden_from}\n")
+}
+
+/// Returns the lab's API around the replica. `save` names the persister's method.
+fn shim_file(save: &str, is_split: bool) -> String {
+    let shim = SHIM.replace("SAVE", save);
+    if !is_split {
+        return shim.replace("IMPORTS", "").replace("RESULT", "*Raft");
+    }
+
+    shim.replace("IMPORTS", "\"MODULE/raftapi\"; tester \"MODULE/tester1\"")
+        .replace("ApplyMsg", "raftapi.ApplyMsg")
+        .replace("*Persister", "*tester.Persister")
+        .replace("RESULT {", "raftapi.Raft { tester.Annotate(\"started\");")
 }
 
 const LABRPC: &str = "package labrpc

@@ -17,6 +17,17 @@ const TESTDATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../go/testdata");
 const KNOWN_READS: &str = "--ignore read-and-lease-rules";
 const STYLES: [&str; 3] = ["mutex", "channels", "polling"];
 
+/// Exact replacements in Go code, each with the old and the new text. They apply in order.
+type Edits = [(&'static str, &'static str)];
+
+/// Renames every field called `Term`, but not fields such as `PrevLogTerm`.
+const TERM_AS_EPOCH: &Edits = &[
+    ("\tTerm", "\tEpoch"),
+    ("struct{ Term", "struct{ Epoch"),
+    ("{Term:", "{Epoch:"),
+    (".Term", ".Epoch"),
+];
+
 /// A generated solution of the lab, in a folder of its own.
 struct Lab {
     package: PathBuf,
@@ -33,14 +44,50 @@ impl Lab {
         Lab::new(2024, "mutex", flaw)
     }
 
+    /// Replaces every occurrence of `old` in the Raft and in the lab's API around it.
+    #[track_caller]
+    fn with(self, old: &str, new: &str) -> Lab {
+        self.replace_in(&["replica.go", "raft.go"], old, new);
+        self
+    }
+
+    #[track_caller]
+    fn with_edits(mut self, edits: &Edits) -> Lab {
+        for (old, new) in edits {
+            self = self.with(old, new);
+        }
+        self
+    }
+
+    /// Replaces every occurrence of `old` in the named files. Panics if there is none, because a
+    /// test for false alarms would also pass on the unchanged code.
+    #[track_caller]
+    fn replace_in(&self, names: &[&str], old: &str, new: &str) {
+        let mut is_found = false;
+        for name in names {
+            let text = std::fs::read_to_string(self.package.join(name)).expect("a file");
+            is_found |= text.contains(old);
+            self.write(name, &text.replace(old, new));
+        }
+        assert!(is_found, "no “{old}” in {names:?}");
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        std::fs::write(self.package.join(name), text).expect("a file");
+    }
+
     /// Runs a line of shell code in the package's directory.
     fn shell(&self, code: &str) -> Output {
         let binary = Path::new(env!("CARGO_BIN_EXE_raftworks"));
         let folder = binary.parent().expect("a folder").display();
         let path = format!("{folder}:{}", std::env::var("PATH").expect("a path"));
-        let mut shell = Command::new("sh");
-        shell.args(["-c", code]).current_dir(&self.package);
-        shell.env("PATH", path).output().expect("a shell")
+
+        Command::new("sh")
+            .args(["-c", code])
+            .current_dir(&self.package)
+            .env("PATH", path)
+            .output()
+            .expect("a shell")
     }
 
     /// Runs shell code, asserts its exit status, and returns all that it printed.
@@ -80,8 +127,7 @@ fn assert_says(text: &str, phrases: &[&str]) {
 
 /// Returns the rest of the line that begins with `label`.
 fn after<'a>(text: &'a str, label: &str) -> &'a str {
-    let mut lines = text.lines();
-    lines
+    text.lines()
         .find_map(|line| line.strip_prefix(label))
         .expect(label)
         .trim()
@@ -116,7 +162,7 @@ mod quick {
         ] {
             let lab = Lab::with_flaw(flaw);
             let too_short = "servers 3\nuntil 100ms\nat 1s settle";
-            std::fs::write(lab.package.join("short.raft"), too_short).expect("a file");
+            lab.write("short.raft", too_short);
 
             let fuzz = format!(
                 "raftworks go fuzz . {options} --shrink-time-limit 1ms --json-lines a.jsonl"
@@ -171,6 +217,7 @@ mod quick {
     fn race_is_found_named_and_reproduced_until_it_is_fixed() {
         let lab = Lab::new(2025, "mutex", "race-sends-in-later-term");
         let before = lab.files();
+
         let report = lab.expect(
             1,
             "raftworks go fuzz . --shrink-time-limit 600s 2>/dev/null",
@@ -183,6 +230,7 @@ mod quick {
             "called from replica.go:",
         ];
         assert_says(&report, &phrases);
+
         let recording = std::fs::read_to_string(lab.package.join(after(&report, "Recording:")));
         let pauses = pauses_in(&recording.expect("a recording"));
         assert_says(&pauses, &["paused for", "called from replica.go:"]);
@@ -196,7 +244,8 @@ mod quick {
         let name = "Appends Come from Leaders";
         assert_eq!(failure_lines(&repeated, name), failure_lines(&report, name));
         assert_says(&repeated, &["Input of S", "called from replica.go:"]);
-        lab.expect(0, "sed -i.old s/race-sends-in-later-term/none/ flaw.go");
+
+        lab.replace_in(&["flaw.go"], "race-sends-in-later-term", "none");
         lab.expect(0, reproduce);
     }
 }
@@ -224,6 +273,7 @@ mod full {
     fn each_supported_release_of_go_runs_a_lab() {
         let lab = Lab::with_flaw("none");
         lab.expect(0, &format!("cp '{TESTDATA}/maps_test.go' ."));
+
         for release in raftworks_go::RELEASES {
             lab.expect(
                 0,
@@ -259,6 +309,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             let report = Lab::with_flaw(flaw).expect(0, "raftworks go fuzz . --seeds 0..20");
             assert_eq!(after(&report, "Testing parts:"), parts);
         }
+
         let lab = Lab::with_flaw("ends-with-b");
         lab.expect(1, "raftworks go fuzz . --part c --shrink-time-limit 1s");
     }
@@ -277,12 +328,11 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[test]
     #[ignore = "needs Go"]
     fn repeated_vote_request_keeps_the_checks_of_rpcs() {
-        let lab = Lab::with_flaw("none");
-        let call = r#"r.host.Invoke(peer, "OnBallot", \&ballot, \&BallotResult{})"#;
-        let repeat = format!(
-            "s/var result BallotResult/&; defer func() {{ time.Sleep(time.Second); {call} }}()/"
-        );
-        lab.expect(0, &format!("sed -i.old '{repeat}' replica.go"));
+        let declaration = "var result BallotResult";
+        let call = r#"r.host.Invoke(peer, "OnBallot", &ballot, &BallotResult{})"#;
+        let repeat = format!("{declaration}; defer func() {{ time.Sleep(time.Second); {call} }}()");
+        let lab = Lab::with_flaw("none").with(declaration, &repeat);
+
         let report = lab.expect(0, "raftworks go fuzz . --seeds 0..2");
         assert!(!report.contains("the RPC"), "{report}");
     }
@@ -299,7 +349,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         );
 
         let newest = raftworks_go::RELEASES[0].trim_start_matches("go");
-        lab.expect(0, &format!("sed -i.old 's/^go .*/go {newest}/' ../go.mod"));
+        lab.replace_in(&["../go.mod"], "go 1.15", &format!("go {newest}"));
         lab.expect(
             0,
             r#"cd / && GOTOOLCHAIN=auto raftworks go build "$OLDPWD""#,
@@ -311,6 +361,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     fn test_main_runs_in_virtual_time_and_decides_the_result() {
         let lab = Lab::with_flaw("none");
         lab.expect(0, &format!("cp '{TESTDATA}/main_test.go' ."));
+
         let test = "raftworks go test . --seed 1 --run";
         lab.expect(0, &format!("{test} Setup"));
         lab.expect(1, &format!("{test} Teardown"));
@@ -332,7 +383,8 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             at 800ms timeout 2
             at 800ms stall 1 26ms points 0 to 999
             until 1s";
-        std::fs::write(lab.package.join("race.raft"), scenario).expect("a file");
+        lab.write("race.raft", scenario);
+
         let report = lab.expect(1, "raftworks go fuzz . --scenario race.raft --seeds 5..6");
         assert_says(&report, &["Input of S2", "Paused threads", " s on S1 for "]);
     }
@@ -355,14 +407,14 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[test]
     #[ignore = "needs Go"]
     fn harmless_habits_cause_no_false_alarm() {
-        let lab = Lab::with_flaw("none");
+        let timers = "go r.runTimers()";
+        let lab = Lab::with_flaw("none").with(timers, &format!("{timers}; r.practiceHabits()"));
         lab.expect(0, &format!("cp '{TESTDATA}/habits.go' ."));
-        let habits = "s/go r.runTimers()/&; r.practiceHabits()/";
-        lab.expect(0, &format!("sed -i.old '{habits}' replica.go"));
         lab.expect(0, "raftworks go test . --run Agreement --seeds 0..2");
 
-        let no_op = "s/r.role, r.nextIndex, r.matchIndex =/r.log = append(r.log, Entry{r.currentTerm, 1}); r.store(); &/";
-        lab.expect(0, &format!("sed -i.old '{no_op}' replica.go"));
+        let become_leader = "r.role, r.nextIndex, r.matchIndex =";
+        let append_no_op = "r.log = append(r.log, Entry{r.currentTerm, 1}); r.store()";
+        let lab = lab.with(become_leader, &format!("{append_no_op}; {become_leader}"));
         let report = lab.expect(0, "raftworks go fuzz . --seeds 0..4");
         assert_says(&report, &["D (snapshots)", "log=Replica.log"]);
     }
@@ -370,11 +422,10 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[test]
     #[ignore = "needs Go"]
     fn channel_shared_by_servers_is_explained() {
-        let lab = Lab::with_flaw("none");
+        let share = "if shared == nil { shared = make(chan bool, 99) }; shared <- true";
+        let lab = Lab::with_flaw("none").with("r.load()", &format!("r.load(); {share}"));
         lab.expect(0, "echo 'var shared chan bool' >> flaw.go");
-        let sharing =
-            "s/r.load()/&; if shared == nil { shared = make(chan bool, 99) }; shared <- true/";
-        lab.expect(0, &format!("sed -i.old '{sharing}' replica.go"));
+
         let report = lab.expect(2, "raftworks go fuzz .");
         assert_says(&report, &["replica.go:", "create it in `init`"]);
     }
@@ -382,8 +433,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[test]
     #[ignore = "needs Go"]
     fn lab_that_never_campaigns_has_no_measured_timeouts() {
-        let lab = Lab::with_flaw("none");
-        lab.expect(0, "sed -i.old '/go r.runTimers()/d' replica.go");
+        let lab = Lab::with_flaw("none").with("\tgo r.runTimers()\n", "");
         let report = lab.expect(1, "raftworks go fuzz . --shrink-time-limit 1s");
         assert_says(&report, &["did not campaign within 10 s", "no leader"]);
         assert!(!report.contains("Measured"), "{report}");
@@ -401,10 +451,11 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[test]
     #[ignore = "needs Go"]
     fn term_and_log_are_found_under_other_names() {
-        let lab = Lab::with_flaw("none");
-        let names =
-            r"s/currentTerm/epoch/g; s/\([^a-zA-Z]\)Term\([^a-zA-Z]\)/\1Epoch\2/g; s/base/origin/g";
-        lab.expect(0, &format!("sed -i.old '{names}' replica.go"));
+        let lab = Lab::with_flaw("none")
+            .with_edits(TERM_AS_EPOCH)
+            .with("currentTerm", "epoch")
+            .with("base", "origin");
+
         let report = lab.expect(0, "raftworks go fuzz . --seeds 0..5");
         assert_says(&report, &["log=Replica.log", "snapshot=Replica.origin"]);
     }
@@ -413,6 +464,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[ignore = "needs Go"]
     fn candidates_are_told_from_followers() {
         let lab = Lab::with_flaw("none");
+
         // The write commits only if the leader's follower was not mistaken for a candidate.
         let scenario = "
             servers 3
@@ -422,8 +474,9 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             at 2100ms write x=1
             expect at-least 2 elections by 2 from 0s to 2s
             expect commit 1 by 4s";
-        std::fs::write(lab.package.join("alone.raft"), scenario).expect("a file");
+        lab.write("alone.raft", scenario);
         lab.expect(0, "raftworks run alone.raft -- $(raftworks go build .)");
+
         let report = lab.expect(0, "raftworks go fuzz . --seeds 0..2 --public-api");
         assert_says(&report, &["Candidates are shown as followers"]);
     }
@@ -431,19 +484,21 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[test]
     #[ignore = "needs Go"]
     fn fields_can_be_named() {
-        let lab = Lab::with_flaw("none");
-        lab.expect(0, "sed -i.old s/votedFor/choice/g replica.go");
+        let lab = Lab::with_flaw("none").with("votedFor", "choice");
         let fuzz = "raftworks go fuzz . --seeds 0..2";
+
         let named = lab.expect(0, &format!("{fuzz} --field vote=Replica.choice"));
         assert_says(&named, &["vote=Replica.choice, "]);
         let wrong = lab.expect(0, &format!("{fuzz} --field vote=Replica.self"));
         assert_says(&wrong, &["--field vote=NAME"]);
-        lab.expect(0, "sed -i.old s/commitIndex/decided/g replica.go");
+
+        let lab = lab.with("commitIndex", "decided");
         let loss =
             "commit index, so Log Matching and the other rules about entries are not checked";
         assert_says(&lab.expect(0, fuzz), &[loss, "--field commit=NAME"]);
         let named = lab.expect(0, &format!("{fuzz} --field commit=Replica.decided"));
         assert_says(&named, &["log=Replica.log, commit=Replica.decided"]);
+
         let missing = lab.expect(2, &format!("{fuzz} --field log=journal"));
         assert_says(&missing, &["no field journal"]);
         lab.expect(2, "raftworks go build . --field log=journal");
@@ -461,8 +516,10 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         ] {
             let lab = Lab::with_flaw(flaw);
             let phrases = [message, "(*Replica).Submit at replica.go:"];
+
             let report = lab.expect(status, "raftworks go fuzz . --shrink-time-limit 1s");
             assert_says(&report, &phrases);
+
             let report = lab.expect(status, "raftworks go test . --run Agreement");
             assert_says(&report, &phrases);
         }
@@ -493,6 +550,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
         let lab = Lab::with_flaw("race-delivers-out-of-order");
         let search = lab.expect(1, "raftworks go test .");
         assert_says(&search, &["leads term", "out of order"]);
+
         let reproduce = after(&search, "Reproduce:");
         let first = lab.expect(1, reproduce);
         assert_eq!(first, lab.expect(1, reproduce));
@@ -516,6 +574,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             &lab.expect(2, "raftworks go test missing"),
             &["cannot read"],
         );
+
         lab.expect(0, "echo 'var x int = \"\"' >> flaw.go");
         assert_says(&lab.expect(2, "raftworks go build ."), &["flaw.go:4:"]);
     }
@@ -527,6 +586,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
             GOMAXPROCS=$n raftworks fuzz --seeds 0..3 --threads $((n % 3 + 1)) --json -- ./program > $n.json &
         done; wait; cat *.json | grep digest | sort | uniq -c";
         let counts = stdout(&Lab::new(2024, "channels", "none").shell(code));
+
         assert!(!counts.is_empty());
         for line in counts.lines() {
             assert!(line.trim().starts_with("20 "), "{counts}");
@@ -537,6 +597,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
     #[ignore = "needs Go"]
     fn openings_find_the_common_bugs_of_snapshots() {
         let fuzz = "raftworks go fuzz . --shrink-time-limit 1s --seeds";
+
         let lab = Lab::with_flaw("keeps-conflicting-suffix");
         let report = lab.expect(1, &format!("{fuzz} 2..3"));
         assert_says(
@@ -546,7 +607,7 @@ chmod +x bin/go && GOTOOLCHAIN= PATH="$PWD/bin:$PATH" raftworks go fuzz . --seed
 
         let lab = Lab::with_flaw("none");
         lab.expect(0, &format!("{fuzz} 2..4"));
-        lab.expect(0, "sed -i.old 's/r.host.DeliverSnapshot/go &/' replica.go");
+        let lab = lab.with("r.host.DeliverSnapshot", "go r.host.DeliverSnapshot");
         assert_says(&lab.expect(1, &format!("{fuzz} 3..4")), &["applyCh got"]);
     }
 }
@@ -607,6 +668,7 @@ mod campaign {
         let code = format!(
             "raftworks go fuzz . --fail-fast {KNOWN_READS} --seeds 0..400 --output-dir '{directory}'"
         );
+
         let symptoms = [
             "term-monotonicity/",
             "log-matching/",
@@ -646,6 +708,7 @@ fn benchmark() {
     for style in STYLES {
         let lab = Lab::new(2025, style, "none");
         lab.expect(0, "raftworks go build . -o program");
+
         let start = std::time::Instant::now();
         let fuzz = lab.expect(
             0,
@@ -683,6 +746,7 @@ mod hashicorp {
         let path = temp_path("sole-voter.raft");
         let scenario = "servers 2\nmembers 1\nuntil 3s\nat 1s add voter 2\n";
         std::fs::write(&path, scenario).expect("a file");
+
         let code = format!("raftworks run '{path}' --fail-fast -- \"$(raftworks go build .)\"");
         let report = adapter().expect(0, &code);
         // A pass names only the properties that were not checked.
@@ -696,9 +760,11 @@ mod hashicorp {
         let fuzz = format!(
             "raftworks go fuzz . --fail-fast --shrink-time-limit 600s --output-dir '{directory}'"
         );
+
         let race = adapter().expect(1, &format!("{fuzz} --seeds 60..61"));
         let overlap = "began a disk write while the one for an earlier input (ElectionTimeout)";
         assert_says(&race, &["Term Monotonicity", "Heartbeat", overlap]);
+
         let no_race = adapter().expect(1, &format!("{fuzz} --seeds 31..32"));
         assert!(!no_race.contains("began a disk write"), "{no_race}");
     }

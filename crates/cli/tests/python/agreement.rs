@@ -146,6 +146,7 @@ fn excused_elections_are_inconclusive() {
 #[ignore = "needs Python"]
 fn the_command_that_reproduces_a_failure_quotes_its_path() {
     install_variant(STOPS_SERVING);
+
     let arguments = "fuzz --seeds 0..1 --shrink-time-limit 1ms --output-dir a&b";
     let output = command(arguments, &["python3", "raft.py"]).output();
     assert_contains(

@@ -72,11 +72,13 @@ fn a_search_that_never_checks_liveness_is_inconclusive_even_when_merged() {
         "    capabilities = {'elections_only': True}\n\n    def on_compact(",
     );
     install(&example(&[hidden]));
+
     let fuzz = with_python("fuzz --seeds 0..4 --chunk 2 --json-lines hidden.jsonl");
     for output in [fuzz, raftworks(&["merge", &temp_path("hidden.jsonl")])] {
         let verdict = "INCONCLUSIVE: 4 seeds, no failures; never checked Liveness";
         assert_contains(&exits_with(1, &output), &[verdict]);
     }
+
     let search = "fuzz --seeds 0..4 --ignore liveness --json-lines off.jsonl --resume";
     let text = exits_with(0, &with_python(search));
     assert!(text.ends_with(" checks off\n"), "{text}");
@@ -95,6 +97,7 @@ fn a_run_that_ends_too_early_is_inconclusive() {
     install(&example(&[]));
     file("short.raft", b"servers 3\nuntil 100ms\nat 1s settle\n");
     assert_eq!(python_json(1, "run short.raft")["verdict"], "inconclusive");
+
     let text = exits_with(1, &with_python("fuzz short.raft --seeds 0..2"));
     assert!(
         text.ends_with("INCONCLUSIVE: 2 seeds, no failures; 2 inconclusive\n"),
@@ -117,9 +120,11 @@ fn a_bug_is_found_shrunk_and_recorded() {
     let result = python_json(1, &format!("fuzz --fail-fast {SHRINK_FULLY}"));
     assert_eq!(result["failing"], 1, "the search ends at the first failure");
     assert_eq!(result["missing"], serde_json::json!([]));
+
     let failure = &result["implementation"]["failures"][0];
     assert_eq!(failure["property"], "One Vote per Term", "{result:#}");
     assert_eq!(failure["nondeterminism"], Value::Null);
+
     // The text of a failure omits these lists.
     for (list, property) in [
         ("violated", "One Vote per Term"),
@@ -128,6 +133,7 @@ fn a_bug_is_found_shrunk_and_recorded() {
     ] {
         assert_contains(&result["implementation"][list].to_string(), &[property]);
     }
+
     assert!(
         failure["steps"].as_u64().expect("a number") <= 4,
         "{}",
@@ -140,6 +146,7 @@ fn a_bug_is_found_shrunk_and_recorded() {
         &exits_with(1, &with_python(&run)),
         &["One Vote per Term", "Recording: "],
     );
+
     file("raft.py", example(&[]).as_bytes());
     exits_with(0, &with_python(&run));
 }
@@ -154,11 +161,13 @@ fn harm_after_a_broken_rule_leads_the_report() {
         "both.raft",
         format!("seed 5\nservers 3\nuntil 1s\n{steps}").as_bytes(),
     );
+
     let run = exits_with(1, &with_python("run both.raft"));
     assert_contains(
         &run,
         &["earlier in this run: One Vote per Term", "FAILED: Panic\n"],
     );
+
     let search = exits_with(1, &with_python("fuzz both.raft"));
     assert_contains(
         &search,
@@ -174,6 +183,7 @@ fn harm_after_a_broken_rule_leads_the_report() {
 
     let fast = exits_with(1, &with_python("run both.raft --fail-fast"));
     assert_contains(&fast, &["FAILED: One Vote per Term\n"]);
+
     let known = exits_with(1, &with_python("run both.raft --ignore ValueError"));
     assert_contains(&known, &["no harm was shown beyond the known failures"]);
 }
@@ -183,6 +193,7 @@ fn harm_after_a_broken_rule_leads_the_report() {
 fn shrink_minimizes_a_scenario_for_the_program() {
     install(&example(&[DOUBLE_VOTE]));
     file("split.raft", SPLIT_VOTE);
+
     let output = with_python(&format!(
         "shrink split.raft --fail-fast --output-dir out {SHRINK_FULLY}"
     ));
@@ -190,6 +201,7 @@ fn shrink_minimizes_a_scenario_for_the_program() {
         &exits_with(0, &output),
         &["shrunk from 4 to ", "Recording: out"],
     );
+
     let shrunk = stdout(&output);
     assert!(
         !shrunk.contains("write") && !shrunk.contains("crash"),
@@ -197,6 +209,7 @@ fn shrink_minimizes_a_scenario_for_the_program() {
     );
     file("shrunk.raft", shrunk.as_bytes());
     exits_with(1, &with_python("run shrunk.raft"));
+
     let other = with_python("shrink split.raft --property log-matching");
     assert_contains(&exits_with(1, &other), &["nothing to shrink"]);
 }
@@ -209,6 +222,7 @@ fn an_unmet_expectation_is_shrunk() {
         "unmet.raft",
         b"servers 3\nuntil 1s\nat 0s crash 1 2\nat 100ms cut 1 -> 3\nexpect leader by 500ms\n",
     );
+
     let text = exits_with(0, &with_python("shrink unmet.raft"));
     assert_contains(&text, &["crash", "expect leader by 500ms"]);
     assert!(!text.contains("cut 1"), "{text}");
@@ -219,6 +233,7 @@ fn an_unmet_expectation_is_shrunk() {
 fn an_exception_is_a_finding_that_can_be_ignored() {
     install(&example(&[NO_SNAPSHOTS]));
     file("snapshot.raft", SNAPSHOT);
+
     let text = exits_with(1, &with_python("run snapshot.raft"));
     assert_contains(
         &text,
@@ -243,6 +258,7 @@ fn an_exception_is_a_finding_that_can_be_ignored() {
         &["INCONCLUSIVE: every run ended at a known failure"],
     );
     exits_with(1, &with_python("run snapshot.raft --ignore KeyError"));
+
     let result = python_json(1, "fuzz snapshot.raft --seeds 0..3 --ignore ValueError");
     assert_eq!(result["summary"], "every run ended at a known failure");
     assert_eq!(result["implementation"]["ignored"][0]["runs"], 3);
@@ -258,6 +274,7 @@ fn state_that_servers_share_is_reported_as_nondeterminism() {
     );
     install(&example(&[(start, &shared)]));
     file("snapshot.raft", SNAPSHOT);
+
     for command in ["run", "shrink", "fuzz"] {
         let text = exits_with(1, &with_python(&format!("{command} snapshot.raft")));
         assert_contains(&text, &["Two runs with the same seed differ", "shared"]);
@@ -272,17 +289,20 @@ fn a_passing_run_can_be_explained_and_recorded() {
         "snapshot.raft",
         &[SNAPSHOT, b"expect leader 1 by 100ms\n"].concat(),
     );
+
     let run = "run snapshot.raft --seed 5 --explain --events events.jsonl";
     assert_eq!(
         python_json(0, run)["implementation"]["recording"],
         Value::Null
     );
+
     let result = python_json(0, &format!("{run} --record"));
     assert_eq!(result["expectations"][0]["holds"], true);
     assert_eq!(
         result["events"],
         json_lines(&temp_path("events.jsonl")).len()
     );
+
     let recording = Recording::parse(&read(&result["implementation"]["recording"]));
     let (world, _) = recording.expect("a recording").play().expect("it plays");
     assert_eq!(result["digest"], world.digest().to_string());
@@ -297,6 +317,7 @@ fn downtime_of_a_program_is_measured_with_and_without_clients() {
             "servers 3\nuntil 3s\n{load}at 1ms timeout 1\nat 1s cut 2 3 -> 1\nat 2s heal\n"
         );
         file("deaf.raft", text.as_bytes());
+
         let report = &python_json(0, "run deaf.raft --explain")["explanation"];
         let [_startup, outage] = &report["outages"].as_array().unwrap()[..] else {
             panic!("{report}");
@@ -342,20 +363,23 @@ fn ranges_resume_and_merge_only_for_the_same_implementation() {
     install(&example(&[]));
     file("short.raft", SNAPSHOT);
     let fuzz = |code, arguments: &str| python_json(code, &format!("fuzz short.raft {arguments}"));
+
     let whole = fuzz(0, "--seeds 0..9 --threads 1");
     fuzz(0, "--seeds 0..2 --json-lines a.jsonl");
     fuzz(0, "--seeds 0..5 --json-lines a.jsonl --resume --threads 3");
     fuzz(0, "--seeds 5..9 --json-lines b.jsonl");
-    let [a, b, c] = ["a", "b", "c"].map(|name| temp_path(&format!("{name}.jsonl")));
-    assert_eq!(json_lines(&a)[1]["from"], 2);
-    let merged = json(&["merge", &a, &b, "--json"]);
+
+    let [first, second, foreign] = ["a", "b", "c"].map(|name| temp_path(&format!("{name}.jsonl")));
+    assert_eq!(json_lines(&first)[1]["from"], 2);
+    let merged = json(&["merge", &first, &second, "--json"]);
     for field in ["source", "seeds", "events", "digest"] {
         assert_eq!(merged[field], whole[field]);
     }
 
+    // Results from the built-in Raft, with other options, or from other code are not comparable.
     let assert_apart = || {
         assert_contains(
-            &exits_with(2, &raftworks(&["merge", &a, &c])),
+            &exits_with(2, &raftworks(&["merge", &first, &foreign])),
             &["cannot merge"],
         );
     };
@@ -364,14 +388,17 @@ fn ranges_resume_and_merge_only_for_the_same_implementation() {
         &temp_path("short.raft"),
         "--seeds=5..9",
         "--json-lines",
-        &c,
+        &foreign,
     ]);
     assert_apart();
+
     fuzz(0, "--seeds 5..9 --json-lines c.jsonl --ignore liveness");
     assert_apart();
+
     file("raft.py", example(&[DOUBLE_VOTE]).as_bytes());
     fuzz(0, "--seeds 5..9 --json-lines c.jsonl");
     assert_apart();
+
     let resumed = with_python("fuzz short.raft --seeds 0..9 --json-lines a.jsonl --resume");
     assert_contains(&exits_with(2, &resumed), &["cannot resume"]);
 }
@@ -381,6 +408,7 @@ fn ranges_resume_and_merge_only_for_the_same_implementation() {
 fn rejects_options_that_cannot_apply() {
     install(&example(&[]));
     file("pre-vote.raft", b"servers 3\noption pre-vote on\n");
+
     for (arguments, message) in [
         ("fuzz --disable-rule one-vote", "cannot be used with"),
         ("run --link x", "cannot be used with"),
@@ -392,6 +420,7 @@ fn rejects_options_that_cannot_apply() {
     ] {
         assert_contains(&exits_with(2, &with_python(arguments)), &[message]);
     }
+
     let without_program = raftworks(&["fuzz", "--seeds=0..1", "--ignore=liveness"]);
     assert_contains(&exits_with(2, &without_program), &["<COMMAND>"]);
 }
@@ -406,6 +435,7 @@ mod slow {
         let crash = "def on_compact(self):\n        import os; os.kill(os.getpid(), 11)";
         install(&example(&[("def on_compact(self):", crash)]));
         file("a.raft", &[SNAPSHOT, b"at 100ms pause 3\n"].concat());
+
         let text = exits_with(
             1,
             &with_python(&format!("fuzz a.raft --seeds 0..1 {SHRINK_FULLY}")),
@@ -431,6 +461,7 @@ mod slow {
             "split.raft",
             b"servers 3\nuntil 100ms\nat 10ms timeout 1\nat 10ms timeout 2\n",
         );
+
         for command in ["run split.raft", "fuzz split.raft --seeds 0..2"] {
             let output = with_python(command);
             let text = exits_with(1, &output);
@@ -463,9 +494,11 @@ mod slow {
             let result = python_json(code, "run split.raft --seed 1 --record");
             result["implementation"]["recording"].clone()
         };
+
         let failed = record(1);
         let contents = read(&failed);
         assert_eq!(record(1), failed, "an identical run reuses its file");
+
         file("raft.py", example(&[]).as_bytes());
         let passed = record(0);
         assert_contains(passed.as_str().expect("a path"), &["split-1_2.raftrec"]);
@@ -479,8 +512,10 @@ mod slow {
         install(&example(&[NO_SNAPSHOTS]));
         file("snapshot.raft", SNAPSHOT);
         let fuzz = "fuzz snapshot.raft --seeds 0..2 --json-lines a.jsonl --resume";
+
         let first = python_json(1, &format!("{fuzz} --shrink first {SHRINK_FULLY}"));
         assert_eq!(first["failing"], 2, "a range is searched to its end");
+
         let resumed = python_json(1, &format!("{fuzz} --output-dir second {SHRINK_FULLY}"));
         let [first, resumed] = [first, resumed]
             .map(|result| result["implementation"]["failures"][0]["recording"].clone());
@@ -495,9 +530,11 @@ mod slow {
         let flaky = format!("{compact}\n        import os; assert os.path.exists('fixed')");
         install(&example(&[(compact, &flaky)]));
         file("snapshot.raft", SNAPSHOT);
+
         let fuzz = "fuzz snapshot.raft --seeds 0..1 --json-lines a.jsonl --resume --shrink out";
         let text = exits_with(1, &with_python(fuzz));
         assert!(!text.contains("warning"), "{text}");
+
         file("fixed", b"");
         let text = exits_with(1, &with_python(fuzz));
         assert_contains(&text, &["warning: seed 0 no longer fails"]);

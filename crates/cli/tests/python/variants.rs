@@ -100,8 +100,10 @@ fn run(code: i32, arguments: &str, variant: &str, scenario: &str) -> String {
     install(&example(&[]));
     file("variants.py", include_bytes!("../solutions/variants.py"));
     file("a.raft", scenario.as_bytes());
-    let mut command = command(arguments, &["python3", "-S", "variants.py"]);
-    let output = command.args(variant.split(' ')).output();
+
+    let output = command(arguments, &["python3", "-S", "variants.py"])
+        .args(variant.split(' '))
+        .output();
     exits_with(code, &output.expect("the command runs"))
 }
 
@@ -153,6 +155,7 @@ fn an_apply_that_a_crash_discarded_is_no_evidence() {
     let scenario = "servers 3\nuntil 800ms\nelection-timeout 1s..2s\nat 10ms timeout 1\n\
         at 150ms disk 1 latency 100ms\nat 200ms write x=1 to 1\nat 260ms crash 1\n\
         at 270ms isolate 2\nat 280ms restart 1\nat 290ms timeout 1";
+
     let report = run(1, "run a.raft", "CommitsBeforeSync", scenario);
     assert_contains(
         &report,
@@ -172,6 +175,7 @@ fn the_table_shows_only_what_a_server_has_reported() {
 fn a_library_that_acknowledges_a_replaced_write_fails() {
     let without_roles = REPLACED_WRITE.replace("name leader", "name 1") + "\nat 10ms timeout 1";
     let retried = REPLACED_WRITE.replace("at 1100ms abandon\n", "");
+
     for (variant, scenario) in [
         ("AnswersByIndex", REPLACED_WRITE),
         ("AnswersByIndex", &retried),

@@ -19,6 +19,7 @@ pub(super) fn status(server: &Server<Command, ()>) -> Status {
         match_index: follower.match_index().0,
         next_index: Some(follower.next_index().0),
     });
+
     Status {
         term: server.term().0,
         role: match server.role() {

@@ -83,7 +83,8 @@ impl RaftNode for CoreNode {
     }
 
     fn step(&mut self, input: Input<Self::Message>, io: &mut Io<Self>) {
-        let (server, now) = (&mut self.server, Time(io.now_us()));
+        let server = &mut self.server;
+        let now = Time(io.now_us());
         match input {
             Input::Timer => server.advance(now),
             Input::Message { message, .. } => _ = server.receive(now, message),
@@ -105,6 +106,7 @@ impl RaftNode for CoreNode {
                 unreachable!("not declared")
             }
         }
+
         self.poll(io);
     }
 
@@ -135,10 +137,12 @@ impl CoreNode {
         } else {
             Configuration::joining()
         };
-        let (storage, saved) =
-            Storage::recover(settings.logs.iter().find(|log| log.server == id), disk);
+
+        let initial_log = settings.logs.iter().find(|log| log.server == id);
+        let (storage, saved) = Storage::recover(initial_log, disk);
         let config = config(setup, &settings.server_config(id));
         let server = Server::new(config, initial, saved, setup.seed, Time(setup.now_us));
+
         let mut node = CoreNode {
             server: server.expect("the disk holds only what a server wrote"),
             storage,
@@ -182,10 +186,8 @@ impl CoreNode {
     fn perform(&mut self, output: Output<Command>, io: &mut Io<Self>) {
         match output {
             Output::Write(write) => {
-                let (token, entries) = (
-                    write.id.0,
-                    self.server.entries_of(&write).cloned().collect(),
-                );
+                let token = write.id.0;
+                let entries = self.server.entries_of(&write).cloned().collect();
                 self.write(Record::Write(write, entries), io);
                 io.flush(token);
             }
@@ -236,9 +238,9 @@ fn config(setup: &Setup, other: &Config) -> Config {
 
 fn members(voters: &[u64], learners: &[u64]) -> Members {
     let ids = |ids: &[u64]| ids.iter().copied().map(ServerId).collect();
-    let members =
-        Members::new(ids(voters)).and_then(|members| members.with_learners(ids(learners)));
-    members.expect("the simulator names valid members")
+    Members::new(ids(voters))
+        .and_then(|members| members.with_learners(ids(learners)))
+        .expect("the simulator names valid members")
 }
 
 fn convert(change: Change) -> raftworks_core::Change {

@@ -10,6 +10,9 @@ use super::Command;
 /// The number of copies of the state in a snapshot, so that it can take several chunks.
 const COPIES: usize = 8;
 
+/// The size of one copy: the applied index and the server's ID.
+const COPY_SIZE_BYTES: usize = 16;
+
 #[derive(Clone, Debug)]
 pub(crate) enum Record {
     Write(Write, Vec<Entry<Command>>),
@@ -29,7 +32,7 @@ impl Storage {
         initial: Option<&InitialLog>,
         disk: &[Record],
     ) -> (Storage, Saved<Command>) {
-        let (mut storage, mut saved) = (Storage::default(), Saved::default());
+        let mut saved = Saved::default();
         if let Some(initial) = initial {
             let entries = initial.terms.iter().zip(1..).map(|(&term, index)| Entry {
                 index: Index(index),
@@ -42,6 +45,8 @@ impl Storage {
                 .max(initial.terms.last().copied())
                 .unwrap_or_default();
         }
+
+        let mut storage = Storage::default();
         for record in disk {
             storage.add(record);
             if let Record::Write(write, entries) = record {
@@ -77,11 +82,12 @@ impl Storage {
 
     pub(super) fn image(&self, snapshot: &Snapshot) -> &[u8] {
         let name = |snapshot: &Snapshot| (snapshot.last, snapshot.taken_by);
-        let found = self
+        let (_, image) = self
             .images
             .iter()
-            .rfind(|(other, _)| name(other) == name(snapshot));
-        &found.expect("the snapshot was stored").1
+            .rfind(|(other, _)| name(other) == name(snapshot))
+            .expect("the snapshot was stored");
+        image
     }
 }
 
@@ -95,7 +101,7 @@ pub(super) fn encode(applied: u64, server: ServerId) -> Vec<u8> {
 /// Returns the index that `image` was taken at. Panics if it mixes the chunks of two snapshots.
 pub(super) fn decode(image: &[u8]) -> u64 {
     assert!(
-        image == image[..16].repeat(COPIES),
+        image == image[..COPY_SIZE_BYTES].repeat(COPIES),
         "the snapshot is corrupt"
     );
     u64::from_le_bytes(*image.first_chunk().expect("the image is not empty"))

@@ -1,24 +1,11 @@
 //! Tests what the lab's driver recognizes in unfamiliar code, and how it explains a failure.
 
-use super::{Lab, after, assert_says};
+use super::{Edits, Lab, TERM_AS_EPOCH, TESTDATA, after, assert_says};
 
 const SEARCH: &str = "raftworks go fuzz . --seeds 0..8 --shrink-time-limit 1s";
 const LOST_VOTE: &str = "vote-not-stored-before-reply";
 
 impl Lab {
-    /// Replaces a text in the Raft and in the lab's API around it.
-    fn with(self, old: &str, new: &str) -> Lab {
-        let mut is_found = false;
-        for name in ["replica.go", "raft.go"] {
-            let path = self.package.join(name);
-            let text = std::fs::read_to_string(&path).expect("a file");
-            is_found |= text.contains(old);
-            std::fs::write(path, text.replace(old, new)).expect("a file");
-        }
-        assert!(is_found, "no “{old}”");
-        self
-    }
-
     /// Returns what the driver detects with these options.
     fn detected(&self, options: &str) -> String {
         self.expect(
@@ -33,6 +20,7 @@ impl Lab {
 fn unread_field_costs_only_its_own_checks() {
     let lab = Lab::with_flaw(LOST_VOTE);
     let search = format!("{SEARCH} --field AppendEntries.success=Missing");
+
     let phrases = [
         "Cannot read success in the RPC OnBatch, so acknowledgments are not checked",
         "--field AppendEntries.success=NAME",
@@ -49,33 +37,53 @@ fn votes_are_checked_without_the_log() {
     let search = format!("{SEARCH} --field log=none");
     let report = Lab::with_flaw(LOST_VOTE).expect(1, &search);
     assert_says(&report, &["turned off with log=none", "Vote Durable"]);
+
     Lab::with_flaw("none").expect(0, &search);
 }
+
+/// Field names with a prefix, an abbreviation and a synonym.
+const SIMILAR_FIELD_NAMES: &Edits = &[
+    ("PrevLog", "LeaderPrevLog"),
+    ("LastLogIndex", "Candidate_LastLogIdx"),
+    ("Success", "Accepted"),
+];
+
+/// InstallSnapshot carries its index and term in a nested struct.
+const NESTED_SNAPSHOT_INFO: &Edits = &[
+    (
+        "Term, LastIncludedIndex, LastIncludedTerm int",
+        "Term int; SnapshotInfo struct{ Index, Term int }",
+    ),
+    (
+        "r.base, r.log[0].Term, r.snapshot}",
+        "struct{ Index, Term int }{r.base, r.log[0].Term}, r.snapshot}",
+    ),
+    ("image.LastIncluded", "image.SnapshotInfo."),
+];
+
+/// Each server tries to create a log file when it starts.
+const CREATES_LOG_FILE: &Edits = &[(
+    "r.load()",
+    r#"r.load(); f, _ := os.Create("log"); f.Close()"#,
+)];
+
+/// `Start` and `Make` have other names, and `Call` and `Make` have a further parameter.
+const OTHER_SIGNATURES: &Edits = &[
+    (") Start(", ") Agree("),
+    ("func Make(", "func NewRaft("),
+    ("request, response)", "request, response, peer)"),
+    ("ApplyMsg) *Raft", "ApplyMsg, options ...int) *Raft"),
+];
 
 #[test]
 #[ignore = "needs Go"]
 fn names_match_by_their_endings_and_signatures_may_differ() {
     let lab = Lab::with_flaw("none")
-        .with("PrevLog", "LeaderPrevLog")
-        .with("LastLogIndex", "Candidate_LastLogIdx")
-        .with("Success", "Accepted")
-        .with(
-            "Term, LastIncludedIndex, LastIncludedTerm int",
-            "Term int; SnapshotInfo struct{ Index, Term int }",
-        )
-        .with(
-            "r.base, r.log[0].Term, r.snapshot}",
-            "struct{ Index, Term int }{r.base, r.log[0].Term}, r.snapshot}",
-        )
-        .with("image.LastIncluded", "image.SnapshotInfo.")
-        .with(
-            "r.load()",
-            r#"r.load(); f, _ := os.Create("log"); f.Close()"#,
-        )
-        .with(") Start(", ") Agree(")
-        .with("func Make(", "func NewRaft(")
-        .with("request, response)", "request, response, peer)")
-        .with("ApplyMsg) *Raft", "ApplyMsg, options ...int) *Raft");
+        .with_edits(SIMILAR_FIELD_NAMES)
+        .with_edits(NESTED_SNAPSHOT_INFO)
+        .with_edits(CREATES_LOG_FILE)
+        .with_edits(OTHER_SIGNATURES);
+
     let report = lab.expect(0, SEARCH);
     let calls = "RequestVote=OnBallot, AppendEntries=OnBatch, InstallSnapshot=OnImage";
     assert_eq!(after(&report, "Reading the calls:"), calls);
@@ -83,21 +91,38 @@ fn names_match_by_their_endings_and_signatures_may_differ() {
     assert!(!report.contains("Cannot read"), "{report}");
 }
 
+/// Field names from which the driver can guess nothing.
+const MEANINGLESS_FIELD_NAMES: &Edits = &[
+    ("LastLogIndex", "A"),
+    ("LastLogTerm", "B"),
+    ("PrevLogIndex", "C"),
+    ("PrevLogTerm", "D"),
+    ("Entries", "E"),
+    ("Granted", "F"),
+    ("Success", "G"),
+    ("LastIncluded", "H"),
+    ("votedFor", "choice"),
+];
+
 #[test]
 #[ignore = "needs Go"]
 fn rpcs_and_their_fields_are_found_by_their_behavior() {
-    let names = r"s/LastLogIndex/A/g; s/LastLogTerm/B/g; s/PrevLogIndex/C/g; s/PrevLogTerm/D/g
-        s/Entries/E/g; s/Granted/F/g; s/Success/G/g; s/LastIncluded/H/g; s/votedFor/choice/g
-        s/\([^a-zA-Z]\)Term\([^a-zA-Z]\)/\1Epoch\2/g";
-    let search = format!("sed -i.old '{names}' replica.go && {SEARCH}");
-    let report = Lab::with_flaw("none").expect(0, &search);
+    let disguised = |flaw| {
+        Lab::with_flaw(flaw)
+            .with_edits(MEANINGLESS_FIELD_NAMES)
+            .with_edits(TERM_AS_EPOCH)
+    };
+
+    let report = disguised("none").expect(0, SEARCH);
     assert_says(&report, &["vote=Replica.choice", "InstallSnapshot=OnImage"]);
     assert!(!report.contains("not checked"), "{report}");
-    assert_says(
-        &Lab::with_flaw(LOST_VOTE).expect(1, &search),
-        &["Vote Durable"],
-    );
+
+    let report = disguised(LOST_VOTE).expect(1, SEARCH);
+    assert_says(&report, &["Vote Durable"]);
 }
+
+/// The vote has an unfamiliar name, and a second field of the same type precedes it.
+const VOTE_WITH_DECOY: &Edits = &[("votedFor", "choice"), ("choice int", "decoy, choice int")];
 
 #[test]
 #[ignore = "needs Go"]
@@ -108,9 +133,9 @@ fn vote_is_told_from_fields_that_resemble_it() {
             "if r.currentTerm <= {last_term} || r.lastIndex() > 0 {{ r.decoy = r.choice }}"
         );
         let lab = Lab::with_flaw("none")
-            .with("votedFor", "choice")
-            .with("choice int", "decoy, choice int")
+            .with_edits(VOTE_WITH_DECOY)
             .with("r.updateTail()", &copy);
+
         assert_says(&lab.detected(""), &[phrase]);
     }
 }
@@ -123,34 +148,46 @@ fn campaign_at_startup_is_not_a_timeout() {
     assert!(!lab.detected("").contains("shown as followers"));
 }
 
+/// A vote request has the flag `Dry`. A server grants such a request without changing its state.
+const DRY_BALLOTS: &Edits = &[
+    ("LastLogTerm int }", "LastLogTerm int; Dry bool }"),
+    ("lastIndex())}", "lastIndex()), false}"),
+    (
+        "isNewTerm, lastTerm",
+        "if ballot.Dry { result.Granted = true; return }; isNewTerm, lastTerm",
+    ),
+];
+
 #[test]
 #[ignore = "needs Go"]
 fn unfamiliar_pre_vote_is_not_taken_for_a_vote() {
     let ask = r#"r.forEachPeer(func(p int) { host.Invoke(p, "OnBallot", &Ballot{Term: 1, Dry: true}, &BallotResult{}) })"#;
-    let grant = "if ballot.Dry { result.Granted = true; return }; isNewTerm, lastTerm";
+    let start_and_ask = format!("go r.runTimers(); time.AfterFunc(minTimeout, func() {{ {ask} }})");
     let lab = Lab::with_flaw("none")
-        .with("LastLogTerm int }", "LastLogTerm int; Dry bool }")
-        .with("lastIndex())}", "lastIndex()), false}")
-        .with("isNewTerm, lastTerm", grant)
-        .with(
-            "go r.runTimers()",
-            &format!("go r.runTimers(); time.AfterFunc(minTimeout, func() {{ {ask} }})"),
-        );
+        .with_edits(DRY_BALLOTS)
+        .with("go r.runTimers()", &start_and_ask);
+
     assert!(!lab.expect(0, SEARCH).contains("not checked"));
 }
+
+/// The reply to AppendEntries also reports a success as the `Code` 7.
+const SUCCESS_CODE: &Edits = &[
+    ("Term, Next int", "Term, Next, Code int"),
+    ("Success = true", "Success, result.Code = true, 7"),
+];
 
 #[test]
 #[ignore = "needs Go"]
 fn rpcs_and_their_fields_can_be_named() {
-    let lab = Lab::with_flaw("none")
-        .with("Term, Next int", "Term, Next, Code int")
-        .with("Success = true", "Success, result.Code = true, 7");
+    let lab = Lab::with_flaw("none").with_edits(SUCCESS_CODE);
     let names = "--field AppendEntries=OnBatch --field RequestVote.voteGranted=Granted";
+
     let report = lab.expect(
         0,
         &format!("{SEARCH} {names} --field AppendEntries.success=Code:7"),
     );
     assert!(!report.contains("Cannot read"), "{report}");
+
     let wrong = lab.detected(&format!("{names} --field AppendEntries.success=Code:8"));
     assert_says(&wrong, &["Code never accepted a request"]);
 
@@ -182,13 +219,18 @@ fn wrong_field_is_rejected_with_its_disagreement() {
     }
 }
 
+/// The leader sends `PrevLogIndex` one too low, and the follower adds the one back.
+const ZERO_BASED_REQUESTS: &Edits = &[
+    ("&Batch{term, previous,", "&Batch{term, previous - 1,"),
+    (":= batch.PrevLogIndex", ":= batch.PrevLogIndex + 1"),
+];
+
 #[test]
 #[ignore = "needs Go"]
 fn requests_that_count_from_zero_cause_no_false_alarm() {
-    let lab = Lab::with_flaw("none")
-        .with("&Batch{term, previous,", "&Batch{term, previous - 1,")
-        .with(":= batch.PrevLogIndex", ":= batch.PrevLogIndex + 1");
+    let lab = Lab::with_flaw("none").with_edits(ZERO_BASED_REQUESTS);
     assert!(!lab.expect(0, SEARCH).contains("Cannot read"));
+
     let named = lab.detected("--field AppendEntries.prevLogIndex=PrevLogIndex");
     assert_says(&named, &["never the leader's last index"]);
 }
@@ -196,10 +238,12 @@ fn requests_that_count_from_zero_cause_no_false_alarm() {
 #[test]
 #[ignore = "needs Go"]
 fn entries_after_the_recorded_end_are_not_in_the_log() {
+    // The new field `end` has the last index. From term 5 on, a stale entry follows it in `tail`.
     let dead = "r.end = r.lastIndex(); if r.currentTerm > 4 { r.tail = append(r.tail, indexedEntry{1, r.end + 1, nil}) }";
     let lab = Lab::with_flaw("indexed-log")
         .with("self, size int\n", "self, size, end int\n")
         .with("r.updateTail()", &format!("r.updateTail(); {dead}"));
+
     let report = lab.expect(0, &format!("{SEARCH} --field log=Replica.tail"));
     assert!(!report.contains("Cannot read"), "{report}");
 }
@@ -212,6 +256,7 @@ fn timeouts_of_each_id_and_of_later_terms_are_measured() {
         "rand.Int63n(int64(minTimeout))",
         &format!("rand.Intn(1) + {fixed}"),
     );
+
     assert_says(&lab.detected(""), &["timeouts: 301 to 560 ms"]);
 }
 
@@ -232,6 +277,7 @@ fn wrong_order_on_the_apply_channel_is_explained() {
     let snapshot = "r.host.DeliverSnapshot(index, term, data)";
     let command = "r.host.DeliverCommand(index, command)";
     let late = "r.host.DeliverSnapshot(r.base, r.log[0].Term, r.snapshot)";
+
     for (old, new, phrase) in [
         (
             snapshot,
@@ -306,6 +352,7 @@ fn loop_that_prints_gets_a_message_with_the_stack() {
         "index |= 1",
         "fmt.Println(\"still waiting for index\", index)",
     );
+
     let phrases = [
         "output is dropped",
         "does not prove one",
@@ -317,14 +364,13 @@ fn loop_that_prints_gets_a_message_with_the_stack() {
 #[test]
 #[ignore = "needs Go"]
 fn silent_server_shows_its_goroutines() {
+    // The first server runs no timers, and its RPC handlers block forever.
     let stuck = "if r.self == 0 { select {} }\n";
     let lab = Lab::with_flaw("none")
         .with("go r.runTimers()", "if self > 0 { go r.runTimers() }")
         .with("Result) {\n", &format!("Result) {{ {stuck}"));
-    lab.expect(
-        0,
-        r"printf 'servers 3\nat 1s write x=1\nat 2s settle all' > a.raft",
-    );
+    lab.write("a.raft", "servers 3\nat 1s write x=1\nat 2s settle all");
+
     let run = "raftworks run a.raft $options -- $(raftworks go build .)";
     let report = lab.expect(1, run);
     assert_says(&report, &["S1 has sent nothing", "OnBatch at replica.go:"]);
@@ -350,21 +396,30 @@ fn restart_between_two_votes_is_mentioned() {
 #[test]
 #[ignore = "needs Go"]
 fn adapter_in_the_guide_works() {
-    let guide = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/go.md");
-    let code = format!(
-        "mkdir main && cd main && go mod edit -go 1.21 &&
-        sed -n 's/example.com/6.5840/; /^package main/,/DeliverSnapshot/p' '{guide}' > main.go &&
-        raftworks go fuzz . --conformance && {SEARCH}"
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/go.md");
+    let guide = std::fs::read_to_string(path).expect("the guide");
+    let (_, rest) = guide.split_once("\npackage main\n").expect("an adapter");
+    let (adapter, _) = rest.split_once("```").expect("the end of its block");
+
+    let lab = Lab::with_flaw("none");
+    lab.expect(0, "mkdir main && cd main && go mod edit -go 1.21");
+    lab.write("main/main.go", &format!("package main\n{adapter}"));
+    lab.replace_in(&["main/main.go"], "example.com", "6.5840");
+
+    lab.expect(
+        0,
+        &format!("cd main && raftworks go fuzz . --conformance && {SEARCH}"),
     );
-    Lab::with_flaw("none").expect(0, &code);
 }
 
 #[test]
 #[ignore = "needs Go"]
 fn event_loop_may_poll() {
     let poll = "for { var task func(); select { case task = <-r.tasks: default: continue }";
-    let code = format!("sed -i.old 's/for task := .*/{poll}/' style.go && {SEARCH}");
-    let report = Lab::new(2024, "channels", "none").expect(0, &code);
+    let lab = Lab::new(2024, "channels", "none");
+    lab.replace_in(&["style.go"], "for task := range r.tasks {", poll);
+
+    let report = lab.expect(0, SEARCH);
     assert_says(&report, &["GetState never returned at once"]);
 }
 
@@ -379,43 +434,54 @@ fn lab_without_a_module_gets_advice() {
 #[ignore = "needs Go"]
 fn limits_of_the_environment_are_not_failures_of_a_test() {
     let lab = Lab::with_flaw("none");
-    let testdata = super::TESTDATA;
     lab.expect(
         0,
-        &format!("mkdir kv && cp '{testdata}/service_test.go' kv"),
+        &format!("mkdir kv && cp '{TESTDATA}/service_test.go' kv"),
     );
+
     let test = "raftworks go test kv --seed 0 --run";
     lab.expect(0, &format!("{test} Temporary"));
     assert_says(&lab.expect(2, &format!("{test} Killed")), &["was killed"]);
 }
 
-#[test]
-#[ignore = "needs Go"]
-fn snapshot_in_a_nested_field_keeps_its_term() {
-    // These entries are already on disk, so the shorter log need not be stored yet.
-    let compact = "if r.base < index && index <= r.applied {
+/// A follower compacts its log when it gets a snapshot of entries that it has applied. These
+/// entries are already on disk, so the shorter log need not be stored yet.
+const COMPACTS_ON_OLD_SNAPSHOT: &Edits = &[(
+    "isRepeated :=",
+    "if r.base < index && index <= r.applied {
             r.log = append([]Entry{{Term: image.LastIncludedTerm}}, r.log[index+1-r.base:]...)
             r.base, r.snapshot = index, image.Data
             return
         }
-        isRepeated :=";
+        isRepeated :=",
+)];
+
+/// InstallSnapshot carries its data in a nested struct.
+const NESTED_SNAPSHOT_DATA: &Edits = &[
+    (
+        "Data                                      []byte",
+        "State struct{ Data []byte }",
+    ),
+    (
+        "r.snapshot}, \"OnImage",
+        "struct{ Data []byte }{r.snapshot}}, \"OnImage",
+    ),
+    ("image.Data", "image.State.Data"),
+];
+
+#[test]
+#[ignore = "needs Go"]
+fn snapshot_in_a_nested_field_keeps_its_term() {
     let lab = Lab::with_flaw("none")
-        .with("isRepeated :=", compact)
-        .with(
-            "Data                                      []byte",
-            "State struct{ Data []byte }",
-        )
-        .with(
-            "r.snapshot}, \"OnImage",
-            "struct{ Data []byte }{r.snapshot}}, \"OnImage",
-        )
-        .with("image.Data", "image.State.Data");
+        .with_edits(COMPACTS_ON_OLD_SNAPSHOT)
+        .with_edits(NESTED_SNAPSHOT_DATA);
 
     // A follower gets a snapshot of entries that it has already applied.
     let scenario = "servers 3\nuntil 3s\nlatency 2ms\nat 1s name follower as slow\n\
                     at 1s clog slow -> leader\nat 1010ms write x=1 to leader\n\
                     at 1400ms snapshot leader\n";
-    std::fs::write(lab.package.join("applied.raft"), scenario).expect("a file");
+    lab.write("applied.raft", scenario);
+
     lab.expect(
         0,
         "raftworks run applied.raft -- \"$(raftworks go build .)\"",
@@ -441,6 +507,7 @@ fn lost_snapshot_gets_no_invented_term() {
 fn wrong_order_is_set_aside_by_its_key() {
     let command = "r.host.DeliverCommand(index, command)";
     let lab = Lab::with_flaw("none").with(command, &format!("{command}; {command}"));
+
     let report = lab.expect(1, &format!("{SEARCH} --part d --set-aside apply-order"));
     assert_says(&report, &["every run ended at a known failure"]);
 }
