@@ -66,6 +66,10 @@ fn run_is_inconclusive_if_it_ends_before_a_check_does() {
     for (steps, verdict) in [
         ("at 999ms settle", unchecked),
         ("at 2s settle", unchecked),
+        (
+            "expect leader by 900ms\nat 2s say \"Heal\"\nthen invite settle",
+            unchecked,
+        ),
         ("at 1ms settle\nat 2ms crash 1", unchecked),
         (
             "expect term 9 by 2s",

@@ -6,12 +6,13 @@ use std::sync::Arc;
 use raftworks_check::liveness::LivenessRequirement;
 use raftworks_check::{Property, ViolationDetail};
 use raftworks_core::Time;
-use raftworks_scenario::{Scenario, ScenarioStep, ScenarioWorld};
-use raftworks_sim::{AbortReason, Action, Host};
+use raftworks_scenario::{Scenario, ScenarioWorld};
+use raftworks_sim::{AbortReason, Host};
 
 use crate::external::{Cause, FailureKind, Filter};
 use crate::swarm::SwarmResult;
 use crate::target::ShrinkTarget;
+use crate::verdict::has_recovery_phase;
 use crate::{external, swarm};
 
 /// The point in a run at which the target failure occurs.
@@ -228,16 +229,6 @@ fn is_forced_unsafely(world: &ScenarioWorld) -> bool {
         )
     });
     has_lost_server_up || has_lost_entries
-}
-
-fn has_recovery_phase(scenario: &Scenario) -> bool {
-    let heals = |step: &ScenarioStep| {
-        matches!(
-            step.directive.action(),
-            Some(Action::Settle | Action::SettleAll)
-        )
-    };
-    scenario.steps.iter().any(heals)
 }
 
 /// Returns the liveness failure of `scenario`, if it has a recovery phase and does not recover in

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use raftworks_check::liveness::{Excuse, RecoveryMonitor};
-use raftworks_scenario::{Directive, ExpectationResult, Scenario, ScenarioWorld};
+use raftworks_scenario::{ExpectationResult, Scenario, ScenarioWorld};
 use raftworks_sim::Action;
 
 use super::Verdict;
@@ -44,7 +44,9 @@ impl InconclusiveReason {
             if world.abort_reason().is_some() {
                 return Some(InconclusiveReason::Aborted);
             }
-            if recovery.is_pending() || (settles(scenario) && recovery.verdict().is_none()) {
+            if recovery.is_pending()
+                || (has_recovery_phase(scenario) && recovery.verdict().is_none())
+            {
                 return Some(InconclusiveReason::UncheckedRecovery);
             }
             if recovery.verdict().and_then(|verdict| verdict.excuse) == Some(Excuse::SlowElection) {
@@ -101,11 +103,11 @@ impl fmt::Display for InconclusiveReason {
 }
 
 /// Returns whether a step of `scenario` starts a recovery phase.
-fn settles(scenario: &Scenario) -> bool {
+pub(crate) fn has_recovery_phase(scenario: &Scenario) -> bool {
     scenario.steps.iter().any(|step| {
         matches!(
-            step.directive,
-            Directive::Act(Action::Settle | Action::SettleAll)
+            step.directive.action(),
+            Some(Action::Settle | Action::SettleAll)
         )
     })
 }

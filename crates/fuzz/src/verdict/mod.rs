@@ -7,6 +7,7 @@ use std::fmt;
 use raftworks_scenario::{ExpectationFailure, ExpectationResult};
 
 pub use self::inconclusive::InconclusiveReason;
+pub(crate) use self::inconclusive::has_recovery_phase;
 
 /// The result of a run or a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
