@@ -53,7 +53,9 @@ impl Clock {
 
     /// Returns whether local time equals virtual time.
     pub fn is_accurate(&self) -> bool {
-        self.0.is_none()
+        self.0.as_ref().is_none_or(|skew| {
+            skew.rate_permille == NOMINAL_RATE && skew.local_at_start == skew.since
+        })
     }
 
     /// Returns whether the clock measures durations correctly at `now`, whatever its offset.
@@ -111,14 +113,15 @@ impl Clock {
     }
 
     fn set_skew(&mut self, since: Time, local_at_start: Time, rate_permille: u32) {
-        let is_accurate = rate_permille == NOMINAL_RATE && local_at_start == since;
-        if is_accurate {
+        let before = self.0.as_ref().map_or(since, |skew| skew.high_water_mark);
+        let high_water_mark = before.max(self.local_time(since)).max(local_at_start);
+
+        // A clock that jumps back to the right time still stalls the server until it catches up.
+        if rate_permille == NOMINAL_RATE && local_at_start == since && high_water_mark == since {
             self.0 = None;
             return;
         }
 
-        let before = self.0.as_ref().map_or(since, |skew| skew.high_water_mark);
-        let high_water_mark = before.max(self.local_time(since)).max(local_at_start);
         self.0 = Some(Box::new(Skew {
             since,
             local_at_start,
@@ -200,5 +203,16 @@ mod tests {
             Time(1_000),
             "it got there once"
         );
+    }
+
+    #[test]
+    fn clock_that_jumps_back_to_the_right_time_is_unsteady_until_it_catches_up() {
+        let mut clock = Clock::default();
+        clock.jump_ahead(Time(100), 800);
+        clock.jump_back(Time(200), 800);
+
+        assert!(clock.is_accurate());
+        assert!(!clock.is_steady(Time(999)));
+        assert!(clock.is_steady(Time(1_000)));
     }
 }
