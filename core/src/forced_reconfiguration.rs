@@ -65,8 +65,8 @@ impl<C> Saved<C> {
     ///    elect its own leader and cause split brain.
     /// 2. Stop the surviving servers and choose the one with the [most up-to-date
     ///    log](Saved::last). Only that server can be elected.
-    /// 3. Call this method for that server only, and persist the write like any other. `members`
-    ///    must include the server.
+    /// 3. Call this method for that server only, and persist the write, including its
+    ///    [compaction](Write::compact). `members` must include the server.
     /// 4. Restart the survivors. They, and any new servers, receive the configuration from the
     ///    chosen server.
     ///

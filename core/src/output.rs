@@ -96,7 +96,8 @@ pub struct Write {
     /// A snapshot change, if any. Boxed because most writes have none.
     pub snapshot: Option<Box<SnapshotWrite>>,
     /// Index up to which log entries can be deleted, because a snapshot covers them. This only
-    /// reclaims space, so it can be deferred or skipped.
+    /// reclaims space, so it can be deferred or skipped, except in the write that
+    /// [`Saved::force_members`](crate::Saved::force_members) returns.
     pub compact: Option<Index>,
     /// The range of the log that changed, if any.
     pub log: Option<LogWrite>,
