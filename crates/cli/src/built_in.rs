@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use raftworks_builtin_scenarios::{ATTACKS, CHALLENGES, CHAPTERS, CRDT, EXAMPLES, Folder, RULES};
 use raftworks_scenario::Scenario;
 
-/// Each folder with its heading, and the prefix of its scenarios' names.
+/// The heading of each folder, the prefix of its scenarios' names, and the folder itself.
 const FOLDERS: [(&str, &str, Folder); 6] = [
     ("Examples", "", EXAMPLES),
     ("Chapters of the course", "chapters/", CHAPTERS),

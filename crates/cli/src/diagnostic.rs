@@ -9,6 +9,8 @@ use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
 use raftworks_scenario::{Expected, ParseError, SyntaxElement};
 use raftworks_view::markup::escape;
 
+use crate::input::BYTE_ORDER_MARK;
+
 /// An error at a position in a file or in a command-line argument.
 pub(crate) struct Diagnostic<'a> {
     pub(crate) title: &'a str,
@@ -31,13 +33,14 @@ impl Diagnostic<'_> {
     /// Formats the error.
     pub(crate) fn render(&self) -> String {
         let source: String = self.source.chars().map(printable).collect();
-        let byte = |chars| {
+        let byte_offset = |chars| {
             source
                 .char_indices()
                 .nth(chars)
                 .map_or(source.len(), |(at, _)| at)
         };
-        let span = byte(self.offset)..byte(self.offset.saturating_add(self.length));
+        let span = byte_offset(self.offset)..byte_offset(self.offset.saturating_add(self.length));
+
         let snippet = Snippet::source(&source)
             .path(self.origin)
             .line_start(self.line)
@@ -61,10 +64,15 @@ pub(crate) fn excerpt(
 ) -> Option<String> {
     let first = *lines.start() as usize;
     let count = (*lines.end() as usize + 1).checked_sub(first)?;
-    let lines = text.lines().skip(first.checked_sub(1)?).take(count);
-    let lines = lines.map(|line| line.chars().map(printable).collect());
-    let source = lines.collect::<Vec<String>>().join("\n");
+    let source = text
+        .lines()
+        .skip(first.checked_sub(1)?)
+        .take(count)
+        .map(|line| line.chars().map(printable).collect())
+        .collect::<Vec<String>>()
+        .join("\n");
     let span = source.find(|c: char| !c.is_whitespace())?..source.trim_end().len();
+
     let snippet = Snippet::source(&source)
         .path(origin)
         .line_start(first)
@@ -75,22 +83,27 @@ pub(crate) fn excerpt(
 
 /// Formats a syntax error in `text`, which came from the file or option `origin`.
 pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> String {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let text = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
     let line = error.line as usize;
     let found = error.found.as_deref();
     let expected = format!("expected {}", error.expected);
+
     // Without a close match, the word may be a known one in the wrong place.
-    let noun = error
-        .suggestion
-        .as_ref()
-        .and_then(|_| noun(&error.expected));
+    let noun = if error.suggestion.is_some() {
+        noun(&error.expected)
+    } else {
+        None
+    };
     let title = match (found, noun) {
         (Some(found), Some(noun)) => format!("unknown {noun} \"{found}\""),
         (Some(found), None) => format!("unexpected \"{found}\""),
         (None, _) => "unexpected end of line".to_owned(),
     };
-    let suggestion = error.suggestion.as_ref();
-    let suggestion = suggestion.map(|word| format!("did you mean \"{word}\"?"));
+
+    let suggestion = error
+        .suggestion
+        .as_ref()
+        .map(|word| format!("did you mean \"{word}\"?"));
     Diagnostic {
         title: &title,
         origin,

@@ -7,8 +7,7 @@ use clap::Args;
 use raftworks_scenario::Scenario;
 
 use crate::input::{self, STANDARD_INPUT, io_error};
-use crate::output;
-use crate::output::{ERROR, SUCCESS, counted, print, print_data, verdict};
+use crate::output::{self, ERROR, SUCCESS, counted, print, print_data, verdict};
 
 #[derive(Args)]
 pub(crate) struct FmtArguments {
@@ -30,21 +29,31 @@ pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
     } else {
         &arguments.files
     };
-    if files == stdin && !arguments.check {
-        print_data(&formatted(&stdin[0], &input::text(&stdin[0])?)?)?;
-        return Ok(SUCCESS);
+
+    if arguments.check || !files.contains(&stdin[0]) {
+        return format_files(files, arguments.check);
     }
-    if !arguments.check && files.contains(&stdin[0]) {
+    if files.len() > 1 {
         return Err("cannot format standard input (-) together with files".to_owned());
     }
-    let verb = if arguments.check {
+
+    let path = Path::new(STANDARD_INPUT);
+    print_data(&formatted(path, &input::text(path)?)?)?;
+    Ok(SUCCESS)
+}
+
+/// Formats each file, or only checks it if `check` is set, and prints the verdict.
+fn format_files(files: &[PathBuf], check: bool) -> Result<u8, String> {
+    let verb = if check {
         "would reformat"
     } else {
         "reformatted"
     };
-    let (mut changed, mut invalid) = (0, 0);
+
+    let mut changed = 0;
+    let mut invalid = 0;
     for path in files {
-        match format_file(path, arguments.check) {
+        match format_file(path, check) {
             Ok(false) => {}
             Ok(true) => {
                 changed += 1;
@@ -56,6 +65,7 @@ pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
             }
         }
     }
+
     let total = counted(files.len(), "file");
     if invalid > 0 {
         verdict(
@@ -65,7 +75,7 @@ pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
         Ok(ERROR)
     } else if changed == 0 {
         verdict(true, &format!("{total} already formatted"))
-    } else if arguments.check {
+    } else if check {
         verdict(false, &format!("{changed} of {total} not formatted"))
     } else {
         verdict(true, &format!("{changed} of {total} reformatted"))
@@ -104,6 +114,7 @@ fn write_in_place(path: &Path, text: &str) -> io::Result<()> {
     let mut name = path.file_name().unwrap_or_default().to_owned();
     name.push(".new");
     let temporary = path.with_file_name(name);
+
     let written = std::fs::write(&temporary, text)
         .and_then(|()| std::fs::metadata(&path))
         .and_then(|file| std::fs::set_permissions(&temporary, file.permissions()))

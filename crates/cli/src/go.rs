@@ -1,6 +1,6 @@
 //! `raftworks go`: builds Go code for virtual time, and fuzzes it or runs its tests.
 
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, RangeInclusive};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -76,10 +76,15 @@ impl LabArguments {
     /// Returns shell code that builds the program again, so that it has the user's latest edits.
     fn shell_code(&self, package: &Path) -> String {
         let mut words = vec![shell_quote(package.display().to_string())];
-        let part = self.part.and_then(|part| part.to_possible_value());
-        words.extend(part.map(|part| format!("--part {}", part.get_name())));
-        words.extend(self.fields.iter().map(|field| format!("--field {field}")));
-        words.extend(self.public_api.then(|| "--public-api".to_owned()));
+        if let Some(part) = self.part.and_then(|part| part.to_possible_value()) {
+            words.push(format!("--part {}", part.get_name()));
+        }
+        for field in &self.fields {
+            words.push(format!("--field {field}"));
+        }
+        if self.public_api {
+            words.push("--public-api".to_owned());
+        }
         format!("\"$(raftworks go build {})\"", words.join(" "))
     }
 }
@@ -137,9 +142,29 @@ pub(crate) struct TestArguments {
     threads: Option<u16>,
 }
 
+impl TestArguments {
+    /// Returns the seeds to run. The range is inclusive, because `--seed` may be `u64::MAX`.
+    fn selected_seeds(&self) -> RangeInclusive<u64> {
+        if let Some(seed) = self.seed {
+            return seed..=seed;
+        }
+        let last = self.seeds.to - 1;
+        self.seeds.from..=last
+    }
+}
+
+/// A test that did not pass with one seed.
+struct FailedTest {
+    seed: u64,
+    test: String,
+    result: TestResult,
+}
+
 pub(crate) fn fuzz(mut arguments: FuzzArguments) -> Result<u8, String> {
     let package = PathBuf::from(&arguments.fuzz.program.command[0]);
     let mut result = fuzz_package(&package, &mut arguments);
+
+    // A lab whose log cannot be read can still be tested, with fewer checks.
     if let Err(error) = &result
         && let Some(reason) = raftworks_go::unreadable_log(error)
     {
@@ -154,6 +179,7 @@ fn fuzz_package(package: &Path, arguments: &mut FuzzArguments) -> Result<u8, Str
     let program = build_program(package, &arguments.lab)?;
     let description = program.describe()?;
     wrap(&description.text).lines().for_each(status);
+
     arguments.fuzz.program.has_unchecked_rpcs = description.has_unchecked_rpcs;
     arguments.fuzz.program.command = vec![program.path().into()];
     arguments.fuzz.program.shell_code = Some(arguments.lab.shell_code(package));
@@ -163,10 +189,12 @@ fn fuzz_package(package: &Path, arguments: &mut FuzzArguments) -> Result<u8, Str
 
 pub(crate) fn build(arguments: &BuildArguments) -> Result<u8, String> {
     let program = build_program(&arguments.package, &arguments.lab)?;
+
     // A wrong name would otherwise show only when the program runs.
     if !arguments.lab.fields.is_empty() {
         program.describe()?;
     }
+
     match &arguments.output {
         Some(path) => {
             std::fs::copy(program.path(), path).map_err(|error| io_error("write", path, &error))?;
@@ -188,6 +216,7 @@ fn with_package<T>(
     build: impl FnOnce(&Package, &mut dyn FnMut(&str)) -> Result<T, String>,
 ) -> Result<T, String> {
     let package = Package::find(Toolchain::find(directory, &mut status)?, directory)?;
+
     let spinner = ProgressBar::new_spinner();
     let result = build(&package, &mut |name| {
         if name == "runtime" {
@@ -206,42 +235,46 @@ pub(crate) fn test(arguments: &TestArguments) -> Result<u8, String> {
         }
         package.build_tests(on_compile)
     })?;
+
     let tests = program.list(&arguments.run)?;
     if tests.is_empty() {
         return output::verdict(Verdict::Inconclusive, "no test matches");
     }
-    let seeds = arguments.seeds.range();
-    let seeds = arguments
-        .seed
-        .map_or(seeds.start..=seeds.end - 1, |seed| seed..=seed);
+
+    let seeds = arguments.selected_seeds();
     let seed_count = (seeds.end() - seeds.start()).saturating_add(1);
     let jobs = seeds.flat_map(|seed| tests.iter().map(move |test| (seed, test.clone())));
 
     let mut pool = Pool::default();
     pool.threads = arguments.threads.map_or(pool.threads, usize::from);
     let bar = bar(seed_count.saturating_mul(tests.len() as u64), 0);
-    let (start, mut virtual_time, mut end) = (Instant::now(), Duration::ZERO, Ok(None));
     let program = Arc::new(program);
     let run = move |(seed, test): (u64, String)| program.run(&test, seed);
+
+    let start = Instant::now();
+    let mut virtual_time = Duration::ZERO;
+    let mut failure = Ok(None);
     let searched = pool.run(jobs, run, |(seed, test), result| {
         bar.inc(1);
-        end = result.and_then(|result| {
+        failure = result.and_then(|result| {
             virtual_time += result.virtual_time;
             if arguments.seed.is_some() {
                 bar.suspend(|| print(&result.output))?;
             }
-            Ok((!result.has_passed).then_some((seed, test, result)))
+            Ok((!result.has_passed).then_some(FailedTest { seed, test, result }))
         });
-        match end {
+        match failure {
             Ok(None) => ControlFlow::Continue(()),
             _ => ControlFlow::Break(()),
         }
     });
     bar.finish_and_clear();
+
     searched.map_err(|hang| hang.to_string())?;
-    if let Some((seed, test, result)) = end? {
-        return report_failure(arguments, seed, &test, &result);
+    if let Some(failed) = failure? {
+        return report_failure(arguments, &failed);
     }
+
     let summary = format!(
         "{} with {}, {:.0} s of virtual time in {:.1} s",
         counted(tests.len(), "test"),
@@ -252,12 +285,10 @@ pub(crate) fn test(arguments: &TestArguments) -> Result<u8, String> {
     output::verdict(true, &summary)
 }
 
-fn report_failure(
-    arguments: &TestArguments,
-    seed: u64,
-    test: &str,
-    result: &TestResult,
-) -> Result<u8, String> {
+fn report_failure(arguments: &TestArguments, failed: &FailedTest) -> Result<u8, String> {
+    let FailedTest { seed, test, result } = failed;
+
+    // With `--seed`, the whole output has already been printed.
     if arguments.seed.is_none() {
         let lines: Vec<&str> = result.output.lines().collect();
         let earlier = lines.len().saturating_sub(MAX_OUTPUT_LINES);
@@ -266,6 +297,7 @@ fn report_failure(
         }
         print(&format!("{}\n", lines[earlier..].join("\n")))?;
     }
+
     if result.is_unsupported {
         return Err(format!("{test} with seed {seed} has no result"));
     }

@@ -20,17 +20,20 @@ pub(crate) const GROUPS: [(&str, &[&str]); 5] = [
 pub(crate) fn group_commands(root: Command) -> Command {
     let header = root.get_styles().get_header();
     let literal = root.get_styles().get_literal();
-    let lengths = root
+    let width = root
         .get_subcommands()
-        .map(|command| command.get_name().len());
-    let width = lengths.max().unwrap_or_default();
+        .map(|command| command.get_name().len())
+        .max()
+        .unwrap_or_default();
 
     let mut template = String::from("{about}\n\n{usage-heading} {usage}\n");
     for (heading, names) in GROUPS {
         let _ = writeln!(template, "\n{header}{heading}:{header:#}");
         for name in names {
-            let about = root.find_subcommand(name).and_then(Command::get_about);
-            let about = about.expect("every command has a summary");
+            let about = root
+                .find_subcommand(name)
+                .and_then(Command::get_about)
+                .expect("every command has a summary");
             let _ = writeln!(template, "  {literal}{name:width$}{literal:#}  {about}");
         }
     }

@@ -15,6 +15,9 @@ use crate::diagnostic::{self, with_help};
 /// The file name that selects standard input.
 pub(crate) const STANDARD_INPUT: &str = "-";
 
+/// The mark with which some editors start a UTF-8 file.
+pub(crate) const BYTE_ORDER_MARK: char = '\u{feff}';
+
 /// Reads and parses a scenario file, or else the built-in scenario of that name.
 pub(crate) fn scenario(path: &Path) -> Result<Scenario, String> {
     Ok(scenario_with_text(path)?.0)
@@ -54,8 +57,13 @@ pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
             "drop it on the playground to play it, or pass it to `raftworks render`",
         ));
     }
-    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
-    if lines.all(|line| line.is_empty() || line.starts_with('#')) {
+
+    let has_only_comments = text
+        .trim_start_matches(BYTE_ORDER_MARK)
+        .lines()
+        .map(str::trim)
+        .all(|line| line.is_empty() || line.starts_with('#'));
+    if has_only_comments {
         return Err(with_help(
             &format!("{} contains no scenario", name(path)),
             "the smallest scenario is one line, such as \"servers 3\"",
@@ -75,7 +83,8 @@ pub(crate) fn text(path: &Path) -> Result<String, String> {
 
 /// Reads the first `max_bytes` of a file, or of standard input for `-`. Replaces invalid UTF-8.
 pub(crate) fn lossy_prefix(path: &Path, max_bytes: usize) -> Result<String, String> {
-    let (mut bytes, limit) = (Vec::new(), max_bytes as u64);
+    let limit = max_bytes as u64;
+    let mut bytes = Vec::new();
     let read = if path == Path::new(STANDARD_INPUT) {
         io::stdin().lock().take(limit).read_to_end(&mut bytes)
     } else {
@@ -97,31 +106,37 @@ pub(crate) fn name(path: &Path) -> String {
 fn read_limited(source: impl Read, name: &str, max_bytes: usize) -> Result<String, String> {
     // The source may be endless, like /dev/zero.
     let mut bytes = Vec::new();
-    let read = source.take(max_bytes as u64 + 1).read_to_end(&mut bytes);
-    read.map_err(|error| format!("cannot read {name}: {error}"))?;
+    source
+        .take(max_bytes as u64 + 1)
+        .read_to_end(&mut bytes)
+        .map_err(|error| format!("cannot read {name}: {error}"))?;
     if bytes.len() > max_bytes {
         return Err(format!(
             "cannot read {name}: the file exceeds the limit of {max_bytes} bytes"
         ));
     }
+
     String::from_utf8(bytes)
         .map_err(|error| format!("cannot read {name}: the file is not UTF-8 text ({error})"))
 }
 
 /// Parses a message protection by its name in the scenario language.
 pub(crate) fn protection() -> impl TypedValueParser<Value = Protection> {
-    let names = PossibleValuesParser::new(PROTECTIONS.map(Protection::name));
-    names.map(|name| {
-        let mut all = PROTECTIONS.into_iter();
-        all.find(|protection| protection.name() == name)
+    PossibleValuesParser::new(PROTECTIONS.map(Protection::name)).map(|name| {
+        PROTECTIONS
+            .into_iter()
+            .find(|protection| protection.name() == name)
             .unwrap_or_default()
     })
 }
 
 /// Returns the FNV-1a hash of a text.
 pub(crate) fn fingerprint(text: &str) -> u64 {
-    text.bytes().fold(0xCBF2_9CE4_8422_2325, |hash: u64, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3)
+    const OFFSET_BASIS: u64 = 0xCBF2_9CE4_8422_2325;
+    const PRIME: u64 = 0x0100_0000_01B3;
+
+    text.bytes().fold(OFFSET_BASIS, |hash, byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(PRIME)
     })
 }
 

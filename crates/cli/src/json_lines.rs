@@ -63,11 +63,12 @@ impl LineReader {
     fn next_bytes(&mut self) -> Result<Option<Vec<u8>>, String> {
         let mut bytes = Vec::new();
         let mut line = (&mut self.file).take(MAX_LINE_BYTES as u64 + 1);
-        let read = line.read_until(b'\n', &mut bytes);
-        read.map_err(|error| format!("cannot read {}: {error}", self.name))?;
+        line.read_until(b'\n', &mut bytes)
+            .map_err(|error| format!("cannot read {}: {error}", self.name))?;
         if bytes.is_empty() {
             return Ok(None);
         }
+
         self.line_number += 1;
         self.last_line.clone_from(&bytes);
         if bytes.len() > MAX_LINE_BYTES {
@@ -89,6 +90,7 @@ impl LineReader {
             .column()
             .checked_sub(1)
             .unwrap_or(self.last_line.len());
+
         let title = format!("invalid JSON: {reason}");
         self.error_at(byte, &title, Some("each line must be one JSON object"))
     }
@@ -114,20 +116,28 @@ impl LineReader {
     }
 }
 
+fn open_for_appending(path: &Path) -> io::Result<File> {
+    let mut file = OpenOptions::new().create(true).append(true).open(path)?;
+    repair_end(path, &mut file)?;
+    Ok(file)
+}
+
 /// Prepares a file for appending: removes a last line that was truncated by a crash, or adds a
 /// missing newline. Fails if the last line does not look like JSON.
 fn repair_end(path: &Path, file: &mut File) -> io::Result<()> {
     let text = std::fs::read(path)?;
-    let end = text.iter().rposition(|byte| *byte == b'\n');
-    let end = end.map_or(0, |at| at + 1);
-    match &text[end..] {
+    let last_line_start = text
+        .iter()
+        .rposition(|byte| *byte == b'\n')
+        .map_or(0, |at| at + 1);
+    match &text[last_line_start..] {
         [] => Ok(()),
         last if serde_json::from_slice::<Value>(last).is_ok() => file.write_all(b"\n"),
         // Windows cannot truncate a file through a handle that was opened for appending.
         [b'{', ..] => OpenOptions::new()
             .write(true)
             .open(path)?
-            .set_len(end as u64),
+            .set_len(last_line_start as u64),
         _ => Err(io::Error::other(
             "the last line of the file is not a JSON object",
         )),
@@ -143,27 +153,22 @@ pub(crate) struct LineWriter {
 impl LineWriter {
     /// Opens the file. Appends to it if `resume` is set, and truncates it otherwise.
     pub(crate) fn open(path: &Path, resume: bool) -> Result<LineWriter, String> {
-        let open = || {
-            let mut options = OpenOptions::new();
-            options
-                .create(true)
-                .append(resume)
-                .write(!resume)
-                .truncate(!resume);
-            let mut file = options.open(path)?;
-            if resume {
-                repair_end(path, &mut file)?;
-            }
-            Ok(file)
+        let opened = if resume {
+            open_for_appending(path)
+        } else {
+            File::create(path)
         };
-        let file = open().map_err(|error| io_error("write", path, &error))?;
-        let path = path.to_owned();
-        Ok(LineWriter { path, file })
+        let file = opened.map_err(|error| io_error("write", path, &error))?;
+        Ok(LineWriter {
+            path: path.to_owned(),
+            file,
+        })
     }
 
     /// Writes one line without buffering, so that a killed process keeps its earlier lines.
     pub(crate) fn write(&mut self, line: &Value) -> Result<(), String> {
-        let written = self.file.write_all(format!("{line}\n").as_bytes());
-        written.map_err(|error| io_error("write", &self.path, &error))
+        self.file
+            .write_all(format!("{line}\n").as_bytes())
+            .map_err(|error| io_error("write", &self.path, &error))
     }
 }

@@ -39,10 +39,12 @@ pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     let (scenario, text) = input::scenario_with_text(&arguments.file)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let mut run = Run::new(Arc::new(scenario), seed);
+
     let end = run.scenario().until;
     let at = resolve_time_option(&mut run, end, "at", &arguments.at)?;
     run.seek_time(at);
     crate::run_length::check(&run)?;
+
     let link = share_link::encode(&ShareLink::from_run(
         &run,
         ScenarioSource::from_text(text),
@@ -51,6 +53,7 @@ pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     // Links have limits, for example on the number of events before the playhead.
     share_link::decode(&link)
         .map_err(|error| format!("cannot create a link to this point: {error}"))?;
+
     let base_url = arguments.base_url.as_deref().unwrap_or_default();
     print(&format!("{base_url}#{link}\n"))?;
     Ok(SUCCESS)

@@ -7,8 +7,7 @@ use raftworks_fuzz::Verdict;
 use raftworks_harness::SeedQuota;
 
 use crate::diagnostic::with_help;
-use crate::fuzz::result_file;
-use crate::fuzz::result_file::FuzzTotals;
+use crate::fuzz::result_file::{self, FuzzTotals};
 use crate::fuzz::seeds::{SeedRange, parse_seeds};
 use crate::output::{self, print, print_json, success_if};
 
@@ -35,6 +34,7 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
             totals.add(&record, &path.display().to_string())?;
         }
     }
+
     let Some(span) = totals.span() else {
         return Err(with_help(
             "the files contain no fuzz results",
@@ -53,6 +53,7 @@ pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
         print_json(&totals.to_json(range, quota, arguments.coverage))?;
         return Ok(success_if(verdict == Verdict::Passed));
     }
+
     print(&totals.to_text(range, arguments.coverage))?;
     print(&totals.checks_off_text())?;
     print(totals.tally.replies_note(verdict))?;

@@ -69,13 +69,15 @@ impl ProgramArguments {
         let Some((program, arguments)) = self.command.split_first() else {
             return Ok(None);
         };
+
         let timeout = self.reply_timeout.unwrap_or(ProgramCommand::REPLY_TIMEOUT);
         let mut command = ProgramCommand::new(program, arguments).reply_timeout(timeout);
         if let Some(print) = on_stderr {
             command = command.on_stderr(print);
         }
-        let program = command.start().map_err(|error| error.message)?;
-        let mut harness = Harness::with_implementation(program)
+        let implementation = command.start().map_err(|error| error.message)?;
+
+        let mut harness = Harness::with_implementation(implementation)
             .fail_fast(self.fails_fast())
             .output_dir(self.output_dir())
             .run_command(self.run_command());
@@ -96,18 +98,17 @@ impl ProgramArguments {
         if let Some(limit) = self.shrink_time_limit {
             harness = harness.shrink_time_limit(limit);
         }
-        harness = self
-            .ignore
-            .iter()
-            .fold(harness, |harness, pattern| harness.ignore(pattern));
-        harness = self
-            .set_aside
-            .iter()
-            .fold(harness, |harness, pattern| harness.set_aside(pattern));
+        for pattern in &self.ignore {
+            harness = harness.ignore(pattern);
+        }
+        for pattern in &self.set_aside {
+            harness = harness.set_aside(pattern);
+        }
         Ok(Some(harness))
     }
 
-    /// The lab implements the paper, so every broken rule is a bug.
+    /// Returns whether a broken rule ends the search. A lab implements the paper, so every rule
+    /// that it breaks is a bug.
     fn fails_fast(&self) -> bool {
         self.fail_fast || self.is_lab
     }
@@ -119,38 +120,41 @@ impl ProgramArguments {
 
     /// Returns the command line that runs the scenario `{file}` against the program.
     fn run_command(&self) -> String {
-        let ignored = self
-            .ignore
-            .iter()
-            .map(|pattern| format!("--ignore={pattern}"));
-        let set_aside = self
-            .set_aside
-            .iter()
-            .map(|pattern| format!("--set-aside={pattern}"));
-        let command = self.command.iter().map(|word| word.display().to_string());
-        let fail_fast = self.fails_fast().then(|| "--fail-fast".to_owned());
-        let words = ignored
-            .chain(set_aside)
-            .chain(fail_fast)
-            .chain(["--".to_owned()]);
-        let mut words: Vec<String> = words.map(shell_quote).collect();
+        let mut words = Vec::new();
+        for pattern in &self.ignore {
+            words.push(shell_quote(format!("--ignore={pattern}")));
+        }
+        for pattern in &self.set_aside {
+            words.push(shell_quote(format!("--set-aside={pattern}")));
+        }
+        if self.fails_fast() {
+            words.push("--fail-fast".to_owned());
+        }
+
+        words.push("--".to_owned());
         match &self.shell_code {
             Some(code) => words.push(code.clone()),
-            None => words.extend(command.map(shell_quote)),
+            None => words.extend(
+                self.command
+                    .iter()
+                    .map(|word| shell_quote(word.display().to_string())),
+            ),
         }
         format!("raftworks run {{file}} {}", words.join(" "))
     }
 
     /// Formats a failure that is [an error](is_error), with the command that reproduces it.
     pub(crate) fn error(&self, failure: &Failure) -> String {
-        let (seed, at) = (failure.seed, time(failure.time_us));
+        let seed = failure.seed;
+        let at = time(failure.time_us);
         let mut message = format!("seed {seed} at {at}: {}", failure.detail);
         if let Some(difference) = &failure.nondeterminism {
             return format!("{message}\n{difference}");
         }
+
         if let Some(path) = &failure.scenario_path {
-            let command = self.run_command();
-            let command = command.replacen("{file}", &shell_quote(path.display().to_string()), 1);
+            let file = shell_quote(path.display().to_string());
+            let command = self.run_command().replacen("{file}", &file, 1);
             message = with_help(&message, &format!("reproduce this with {command}"));
         }
         message
@@ -181,18 +185,18 @@ pub(crate) fn check_supported(harness: &Harness, scenario: &Scenario) -> Result<
 /// The command line is left out, because paths differ between machines. Our own version is
 /// included, because the engine digest covers only runs of the core.
 pub(crate) fn source_name(harness: &Harness) -> String {
-    let (
-        implementation,
-        Filter {
-            ignored, set_aside, ..
-        },
-    ) = (harness.implementation(), harness.filter());
+    let implementation = harness.implementation();
     let setup = (
         implementation.capabilities(),
         harness.seeks_harm(),
         env!("CARGO_PKG_VERSION"),
     );
-    let setup = input::fingerprint(&format!("{setup:?}")) as u32;
+    let fingerprint = input::fingerprint(&format!("{setup:?}")) as u32;
+
+    // The order of the patterns on the command line must not change the name.
+    let Filter {
+        ignored, set_aside, ..
+    } = harness.filter();
     let mut parts = Vec::new();
     parts.extend(ignored.iter().map(|pattern| format!(" ignoring {pattern}")));
     parts.extend(
@@ -202,8 +206,9 @@ pub(crate) fn source_name(harness: &Harness) -> String {
     );
     parts.sort_unstable();
     parts.dedup();
+
     format!(
-        "{} (setup {setup:08x}){}",
+        "{} (setup {fingerprint:08x}){}",
         implementation.name(),
         parts.concat()
     )
@@ -221,8 +226,10 @@ pub(crate) fn explain(harness: &Harness, trial: &Trial, is_random: bool) -> Repo
 
 /// Returns the `implementation` field of `--json`.
 pub(crate) fn report_json(report: &Report, failures: Vec<Value>) -> Value {
-    let unchecked = report.unchecked().into_iter();
-    let unchecked = unchecked.map(|(name, reason)| json!({ "property": name, "reason": reason }));
+    let unchecked = report
+        .unchecked()
+        .into_iter()
+        .map(|(name, reason)| json!({ "property": name, "reason": reason }));
     let ignored = report.ignored_counts().iter().map(|count| {
         json!({
             "property": count.kind.name(),
@@ -253,19 +260,13 @@ pub(crate) fn report_json(report: &Report, failures: Vec<Value>) -> Value {
     value
 }
 
-/// Returns an element of `implementation.failures`.
+/// Returns the fields that an element of `implementation.failures` has in both `run` and `fuzz`.
 pub(crate) fn failure_json(failure: &Failure) -> Value {
-    let path = |path: &Option<PathBuf>| path.as_ref().map(|path| path.display().to_string());
-    let rules = failure.broken_rules.iter().map(|rule| rule.kind.name());
     json!({
         "seed": failure.seed,
         "property": failure.kind.name(),
         "cause": failure.cause.map(|cause| cause.to_string()),
         "detail": failure.detail,
         "nondeterminism": failure.nondeterminism,
-        "broken_rules": rules.collect::<Vec<_>>(),
-        "steps": failure.steps(),
-        "scenario": path(&failure.scenario_path),
-        "recording": path(&failure.recording_path),
     })
 }

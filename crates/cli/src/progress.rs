@@ -5,6 +5,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use indicatif::{ProgressBar, ProgressStyle};
 
+/// The exit code that shells use for Ctrl-C: 128 plus the number of `SIGINT`.
+const INTERRUPTED: i32 = 130;
+
 /// Returns a flag that the first Ctrl-C sets. A second Ctrl-C exits immediately.
 pub(crate) fn interrupt_flag() -> Arc<AtomicBool> {
     let stop = Arc::new(AtomicBool::new(false));
@@ -12,7 +15,7 @@ pub(crate) fn interrupt_flag() -> Arc<AtomicBool> {
     // If the handler cannot be installed, Ctrl-C keeps its default behavior.
     let _ = ctrlc::set_handler(move || {
         if handler_flag.swap(true, Ordering::Relaxed) {
-            std::process::exit(130);
+            std::process::exit(INTERRUPTED);
         }
     });
     stop
@@ -20,8 +23,8 @@ pub(crate) fn interrupt_flag() -> Arc<AtomicBool> {
 
 /// Creates a progress bar, which is hidden unless standard error is a terminal.
 pub(crate) fn bar(runs: u64, completed: u64) -> ProgressBar {
-    let style = "{bar:30} {pos}/{len} runs, {per_sec}, {eta} left {msg}";
-    let style = ProgressStyle::with_template(style);
+    let template = "{bar:30} {pos}/{len} runs, {per_sec}, {eta} left {msg}";
+    let style = ProgressStyle::with_template(template);
     let bar = ProgressBar::new(runs).with_position(completed);
     bar.reset_eta();
     bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))

@@ -12,45 +12,57 @@ use crate::input::{self, io_error};
 
 /// Returns whether `path` is a recording, based on its name or its first bytes.
 pub(crate) fn is_recording(path: &Path) -> bool {
-    // Reading from a pipe would consume its contents.
-    let start = || {
-        input::lossy_prefix(path, Recording::PREFIX_BYTES)
-            .is_ok_and(|text| Recording::is_recording(&text))
-    };
-    path.extension()
+    if path
+        .extension()
         .is_some_and(|extension| extension == Recording::EXTENSION)
-        || (path.is_file() && start())
+    {
+        return true;
+    }
+
+    // Reading from a pipe would consume its contents.
+    path.is_file()
+        && input::lossy_prefix(path, Recording::PREFIX_BYTES)
+            .is_ok_and(|text| Recording::is_recording(&text))
 }
 
 /// Reads, plays and verifies a recording.
 pub(crate) fn play(path: &Path) -> Result<RecordedRun, String> {
     let text = input::lossy_prefix(path, Recording::MAX_BYTES + 1)?;
-    let played = Recording::parse(&text).and_then(|recording| RecordedRun::play(&recording));
-    played.map_err(|error| format_error(&input::name(path), &text, &error))
+    Recording::parse(&text)
+        .and_then(|recording| RecordedRun::play(&recording))
+        .map_err(|error| format_error(&input::name(path), &text, &error))
 }
 
 /// Writes `json` to the first of `stem.raftrec`, `stem_2.raftrec` and so on that is new or already
 /// has these contents. The harness numbers the files of `fuzz` and `shrink` in the same way.
 pub(crate) fn write_recording(directory: &Path, stem: &str, json: &str) -> Result<PathBuf, String> {
     fs::create_dir_all(directory).map_err(|error| io_error("write", directory, &error))?;
+
     let extension = Recording::EXTENSION;
-    let (mut path, mut number) = (directory.join(format!("{stem}.{extension}")), 1_u64);
+    let mut path = directory.join(format!("{stem}.{extension}"));
+    let mut number = 1_u64;
     loop {
         match File::create_new(&path).and_then(|mut file| file.write_all(json.as_bytes())) {
-            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
-                return Err(io_error("write", &path, &error));
-            }
-            Err(_) if !fs::read(&path).is_ok_and(|old| old == json.as_bytes()) => number += 1,
-            _ => return Ok(path),
+            Ok(()) => return Ok(path),
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+            Err(error) => return Err(io_error("write", &path, &error)),
         }
+        if fs::read(&path).is_ok_and(|old| old == json.as_bytes()) {
+            return Ok(path);
+        }
+
+        number += 1;
         path = directory.join(format!("{stem}_{number}.{extension}"));
     }
 }
 
 /// Returns the file's contents, unless the playground would refuse them.
 pub(crate) fn playable(recording: &Recording) -> Option<String> {
-    let json = (recording.events() <= Recording::MAX_EVENTS).then(|| recording.to_json());
-    json.filter(|json| json.len() <= Recording::MAX_BYTES)
+    if recording.events() > Recording::MAX_EVENTS {
+        return None;
+    }
+    let json = recording.to_json();
+    (json.len() <= Recording::MAX_BYTES).then_some(json)
 }
 
 fn format_error(name: &str, text: &str, error: &RecordingError) -> String {
@@ -63,6 +75,7 @@ fn format_error(name: &str, text: &str, error: &RecordingError) -> String {
         let help = "run the failing test again to get a new recording";
         return with_help(&format!("cannot play {name}: {error}"), help);
     };
+
     let source = text.lines().nth(line.saturating_sub(1)).unwrap_or_default();
     let before = source.char_indices().take_while(|(at, _)| at + 1 < *column);
     let diagnostic = Diagnostic {

@@ -86,12 +86,13 @@ enum Theme {
 /// Parses the name of an SVG file.
 pub(crate) fn parse_svg_path(name: &str) -> Result<PathBuf, String> {
     let path = PathBuf::from(name);
-    let is_svg = path
+    if !path
         .extension()
-        .is_some_and(|extension| extension.eq_ignore_ascii_case("svg"));
-    is_svg
-        .then_some(path)
-        .ok_or_else(|| "the file name must end in .svg".to_owned())
+        .is_some_and(|extension| extension.eq_ignore_ascii_case("svg"))
+    {
+        return Err("the file name must end in .svg".to_owned());
+    }
+    Ok(path)
 }
 
 /// Returns the first and last time to render. They are equal for a still image.
@@ -102,33 +103,39 @@ fn time_range(
     link_time: Option<Time>,
 ) -> Result<(Time, Time), String> {
     let mut find = |option: &str, when: Option<&str>| {
-        let time = when.map(|when| resolve_time_option(run, end, option, when));
-        time.transpose()
+        when.map(|when| resolve_time_option(run, end, option, when))
+            .transpose()
     };
-    let (from, to) = (arguments.from.as_deref(), arguments.to.as_deref());
+    let from = arguments.from.as_deref();
+    let to = arguments.to.as_deref();
+
     if from.is_none() && to.is_none() {
-        let at = find("at", arguments.at.as_deref())?;
-        let at = at.or(link_time).unwrap_or(end);
+        let at = find("at", arguments.at.as_deref())?
+            .or(link_time)
+            .unwrap_or(end);
         return Ok((at, at));
     }
+
     let first = find("from", from)?.unwrap_or_default();
-    let last = find("to", to)?.unwrap_or(end);
+    let mut last = find("to", to)?.unwrap_or(end);
     // A caption given to --to is not part of the animation.
-    let ends_at_caption = to.is_some_and(|to| parse_time(to).is_none());
-    let last = Time(last.0.saturating_sub(u64::from(ends_at_caption)));
-    if first < last {
-        return Ok((first, last));
+    if to.is_some_and(|to| parse_time(to).is_none()) {
+        last = Time(last.0.saturating_sub(1));
     }
-    Err(match (from, to) {
-        (_, None) => "--from must be before the end of the run",
-        (None, _) => "--to must be after the start of the run",
-        _ => "--to must be later than --from",
+
+    if first >= last {
+        let problem = match (from, to) {
+            (_, None) => "--from must be before the end of the run",
+            (None, _) => "--to must be after the start of the run",
+            _ => "--to must be later than --from",
+        };
+        return Err(problem.to_owned());
     }
-    .to_owned())
+    Ok((first, last))
 }
 
 impl RenderArguments {
-    fn options(&self, (from, until): (Time, Time)) -> RecordOptions {
+    fn options(&self, from: Time, until: Time) -> RecordOptions {
         RecordOptions {
             subject: self.view.into(),
             viewport: Viewport {
@@ -148,11 +155,12 @@ fn render_scenario(arguments: &RenderArguments) -> Result<Animation, String> {
     let (run, link_time) = arguments.played.open()?;
     // Only a run with an index remembers the entries that were overwritten.
     let mut run = run.with_event_index();
+
     let end = run.scenario().until.max(link_time.unwrap_or_default());
-    let range = time_range(&mut run, arguments, end, link_time)?;
-    run.seek_time(range.0);
-    crate::run_length::check_until(&run, range.1)?;
-    record(run, &arguments.options(range)).map_err(|error| too_large(&error.to_string()))
+    let (from, until) = time_range(&mut run, arguments, end, link_time)?;
+    run.seek_time(from);
+    crate::run_length::check_until(&run, until)?;
+    record(run, &arguments.options(from, until)).map_err(|error| too_large(&error.to_string()))
 }
 
 /// Renders the steps that led to a recording's failure, unless the arguments name another time.
@@ -160,20 +168,23 @@ fn render_recording(arguments: &RenderArguments, path: &Path) -> Result<Animatio
     if arguments.played.has_seed() {
         return Err("--seed cannot be used with a recording".to_owned());
     }
+
     let recorded = recording_file::play(path)?;
-    if [&arguments.at, &arguments.from, &arguments.to] == [&None; 3] {
-        let range = (Time(0), recorded.opening_time());
-        return Ok(recorded.animation(&arguments.options(range)));
+    if arguments.at.is_none() && arguments.from.is_none() && arguments.to.is_none() {
+        let options = arguments.options(Time(0), recorded.opening_time());
+        return Ok(recorded.animation(&options));
     }
+
     let mut run = recorded.run;
     run.seek(0);
     let end = run.frontier_time();
-    let range = time_range(&mut run, arguments, end, None)?;
-    run.seek_time(range.0);
+    let (from, until) = time_range(&mut run, arguments, end, None)?;
+    run.seek_time(from);
+
     // The scenario's captions were written for another run.
     let options = RecordOptions {
         has_captions: false,
-        ..arguments.options(range)
+        ..arguments.options(from, until)
     };
     record(run, &options).map_err(|error| too_large(&error.to_string()))
 }
@@ -208,12 +219,14 @@ pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
         return Ok(SUCCESS);
     };
     std::fs::write(path, &svg).map_err(|error| io_error("write", path, &error))?;
+
     let url = path.to_string_lossy().replace(MAIN_SEPARATOR, "/");
     print(&format!(
         "![{}]({})\n",
         escape::markdown(&animation.alt_text()),
         escape::url_path(&url)
     ))?;
+
     let name = path.display();
     status(&if animation.is_animated() {
         let seconds = animation.duration_ms / 1_000.0;

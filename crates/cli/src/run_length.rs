@@ -11,7 +11,9 @@ pub(crate) fn check(run: &Run) -> Result<(), String> {
     if run.moment() < Run::MAX_EVENTS {
         return Ok(());
     }
-    let (limit, at) = (Run::MAX_EVENTS, time(run.world().now().0));
+
+    let limit = Run::MAX_EVENTS;
+    let at = time(run.world().now().0);
     Err(with_help(
         &format!("the run reached the limit of {limit} events at {at}"),
         "end it earlier, or use fewer servers, requests or repeated steps",

@@ -1,6 +1,7 @@
 //! Shared command-line arguments that select the simulation to run: either a scenario file and a
 //! seed, or a link from the web playground.
 
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -45,6 +46,7 @@ impl RunSourceArguments {
         if let Some(link) = &self.link {
             return open_link(link);
         }
+
         let file = self.file().unwrap_or(Path::new(input::STANDARD_INPUT));
         let scenario = Arc::new(input::scenario(file)?);
         let seed = self.seed.unwrap_or(scenario.seed);
@@ -58,6 +60,7 @@ fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
     let Some((_, fragment)) = url.split_once('#') else {
         return Err(with_help("the link has no # fragment", COPY_AGAIN_HELP));
     };
+
     let explain = |error| link_error(url, fragment, &error);
     let link = share_link::decode(fragment).map_err(explain)?;
     let run = link.run().map_err(explain)?;
@@ -66,47 +69,34 @@ fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
             "this link was made with Raftworks {engine}, and the replay differs from the original run"
         ));
     }
+
     let run = Run::replay(Arc::clone(run.scenario()), link.seed, link.actions);
     Ok((run, Some(Time(link.time_us))))
 }
 
 fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {
-    let parameter = |name: &str, nth: usize| {
-        let pairs = form_urlencoded::parse(fragment.trim_start_matches('#').as_bytes());
-        let pair = pairs.filter(|(key, _)| key == name).nth(nth);
-        pair.map(|(_, value)| value.into_owned())
-            .unwrap_or_default()
-    };
-    // Marks the first parameter called `name`, or else the end of the link.
     let point_at = |name: &str, title: &str, help: &str| {
-        let mut offset = url.chars().count() - fragment.chars().count();
-        let mut length = 0;
-        for pair in fragment.split('&') {
-            if pair.split('=').next() == Some(name) {
-                length = pair.chars().count();
-                break;
-            }
-            offset += pair.chars().count() + 1;
-        }
+        let span = parameter_span(url, fragment, name);
         let diagnostic = Diagnostic {
             title,
             origin: "--link",
             line: 1,
             source: url,
-            offset,
-            length,
+            offset: span.start,
+            length: span.len(),
             label: None,
             help: Some(help),
         };
         diagnostic.render()
     };
+
     match error {
         LinkError::BadScenario(error) => {
-            parse_error("--link (scenario)", &parameter("text", 0), error)
+            parse_error("--link (scenario)", &parameter(fragment, "text", 0), error)
         }
         LinkError::BadAction { number, error } => {
             let origin = format!("--link (action {number})");
-            parse_error(&origin, &parameter("do", number - 1), error)
+            parse_error(&origin, &parameter(fragment, "do", number - 1), error)
         }
         LinkError::BadParameter { name, expected, .. } => {
             let help = match expected {
@@ -139,4 +129,27 @@ fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {
             format!("the link has more than {} actions", share_link::MAX_ACTIONS)
         }
     }
+}
+
+/// Returns the decoded value of the `nth` parameter called `name`, counting from 0.
+fn parameter(fragment: &str, name: &str, nth: usize) -> String {
+    form_urlencoded::parse(fragment.trim_start_matches('#').as_bytes())
+        .filter(|(key, _)| key == name)
+        .nth(nth)
+        .map(|(_, value)| value.into_owned())
+        .unwrap_or_default()
+}
+
+/// Locates the first parameter called `name` in `url`, counting characters. Without one, the range
+/// is empty and lies past the end.
+fn parameter_span(url: &str, fragment: &str, name: &str) -> Range<usize> {
+    let mut start = url.chars().count() - fragment.chars().count();
+    for pair in fragment.split('&') {
+        let end = start + pair.chars().count();
+        if pair.split('=').next() == Some(name) {
+            return start..end;
+        }
+        start = end + 1;
+    }
+    start..start
 }

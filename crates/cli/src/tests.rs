@@ -17,8 +17,7 @@ fn subcommands(name: &str, command: &Command) -> Vec<(String, Command)> {
 
 /// Splits a command line like a shell would, and drops redirections.
 fn split(line: &str) -> Vec<&str> {
-    let parts = line.split('"').enumerate();
-    let words = parts.flat_map(|(index, part)| {
+    let words = line.split('"').enumerate().flat_map(|(index, part)| {
         if index % 2 == 1 {
             vec![part]
         } else {
@@ -81,11 +80,17 @@ fn every_command_has_examples_that_parse() {
     let root = Arguments::command();
     let mut commands = subcommands("raftworks", &root);
     commands.push(("raftworks".to_owned(), root));
+
     for (name, command) in commands {
         let help = command.get_after_help().expect(&name).to_string();
-        let lines = help.lines().skip_while(|line| *line != "Examples:").skip(1);
-        let examples: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
+        let examples: Vec<&str> = help
+            .lines()
+            .skip_while(|line| *line != "Examples:")
+            .skip(1)
+            .take_while(|line| !line.is_empty())
+            .collect();
         assert!(!examples.is_empty(), "{name} has no example");
+
         for example in examples {
             assert!(example.trim().starts_with(&name), "{name}: {example}");
             if let Err(error) = Arguments::try_parse_from(split(example)) {

@@ -14,8 +14,10 @@ pub(crate) fn parse_duration(text: &str) -> Result<Time, String> {
 
 /// Parses `text` as a time, or else advances the run to the next caption that starts with it.
 pub(crate) fn resolve_time(run: &mut Run, text: &str) -> Result<Time, String> {
-    let time = parse_time(text).or_else(|| seek_caption(run, text));
-    time.ok_or_else(|| {
+    if let Some(time) = parse_time(text) {
+        return Ok(time);
+    }
+    seek_caption(run, text).ok_or_else(|| {
         format!(
             "expected a time such as 1.2s or the first words of an upcoming caption, found \"{text}\""
         )

@@ -23,7 +23,7 @@ pub(super) struct Search<'a> {
     pub(super) bar: &'a ProgressBar,
 }
 
-/// The way in which a search continues after a seed.
+/// The decision whether a search continues after a seed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Next {
     Continue,
@@ -49,29 +49,60 @@ impl Search<'_> {
             threads: self.threads,
             ..Pool::default()
         };
-        let (mut chunk, mut saved) = (None, Ok(()));
+
+        let mut chunk: Option<Chunk> = None;
+        let mut saved = Ok(());
         let run = move |seed| source.run_seed(seed);
         let finished = pool.run(seeds, run, |seed, mut result| {
             let next = on_seed(&mut result);
             if next != Next::DiscardAndStop {
-                let (record, coverage) = chunk
-                    .get_or_insert_with(|| (FuzzRecord::new(&setup, seed), Coverage::default()));
-                coverage.merge(&result.coverage);
-                record.add(result);
+                chunk
+                    .get_or_insert_with(|| Chunk::new(&setup, seed))
+                    .add(result);
                 self.bar.inc(1);
             }
-            let is_stopped = next != Next::Continue || self.stop.load(Ordering::Relaxed);
+
+            // A record covers consecutive seeds, so the end of a range also ends a chunk.
             let end = seed + 1;
             let is_last = end.is_multiple_of(self.chunk_size) || ends.binary_search(&end).is_ok();
-            if let Some((mut record, coverage)) = chunk.take_if(|_| is_stopped || is_last) {
-                record.coverage = coverage.counts().collect();
-                saved = on_record(&record);
+            let is_stopped = next != Next::Continue || self.stop.load(Ordering::Relaxed);
+            if (is_stopped || is_last)
+                && let Some(complete) = chunk.take()
+            {
+                saved = on_record(&complete.into_record());
             }
+
             if is_stopped || saved.is_err() {
                 return ControlFlow::Break(());
             }
             ControlFlow::Continue(())
         });
         saved.and(finished.map_err(|hang| hang.to_string()))
+    }
+}
+
+/// A record that is still collecting seeds.
+struct Chunk {
+    record: FuzzRecord,
+    coverage: Coverage,
+}
+
+impl Chunk {
+    fn new(setup: &FuzzSetup, first_seed: u64) -> Chunk {
+        Chunk {
+            record: FuzzRecord::new(setup, first_seed),
+            coverage: Coverage::default(),
+        }
+    }
+
+    fn add(&mut self, result: SeedResult) {
+        self.coverage.merge(&result.coverage);
+        self.record.add(result);
+    }
+
+    fn into_record(self) -> FuzzRecord {
+        let mut record = self.record;
+        record.coverage = self.coverage.counts().collect();
+        record
     }
 }

@@ -72,15 +72,11 @@ pub(crate) struct FuzzArguments {
 /// The seeds with which the core is fuzzed by default.
 const DEFAULT_SEEDS: SeedRange = SeedRange { from: 0, to: 1000 };
 
-impl FuzzArguments {
-    /// Returns the seeds to run, or `None` if the search of a program decides when to stop.
-    fn seeds(&self, has_program: bool) -> Option<SeedRange> {
-        if has_program {
-            return self.seeds;
-        }
-        Some(self.seeds.unwrap_or(DEFAULT_SEEDS))
-    }
-}
+/// The seeds that the search of a program may use without `--seeds`.
+const DEFAULT_PROGRAM_SEEDS: SeedRange = SeedRange {
+    from: Harness::DEFAULT_SEEDS.start,
+    to: Harness::DEFAULT_SEEDS.end,
+};
 
 const NOT_FOR_CONFORMANCE: [&str; 6] = [
     "file",
@@ -94,17 +90,23 @@ const NOT_FOR_CONFORMANCE: [&str; 6] = [
 pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let mut source = arguments.what.source(arguments.file.as_deref())?;
     let harness = arguments.program.start(None)?;
-    if let Some(harness) = harness.as_ref().filter(|_| arguments.conformance) {
+    if arguments.conformance
+        && let Some(harness) = &harness
+    {
         return program::conformance(harness, &arguments.program, arguments.json);
     }
+
     let stop = interrupt_flag();
     let mut program = None;
     if let Some(harness) = harness {
-        let directory = arguments.shrink.as_deref();
-        let directory = directory.unwrap_or(arguments.program.output_dir());
+        let directory = arguments
+            .shrink
+            .as_deref()
+            .unwrap_or(arguments.program.output_dir());
         let harness = harness.output_dir(directory).stop_flag(Arc::clone(&stop));
         program = Some(ProgramSearch::new(source.use_program(harness)?, arguments));
     }
+
     let mut fuzzer = Fuzzer {
         arguments,
         totals: resume(arguments, &source)?,
@@ -119,8 +121,10 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
 /// Returns the results that `--resume` starts from.
 fn resume(arguments: &FuzzArguments, source: &FuzzSource) -> Result<FuzzTotals, String> {
     let mut totals = FuzzTotals::default();
-    let results = arguments.json_lines.as_ref();
-    if let Some(path) = results.filter(|path| arguments.resume && path.exists()) {
+    if arguments.resume
+        && let Some(path) = &arguments.json_lines
+        && path.exists()
+    {
         for record in result_file::read(path)? {
             totals.add(&record, &path.display().to_string())?;
         }
@@ -139,18 +143,31 @@ struct Fuzzer<'a> {
 }
 
 impl Fuzzer<'_> {
+    /// Returns the seeds to run, or `None` if the search of a program decides when to stop.
+    fn required_seeds(&self) -> Option<SeedRange> {
+        if self.program.is_some() {
+            return self.arguments.seeds;
+        }
+        Some(self.arguments.seeds.unwrap_or(DEFAULT_SEEDS))
+    }
+
     /// Runs the seeds that have no results yet.
     fn search(&mut self) -> Result<Throughput, String> {
-        let (arguments, totals) = (self.arguments, &mut self.totals);
-        let (from, to) = (Harness::DEFAULT_SEEDS.start, Harness::DEFAULT_SEEDS.end);
-        let seeds = arguments
-            .seeds(self.program.is_some())
-            .unwrap_or(SeedRange { from, to });
+        let arguments = self.arguments;
+        let seeds = self.required_seeds().unwrap_or(DEFAULT_PROGRAM_SEEDS);
+        let totals = &mut self.totals;
         totals.warn_of_seeds_outside(seeds);
-        let results = arguments.json_lines.as_ref();
-        let writer = results.map(|path| LineWriter::open(path, arguments.resume));
-        let mut writer = writer.transpose()?;
-        let (start, before) = (Instant::now(), (totals.seeds(), totals.events));
+
+        let mut writer = match &arguments.json_lines {
+            Some(path) => Some(LineWriter::open(path, arguments.resume)?),
+            None => None,
+        };
+
+        // Resumed results do not count toward the throughput.
+        let start = Instant::now();
+        let resumed_seeds = totals.seeds();
+        let resumed_events = totals.events;
+
         let search = chunks::Search {
             source: &self.source,
             threads: arguments
@@ -160,6 +177,7 @@ impl Fuzzer<'_> {
             stop: &self.stop,
             bar: &bar(seeds.count(), totals.seeds()),
         };
+
         let on_seed = |result: &mut _| match &mut self.program {
             Some(program) => program.on_seed(result, search.bar),
             None => chunks::Next::Continue,
@@ -173,9 +191,10 @@ impl Fuzzer<'_> {
             totals.add(record, "this run")
         })?;
         search.bar.finish_and_clear();
+
         Ok(Throughput {
-            seeds: totals.seeds() - before.0,
-            events: totals.events - before.1,
+            seeds: totals.seeds() - resumed_seeds,
+            events: totals.events - resumed_events,
             elapsed: start.elapsed(),
             threads: search.threads,
         })
@@ -184,47 +203,71 @@ impl Fuzzer<'_> {
     /// Prints the totals, shrinks the failures and prints the verdict.
     fn report(mut self, throughput: &Throughput) -> Result<u8, String> {
         let arguments = self.arguments;
-        let seeds = arguments
-            .seeds(self.program.is_some())
-            .or(self.totals.span());
-        let seeds = seeds.unwrap_or(SeedRange { from: 0, to: 0 });
-        // On Windows, Ctrl-C also ends the program, which is not its fault.
-        let is_excused = cfg!(windows) && self.stop.load(Ordering::Relaxed);
-        let program = self.program.as_ref().filter(|_| !is_excused);
-        let error = program.and_then(|program| program.error(&arguments.program));
+        let seeds = self
+            .required_seeds()
+            .or(self.totals.span())
+            .unwrap_or(SeedRange { from: 0, to: 0 });
+
+        let error = self.program_error();
         if !arguments.json && (error.is_none() || self.totals.seeds() > 0) {
             print(&self.totals_text(seeds, throughput))?;
         }
         if let Some(error) = error {
             return Err(error);
         }
-        let explained = self.shrink(throughput)?;
 
-        let quota = match arguments.seeds(self.program.is_some()) {
+        let explained = self.shrink(throughput)?;
+        if arguments.json {
+            self.conclude_as_json(seeds, &explained)
+        } else {
+            self.conclude_as_text(seeds, throughput)
+        }
+    }
+
+    /// Returns the error with which the program ended the search, if any.
+    fn program_error(&self) -> Option<String> {
+        // On Windows, Ctrl-C also ends the program, which is not its fault.
+        if cfg!(windows) && self.stop.load(Ordering::Relaxed) {
+            return None;
+        }
+        self.program.as_ref()?.error(&self.arguments.program)
+    }
+
+    fn quota(&self) -> SeedQuota {
+        match self.required_seeds() {
             Some(required) => self.totals.quota(required),
             None => SeedQuota {
                 minimum: Harness::MIN_DEFAULT_SEEDS,
                 missing: 0,
             },
-        };
-        let verdict = self.totals.tally.verdict(quota);
-        if !arguments.json {
-            if throughput.seeds < self.totals.seeds() {
-                print(&self.totals.checks_off_text())?;
-            }
-            if self.program.is_some() && verdict == Verdict::Passed && arguments.seeds.is_none() {
-                print(&program::longer_search(seeds.to))?;
-            }
-            print(self.totals.tally.replies_note(verdict))?;
-            return output::verdict(verdict, &self.totals.tally.summary(quota));
         }
+    }
 
+    fn conclude_as_text(&self, seeds: SeedRange, throughput: &Throughput) -> Result<u8, String> {
+        let quota = self.quota();
+        let verdict = self.totals.tally.verdict(quota);
+
+        let is_resumed = throughput.seeds < self.totals.seeds();
+        if is_resumed {
+            print(&self.totals.checks_off_text())?;
+        }
+        if verdict == Verdict::Passed && self.required_seeds().is_none() {
+            print(&program::longer_search(seeds.to))?;
+        }
+        print(self.totals.tally.replies_note(verdict))?;
+        output::verdict(verdict, &self.totals.tally.summary(quota))
+    }
+
+    fn conclude_as_json(&self, seeds: SeedRange, explained: &[Report]) -> Result<u8, String> {
+        let quota = self.quota();
+        let verdict = self.totals.tally.verdict(quota);
         if let Some(reason) = self.totals.tally.nothing_checked() {
             status(&format!("{verdict}: {reason}"));
         }
-        let mut json = self.totals.to_json(seeds, quota, arguments.coverage);
+
+        let mut json = self.totals.to_json(seeds, quota, self.arguments.coverage);
         if let Some(program) = &self.program {
-            json["implementation"] = program.to_json(&explained);
+            json["implementation"] = program.to_json(explained);
         }
         print_json(&json)?;
         Ok(success_if(verdict == Verdict::Passed))
@@ -241,7 +284,8 @@ impl Fuzzer<'_> {
     /// Shrinks and saves failures. Returns their reports if the servers ran a program, whose first
     /// failure is shrunk even without `--shrink`.
     fn shrink(&mut self, throughput: &Throughput) -> Result<Vec<Report>, String> {
-        let (directory, failures) = (self.arguments.shrink.as_ref(), &self.totals.failures);
+        let directory = self.arguments.shrink.as_ref();
+        let failures = &self.totals.failures;
         let Some(program) = &mut self.program else {
             if let Some(directory) = directory {
                 shrink_all(&self.source, failures, directory, &self.stop)?;
@@ -252,7 +296,7 @@ impl Fuzzer<'_> {
         if self.arguments.program.is_lab && !failures.is_empty() {
             status("Repeating and shrinking the failure. Press Ctrl-C to get the report sooner.");
         }
-        let limit = directory.map_or(1, |_| usize::MAX);
+        let limit = if directory.is_some() { usize::MAX } else { 1 };
         let explained = program.explain(&self.source, &self.totals, limit);
 
         if !self.arguments.json {
@@ -300,6 +344,7 @@ fn shrink_all(
             warning(&format!("cannot shrink seed {}: {reason}", failure.seed));
             continue;
         };
+
         let kind = failure
             .property
             .to_lowercase()

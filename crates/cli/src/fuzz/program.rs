@@ -1,16 +1,17 @@
 //! The parts of `raftworks fuzz` that apply only to a program after `--`.
 
+use std::path::PathBuf;
 use std::time::Instant;
 
 use indicatif::ProgressBar;
-use raftworks_harness::{FailureKind, Gaps, Harness, Report, Trial, Verdict};
+use raftworks_harness::{Failure, FailureKind, Gaps, Harness, Report, Tally, Trial, Verdict};
 use raftworks_sim::external::NodeErrorKind;
 use serde_json::{Value, json};
 
 use super::FuzzArguments;
 use super::chunks::Next;
 use super::result_file::FuzzTotals;
-use super::run_seed::{FuzzSource, SeedResult};
+use super::run_seed::{FuzzSource, ProgramRun, SeedResult};
 use crate::output::{print, print_json, status, success_if, warning};
 use crate::program::{self, ProgramArguments};
 
@@ -47,8 +48,9 @@ impl ProgramSearch {
         let Some(run) = result.program.take() else {
             return Next::Continue;
         };
-        let (summary, trial) = *run;
+        let ProgramRun { summary, trial } = *run;
         let kind = summary.failure.as_ref().map(|failure| &failure.kind);
+
         if self.failed.is_empty()
             && let Some(announcement) = Harness::announcement(&summary)
         {
@@ -59,25 +61,13 @@ impl ProgramSearch {
             return Next::DiscardAndStop;
         }
 
-        let mut own = self.harness.empty_report();
-        own.add(&summary);
-        result.tally.clone_from(own.tally());
-        if self.has_unchecked_rpcs {
-            result
-                .tally
-                .caveats
-                .insert("some checks of RPCs were off".to_owned());
-        }
-        // The user's own scenario need not test every guarantee.
-        if !self.is_random {
-            result.tally.never_checked = Gaps::default();
-        }
-
-        let kinds = self.report.failure_counts().len();
+        result.tally = self.tally_of(&summary);
+        let known_kinds = self.report.failure_counts().len();
         self.report.add(&summary);
-        if self.report.failure_counts().len() > kinds {
+        if self.report.failure_counts().len() > known_kinds {
             self.failed.extend(trial);
         }
+
         let Some(start) = self.open_since else {
             return Next::Continue;
         };
@@ -88,6 +78,24 @@ impl ProgramSearch {
             return Next::Stop;
         }
         Next::Continue
+    }
+
+    /// Returns one run's part of the totals.
+    fn tally_of(&self, summary: &raftworks_harness::SeedResult) -> Tally {
+        let mut report = self.harness.empty_report();
+        report.add(summary);
+
+        let mut tally = report.tally().clone();
+        if self.has_unchecked_rpcs {
+            tally
+                .caveats
+                .insert("some checks of RPCs were off".to_owned());
+        }
+        // The user's own scenario need not test every guarantee.
+        if !self.is_random {
+            tally.never_checked = Gaps::default();
+        }
+        tally
     }
 
     /// Returns the error that ended the search, if any.
@@ -157,8 +165,24 @@ impl ProgramSearch {
 
     pub(super) fn to_json(&self, explained: &[Report]) -> Value {
         let failures = explained.iter().filter_map(Report::failure);
-        program::report_json(&self.report, failures.map(program::failure_json).collect())
+        program::report_json(&self.report, failures.map(shrunk_failure_json).collect())
     }
+}
+
+/// Extends [`program::failure_json`] with the fields that only `fuzz` reports.
+fn shrunk_failure_json(failure: &Failure) -> Value {
+    let path_text = |path: &PathBuf| path.display().to_string();
+
+    let mut value = program::failure_json(failure);
+    value["broken_rules"] = failure
+        .broken_rules
+        .iter()
+        .map(|rule| json!(rule.kind.name()))
+        .collect();
+    value["steps"] = json!(failure.steps());
+    value["scenario"] = json!(failure.scenario_path.as_ref().map(path_text));
+    value["recording"] = json!(failure.recording_path.as_ref().map(path_text));
+    value
 }
 
 /// Returns the advice after a default search that passed the seeds before `next`.
@@ -171,7 +195,7 @@ pub(super) fn longer_search(next: u64) -> String {
 
 /// Runs a seed again that failed before the search was resumed.
 fn repeat(source: &FuzzSource, seed: u64) -> Option<Trial> {
-    let (_, trial) = *source.run_seed(seed).program?;
+    let trial = source.run_seed(seed).program?.trial;
     if trial.is_none() {
         warning(&format!(
             "seed {seed} no longer fails: the program has changed or is nondeterministic"
@@ -191,13 +215,14 @@ pub(super) fn conformance(
     if let Some(error) = report.error() {
         return Err(error.to_owned());
     }
-    if let Some(failure) =
-        failure.filter(|failure| failure.kind == FailureKind::Error(NodeErrorKind::Process))
+    if let Some(failure) = failure
+        && failure.kind == FailureKind::Error(NodeErrorKind::Process)
     {
         return Err(arguments.error(failure));
     }
+
     if as_json {
-        let failures = failure.into_iter().map(program::failure_json).collect();
+        let failures = failure.into_iter().map(shrunk_failure_json).collect();
         print_json(&json!({
             "ok": report.verdict() == Verdict::Passed,
             "verdict": report.verdict().key(),

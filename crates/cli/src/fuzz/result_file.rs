@@ -9,7 +9,7 @@ use raftworks_fuzz::Verdict;
 use raftworks_harness::{InconclusiveRun, SeedQuota, Tally, wrap};
 use raftworks_scenario::replay::fingerprint::engine_digest;
 use raftworks_view::i18n::time;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::run_seed::{EXPECTATION, FuzzFailure, FuzzSource, SeedResult, is_rule};
@@ -29,7 +29,7 @@ const SAME_SETUP_HELP: &str =
     "use the same scenario, options and Raftworks version for every range";
 
 /// The setup of a search. Only results with equal setups can be combined.
-#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct FuzzSetup {
     source: String,
     engine: String,
@@ -51,15 +51,21 @@ impl fmt::Display for FuzzSetup {
     }
 }
 
-/// The results for a range of seeds.
-#[derive(Clone, PartialEq, Eq, Debug)]
+/// The results for a range of seeds, which are one line of the file.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct FuzzRecord {
+    #[serde(rename = "fuzz")]
+    version: u64,
+    #[serde(flatten)]
     setup: FuzzSetup,
+    #[serde(flatten)]
     pub(crate) seeds: SeedRange,
     pub(crate) events: u64,
     /// Combines every seed's digest, independently of how the seeds are split into ranges.
+    #[serde(with = "hex")]
     pub(crate) digest: u64,
     pub(crate) coverage: BTreeMap<String, u64>,
+    #[serde(flatten)]
     tally: Tally,
     pub(crate) failures: Vec<FuzzFailure>,
 }
@@ -68,6 +74,7 @@ impl FuzzRecord {
     /// Creates an empty record that starts at seed `from`.
     pub(crate) fn new(setup: &FuzzSetup, from: u64) -> FuzzRecord {
         FuzzRecord {
+            version: VERSION,
             setup: setup.clone(),
             seeds: SeedRange { from, to: from },
             events: 0,
@@ -88,7 +95,8 @@ impl FuzzRecord {
             .wrapping_add(hash_seed_and_digest(seed, result.digest));
         self.tally.merge(&result.tally);
 
-        // Broken rules must leave room for the harm that a later seed may show.
+        // Seeds that only broke a rule get half of the list, which leaves room for later seeds
+        // that show harm.
         let limit = if result.tally.harmless > 0 {
             MAX_FAILURES / 2
         } else {
@@ -102,41 +110,35 @@ impl FuzzRecord {
         }
     }
 
+    /// Returns the record as a JSON object, with its keys in alphabetical order.
     pub(crate) fn to_json(&self) -> Value {
-        let mut value = json!(self.tally);
-        value["fuzz"] = json!(VERSION);
-        value["engine"] = json!(self.setup.engine);
-        value["source"] = json!(self.setup.source);
-        value["from"] = json!(self.seeds.from);
-        value["to"] = json!(self.seeds.to);
-        value["events"] = json!(self.events);
-        value["digest"] = json!(format!("{:016x}", self.digest));
-        value["coverage"] = json!(self.coverage);
-        value["failures"] = json!(self.failures);
-        value
+        json!(self)
     }
 
-    fn from_json(value: &Value) -> Option<FuzzRecord> {
-        if value["fuzz"] != VERSION {
-            return None;
-        }
+    /// Returns whether a record from a file has this format version, and counts that add up.
+    fn is_valid(&self) -> bool {
+        self.version == VERSION
+            && self.seeds.to.checked_sub(self.seeds.from) == Some(self.tally.seeds)
+            && self.tally.is_consistent()
+    }
+}
 
-        let from = value["from"].as_u64()?;
-        let to = value["to"].as_u64()?;
-        let tally = Tally::deserialize(value).ok()?;
-        if tally.seeds != to.checked_sub(from)? || !tally.is_consistent() {
-            return None;
-        }
+/// Stores a digest as 16 hexadecimal digits.
+mod hex {
+    use serde::de::Error;
+    use serde::{Deserialize, Deserializer, Serializer};
 
-        Some(FuzzRecord {
-            setup: FuzzSetup::deserialize(value).ok()?,
-            seeds: SeedRange { from, to },
-            events: value["events"].as_u64()?,
-            digest: u64::from_str_radix(value["digest"].as_str()?, 16).ok()?,
-            coverage: BTreeMap::deserialize(&value["coverage"]).ok()?,
-            tally,
-            failures: Vec::deserialize(&value["failures"]).ok()?,
-        })
+    #[allow(
+        clippy::trivially_copy_pass_by_ref,
+        reason = "serde passes a reference"
+    )]
+    pub(super) fn serialize<S: Serializer>(digest: &u64, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&format!("{digest:016x}"))
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+        let digits = String::deserialize(deserializer)?;
+        u64::from_str_radix(&digits, 16).map_err(Error::custom)
     }
 }
 
@@ -145,12 +147,14 @@ pub(crate) fn read(path: &Path) -> Result<Vec<FuzzRecord>, String> {
     let mut lines = LineReader::open(path)?;
     let mut records = Vec::new();
     while let Some(value) = lines.next_ignoring_truncation()? {
-        let record = FuzzRecord::from_json(&value);
-        records.push(record.ok_or_else(|| {
-            lines.error(&format!(
-                "expected a result from raftworks fuzz --json-lines (format version {VERSION})"
-            ))
-        })?);
+        match FuzzRecord::deserialize(&value) {
+            Ok(record) if record.is_valid() => records.push(record),
+            _ => {
+                return Err(lines.error(&format!(
+                    "expected a result from raftworks fuzz --json-lines (format version {VERSION})"
+                )));
+            }
+        }
     }
     Ok(records)
 }
@@ -170,6 +174,7 @@ fn merge_counts(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {
 #[derive(Default)]
 pub(crate) struct FuzzTotals {
     setup: Option<FuzzSetup>,
+    /// The seeds and the digest of each record, sorted by seeds.
     records: Vec<(SeedRange, u64)>,
     pub(crate) events: u64,
     digest: u64,
@@ -191,6 +196,7 @@ impl FuzzTotals {
                 format!("{name}: cannot merge seeds {seeds} of {setup} with results of {expected}");
             return Err(with_help(&problem, SAME_SETUP_HELP));
         }
+
         let index = self
             .records
             .partition_point(|(seeds, _)| *seeds < record.seeds);
@@ -198,11 +204,11 @@ impl FuzzTotals {
             self.duplicates += 1;
             return Ok(());
         }
-        let before = index
-            .checked_sub(1)
-            .and_then(|index| self.records.get(index));
-        let neighbors = before.into_iter().chain(self.records.get(index));
-        for (other, _) in neighbors {
+
+        // The records are sorted and disjoint, so checking the two neighbors is enough.
+        let before = self.records[..index].last();
+        let after = self.records.get(index);
+        for (other, _) in before.into_iter().chain(after) {
             if other.from < record.seeds.to && record.seeds.from < other.to {
                 return Err(format!(
                     "{name}: seeds {} overlap with {other}",
@@ -252,8 +258,9 @@ impl FuzzTotals {
 
     /// Warns if the totals include seeds outside `range`, which `--seeds` selected.
     pub(crate) fn warn_of_seeds_outside(&self, range: SeedRange) {
-        let is_wider = |span: &SeedRange| span.from < range.from || span.to > range.to;
-        if let Some(span) = self.span().filter(is_wider) {
+        if let Some(span) = self.span()
+            && (span.from < range.from || span.to > range.to)
+        {
             crate::output::warning(&format!(
                 "the totals cover all results in {span}, including those outside --seeds {range}"
             ));
@@ -274,8 +281,11 @@ impl FuzzTotals {
     }
 
     pub(crate) fn to_json(&self, range: SeedRange, quota: SeedQuota, coverage: bool) -> Value {
-        let gaps = self.missing(range);
-        let gaps: Vec<Value> = gaps.iter().map(|gap| json!([gap.from, gap.to])).collect();
+        let gaps: Vec<Value> = self
+            .missing(range)
+            .iter()
+            .map(|gap| json!([gap.from, gap.to]))
+            .collect();
         let verdict = self.tally.verdict(quota);
 
         let mut value = json!(self.tally);
@@ -308,6 +318,7 @@ impl FuzzTotals {
             .setup
             .as_ref()
             .map_or("no results", |setup| &setup.source);
+
         let mut out = self.heading(source, range);
         let _ = writeln!(out, "digest {:016x}", self.digest);
         if coverage {
@@ -364,27 +375,9 @@ impl FuzzTotals {
             .filter(move |&(i, failure)| kinds.insert(&failure.key) || i < MAX_SHOWN)
             .map(|(_, failure)| failure);
         for failure in listed.clone() {
-            let FuzzFailure {
-                seed,
-                property,
-                event,
-                time_us,
-                detail,
-                ..
-            } = failure;
-            // The description of an expectation already includes the time.
-            let _ = if property == EXPECTATION {
-                writeln!(out, "seed {seed}: {detail}")
-            } else {
-                let time = time(*time_us);
-                // A stack may follow, which only the full report shows.
-                let detail = detail.lines().next().unwrap_or_default();
-                writeln!(
-                    out,
-                    "seed {seed}, event {event} at {time}: {property}: {detail}"
-                )
-            };
+            add_failure(out, failure);
         }
+
         // Count from `failing`, because each record stores a limited number of failures.
         let mut shown: Vec<u64> = listed.map(|failure| failure.seed).collect();
         shown.dedup();
@@ -422,4 +415,29 @@ impl FuzzTotals {
             "checks off: {names}\na new search says why, and how to turn them on"
         ))
     }
+}
+
+fn add_failure(out: &mut String, failure: &FuzzFailure) {
+    let FuzzFailure {
+        seed,
+        property,
+        event,
+        time_us,
+        detail,
+        ..
+    } = failure;
+
+    // The description of an expectation already includes the time.
+    if property == EXPECTATION {
+        let _ = writeln!(out, "seed {seed}: {detail}");
+        return;
+    }
+
+    // A stack trace may follow, which only the full report shows.
+    let detail = detail.lines().next().unwrap_or_default();
+    let time = time(*time_us);
+    let _ = writeln!(
+        out,
+        "seed {seed}, event {event} at {time}: {property}: {detail}"
+    );
 }

@@ -13,7 +13,9 @@ use raftworks_fuzz::shrink::ShrinkTarget;
 use raftworks_fuzz::swarm::SwarmResult;
 use raftworks_fuzz::{InconclusiveReason, SwarmProfile, Verdict, swarm};
 use raftworks_harness::{Cause, FailingRuns, Harness, Tally, Trial};
-use raftworks_scenario::{Directive, ExpectationChecker, Run, Scenario, ScenarioWorld};
+use raftworks_scenario::{
+    Directive, ExpectationChecker, ExpectationResult, Run, Scenario, ScenarioWorld,
+};
 use raftworks_sim::{Action, Protection, Rule, Setting};
 use serde::{Deserialize, Serialize};
 
@@ -62,6 +64,7 @@ fn parse_property(text: &str) -> Result<ShrinkTarget, String> {
     if normalize(text) == normalize(liveness::NAME) {
         return Ok(ShrinkTarget::DoesNotRecover);
     }
+
     let is_match = |property: &Property| {
         let names = [property.number(), property.name(), property.key()];
         names.iter().any(|name| normalize(name) == normalize(text))
@@ -79,9 +82,11 @@ fn parse_property(text: &str) -> Result<ShrinkTarget, String> {
 impl SourceArguments {
     /// Loads the scenario file, if there is one, and applies the options.
     pub(crate) fn source(&self, file: Option<&Path>) -> Result<FuzzSource, String> {
+        // The rules are part of the name of the source, which must not depend on their order.
         let mut disabled_rules = self.rules_off.clone();
         disabled_rules.sort_unstable();
         disabled_rules.dedup();
+
         let kind = match file {
             Some(path) => SourceKind::Scenario(Arc::new(input::scenario(path)?)),
             None => SourceKind::Swarm(SwarmProfile {
@@ -91,15 +96,11 @@ impl SourceArguments {
         };
         if let SourceKind::Scenario(scenario) = &kind
             && self.property == Some(ShrinkTarget::DoesNotRecover)
-            && !scenario.steps.iter().any(|step| {
-                matches!(
-                    step.directive,
-                    Directive::Act(Action::Settle | Action::SettleAll)
-                )
-            })
+            && !has_settle_step(scenario)
         {
             return Err("--property liveness needs a scenario with a settle step".to_owned());
         }
+
         Ok(FuzzSource {
             kind,
             disabled_rules,
@@ -108,6 +109,15 @@ impl SourceArguments {
             program: None,
         })
     }
+}
+
+fn has_settle_step(scenario: &Scenario) -> bool {
+    scenario.steps.iter().any(|step| {
+        matches!(
+            step.directive,
+            Directive::Act(Action::Settle | Action::SettleAll)
+        )
+    })
 }
 
 /// The source of each seed's scenario: a file or the random generator.
@@ -150,8 +160,14 @@ pub(crate) struct SeedResult {
     is_excused: bool,
     /// The run's part of the totals. For a program, `ProgramSearch::on_seed` fills it in.
     pub(super) tally: Tally,
-    /// The summary of a program's run, and the whole run if it failed.
-    pub(super) program: Option<Box<(raftworks_harness::SeedResult, Option<Trial>)>>,
+    pub(super) program: Option<Box<ProgramRun>>,
+}
+
+/// The part of a seed's result that only a program has.
+pub(super) struct ProgramRun {
+    pub(super) summary: raftworks_harness::SeedResult,
+    /// The whole run, if it failed.
+    pub(super) trial: Option<Trial>,
 }
 
 impl FuzzSource {
@@ -165,6 +181,7 @@ impl FuzzSource {
         if let SourceKind::Scenario(scenario) = &self.kind {
             program::check_supported(&harness, scenario)?;
         }
+
         if let Some(target) = self.target {
             let capabilities = harness.implementation().capabilities();
             let missing = match self.property() {
@@ -176,6 +193,7 @@ impl FuzzSource {
             }
             harness = harness.only(target);
         }
+
         Ok(self.program.insert(harness).clone())
     }
 
@@ -189,6 +207,7 @@ impl FuzzSource {
                 format!("scenario {fingerprint:016x}")
             }
         };
+
         if let Some(harness) = &self.program {
             name.push_str(" on ");
             name.push_str(&program::source_name(harness));
@@ -218,9 +237,9 @@ impl FuzzSource {
 
     /// Returns the settings that the options apply to every cluster.
     fn settings(&self) -> Vec<Setting> {
-        let rules = self.disabled_rules.iter();
-        let rules = rules.map(|&rule| Setting::Rule(rule, false));
-        rules
+        self.disabled_rules
+            .iter()
+            .map(|&rule| Setting::Rule(rule, false))
             .chain(self.protection.map(Setting::Protection))
             .collect()
     }
@@ -229,7 +248,9 @@ impl FuzzSource {
     pub(crate) fn scenario(&self, seed: u64) -> Scenario {
         match &self.kind {
             SourceKind::Swarm(profile) => {
-                swarm::generate(seed, profile, &self.settings(), self.property()).0
+                let (scenario, _) =
+                    swarm::generate(seed, profile, &self.settings(), self.property());
+                scenario
             }
             SourceKind::Scenario(scenario) => {
                 let mut scenario = Scenario::clone(scenario);
@@ -265,7 +286,9 @@ impl FuzzSource {
 
         let mut result = match &self.kind {
             SourceKind::Swarm(profile) => {
-                seed_result(swarm::generate(seed, profile, &self.settings(), self.property()).1)
+                let (_, outcome) =
+                    swarm::generate(seed, profile, &self.settings(), self.property());
+                swarm_result(outcome)
             }
             SourceKind::Scenario(_) => run_scenario_file(&Arc::new(self.scenario(seed)), seed),
         };
@@ -307,16 +330,20 @@ fn exercises(coverage: &Coverage, property: Property) -> bool {
 
 fn program_result(trial: Trial) -> SeedResult {
     let result = trial.result.clone();
-    let failures = result.failure.iter().map(|failure| FuzzFailure {
-        seed: result.seed,
-        property: failure.kind.name().to_owned(),
-        key: failure.key(),
-        event: failure.event,
-        time_us: failure.time.0,
-        detail: failure.detail.clone(),
-    });
-    let failures: Vec<FuzzFailure> = failures.collect();
-    let trial = (!failures.is_empty()).then_some(trial);
+    let trial = result.failure.is_some().then_some(trial);
+    let failures: Vec<FuzzFailure> = result
+        .failure
+        .iter()
+        .map(|failure| FuzzFailure {
+            seed: result.seed,
+            property: failure.kind.name().to_owned(),
+            key: failure.key(),
+            event: failure.event,
+            time_us: failure.time.0,
+            detail: failure.detail.clone(),
+        })
+        .collect();
+
     SeedResult {
         events: result.events,
         digest: result.digest,
@@ -325,44 +352,45 @@ fn program_result(trial: Trial) -> SeedResult {
         is_excused: result.excuse.is_some(),
         tally: Tally::default(),
         failures,
-        program: Some(Box::new((result, trial))),
+        program: Some(Box::new(ProgramRun {
+            summary: result,
+            trial,
+        })),
     }
 }
 
-fn seed_result(outcome: SwarmResult) -> SeedResult {
+fn swarm_result(outcome: SwarmResult) -> SeedResult {
     let seed = outcome.seed;
     let mut failures: Vec<FuzzFailure> = outcome
         .violations
         .iter()
         .map(|violation| FuzzFailure::of_violation(seed, violation))
         .collect();
-    let failure_at_end = |property: &str, key: String, detail: String| FuzzFailure {
-        seed,
-        property: property.to_owned(),
-        key,
-        event: outcome.events,
-        time_us: outcome.time.0,
-        detail,
-    };
     if let Some(verdict) = &outcome.liveness
         && !verdict.holds()
     {
-        failures.push(failure_at_end(
-            liveness::NAME,
-            liveness_key(verdict),
-            verdict.to_string(),
+        failures.push(FuzzFailure::of_recovery(
+            seed,
+            verdict,
+            outcome.events,
+            outcome.time.0,
         ));
     }
+
     // An abort normally comes with a violation, which describes it better.
     if let Some(reason) = &outcome.abort_reason
         && failures.is_empty()
     {
-        failures.push(failure_at_end(
-            "Aborted",
-            "aborted".to_owned(),
-            reason.to_string(),
-        ));
+        failures.push(FuzzFailure {
+            seed,
+            property: "Aborted".to_owned(),
+            key: "aborted".to_owned(),
+            event: outcome.events,
+            time_us: outcome.time.0,
+            detail: reason.to_string(),
+        });
     }
+
     SeedResult {
         events: outcome.events,
         digest: outcome.digest.value(),
@@ -382,56 +410,35 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
     let mut checker = ExpectationChecker::new(Arc::clone(scenario));
     checker.observe(&world);
     let mut recovery = RecoveryMonitor::default();
+
     while world.events() < Run::MAX_EVENTS && world.next_event_by(scenario.until).is_some() {
         checker.observe(&world);
         recovery.observe(&world);
     }
+    let expectations = checker.finish(&world);
+    let is_cut_short = world.events() >= Run::MAX_EVENTS;
 
     // Violations that the scenario expects are not failures.
     let mut failures: Vec<FuzzFailure> = scenario
         .unexpected_violations(world.violations())
         .map(|violation| FuzzFailure::of_violation(seed, violation))
         .collect();
-    let mut fail = |property: &str, key: String, event: u64, time_us: u64, detail: String| {
-        failures.push(FuzzFailure {
+    if let Some(verdict) = recovery.verdict()
+        && !verdict.holds()
+    {
+        failures.push(FuzzFailure::of_recovery(
             seed,
-            property: property.to_owned(),
-            key,
-            event,
-            time_us,
-            detail,
-        });
-    };
-    if let Some(verdict) = recovery.verdict().filter(|verdict| !verdict.holds()) {
-        fail(
-            liveness::NAME,
-            liveness_key(verdict),
+            verdict,
             world.events(),
             world.now().0,
-            verdict.to_string(),
-        );
+        ));
     }
-    let expectations = checker.finish(&world);
-    let is_cut_short = world.events() >= Run::MAX_EVENTS;
     for expectation in &expectations {
-        if is_cut_short || Verdict::of_expectation(expectation) != Verdict::Failed {
-            continue;
+        if !is_cut_short && Verdict::of_expectation(expectation) == Verdict::Failed {
+            failures.push(FuzzFailure::of_expectation(seed, expectation, &world));
         }
-        let time_us = expectation.decided_at.map_or(world.now().0, |time| time.0);
-        let detail = format!(
-            "line {}: {}: {}",
-            expectation.line,
-            expectation.text,
-            expectation.detail()
-        );
-        fail(
-            EXPECTATION,
-            "expectation".to_owned(),
-            world.events(),
-            time_us,
-            detail,
-        );
     }
+
     SeedResult {
         events: world.events(),
         digest: world.digest().value(),
@@ -450,10 +457,6 @@ fn run_scenario_file(scenario: &Arc<Scenario>, seed: u64) -> SeedResult {
     }
 }
 
-fn liveness_key(verdict: &LivenessVerdict) -> String {
-    Cause::of_recovery(verdict).map_or("liveness".to_owned(), |cause| cause.to_string())
-}
-
 impl FuzzFailure {
     fn of_violation(seed: u64, violation: &Violation) -> FuzzFailure {
         FuzzFailure {
@@ -463,6 +466,38 @@ impl FuzzFailure {
             event: violation.event,
             time_us: violation.time.0,
             detail: violation.detail.to_string(),
+        }
+    }
+
+    fn of_recovery(seed: u64, verdict: &LivenessVerdict, event: u64, time_us: u64) -> FuzzFailure {
+        FuzzFailure {
+            seed,
+            property: liveness::NAME.to_owned(),
+            key: Cause::of_recovery(verdict)
+                .map_or("liveness".to_owned(), |cause| cause.to_string()),
+            event,
+            time_us,
+            detail: verdict.to_string(),
+        }
+    }
+
+    fn of_expectation(
+        seed: u64,
+        expectation: &ExpectationResult,
+        world: &ScenarioWorld,
+    ) -> FuzzFailure {
+        FuzzFailure {
+            seed,
+            property: EXPECTATION.to_owned(),
+            key: "expectation".to_owned(),
+            event: world.events(),
+            time_us: expectation.decided_at.map_or(world.now().0, |time| time.0),
+            detail: format!(
+                "line {}: {}: {}",
+                expectation.line,
+                expectation.text,
+                expectation.detail()
+            ),
         }
     }
 

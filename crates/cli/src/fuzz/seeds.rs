@@ -3,8 +3,10 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
+
 /// A half-open range of seeds.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub(crate) struct SeedRange {
     pub(crate) from: u64,
     pub(crate) to: u64,
@@ -18,12 +20,13 @@ impl fmt::Display for SeedRange {
 
 /// Parses a range such as `0..1000`.
 pub(crate) fn parse_seeds(text: &str) -> Result<SeedRange, String> {
-    let ends = text.split_once("..");
-    let ends = ends.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
-    let seeds = ends.map(|(from, to)| SeedRange { from, to });
-    seeds
-        .filter(|seeds| seeds.from < seeds.to)
-        .ok_or_else(|| "expected a non-empty range such as 0..1000".to_owned())
+    if let Some((from, to)) = text.split_once("..")
+        && let (Ok(from), Ok(to)) = (from.parse::<u64>(), to.parse::<u64>())
+        && from < to
+    {
+        return Ok(SeedRange { from, to });
+    }
+    Err("expected a non-empty range such as 0..1000".to_owned())
 }
 
 impl SeedRange {
@@ -46,6 +49,7 @@ impl SeedRange {
             }
             from = from.max(range.to);
         }
+
         if from < self.to {
             remaining.push(SeedRange { from, to: self.to });
         }

@@ -59,11 +59,13 @@ pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
     let target = source
         .target
         .or(reported.first().and_then(FuzzFailure::target));
+
     let scenario = source.scenario(seed);
     let stop = interrupt_flag();
     let Some(shrunk) = shrink(&scenario, seed, target, arguments.max_runs, &stop) else {
         return Ok(nothing_to_shrink(seed, target));
     };
+
     write_result(arguments, &shrunk.text())?;
     status(&shrunk.summary());
     Ok(SUCCESS)
@@ -72,11 +74,11 @@ pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
 /// Shrinks the failure of a program, and saves its recording.
 fn shrink_program(
     arguments: &ShrinkArguments,
-    mut harness: Harness,
+    harness: Harness,
     source: &FuzzSource,
     seed: u64,
 ) -> Result<u8, String> {
-    harness = harness
+    let harness = harness
         .shrink_runs(arguments.max_runs)
         .stop_flag(interrupt_flag());
     let mut trial = source.run_program(&harness, seed);
@@ -102,6 +104,7 @@ fn shrink_program(
         status("FAILED: cannot shrink, because the program is nondeterministic");
         return Ok(FAILURE);
     }
+
     let detail = failure.detail.replace(['\n', '\r'], " ");
     let name = failure.kind.name();
     write_result(
@@ -150,19 +153,23 @@ pub(crate) fn shrink(
         None => ShrinkTarget::first_failure(&Arc::new(scenario.clone()), seed)?,
     };
     let mut shrinker = Shrinker::new(scenario, seed, target)?;
+
     let bar = ProgressBar::new_spinner();
     let style = ProgressStyle::with_template("{spinner} {pos} runs, {msg}");
     bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner()));
+
     while shrinker.runs() < max_runs && !stop.load(Ordering::Relaxed) {
         if shrinker.step(CANDIDATES_PER_BATCH) {
             break;
         }
         bar.set_position(shrinker.runs());
         let best = shrinker.best();
-        let (steps, servers) = (best.steps.len(), best.cluster.servers);
+        let steps = best.steps.len();
+        let servers = best.cluster.servers;
         bar.set_message(format!("{steps} steps, {servers} servers"));
     }
     bar.finish_and_clear();
+
     Some(ShrunkScenario {
         scenario: shrinker.as_test(),
         failure: shrinker.failure().clone(),
@@ -184,7 +191,8 @@ impl ShrunkScenario {
 
     /// Returns the scenario file, which starts with a comment that describes the failure.
     pub(crate) fn text(&self) -> String {
-        let (event, time) = (self.failure.event, time(self.failure.time.0));
+        let event = self.failure.event;
+        let time = time(self.failure.time.0);
         let detail = self.failure.detail.replace(['\n', '\r'], " ");
         format!(
             "# {detail}\n# after event {event} at {time}\n{}",

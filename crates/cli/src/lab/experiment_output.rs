@@ -8,8 +8,7 @@ use serde_json::{Map, Value};
 
 use super::reproduce_hint;
 use super::table::{cell, table};
-use crate::output;
-use crate::output::{print, print_data, success_if};
+use crate::output::{self, print, print_data, success_if};
 use crate::shell::this_command;
 
 /// The heading for the cells of [`format_ratio`].
@@ -32,9 +31,25 @@ pub(super) trait PrintableReport {
     /// Returns the machine-readable form, as JSON objects. The printer adds `command` to each.
     fn records(&self) -> Vec<Value>;
 
-    /// Returns whether a check passed and a summary, or `None` if the report checks nothing.
-    fn verdict(&self) -> Option<(bool, String)> {
+    /// Returns the verdict, or `None` if the report checks nothing.
+    fn verdict(&self) -> Option<ReportVerdict> {
         None
+    }
+}
+
+/// The result of a report's check.
+pub(super) struct ReportVerdict {
+    pub(super) passed: bool,
+    /// The text after `PASSED` or `FAILED`.
+    pub(super) summary: String,
+}
+
+impl ReportVerdict {
+    pub(super) fn failed(summary: String) -> ReportVerdict {
+        ReportVerdict {
+            passed: false,
+            summary,
+        }
     }
 }
 
@@ -55,13 +70,6 @@ pub(super) enum ReportFormat {
     Csv,
 }
 
-impl ReportFormat {
-    /// Returns this format if its flag is set, and text otherwise.
-    pub(super) fn or_text_unless(self, flag: bool) -> ReportFormat {
-        if flag { self } else { ReportFormat::Text }
-    }
-}
-
 /// Prints a report and returns the exit code. Text ends with the verdict if there is one, and
 /// otherwise with the command that repeats the experiment.
 pub(super) fn print_report(
@@ -69,53 +77,56 @@ pub(super) fn print_report(
     format: ReportFormat,
 ) -> Result<u8, String> {
     let verdict = report.verdict();
+
     // The other formats have no place for the verdict line.
-    if let Some((false, summary)) = &verdict
+    if let Some(ReportVerdict {
+        passed: false,
+        summary,
+    }) = &verdict
         && !matches!(format, ReportFormat::Text)
     {
         output::status(&format!("FAILED: {summary}"));
     }
-    let records = || {
-        let mut records = report.records();
-        for record in &mut records {
-            record["command"] = this_command().into();
-        }
-        records
-    };
+
     match format {
         ReportFormat::Text => {
             let TextReport { title, rows, notes } = report.text();
             let notes: String = notes.into_iter().map(|note| note + "\n").collect();
             print(&format!("{title}\n{}{notes}", table(&rows)))?;
             match &verdict {
-                Some((passed, summary)) => return output::verdict(*passed, summary),
+                Some(verdict) => return output::verdict(verdict.passed, &verdict.summary),
                 None => print(&reproduce_hint())?,
             }
         }
-        ReportFormat::JsonLines => {
-            print_data(
-                &records()
-                    .iter()
-                    .map(|note| note.to_string() + "\n")
-                    .collect::<String>(),
-            )?;
-        }
-        ReportFormat::Csv => print_data(&to_csv(&records()))?,
+        ReportFormat::JsonLines => print_data(&to_json_lines(&records_with_command(report)))?,
+        ReportFormat::Csv => print_data(&to_csv(&records_with_command(report)))?,
     }
-    Ok(success_if(verdict.is_none_or(|(passed, _)| passed)))
+    Ok(success_if(verdict.is_none_or(|verdict| verdict.passed)))
+}
+
+fn records_with_command(report: &impl PrintableReport) -> Vec<Value> {
+    let mut records = report.records();
+    for record in &mut records {
+        record["command"] = this_command().into();
+    }
+    records
+}
+
+fn to_json_lines(records: &[Value]) -> String {
+    records
+        .iter()
+        .map(|record| record.to_string() + "\n")
+        .collect()
 }
 
 fn to_csv(records: &[Value]) -> String {
-    fn scalars(record: &Value) -> impl Iterator<Item = (&String, &Value)> {
-        let fields = record.as_object().into_iter().flatten();
-        fields.filter(|(_, value)| !value.is_array() && !value.is_object())
-    }
     let names = records
         .iter()
         .take(1)
         .flat_map(scalars)
         .map(|(name, _)| name);
     let mut csv = CsvWriter::with_header(names);
+
     for record in records {
         csv.row(scalars(record).map(|(_, value)| match value {
             Value::Null => String::new(),
@@ -126,12 +137,18 @@ fn to_csv(records: &[Value]) -> String {
     csv.finish()
 }
 
+/// Returns the fields of `record` that fit in a CSV cell.
+fn scalars(record: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    record
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter(|(_, value)| !value.is_array() && !value.is_object())
+}
+
 /// Returns the verdict of an experiment that measured nothing.
-pub(super) fn nothing_measured(reason: NoMeasurement) -> (bool, String) {
-    (
-        false,
-        format!("nothing was measured. {}", reason.describe()),
-    )
+pub(super) fn nothing_measured(reason: NoMeasurement) -> ReportVerdict {
+    ReportVerdict::failed(format!("nothing was measured. {}", reason.describe()))
 }
 
 /// Returns the headings for the cells of [`sample_row`].
@@ -161,6 +178,7 @@ pub(super) fn sample_row(label: String, metric: Metric, sample: &Sample) -> Vec<
     } else {
         [sample.quantile(0.0), sample.quantile(1.0)]
     };
+
     let mut row = vec![label, cell(sample.get(metric.statistic())), interval];
     row.extend(tails.map(cell));
     row
@@ -171,11 +189,10 @@ pub(super) fn sample_record(sample: &Sample, statistic: Statistic) -> Value {
     let quantiles =
         QUANTILES.map(|(name, fraction)| (name.to_owned(), rounded(sample.quantile(fraction))));
     let mut record = Value::Object(Map::from_iter(quantiles));
-    let (name, (low, high)) = (
-        statistic_name(statistic),
-        sample.confidence_interval(statistic),
-    );
     record["mean"] = rounded(sample.mean());
+
+    let name = statistic_name(statistic);
+    let (low, high) = sample.confidence_interval(statistic);
     record[format!("{name}_low")] = rounded(low);
     record[format!("{name}_high")] = rounded(high);
     record
@@ -200,11 +217,13 @@ pub(super) fn format_ratio(ratio: &Ratio) -> String {
     if !ratio.is_significant() {
         return "not significant".to_owned();
     }
+
     let direction = if ratio.value < 1.0 { "lower" } else { "higher" };
     let (low, high) = ratio.interval;
     if !high.is_finite() || !ratio.has_percentage() {
         return direction.to_owned();
     }
+
     let [change, low, high] = [ratio.value, low, high].map(|factor| percent_change(factor).round());
     format!(
         "{change}% {direction} ({}% to {}%)",
@@ -225,8 +244,8 @@ pub(super) fn insert_ratio(record: &mut Value, ratio: Option<Ratio>) {
 
 /// Rounds to three decimal places. A value that is not finite becomes `null`.
 pub(super) fn rounded(value: f64) -> Value {
-    value
-        .is_finite()
-        .then(|| (value * 1_000.0).round() / 1_000.0)
-        .into()
+    if !value.is_finite() {
+        return Value::Null;
+    }
+    Value::from((value * 1_000.0).round() / 1_000.0)
 }

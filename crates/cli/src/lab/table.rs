@@ -1,5 +1,7 @@
 //! Lays out experiment results as plain-text tables with aligned columns.
 
+use std::fmt::Write as _;
+
 use raftworks_view::describe;
 
 /// Formats a measurement. NaN stands for an empty sample, and infinity for a failover that did
@@ -21,14 +23,23 @@ pub(crate) fn cells<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String>
 
 /// Lays out rows in left-aligned columns.
 pub(crate) fn table(rows: &[Vec<String>]) -> String {
-    let width = |column: usize| {
-        let cells = rows.iter().filter_map(|row| row.get(column));
-        cells.map(|cell| cell.chars().count()).max().unwrap_or(0)
-    };
-    let line = |row: &Vec<String>| {
-        let cells = row.iter().enumerate();
-        let cells = cells.map(|(column, cell)| format!("{cell:0$}  ", width(column)));
-        cells.collect::<String>().trim_end().to_owned() + "\n"
-    };
-    rows.iter().map(line).collect()
+    let mut text = String::new();
+    for row in rows {
+        let mut line = String::new();
+        for (column, cell) in row.iter().enumerate() {
+            let width = column_width(rows, column);
+            let _ = write!(line, "{cell:width$}  ");
+        }
+        text.push_str(line.trim_end());
+        text.push('\n');
+    }
+    text
+}
+
+fn column_width(rows: &[Vec<String>], column: usize) -> usize {
+    rows.iter()
+        .filter_map(|row| row.get(column))
+        .map(|cell| cell.chars().count())
+        .max()
+        .unwrap_or(0)
 }

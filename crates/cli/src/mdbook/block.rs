@@ -2,7 +2,7 @@
 //! `play` or `seed`. Each block describes a scenario for the simulator.
 
 use std::ops::Range;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
 use raftworks_scenario::Scenario;
@@ -41,6 +41,7 @@ pub(super) fn blocks<'a>(chapter: &'a Chapter<'a>) -> Vec<Block<'a>> {
     // These extensions, which mdBook enables, can contain code blocks.
     let extensions = Options::ENABLE_FOOTNOTES | Options::ENABLE_DEFINITION_LIST;
     let mut events = Parser::new_ext(chapter.text, extensions).into_offset_iter();
+
     let mut blocks = Vec::new();
     while let Some((event, range)) = events.next() {
         let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else {
@@ -50,10 +51,12 @@ pub(super) fn blocks<'a>(chapter: &'a Chapter<'a>) -> Vec<Block<'a>> {
         if language != "raft" {
             continue;
         }
+
         let mut body = String::new();
         while let Some((Event::Text(text), _)) = events.next() {
             body.push_str(&text);
         }
+
         let length = chapter.text[range.clone()].trim_end().len();
         blocks.push(Block {
             chapter,
@@ -73,17 +76,12 @@ impl Block<'_> {
 
     /// Parses options such as `start=1.2s loop end="The leader is gone"`.
     pub(super) fn options(&self) -> Result<Vec<(&str, Option<&str>)>, String> {
-        let (mut options, mut rest) = (Vec::new(), self.info.as_str());
+        let mut options = Vec::new();
+        let mut rest = self.info.as_str();
         while !rest.is_empty() {
             let (name, after) = rest.split_at(rest.find([' ', '=']).unwrap_or(rest.len()));
-            if !PREPROCESSOR_OPTIONS.contains(&name) && !ATTRIBUTES.contains(&name) {
-                let help = format!("the options are file, text, {}", ATTRIBUTES.join(", "));
-                return Err(self.error(&format!("unknown option \"{name}\""), Some(&help)));
-            }
-            if !self.is_player() && name != "file" {
-                let help = "start the block with ```raft play";
-                return Err(self.error(&format!("unexpected option \"{name}\""), Some(help)));
-            }
+            self.check_option_name(name)?;
+
             let (value, after) = if let Some(quoted) = after.strip_prefix("=\"") {
                 let (value, after) = quoted.split_once('"').ok_or_else(|| {
                     self.error(&format!("missing closing quote after {name}="), None)
@@ -95,15 +93,33 @@ impl Block<'_> {
             } else {
                 (None, after)
             };
+
             options.push((name, value));
             rest = after.trim_start();
         }
         Ok(options)
     }
 
+    fn check_option_name(&self, name: &str) -> Result<(), String> {
+        if !PREPROCESSOR_OPTIONS.contains(&name) && !ATTRIBUTES.contains(&name) {
+            let help = format!("the options are file, text, {}", ATTRIBUTES.join(", "));
+            return Err(self.error(&format!("unknown option \"{name}\""), Some(&help)));
+        }
+        if !self.is_player() && name != "file" {
+            let help = "start the block with ```raft play";
+            return Err(self.error(&format!("unexpected option \"{name}\""), Some(help)));
+        }
+        Ok(())
+    }
+
+    /// Resolves `file` relative to the chapter's directory.
+    fn path_of(&self, file: &str) -> PathBuf {
+        self.chapter.file.with_file_name("").join(file)
+    }
+
     /// Plays the recording in `file`, if this block is a player for one.
     pub(super) fn recording(&self, file: &str) -> Option<Result<RecordedRun, String>> {
-        let path = self.chapter.file.with_file_name("").join(file);
+        let path = self.path_of(file);
         let is_recording =
             self.is_player() && self.body.trim().is_empty() && recording_file::is_recording(&path);
         is_recording.then(|| recording_file::play(&path).map_err(|error| self.error(&error, None)))
@@ -112,10 +128,8 @@ impl Block<'_> {
     /// Returns the block's scenario text: its body, or the contents of `file`.
     pub(super) fn text(&self, file: Option<&str>) -> Result<String, String> {
         match (file, self.body.trim().is_empty()) {
-            (Some(file), true) => input::scenario_text(
-                &self.chapter.file.with_file_name("").join(file),
-            )
-            .map_err(|error| self.error(&error, Some("the path is relative to the chapter"))),
+            (Some(file), true) => input::scenario_text(&self.path_of(file))
+                .map_err(|error| self.error(&error, Some("the path is relative to the chapter"))),
             (Some(_), false) => Err(self.error("a block with file= must be empty", None)),
             (None, true) if self.is_player() => Err(self.error(
                 "the block contains no scenario",
@@ -129,9 +143,9 @@ impl Block<'_> {
     pub(super) fn parse(&self, file: Option<&str>, text: &str) -> Result<Scenario, String> {
         Scenario::parse(text).map_err(|mut error| {
             if let Some(file) = file {
-                let file = self.chapter.file.with_file_name("").join(file);
-                return input::format_parse_error(&file, text, &error);
+                return input::format_parse_error(&self.path_of(file), text, &error);
             }
+
             let width = |text: &str, line: u32| {
                 let line = text.lines().nth((line as usize).saturating_sub(1));
                 line.map_or(0, |line| line.chars().count() as u32)

@@ -8,6 +8,7 @@ use raftworks_scenario::{Run, Scenario, parse_time};
 use raftworks_sim::Time;
 use raftworks_view::app::embedding::{EmbedView, VIEWS, find};
 use raftworks_view::app::figure::Figure;
+use raftworks_view::app::share_link::decode_embed;
 use raftworks_view::cluster::Viewport;
 use raftworks_view::cluster::animated_svg::{Animation, ImageSubject, RecordOptions, record};
 use raftworks_view::markup::escape;
@@ -20,18 +21,23 @@ use crate::time_argument::resolve_time;
 
 const POSTER_SIZE_PX: (f64, f64) = (800.0, 600.0);
 
+/// The name of each option of a block, with its value unless it is a flag.
 type Options<'a> = [(&'a str, Option<&'a str>)];
 
 /// Returns the block's listing, its player, or both.
 pub(super) fn html(block: &Block<'_>) -> Result<String, String> {
     let options = block.options()?;
     let file = value(&options, "file");
-    if let Some((file, recorded)) = file.and_then(|file| Some((file, block.recording(file)?))) {
-        let html = recording_player(&recorded?, file, &options);
-        return html.map_err(|error| block.error(&error, None));
+    if let Some(file) = file
+        && let Some(recorded) = block.recording(file)
+    {
+        return recording_player(&recorded?, file, &options)
+            .map_err(|error| block.error(&error, None));
     }
+
     // A browser would read a lone carriage return as a line break, but the parser does not.
     let text = block.text(file)?.replace("\r\n", "\n").replace('\r', " ");
+
     let mut html = String::new();
     if !block.is_player() || options.iter().any(|(name, _)| *name == "text") {
         // mdBook cannot highlight scenarios, but their comments, strings and numbers look like
@@ -52,43 +58,39 @@ fn value<'a>(options: &Options<'a>, name: &str) -> Option<&'a str> {
 
 /// Returns a `<raft-playground>` element with a poster inside.
 fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result<String, String> {
-    let seed = value(options, "seed").map_or(Ok(scenario.seed), str::parse);
-    let seed = seed.map_err(|_| "invalid seed: expected a non-negative integer")?;
+    let seed = value(options, "seed")
+        .map_or(Ok(scenario.seed), str::parse)
+        .map_err(|_| "invalid seed: expected a non-negative integer")?;
     let mut run = Run::new(Arc::clone(scenario), seed);
     let mut time = |name| {
-        let time = value(options, name).map(|when| resolve_time(&mut run, when));
-        time.transpose()
+        value(options, name)
+            .map(|when| resolve_time(&mut run, when))
+            .transpose()
             .map_err(|error| format!("invalid {name}: {error}"))
     };
-    let (start, end) = (time("start")?, time("end")?);
+    let start = time("start")?;
+    let end = time("end")?;
 
     crate::run_length::check_until(&run, start.max(end).unwrap_or_default())?;
-
     check_player_options(options)?;
 
     let mut html = String::from("<raft-playground");
-    let mut attribute = |name: &str, value: Option<&str>| {
-        let _ = match value {
-            Some(value) => write!(html, " {name}=\"{}\"", escape::html(value)),
-            None => write!(html, " {name}"),
-        };
-    };
     for &(name, value) in options {
         match (name, start, end) {
             ("start", Some(time), _) | ("end", _, Some(time)) => {
-                attribute(name, Some(&format!("{}us", time.0)));
+                add_attribute(&mut html, name, Some(&format!("{}us", time.0)));
             }
             _ if PREPROCESSOR_OPTIONS.contains(&name) => {}
-            _ => attribute(name, value),
+            _ => add_attribute(&mut html, name, value),
         }
     }
     if value(options, "title").is_none() && !scenario.title.is_empty() {
-        attribute("title", Some(&escape::terminal(&scenario.title)));
+        add_attribute(&mut html, "title", Some(&escape::terminal(&scenario.title)));
     }
     // The player already has the built-in scenarios.
     match scenarios::LIST.iter().find(|file| file.text() == text) {
-        Some(file) => attribute("scenario", Some(file.key)),
-        None => attribute("text", Some(text)),
+        Some(file) => add_attribute(&mut html, "scenario", Some(file.key)),
+        None => add_attribute(&mut html, "text", Some(text)),
     }
 
     let poster_time = match value(options, "controls") {
@@ -101,6 +103,14 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
         poster_subject(value(options, "views").unwrap_or_default())?,
     );
     Ok(format!("{html}>{poster}</raft-playground>"))
+}
+
+/// Appends an attribute to the start tag in `html`.
+fn add_attribute(html: &mut String, name: &str, value: Option<&str>) {
+    let _ = match value {
+        Some(value) => write!(html, " {name}=\"{}\"", escape::html(value)),
+        None => write!(html, " {name}"),
+    };
 }
 
 /// Returns the time of a figure's last step, which a reader of the printed page cannot play up to.
@@ -122,24 +132,25 @@ fn recording_player(
     options: &Options<'_>,
 ) -> Result<String, String> {
     check_player_options(options)?;
+
     let mut html = format!(
         "<raft-playground recording=\"{}\"",
         escape::html(&escape::url_path(file))
     );
-    let title = value(options, "title")
-        .is_none()
-        .then_some(("title", Some(recorded.name.as_str())));
-    for &(name, value) in options.iter().chain(&title) {
-        let _ = match (name, value) {
+    for &(name, value) in options {
+        match (name, value) {
             ("seed" | "text", _) => return Err(format!("{name} cannot be used with a recording")),
             ("start" | "end", Some(time)) if parse_time(time).is_none() => {
                 return Err(format!("invalid {name}: expected a time such as 1.2s"));
             }
-            _ if PREPROCESSOR_OPTIONS.contains(&name) => continue,
-            (_, Some(value)) => write!(html, " {name}=\"{}\"", escape::html(value)),
-            (_, None) => write!(html, " {name}"),
-        };
+            _ if PREPROCESSOR_OPTIONS.contains(&name) => {}
+            _ => add_attribute(&mut html, name, value),
+        }
     }
+    if value(options, "title").is_none() {
+        add_attribute(&mut html, "title", Some(recorded.name.as_str()));
+    }
+
     let subject = poster_subject(value(options, "views").unwrap_or_default())?;
     let poster = recorded.animation(&poster_options(recorded.opening_time(), subject));
     Ok(format!("{html}>{}</raft-playground>", image(&poster)))
@@ -150,8 +161,8 @@ fn check_player_options(options: &Options<'_>) -> Result<(), String> {
     for name in ["speed", "theme", "controls"] {
         if let Some(value) = value(options, name) {
             let query = format!("{name}={}", escape::url_path(value));
-            let embed = raftworks_view::app::share_link::decode_embed(&query, "text=servers+1");
-            embed.map_err(|error| format!("invalid {name}: {error}"))?;
+            decode_embed(&query, "text=servers+1")
+                .map_err(|error| format!("invalid {name}: {error}"))?;
         }
     }
     Ok(())
@@ -161,9 +172,11 @@ fn check_player_options(options: &Options<'_>) -> Result<(), String> {
 fn poster_subject(views: &str) -> Result<ImageSubject, String> {
     let mut subjects = Vec::new();
     for name in views.split_whitespace() {
-        let known = VIEWS.map(|(name, _)| name).join(", ");
-        let view = find(&VIEWS, name);
-        match view.ok_or_else(|| format!("unknown view \"{name}\": expected one of {known}"))? {
+        let Some(view) = find(&VIEWS, name) else {
+            let known = VIEWS.map(|(name, _)| name).join(", ");
+            return Err(format!("unknown view \"{name}\": expected one of {known}"));
+        };
+        match view {
             EmbedView::Cluster => subjects.push(ImageSubject::Cluster),
             EmbedView::Sequence => subjects.push(ImageSubject::Sequence),
             EmbedView::Panel(_) | EmbedView::RecordingPanels | EmbedView::Crdt => {}

@@ -55,10 +55,28 @@ struct Config<'a> {
     player: &'a str,
 }
 
+impl<'a> Config<'a> {
+    /// Reads the settings from the context that mdBook sends with the book.
+    fn from_context(context: &'a Value) -> Result<Config<'a>, String> {
+        let setting = |pointer: &str| context.pointer(pointer).and_then(Value::as_str);
+        let Some(player) = setting("/config/preprocessor/raftworks/player") else {
+            return Err(with_help(
+                "missing \"player\" under [preprocessor.raftworks] in book.toml",
+                "set it to the directory of raft-playground.js, such as \"raft-playground/\"",
+            ));
+        };
+
+        let root = Path::new(setting("/root").unwrap_or_default());
+        let source = root.join(setting("/config/book/src").unwrap_or("src"));
+        Ok(Config { source, player })
+    }
+}
+
 pub(crate) fn run(arguments: &MdbookArguments) -> Result<u8, String> {
     if let Some(Query::Supports { renderer }) = &arguments.query {
         return Ok(success_if(renderer == "html"));
     }
+
     let (context, mut book): (Value, Value) =
         serde_json::from_reader(io::stdin().lock()).map_err(|error| {
             with_help(
@@ -66,17 +84,8 @@ pub(crate) fn run(arguments: &MdbookArguments) -> Result<u8, String> {
                 "mdBook runs this command for you; see \"raftworks mdbook --help\"",
             )
         })?;
-    let setting = |pointer| context.pointer(pointer).and_then(Value::as_str);
-    let config = Config {
-        source: Path::new(setting("/root").unwrap_or_default())
-            .join(setting("/config/book/src").unwrap_or("src")),
-        player: setting("/config/preprocessor/raftworks/player").ok_or_else(|| {
-            with_help(
-                "missing \"player\" under [preprocessor.raftworks] in book.toml",
-                "set it to the directory of raft-playground.js, such as \"raft-playground/\"",
-            )
-        })?,
-    };
+    let config = Config::from_context(&context)?;
+
     let mut errors = Vec::new();
     visit(&mut book, &config, &mut errors);
     if !errors.is_empty() {
@@ -104,6 +113,7 @@ fn visit(value: &mut Value, config: &Config<'_>, errors: &mut Vec<String>) {
                     Err(error) => errors.push(error),
                 }
             }
+
             for field in fields.values_mut() {
                 visit(field, config, errors);
             }
@@ -115,7 +125,10 @@ fn visit(value: &mut Value, config: &Config<'_>, errors: &mut Vec<String>) {
 /// Returns the chapter's Markdown with its `raft` blocks replaced.
 fn process(chapter: &Chapter<'_>, path: &str, player: &str) -> Result<String, String> {
     reject_includes(chapter.file)?;
-    let (mut output, mut copied, mut has_player) = (String::new(), 0, false);
+
+    let mut output = String::new();
+    let mut copied = 0;
+    let mut has_player = false;
     for block in blocks(chapter) {
         output.push_str(&chapter.text[copied..block.range.start]);
         // An HTML block that starts with a comment ends with its line. It therefore needs neither
@@ -126,6 +139,7 @@ fn process(chapter: &Chapter<'_>, path: &str, player: &str) -> Result<String, St
         has_player |= block.is_player();
     }
     output.push_str(&chapter.text[copied..]);
+
     if has_player {
         // The print page keeps the static images.
         let _ = write!(
@@ -151,9 +165,7 @@ fn reject_includes(file: &Path) -> Result<(), String> {
     let text = std::fs::read_to_string(file).unwrap_or_default();
     let chapter = Chapter { file, text: &text };
     for block in blocks(&chapter) {
-        let mut directives = block.body.split("{{").skip(1).map(str::trim_start);
-        let includes = ["#include", "#rustdoc_include", "#playground"];
-        if directives.any(|directive| includes.iter().any(|name| directive.starts_with(name))) {
+        if has_include(&block.body) {
             return Err(block.error(
                 "{{#include}} is not allowed in a raft block, because the file could inject HTML",
                 Some("leave the block empty and name the file: ```raft play file=lesson.raft"),
@@ -161,6 +173,14 @@ fn reject_includes(file: &Path) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+fn has_include(text: &str) -> bool {
+    let includes = ["#include", "#rustdoc_include", "#playground"];
+    text.split("{{")
+        .skip(1)
+        .map(str::trim_start)
+        .any(|directive| includes.iter().any(|name| directive.starts_with(name)))
 }
 
 /// Returns the URL of the element's script, as seen from the chapter at `path`.

@@ -24,8 +24,10 @@ pub(super) fn text(comparison: &CrdtComparison) -> String {
 
 /// Returns the results for Raft and for CRDTs as a JSON object.
 pub(super) fn as_json(comparison: &CrdtComparison) -> Value {
-    let partition = comparison.partition.as_ref();
-    let partition_us = partition.map(|period| [Some(period.from.0), period.until.map(|at| at.0)]);
+    let partition_us = comparison
+        .partition
+        .as_ref()
+        .map(|period| [Some(period.from.0), period.until.map(|at| at.0)]);
     json!({
         "application": comparison.app.name(),
         "requests": comparison.histories[0].requests.len(),
@@ -51,8 +53,9 @@ fn counts(counts: RequestCounts) -> Value {
 }
 
 fn system(history: &SystemHistory, report: &SystemReport) -> Value {
-    let conflicts = report.conflicts.iter();
-    let conflicts: Value = conflicts
+    let conflicts: Value = report
+        .conflicts
+        .iter()
         .map(|&index| request(&history.requests[index]))
         .collect();
     json!({

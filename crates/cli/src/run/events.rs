@@ -10,11 +10,13 @@ pub(super) fn json_line(event: &Event, caption: Option<&str>) -> Value {
     let mut line = Map::new();
     line.insert("event".to_owned(), json!(event.number));
     line.insert("time_us".to_owned(), json!(event.time.0));
+
     let (kind, fields) = kind_and_fields(event);
     line.insert("kind".to_owned(), json!(kind));
     if let Value::Object(fields) = fields {
         line.extend(fields);
     }
+
     let notes = event.notes.iter().map(|(server, note)| {
         let (name, _) = decision_labels(note);
         json!({ "server": server.0, "note": name, "text": note.to_string() })

@@ -120,8 +120,9 @@ impl RunResult {
 
     /// Returns the number of expectations that are known to be unmet.
     pub(crate) fn unmet_expectations(&self) -> usize {
-        let verdicts = self.expectations.iter().map(Verdict::of_expectation);
-        verdicts
+        self.expectations
+            .iter()
+            .map(Verdict::of_expectation)
             .filter(|&verdict| verdict == Verdict::Failed)
             .count()
     }
@@ -131,6 +132,7 @@ impl RunResult {
         if let Some(program) = &self.program {
             return program.failure().is_some();
         }
+
         let world = self.run.world();
         let mut violations = world.scenario().unexpected_violations(world.violations());
         violations.next().is_some()
@@ -158,12 +160,15 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
         let file = arguments.played.file().unwrap_or(Path::new(STANDARD_INPUT));
         program.save(arguments.program.output_dir(), file)?;
     }
+
     if arguments.json {
         print_json(&report::json(&result))?;
         return Ok(success_if(verdict == Verdict::Passed));
     }
+
     let text = report::text(&result);
     let summary = report::summary(&result);
+
     // End the program first, so that its standard error cannot follow the verdict.
     drop(result);
     print(&text)?;
@@ -182,16 +187,18 @@ fn with_program(run: &Run, harness: &Harness, until: Option<Time>) -> Result<Run
     Ok(Run::new(Arc::new(scenario), run.seed()))
 }
 
+/// Runs the scenario or link, with the core or with the program after `--`.
 fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     let (run, link_time) = arguments.played.open()?;
     let Some(harness) = arguments.program.start(Some(status))? else {
         return play(arguments, run, link_time, None);
     };
+
     let run = with_program(&run, &harness, arguments.until)?;
     let result = play(arguments, run, link_time, Some(&harness))?;
 
-    // The scenario may end before anything shows that an acknowledged command is lost. That
-    // would be the harm of a broken rule too.
+    // The scenario may end before anything shows that an acknowledged command is lost. Check this
+    // even if a rule was broken, because the loss would be the harm that it caused.
     let failure = result.program.as_ref().and_then(ProgramResult::failure);
     if failure.is_none_or(|failure| !harness.stops_at(&failure.kind))
         && arguments.until.is_none()
@@ -206,6 +213,7 @@ fn replay(arguments: &RunArguments) -> Result<RunResult, String> {
     Ok(result)
 }
 
+/// Advances `run` to its end, and checks every event.
 fn play(
     arguments: &RunArguments,
     mut run: Run,
@@ -213,75 +221,142 @@ fn play(
     harness: Option<&Harness>,
 ) -> Result<RunResult, String> {
     let past_rules = harness.map(|harness| harness.filter().past_rules());
-    let mut program = harness
+    let monitor = harness
         .zip(past_rules.as_ref())
         .map(|(harness, filter)| ProgramMonitor::new(harness, filter, run.world()));
+    let mut observers = Observers::new(arguments, &run, monitor)?;
+
     let scenario = Arc::clone(run.scenario());
-    let mut log = match &arguments.events {
-        Some(path) => Some(EventLog::create(path, arguments.played.file())?),
-        None => None,
-    };
     let end = scenario.until.max(link_time.unwrap_or_default());
     let until = arguments.until.unwrap_or(end);
-    let app = ExampleApp::from_scenario(&scenario)
-        .filter(|_| until >= scenario.until && program.is_none());
-    let crdt = app.map(|app| comparison::compare(app, run.fork()));
-    let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
-    checker.observe(run.world());
-    let mut history = arguments.explain.then(RunHistory::default);
-    if let Some(history) = &mut history {
-        history.observe(run.world());
-    }
-    let mut captions = caption_count(run.world());
-    let mut skipped = Vec::new();
-    let mut recovery = RecoveryMonitor::default();
-    // As in fuzzing, a program's run continues until its liveness check is decided, by default.
-    let deadline = |recovery: &RecoveryMonitor| {
-        let continues = harness.is_some() && arguments.until.is_none() && recovery.is_pending();
-        if continues { Time(u64::MAX) } else { until }
-    };
-    while run.next_event_by(deadline(&recovery)).is_some() {
-        if let Some(program) = &mut program {
-            program.observe(run.world());
+    let crdt = match ExampleApp::from_scenario(&scenario) {
+        Some(app) if until >= scenario.until && harness.is_none() => {
+            Some(comparison::compare(app, run.fork()))
         }
+        _ => None,
+    };
+
+    // As in fuzzing, a program's run continues until its liveness check is decided, by default.
+    let awaits_recovery = harness.is_some() && arguments.until.is_none();
+    let deadline = |recovery: &RecoveryMonitor| {
+        if awaits_recovery && recovery.is_pending() {
+            Time(u64::MAX)
+        } else {
+            until
+        }
+    };
+    while run.next_event_by(deadline(&observers.recovery)).is_some() {
+        observers.observe(&run)?;
+    }
+    observers.finish(run, until, crdt)
+}
+
+/// Everything that follows a run event by event.
+struct Observers<'a> {
+    program: Option<ProgramMonitor<'a>>,
+    checker: ExpectationChecker,
+    /// The input of `--explain`.
+    history: Option<RunHistory>,
+    recovery: RecoveryMonitor,
+    skipped: Vec<SkippedStep>,
+    log: Option<EventLog<'a>>,
+}
+
+impl<'a> Observers<'a> {
+    /// Starts to observe `run`, which is at its beginning.
+    fn new(
+        arguments: &'a RunArguments,
+        run: &Run,
+        program: Option<ProgramMonitor<'a>>,
+    ) -> Result<Observers<'a>, String> {
+        let log = match &arguments.events {
+            Some(path) => Some(EventLog::create(
+                path,
+                arguments.played.file(),
+                run.world(),
+            )?),
+            None => None,
+        };
+
+        let mut checker = ExpectationChecker::new(Arc::clone(run.scenario()));
         checker.observe(run.world());
+        let mut history = arguments.explain.then(RunHistory::default);
         if let Some(history) = &mut history {
             history.observe(run.world());
         }
-        recovery.observe(run.world());
-        let event = run.world().last_event();
-        skipped.extend(event.and_then(|event| SkippedStep::from_event(event, &scenario)));
-        if let Some(log) = &mut log {
-            let before = std::mem::replace(&mut captions, caption_count(run.world()));
-            log.write(run.world(), before != captions)?;
+
+        Ok(Observers {
+            program,
+            checker,
+            history,
+            recovery: RecoveryMonitor::default(),
+            skipped: Vec::new(),
+            log,
+        })
+    }
+
+    /// Observes the latest event of `run`.
+    fn observe(&mut self, run: &Run) -> Result<(), String> {
+        let world = run.world();
+        if let Some(program) = &mut self.program {
+            program.observe(world);
         }
+        self.checker.observe(world);
+        if let Some(history) = &mut self.history {
+            history.observe(world);
+        }
+        self.recovery.observe(world);
+
+        if let Some(event) = world.last_event() {
+            self.skipped
+                .extend(SkippedStep::from_event(event, run.scenario()));
+        }
+        if let Some(log) = &mut self.log {
+            log.write(world)?;
+        }
+        Ok(())
     }
-    if let Some(log) = log {
-        log.finish()?;
+
+    /// Collects the results of a run that has reached `until` or continued past it.
+    fn finish(
+        self,
+        run: Run,
+        until: Time,
+        crdt: Option<comparison::CrdtComparison>,
+    ) -> Result<RunResult, String> {
+        if let Some(log) = self.log {
+            log.finish()?;
+        }
+        crate::run_length::check(&run)?;
+
+        let until = until.max(run.world().now());
+        let expectations = self.checker.finish(run.world());
+        let is_recovering = self.recovery.is_pending();
+        let program = self
+            .program
+            .map(|monitor| monitor.finish(run.world(), &expectations, is_recovering))
+            .transpose()?;
+        let explanation = self
+            .history
+            .map(|history| Explanation::new(&history, &run, until));
+        let solution = if run.scenario().challenge != Challenge::default() && program.is_none() {
+            challenges::check_solution(&run)
+        } else {
+            Ok(None)
+        };
+
+        Ok(RunResult {
+            run,
+            until,
+            expectations,
+            skipped: self.skipped,
+            explanation,
+            crdt,
+            recovery: self.recovery,
+            program,
+            solution,
+        })
     }
-    crate::run_length::check(&run)?;
-    let until = until.max(run.world().now());
-    let expectations = checker.finish(run.world());
-    let program =
-        program.map(|monitor| monitor.finish(run.world(), &expectations, recovery.is_pending()));
-    let program = program.transpose()?;
-    let explanation = history.map(|history| Explanation::new(&history, &run, until));
-    let solution = if scenario.challenge != Challenge::default() && program.is_none() {
-        challenges::check_solution(&run)
-    } else {
-        Ok(None)
-    };
-    Ok(RunResult {
-        run,
-        until,
-        expectations,
-        skipped,
-        explanation,
-        crdt,
-        recovery,
-        program,
-        solution,
-    })
 }
 
 /// Returns whether both paths refer to the same existing file.
@@ -294,37 +369,57 @@ fn is_same_file(one: &Path, other: &Path) -> bool {
 struct EventLog<'a> {
     path: &'a Path,
     file: BufWriter<File>,
+    /// The number of captions shown so far. It changes when an event shows a new one.
+    captions: u32,
 }
 
 impl<'a> EventLog<'a> {
     /// Creates the file, refusing to overwrite the scenario.
-    fn create(path: &'a Path, scenario: Option<&Path>) -> Result<EventLog<'a>, String> {
+    fn create(
+        path: &'a Path,
+        scenario: Option<&Path>,
+        world: &ScenarioWorld,
+    ) -> Result<EventLog<'a>, String> {
         if scenario.is_some_and(|scenario| is_same_file(path, scenario)) {
             let path = path.display();
             return Err(format!("refusing to overwrite the scenario file {path}"));
         }
+
         let file = File::create(path).map_err(|error| io_error("write", path, &error))?;
-        let file = BufWriter::new(file);
-        Ok(EventLog { path, file })
+        Ok(EventLog {
+            path,
+            file: BufWriter::new(file),
+            captions: caption_count(world),
+        })
     }
 
     /// Appends the latest event.
-    fn write(&mut self, world: &ScenarioWorld, has_new_caption: bool) -> Result<(), String> {
+    fn write(&mut self, world: &ScenarioWorld) -> Result<(), String> {
+        let captions = caption_count(world);
+        let caption = if captions == self.captions {
+            None
+        } else {
+            world.caption()
+        };
+        self.captions = captions;
+
         let Some(event) = world.last_event() else {
             return Ok(());
         };
-        let caption = world.caption().filter(|_| has_new_caption);
         let mut line = json_line(event, caption.map(|caption| &*caption.text));
         if event.is_external {
-            let sent = event.sent.iter();
-            line["sent_info"] = sent.map(|&id| events::description(world, id)).collect();
+            line["sent_info"] = event
+                .sent
+                .iter()
+                .map(|&id| events::description(world, id))
+                .collect();
         }
-        let written = writeln!(self.file, "{line}");
-        written.map_err(|error| io_error("write", self.path, &error))
+        writeln!(self.file, "{line}").map_err(|error| io_error("write", self.path, &error))
     }
 
     fn finish(mut self) -> Result<(), String> {
-        let written = self.file.flush();
-        written.map_err(|error| io_error("write", self.path, &error))
+        self.file
+            .flush()
+            .map_err(|error| io_error("write", self.path, &error))
     }
 }

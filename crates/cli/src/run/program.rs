@@ -14,6 +14,7 @@ use raftworks_sim::external::NodeErrorKind;
 use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 
+use crate::input::STANDARD_INPUT;
 use crate::program;
 use crate::recording_file::{playable, write_recording};
 
@@ -96,26 +97,18 @@ impl<'a> ProgramMonitor<'a> {
         {
             outcome = outcome.or_harm(self.past_rules.finish(world, expectations));
         }
-        let failure = outcome.failure.clone();
-        if let Some(failure) = failure
-            .as_ref()
-            .filter(|failure| program::is_error(&failure.kind))
-        {
-            return Err(format!("at {}: {}", time(failure.time.0), failure.detail));
-        }
-        // The monitor has not seen what followed a failure that was set aside.
-        let error = world.node_error().filter(|_| failure.is_none());
-        if let Some(error) = error.filter(|error| error.kind != NodeErrorKind::Panic) {
-            return Err(format!("at {}: {error}", time(world.now().0)));
-        }
+        check_protocol(&outcome, world)?;
+
         let trial = Trial::new(&outcome);
-        let nondeterminism = match &failure {
+        let nondeterminism = match &outcome.failure {
             // A second run would continue past `--until`, to the end of the liveness check.
             Some(failure) if is_recovering && failure.kind == FailureKind::Expectation => None,
             Some(_) => self.harness.nondeterminism(&trial),
             None => None,
         };
         let recording = Recording::from_world(&outcome.world);
+
+        // The outcome may end at a failure, but the report covers the whole run.
         outcome.world = world.clone();
         outcome.evaluations = PROPERTIES.map(|property| world.evaluations(property));
         let mut report = self.harness.empty_report();
@@ -124,6 +117,7 @@ impl<'a> ProgramMonitor<'a> {
             failure.nondeterminism = nondeterminism;
             report.set_failure(failure);
         }
+
         Ok(ProgramResult {
             report,
             inconclusive: outcome.inconclusive,
@@ -132,6 +126,24 @@ impl<'a> ProgramMonitor<'a> {
             recording_path: None,
         })
     }
+}
+
+/// Fails if the program broke the protocol in the run that ended with `world`.
+fn check_protocol(outcome: &Outcome, world: &ScenarioWorld) -> Result<(), String> {
+    if let Some(failure) = &outcome.failure
+        && program::is_error(&failure.kind)
+    {
+        return Err(format!("at {}: {}", time(failure.time.0), failure.detail));
+    }
+
+    // The monitor has not seen what followed a failure that was set aside.
+    if outcome.failure.is_none()
+        && let Some(error) = world.node_error()
+        && error.kind != NodeErrorKind::Panic
+    {
+        return Err(format!("at {}: {error}", time(world.now().0)));
+    }
+    Ok(())
 }
 
 impl ProgramResult {
@@ -145,17 +157,20 @@ impl ProgramResult {
 
     /// Writes the recording to `directory`, under the name of the `scenario` file and the seed.
     pub(super) fn save(&mut self, directory: &Path, scenario: &Path) -> Result<(), String> {
-        let Some((recording, json)) = self
+        let Some((seed, json)) = self
             .recording
             .as_ref()
-            .and_then(|recording| Some((recording, playable(recording)?)))
+            .and_then(|recording| Some((recording.seed(), playable(recording)?)))
         else {
             crate::output::warning("the run is too long to be recorded");
             return Ok(());
         };
-        let stem = scenario.file_stem().filter(|stem| *stem != "-");
-        let stem = stem.map_or("stdin".into(), |stem| stem.to_string_lossy());
-        let stem = format!("{stem}-{}", recording.seed());
+
+        let name = match scenario.file_stem() {
+            Some(stem) if stem != STANDARD_INPUT => stem.to_string_lossy(),
+            _ => "stdin".into(),
+        };
+        let stem = format!("{name}-{seed}");
         self.recording_path = Some(write_recording(directory, &stem, &json)?);
 
         if let Some(mut failure) = self.failure().cloned() {
@@ -196,17 +211,13 @@ impl ProgramResult {
         out + "\n" + self.report.tally().replies_note(self.report.verdict())
     }
 
-    pub(super) fn to_json(&self, seed: u64) -> Value {
-        let failure = self.failure().into_iter().map(|failure| {
-            json!({
-                "seed": seed,
-                "property": failure.kind.name(),
-                "cause": failure.cause.map(|cause| cause.to_string()),
-                "detail": failure.detail,
-                "nondeterminism": failure.nondeterminism,
-            })
-        });
-        let mut value = program::report_json(&self.report, failure.collect());
+    pub(super) fn to_json(&self) -> Value {
+        let failures = self
+            .failure()
+            .into_iter()
+            .map(program::failure_json)
+            .collect();
+        let mut value = program::report_json(&self.report, failures);
         value["recording"] = json!(
             self.recording_path
                 .as_ref()

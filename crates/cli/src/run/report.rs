@@ -75,9 +75,10 @@ impl AttackReport {
             replayed,
             rate_limited,
         };
+
         let is_protected = world.settings().options.protection != Protection::Off;
-        (is_protected || report.commands_read + report.commands_hidden + rate_limited > 0)
-            .then_some(report)
+        let has_counts = report.commands_read + report.commands_hidden + rate_limited > 0;
+        (is_protected || has_counts).then_some(report)
     }
 }
 
@@ -99,7 +100,6 @@ struct RecoveryReport {
 /// Returns the result in the shape that `--json` prints.
 pub(crate) fn json(result: &RunResult) -> impl Serialize {
     let world = result.run.world();
-    let verdicts = result.expectations.iter();
     RunReport {
         scenario: &world.scenario().title,
         seed: world.seed(),
@@ -126,12 +126,14 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             holds: verdict.holds(),
             detail: verdict.to_string(),
         }),
-        expectations: verdicts
-            .map(|verdict| ExpectationReport {
-                line: verdict.line,
-                text: &verdict.text,
-                holds: verdict.holds,
-                detail: verdict.detail(),
+        expectations: result
+            .expectations
+            .iter()
+            .map(|expectation| ExpectationReport {
+                line: expectation.line,
+                text: &expectation.text,
+                holds: expectation.holds,
+                detail: expectation.detail(),
             })
             .collect(),
         attack: AttackReport::from_world(world),
@@ -146,10 +148,7 @@ pub(crate) fn json(result: &RunResult) -> impl Serialize {
             .map(OperationReport::from)
             .collect(),
         explanation: result.explanation.as_ref(),
-        implementation: result
-            .program
-            .as_ref()
-            .map(|program| program.to_json(world.seed())),
+        implementation: result.program.as_ref().map(ProgramResult::to_json),
     }
 }
 
@@ -158,30 +157,47 @@ pub(crate) fn summary(result: &RunResult) -> String {
     if let Some(reason) = result.inconclusive_reason() {
         return reason;
     }
-    let world = result.run.world();
-    let total = result.expectations.len();
-    let expectations = |count| format!("{count} of {}", counted(total, "expectation"));
-    let mut parts = Vec::new();
     if result.verdict() == Verdict::Passed {
-        parts.extend((total > 0).then(|| expectations(total)));
-        if let Ok(Some(moves)) = result.solution {
-            parts.push(format!("solved in {}", counted(moves as usize, "move")));
-        }
-        let program = result.program.as_ref();
-        parts.push(match world.violations().len() {
-            _ if program.is_some_and(ProgramResult::has_known_failures) => {
-                "only known failures".to_owned()
-            }
-            0 => "no violations".to_owned(),
-            count => counted(count, "expected violation"),
-        });
-        return parts.join(", ");
+        return pass_summary(result);
     }
-    if let Some(program) = &result.program {
-        return program.summary();
+    match &result.program {
+        Some(program) => program.summary(),
+        None => failure_summary(result),
     }
-    let failed = result.unmet_expectations();
-    parts.extend((failed > 0).then(|| expectations(failed)));
+}
+
+fn pass_summary(result: &RunResult) -> String {
+    let mut parts = Vec::new();
+    let total = result.expectations.len();
+    if total > 0 {
+        parts.push(format!("{total} of {}", counted(total, "expectation")));
+    }
+    if let Ok(Some(moves)) = result.solution {
+        parts.push(format!("solved in {}", counted(moves as usize, "move")));
+    }
+
+    let has_known_failures = result
+        .program
+        .as_ref()
+        .is_some_and(ProgramResult::has_known_failures);
+    parts.push(match result.run.world().violations().len() {
+        _ if has_known_failures => "only known failures".to_owned(),
+        0 => "no violations".to_owned(),
+        count => counted(count, "expected violation"),
+    });
+    parts.join(", ")
+}
+
+fn failure_summary(result: &RunResult) -> String {
+    let world = result.run.world();
+    let unmet = result.unmet_expectations();
+
+    let mut parts = Vec::new();
+    if unmet > 0 {
+        let total = counted(result.expectations.len(), "expectation");
+        parts.push(format!("{unmet} of {total}"));
+    }
+
     parts.extend(unexpected_violations(world));
     if result
         .recovery
@@ -190,12 +206,12 @@ pub(crate) fn summary(result: &RunResult) -> String {
     {
         parts.push("the cluster did not recover".to_owned());
     }
-    parts.extend(
-        world
-            .abort_reason()
-            .map(|_| "the run was aborted".to_owned()),
-    );
-    parts.extend(result.solution.clone().err());
+    if world.abort_reason().is_some() {
+        parts.push("the run was aborted".to_owned());
+    }
+    if let Err(defect) = &result.solution {
+        parts.push(defect.clone());
+    }
     parts.join(", ")
 }
 
@@ -213,19 +229,7 @@ fn unexpected_violations(world: &ScenarioWorld) -> Option<String> {
 pub(crate) fn text(result: &RunResult) -> String {
     let world = result.run.world();
     let mut out = String::new();
-    let title = &world.scenario().title;
-    if !title.is_empty() {
-        let _ = writeln!(out, "{title}");
-    }
-    if let Some(implementation) = &world.scenario().implementation {
-        let _ = write!(out, "{}, ", implementation.name());
-    }
-    let (seed, events) = (world.seed(), world.events());
-    let _ = writeln!(
-        out,
-        "seed {seed}, {events} events in {}\n",
-        time(result.until.0)
-    );
+    add_heading(&mut out, result);
     if let Some(explanation) = &result.explanation {
         out.push_str(&explanation.to_string());
     }
@@ -245,32 +249,74 @@ pub(crate) fn text(result: &RunResult) -> String {
         return out + &program.text();
     }
 
-    out.extend(
-        result
-            .crdt
-            .iter()
-            .map(|comparison| super::crdt::text(comparison) + "\n"),
+    if let Some(comparison) = &result.crdt {
+        let _ = writeln!(out, "{}", super::crdt::text(comparison));
+    }
+    add_disabled_rules(&mut out, world);
+    add_servers(&mut out, world);
+    add_expectations(&mut out, result);
+    add_recovery(&mut out, result);
+    add_steps(&mut out, result);
+    out.push('\n');
+
+    // An explanation lists the violations itself, and a program's report lists the warnings.
+    if result.explanation.is_none() {
+        add_violations(&mut out, world);
+    }
+    if result.program.is_none() {
+        add_warnings(&mut out, world);
+    }
+
+    add_abort(&mut out, world);
+    add_attack(&mut out, world);
+    let _ = writeln!(out, "digest {}", world.digest());
+    out.extend(result.program.as_ref().map(ProgramResult::text));
+    out
+}
+
+fn add_heading(out: &mut String, result: &RunResult) {
+    let world = result.run.world();
+    let title = &world.scenario().title;
+    if !title.is_empty() {
+        let _ = writeln!(out, "{title}");
+    }
+
+    if let Some(implementation) = &world.scenario().implementation {
+        let _ = write!(out, "{}, ", implementation.name());
+    }
+    let _ = writeln!(
+        out,
+        "seed {}, {} events in {}\n",
+        world.seed(),
+        world.events(),
+        time(result.until.0)
     );
-    let disabled_rules: Vec<&str> = world
+}
+
+fn add_disabled_rules(out: &mut String, world: &ScenarioWorld) {
+    let names: Vec<&str> = world
         .ever_disabled_rules()
         .into_iter()
         .map(Rule::name)
         .collect();
-    if !disabled_rules.is_empty() {
-        let _ = writeln!(out, "disabled rules: {}\n", disabled_rules.join(", "));
+    if !names.is_empty() {
+        let _ = writeln!(out, "disabled rules: {}\n", names.join(", "));
     }
-    let _ = writeln!(
-        out,
-        "server  role           term  log  committed  applied  state"
-    );
+}
+
+/// Adds the table with each server's final state.
+fn add_servers(out: &mut String, world: &ScenarioWorld) {
+    out.push_str("server  role           term  log  committed  applied  state\n");
     for host in world.hosts() {
         let role = role_in_table(world, host);
         let [term, log, committed, applied] = numbers_in_table(world, host)
             .map(|number| number.map_or("-".to_owned(), |number| number.to_string()));
-        let values = host.store().values();
-        let state: Vec<String> = values
+        let state: Vec<String> = host
+            .store()
+            .values()
             .map(|(key, value)| format!("{key}={value}"))
             .collect();
+
         let row = format!(
             "{:<6}  {role:<13}  {term:>4}  {log:>3}  {committed:>9}  {applied:>7}  {}",
             host.id().0,
@@ -278,31 +324,6 @@ pub(crate) fn text(result: &RunResult) -> String {
         );
         let _ = writeln!(out, "{}", row.trim_end());
     }
-    add_expectations(&mut out, result);
-    add_recovery(&mut out, result);
-    add_steps(&mut out, result);
-    out.push('\n');
-    // The explanation has already listed them.
-    if result.explanation.is_none() {
-        add_violations(&mut out, world);
-    }
-    // A program's report has its own list.
-    for warning in world.warnings().iter().filter(|_| result.program.is_none()) {
-        let (event, time) = (warning.event, time(warning.time.0));
-        let _ = writeln!(out, "warning after event {event} at {time}: {warning}");
-    }
-    if let Some(reason) = world.abort_reason() {
-        let _ = writeln!(out, "aborted: {reason}");
-    }
-    if let Some(error) = world.node_error() {
-        for line in error.to_string().lines() {
-            let _ = writeln!(out, "    {line}");
-        }
-    }
-    add_attack(&mut out, world);
-    let _ = writeln!(out, "digest {}", world.digest());
-    out.extend(result.program.as_ref().map(ProgramResult::text));
-    out
 }
 
 /// Names the part that a server plays. The core calls learners and non-members followers.
@@ -319,6 +340,7 @@ fn role_in_table(world: &ScenarioWorld, host: &Host) -> &'static str {
     {
         return "up";
     }
+
     let membership = effective_configuration(world).map(|members| member_role(members, host.id()));
     match (host.node().role(), membership) {
         (Role::Follower, Some(MemberRole::Learner)) => "learner",
@@ -330,7 +352,8 @@ fn role_in_table(world: &ScenarioWorld, host: &Host) -> &'static str {
 /// Returns a server's term and its last, committed and applied index, as far as it reports them.
 fn numbers_in_table(world: &ScenarioWorld, host: &Host) -> [Option<u64>; 4] {
     let node = host.node();
-    let (term, last) = (node.term().0, node.log().last().index.0);
+    let term = node.term().0;
+    let last = node.log().last().index.0;
     let Some((external, declared)) = node.external().zip(world.capabilities()) else {
         return [term, last, node.commit_index().0, node.last_applied().0].map(Some);
     };
@@ -346,10 +369,14 @@ fn add_expectations(out: &mut String, result: &RunResult) {
     if !result.expectations.is_empty() {
         out.push('\n');
     }
-    for verdict in &result.expectations {
-        let mark = mark(Verdict::of_expectation(verdict));
-        let _ = write!(out, "{mark} line {}: {}", verdict.line, verdict.text);
-        let detail = verdict.detail();
+    for expectation in &result.expectations {
+        let mark = mark(Verdict::of_expectation(expectation));
+        let _ = write!(
+            out,
+            "{mark} line {}: {}",
+            expectation.line, expectation.text
+        );
+        let detail = expectation.detail();
         if detail.is_empty() {
             out.push('\n');
         } else {
@@ -360,7 +387,8 @@ fn add_expectations(out: &mut String, result: &RunResult) {
 
 fn add_violations(out: &mut String, world: &ScenarioWorld) {
     for violation in world.violations() {
-        let (event, time) = (violation.event, time(violation.time.0));
+        let event = violation.event;
+        let time = time(violation.time.0);
         let expected = world.scenario().expects_violation(violation.property);
         let kind = if expected {
             "expected violation"
@@ -368,6 +396,25 @@ fn add_violations(out: &mut String, world: &ScenarioWorld) {
             "violation"
         };
         let _ = writeln!(out, "{kind} after event {event} at {time}: {violation}");
+    }
+}
+
+fn add_warnings(out: &mut String, world: &ScenarioWorld) {
+    for warning in world.warnings() {
+        let event = warning.event;
+        let time = time(warning.time.0);
+        let _ = writeln!(out, "warning after event {event} at {time}: {warning}");
+    }
+}
+
+fn add_abort(out: &mut String, world: &ScenarioWorld) {
+    if let Some(reason) = world.abort_reason() {
+        let _ = writeln!(out, "aborted: {reason}");
+    }
+    if let Some(error) = world.node_error() {
+        for line in error.to_string().lines() {
+            let _ = writeln!(out, "    {line}");
+        }
     }
 }
 
@@ -389,22 +436,23 @@ fn add_recovery(out: &mut String, result: &RunResult) {
 }
 
 fn add_attack(out: &mut String, world: &ScenarioWorld) {
-    let (read, hidden) = (world.commands_read(), world.commands_hidden());
+    let read = world.commands_read();
+    let hidden = world.commands_hidden();
     if read + hidden > 0 {
-        let read = counted(read as usize, "command");
+        let commands = counted(read as usize, "command");
         let _ = writeln!(
             out,
-            "an eavesdropper read {read}; {hidden} stayed encrypted"
+            "an eavesdropper read {commands}; {hidden} stayed encrypted"
         );
     }
-    let rejected = world.coverage().rejected_message_counts().into_iter().zip([
-        "forged",
-        "replayed",
-        "over the rate limit",
-    ]);
-    for (count, reason) in rejected.filter(|(count, _)| *count > 0) {
-        let messages = counted(count as usize, "message");
-        let _ = writeln!(out, "{messages} rejected as {reason}");
+
+    let counts = world.coverage().rejected_message_counts();
+    let reasons = ["forged", "replayed", "over the rate limit"];
+    for (count, reason) in counts.into_iter().zip(reasons) {
+        if count > 0 {
+            let messages = counted(count as usize, "message");
+            let _ = writeln!(out, "{messages} rejected as {reason}");
+        }
     }
 }
 
@@ -422,8 +470,9 @@ fn add_steps(out: &mut String, result: &RunResult) {
     if !result.skipped.is_empty() || !waiting.is_empty() {
         out.push('\n');
     }
+
     for step in &result.skipped {
-        let (time, action, reason) = (time(step.time_us), &step.action, &step.why);
+        let time = time(step.time_us);
         let lines = match &step.lines[..] {
             [] => String::new(),
             [line] => format!("line {line}: "),
@@ -434,9 +483,11 @@ fn add_steps(out: &mut String, result: &RunResult) {
         };
         let _ = writeln!(
             out,
-            "skipped at {time}, {lines}{action}\n    reason: {reason}"
+            "skipped at {time}, {lines}{}\n    reason: {}",
+            step.action, step.why
         );
     }
+
     for line in waiting {
         let _ = writeln!(out, "line {line} never triggered");
     }

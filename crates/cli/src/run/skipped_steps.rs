@@ -40,18 +40,24 @@ impl SkippedStep {
 }
 
 fn lines_of(action: &Action, scenario: &Scenario) -> Vec<u32> {
-    let steps = scenario.steps.iter();
-    let lines = steps.filter(|step| step.directive.action() == Some(action));
-    lines.map(|step| step.line).collect()
+    scenario
+        .steps
+        .iter()
+        .filter(|step| step.directive.action() == Some(action))
+        .map(|step| step.line)
+        .collect()
 }
 
 /// Returns the sorted lines whose trigger never fired or is due after the end of the run. The
 /// `then` lines that depend on them are not included.
 pub(crate) fn untriggered_lines(world: &ScenarioWorld) -> Vec<u32> {
     let until = world.scenario().until;
-    let steps = world.unreached_steps().into_iter();
-    let untriggered = steps.filter(|next| next.at.is_none_or(|time| time > until));
-    let mut lines: Vec<u32> = untriggered.map(|next| next.step.line).collect();
+    let mut lines: Vec<u32> = world
+        .unreached_steps()
+        .into_iter()
+        .filter(|next| next.at.is_none_or(|time| time > until))
+        .map(|next| next.step.line)
+        .collect();
     lines.sort_unstable();
     lines
 }

@@ -24,15 +24,19 @@ pub(crate) fn man(mut command: Command, arguments: &ManArguments) -> Result<u8, 
 
 fn write_pages(command: &Command, name: &str, dir: &Path) -> Result<(), String> {
     let path = dir.join(format!("{name}.1"));
-    let page = || -> io::Result<()> {
-        let mut text = Vec::new();
-        clap_mangen::Man::new(command.clone()).render(&mut text)?;
-        std::fs::write(&path, text)
-    };
-    page().map_err(|error| io_error("write", &path, &error))?;
-    let mut subcommands = command.get_subcommands().filter(|c| c.get_name() != "help");
-    subcommands.try_for_each(|command| {
-        let name = format!("{name}-{}", command.get_name());
-        write_pages(command, &name, dir)
-    })
+    write_page(command, &path).map_err(|error| io_error("write", &path, &error))?;
+
+    for subcommand in command.get_subcommands() {
+        let subcommand_name = subcommand.get_name();
+        if subcommand_name != "help" {
+            write_pages(subcommand, &format!("{name}-{subcommand_name}"), dir)?;
+        }
+    }
+    Ok(())
+}
+
+fn write_page(command: &Command, path: &Path) -> io::Result<()> {
+    let mut text = Vec::new();
+    clap_mangen::Man::new(command.clone()).render(&mut text)?;
+    std::fs::write(path, text)
 }

@@ -10,11 +10,10 @@ use raftworks_view::markup::escape;
 
 /// Returns the current command line, quoted so that it can be pasted into a shell.
 pub(crate) fn this_command() -> String {
-    let args = std::env::args_os().skip(1);
-    let args = args.map(|arg| escape::shell(&arg.to_string_lossy()).into_owned());
-    ["raftworks".to_owned()]
-        .into_iter()
-        .chain(args)
-        .collect::<Vec<_>>()
-        .join(" ")
+    let mut command = String::from("raftworks");
+    for argument in std::env::args_os().skip(1) {
+        command.push(' ');
+        command.push_str(&escape::shell(&argument.to_string_lossy()));
+    }
+    command
 }

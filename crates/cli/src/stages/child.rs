@@ -45,6 +45,8 @@ pub(super) fn test_stage(
     let source = subject.source.as_deref().unwrap_or_default();
     let output = run_child(source, stage, time_left)
         .map_err(|error| format!("cannot start the JavaScript engine: {error}"))?;
+
+    // A child that crashed has written no result.
     serde_json::from_slice(&output.stdout).unwrap_or_else(|_| {
         let error = format!("the JavaScript engine crashed ({})", output.status);
         let outcome = Outcome::Aborted(ProgramError::Failed(error));
@@ -62,6 +64,7 @@ fn run_child(source: &str, stage: Stage, time_left: Duration) -> io::Result<Outp
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()?;
+
     if let Some(mut stdin) = child.stdin.take() {
         // The write fails only if the child has ended, which its output shows.
         let _ = stdin.write_all(source.as_bytes());

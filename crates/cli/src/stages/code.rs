@@ -57,10 +57,8 @@ impl Code {
                     language: SourceLanguage::default(),
                     source: None,
                 };
-                Ok((
-                    subject,
-                    Err(Outcome::Aborted(ProgramError::Failed(message))),
-                ))
+                let outcome = Outcome::Aborted(ProgramError::Failed(message));
+                Ok((subject, Err(outcome)))
             }
         }
     }
@@ -69,11 +67,9 @@ impl Code {
     pub(super) fn launch(&self, is_isolated: bool) -> Result<Rc<dyn Program>, ProgramError> {
         Ok(match self {
             Code::Script(source) => {
-                let script = Script::load(QuickJs::new()?, source);
-                Rc::new(
-                    script
-                        .map_err(|_| ProgramError::Failed("the file no longer loads".to_owned()))?,
-                )
+                let script = Script::load(QuickJs::new()?, source)
+                    .map_err(|_| ProgramError::Failed("the file no longer loads".to_owned()))?;
+                Rc::new(script)
             }
             Code::Process(command) => Rc::new(Processes {
                 command: command.clone(),
@@ -87,9 +83,12 @@ impl Code {
 /// Reads a JavaScript file.
 pub(super) fn read_script(path: &Path, stage: Stage) -> Result<Subject, String> {
     reject_other_language(path, stage)?;
+
     // Graders need a report for every file, whatever its size or encoding.
     let source = input::lossy_prefix(path, 2 * MAX_SOURCE_BYTES)?;
-    let source = source.strip_prefix('\u{feff}').unwrap_or(&source);
+    let source = source
+        .strip_prefix(input::BYTE_ORDER_MARK)
+        .unwrap_or(&source);
     Ok(Subject::script(input::name(path), source.to_owned()))
 }
 
@@ -101,6 +100,7 @@ fn reject_other_language(path: &Path, stage: Stage) -> Result<(), String> {
         Some("go") => "go run .".to_owned(),
         _ => return Ok(()),
     };
+
     let help = format!("to test a program, run raftworks test --stage {stage} -- {command}");
     Err(with_help(
         &format!("{name} is not a JavaScript file"),
@@ -145,12 +145,14 @@ impl Program for Processes {
         let process = match running.entry(self.is_isolated.then_some(invocation.node)) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => {
-                let process = HandlerProcess::start(&self.command);
-                entry.insert(process.map_err(|error| ProgramError::Failed(error.to_string()))?)
+                let process = HandlerProcess::start(&self.command)
+                    .map_err(|error| ProgramError::Failed(error.to_string()))?;
+                entry.insert(process)
             }
         };
-        let reply = process.call(invocation);
-        reply.map_err(|error| ProgramError::Failed(error.message))
+        process
+            .call(invocation)
+            .map_err(|error| ProgramError::Failed(error.message))
     }
 
     fn drop_node(&self, node: u64) {

@@ -107,6 +107,7 @@ pub(super) fn report(
             ..failed(run)
         },
     };
+
     TestReport {
         stage: stage.number(),
         name: subject.name.clone(),
@@ -153,11 +154,15 @@ fn counts(totals: &Totals, notes: &[Text]) -> Value {
 }
 
 fn failed(run: &FailedRun) -> TestReport {
-    let (explanation, hint) = (&run.explanation, &run.explanation.hint);
-    let steps = explanation.steps.iter();
-    let steps = steps.map(|step| json!({ "time_us": step.time.0, "text": step.text.to_string() }));
+    let explanation = &run.explanation;
+    let hint = &explanation.hint;
+    let steps = explanation
+        .steps
+        .iter()
+        .map(|step| json!({ "time_us": step.time.0, "text": step.text.to_string() }));
     let mark = explanation.mark.as_ref();
     let panel = explanation.call_panel(&run.replay, explanation.moment());
+
     TestReport {
         status: Status::Failed,
         headline: explanation.headline.to_string(),
@@ -184,10 +189,17 @@ fn failed(run: &FailedRun) -> TestReport {
 fn call(panel: &CallPanel) -> Value {
     let text = |value: Option<&StateValue>| value.map(ToString::to_string);
     let state = panel.state.iter().map(|row| {
-        json!({ "name": row.name, "before": text(row.before.as_ref()), "after": text(row.after.as_ref()) })
+        json!({
+            "name": row.name,
+            "before": text(row.before.as_ref()),
+            "after": text(row.after.as_ref()),
+        })
     });
-    let values = panel.rows.iter();
-    let values = values.map(|row| json!({ "label": row.label, "text": row.to_string() }));
+    let values = panel
+        .rows
+        .iter()
+        .map(|row| json!({ "label": row.label, "text": row.to_string() }));
+
     json!({
         "server": panel.server.0,
         "handler": panel.handler,

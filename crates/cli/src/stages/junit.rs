@@ -37,20 +37,13 @@ fn suite(stage: &StageReport) -> String {
         .iter()
         .filter(|case| matches!(case.result, TestResult::Skipped(_)))
         .count();
+
     let mut xml = format!(
         "  <testsuite name=\"{name}\" tests=\"{}\" failures=\"{failures}\" errors=\"0\" skipped=\"{skipped}\">\n",
         cases.len()
     );
     for case in cases {
-        let content = match case.result {
-            TestResult::Passed => String::new(),
-            TestResult::Failed => format!(
-                "<failure message=\"{}\">{}</failure>",
-                escape::xml(&stage.json.headline),
-                escape::xml(&stage.text)
-            ),
-            TestResult::Skipped(reason) => format!("<skipped message=\"{reason}\"/>"),
-        };
+        let content = case_content(&case.result, stage);
         let case_name = escape::xml(case.name);
         let _ = writeln!(
             xml,
@@ -58,6 +51,19 @@ fn suite(stage: &StageReport) -> String {
         );
     }
     xml + "  </testsuite>\n"
+}
+
+/// Returns the XML inside a `<testcase>` element.
+fn case_content(result: &TestResult<'_>, stage: &StageReport) -> String {
+    match result {
+        TestResult::Passed => String::new(),
+        TestResult::Failed => format!(
+            "<failure message=\"{}\">{}</failure>",
+            escape::xml(&stage.json.headline),
+            escape::xml(&stage.text)
+        ),
+        TestResult::Skipped(reason) => format!("<skipped message=\"{reason}\"/>"),
+    }
 }
 
 fn test_cases(stage: &StageReport) -> Vec<TestCase<'_>> {
@@ -70,6 +76,7 @@ fn test_cases(stage: &StageReport) -> Vec<TestCase<'_>> {
             ScenarioStatus::NotRun => TestResult::Skipped("not run"),
         },
     });
+
     let whole = TestCase {
         name: "All scenarios and seeds",
         result: if stage.json.ok {

@@ -123,8 +123,10 @@ struct FailedRun {
 }
 
 fn parse_stage(text: &str) -> Result<Stage, String> {
-    let stage = text.parse().ok().and_then(Stage::new);
-    stage.ok_or_else(|| "expected a number from 1 to 8".to_owned())
+    text.parse()
+        .ok()
+        .and_then(Stage::new)
+        .ok_or_else(|| "expected a number from 1 to 8".to_owned())
 }
 
 fn parse_stages(text: &str) -> Result<Stages, String> {
@@ -138,27 +140,33 @@ fn parse_stages(text: &str) -> Result<Stages, String> {
 
 /// Parses a range such as `1..201`. An empty one leaves only the scenarios.
 fn parse_seeds(text: &str) -> Result<Range<u32>, String> {
-    let ends = text.split_once("..");
-    let seeds = ends.and_then(|(start, end)| Some(start.parse().ok()?..end.parse().ok()?));
-    seeds
-        .filter(|seeds| seeds.start <= seeds.end && seeds.end <= MAX_SEEDS)
-        .ok_or_else(|| {
-            format!("expected a range such as 1..201 that ends at {MAX_SEEDS} or before")
-        })
+    if let Some((start, end)) = text.split_once("..")
+        && let (Ok(start), Ok(end)) = (start.parse::<u32>(), end.parse::<u32>())
+        && start <= end
+        && end <= MAX_SEEDS
+    {
+        return Ok(start..end);
+    }
+    Err(format!(
+        "expected a range such as 1..201 that ends at {MAX_SEEDS} or before"
+    ))
 }
 
 pub(crate) fn run(arguments: &TestArguments) -> Result<u8, String> {
     if let Some((stage, time_left)) = arguments.child.task() {
         return child::reply(&test_stage(arguments, stage, time_left));
     }
+
     let stages = match arguments.stages {
         Stages::One(stage) => vec![stage],
         Stages::All => Stage::ALL.to_vec(),
     };
-    let file = arguments.file.as_deref();
-    let script = file
+    let script = arguments
+        .file
+        .as_deref()
         .map(|path| code::read_script(path, stages[0]))
         .transpose()?;
+
     let start = Instant::now();
     let mut reports: Vec<StageReport> = Vec::new();
     for stage in stages {
@@ -172,6 +180,7 @@ pub(crate) fn run(arguments: &TestArguments) -> Result<u8, String> {
         }
         reports.push(report);
     }
+
     if let Some(path) = &arguments.junit {
         std::fs::write(path, junit::report(&reports))
             .map_err(|error| io_error("write", path, &error))?;
@@ -225,6 +234,7 @@ fn test_stage(
         }
         (None, None) => return Err("expected a file or a command".to_owned()),
     };
+
     let mut session = Session::new(stage, arguments.seeds.clone(), None);
     let outcome = match code {
         Ok(code) => run_session(arguments, &mut session, &subject, &code, timeout, deadline)?,
@@ -253,15 +263,21 @@ fn run_session(
         threads,
         step_timeout: timeout,
     };
+
     // A recording may be shared, so it does not name the file's directory.
-    let name = subject.name.rsplit(std::path::is_separator).next();
-    let (name, directory) = (name.unwrap_or_default(), &arguments.output_dir);
+    let name = subject
+        .name
+        .rsplit(std::path::is_separator)
+        .next()
+        .unwrap_or_default();
+    let directory = &arguments.output_dir;
+
     Ok(match workers::run(session, code, pool, deadline) {
         Report::Passed(totals) => Outcome::Passed(totals),
         Report::Inconclusive(totals) => Outcome::Inconclusive(totals),
         Report::Failed(failure) => {
-            let replay = Replay::new(failure.trial, failure.transcript, name);
-            let replay = replay.map_err(|error| format!("cannot replay the failure: {error}"))?;
+            let replay = Replay::new(failure.trial, failure.transcript, name)
+                .map_err(|error| format!("cannot replay the failure: {error}"))?;
             let run = FailedRun::new(replay, Some(failure.digest), subject, directory)?;
             Outcome::Failed(Box::new(run))
         }
@@ -304,8 +320,9 @@ impl FailedRun {
         subject: &Subject,
         directory: &Path,
     ) -> Result<FailedRun, String> {
-        let explanation = Explanation::new(&replay, subject.source.as_deref(), subject.language);
-        let explanation = explanation.ok_or("the replay of the failure passed")?;
+        let explanation = Explanation::new(&replay, subject.source.as_deref(), subject.language)
+            .ok_or("the replay of the failure passed")?;
+
         // A grader's directory may be read-only, and the verdict matters more.
         let recording = save(&replay, &explanation, directory);
         Ok(FailedRun {
@@ -317,16 +334,21 @@ impl FailedRun {
     }
 }
 
+/// Writes the recording of `replay` to `directory`, and returns its path.
 fn save(replay: &Replay, explanation: &Explanation, directory: &Path) -> Result<PathBuf, String> {
-    let quote = explanation.quote.iter().cloned();
-    let details: Vec<String> = quote.chain([explanation.details.to_string()]).collect();
-    let (headline, details) = (explanation.headline.to_string(), details.join(" "));
+    let headline = explanation.headline.to_string();
+    let details = match &explanation.quote {
+        Some(quote) => format!("{quote} {}", explanation.details),
+        None => explanation.details.to_string(),
+    };
     let failure = ReportedFailure::new(explanation.moment(), &headline, details.trim());
-    let json = playable(&replay.recording.clone().with_reported_failure(failure));
-    let json = json.ok_or("the run is too long to be recorded")?;
-    let stem = match (replay.trial.stage, &replay.trial.origin) {
-        (stage, Origin::Scenario(key)) => format!("stage-{stage}-{key}"),
-        (stage, Origin::Seed(seed)) => format!("stage-{stage}-seed-{seed}"),
+    let json = playable(&replay.recording.clone().with_reported_failure(failure))
+        .ok_or("the run is too long to be recorded")?;
+
+    let stage = replay.trial.stage;
+    let stem = match &replay.trial.origin {
+        Origin::Scenario(key) => format!("stage-{stage}-{key}"),
+        Origin::Seed(seed) => format!("stage-{stage}-seed-{seed}"),
     };
     write_recording(directory, &stem, &json)
 }

@@ -85,28 +85,25 @@ impl Language {
     /// Translates the JavaScript names in a task, such as `prevLogIndex`, to those of the project.
     fn translate(self, text: &str) -> String {
         let is_separator = |c: char| !c.is_ascii_alphanumeric();
-        let words = text.split_inclusive(is_separator).map(|part| {
+        let mut translated = String::new();
+        for part in text.split_inclusive(is_separator) {
             let word = part.trim_end_matches(is_separator);
             let name = match self {
                 Language::Go if part.ends_with('(') => capitalize(word),
                 _ => self.name(word),
             };
-            name + &part[word.len()..]
-        });
-        words.collect()
+            translated.push_str(&name);
+            translated.push_str(&part[word.len()..]);
+        }
+        translated
     }
 
+    /// Translates one word, which need not be a name.
     fn name(self, word: &str) -> String {
         let is_camel_case =
             word.starts_with(char::is_lowercase) && word.contains(char::is_uppercase);
         match self {
-            Language::Python if is_camel_case => {
-                let split = |c: char| c.is_uppercase().then_some('_').into_iter().chain([c]);
-                word.chars()
-                    .flat_map(split)
-                    .collect::<String>()
-                    .to_lowercase()
-            }
+            Language::Python if is_camel_case => snake_case(word),
             Language::Python => SourceLanguage::Python.name(word),
             Language::Go if is_camel_case => match word.strip_suffix("Id") {
                 Some(start) => capitalize(start) + "ID",
@@ -117,18 +114,45 @@ impl Language {
     }
 }
 
+fn snake_case(word: &str) -> String {
+    let mut separated = String::new();
+    for letter in word.chars() {
+        if letter.is_uppercase() {
+            separated.push('_');
+        }
+        separated.push(letter);
+    }
+    separated.to_lowercase()
+}
+
 pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
-    let (directory, language, stage) = (&arguments.directory, arguments.lang, arguments.stage);
+    let language = arguments.lang;
+    let stage = arguments.stage;
     if stage != Stage::Election && language != Language::Js {
         return Err("only --lang js has a starting file for each --stage".to_owned());
     }
+
     let readme = readme(language, stage);
     let mut files = language.files(stage);
     files.push(("README.md", &readme));
-    let files = files
-        .into_iter()
-        .map(|(name, text)| (directory.join(name), text));
-    let files: Vec<(PathBuf, &str)> = files.collect();
+    write_files(&arguments.directory, &files)?;
+
+    let directory = shell_quote(arguments.directory.display().to_string());
+    let test = language.test_command(stage);
+    print(&format!(
+        "\nREADME.md has the tasks. To run the tests:\n  cd {directory}\n  {test}\n"
+    ))?;
+    Ok(SUCCESS)
+}
+
+/// Writes each named text to `directory`. Writes nothing if one of the files already exists.
+fn write_files(directory: &Path, files: &[(&str, &str)]) -> Result<(), String> {
+    let files: Vec<(PathBuf, &str)> = files
+        .iter()
+        .map(|&(name, text)| (directory.join(name), text))
+        .collect();
+
+    // Unlike `exists`, this also finds a dangling symbolic link.
     if let Some((path, _)) = files
         .iter()
         .find(|(path, _)| path.symlink_metadata().is_ok())
@@ -139,6 +163,7 @@ pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
             "name another directory; nothing was written",
         ));
     }
+
     for parent in files.iter().filter_map(|(path, _)| path.parent()) {
         fs::create_dir_all(parent).map_err(|error| io_error("create", parent, &error))?;
     }
@@ -146,14 +171,7 @@ pub(crate) fn run(arguments: &NewArguments) -> Result<u8, String> {
         create(path, text).map_err(|error| io_error("write", path, &error))?;
         print(&format!("Wrote {}\n", path.display()))?;
     }
-    let (directory, test) = (
-        shell_quote(directory.display().to_string()),
-        language.test_command(stage),
-    );
-    print(&format!(
-        "\nREADME.md has the tasks. To run the tests:\n  cd {directory}\n  {test}\n"
-    ))?;
-    Ok(SUCCESS)
+    Ok(())
 }
 
 fn create(path: &Path, text: &str) -> std::io::Result<()> {
@@ -161,13 +179,16 @@ fn create(path: &Path, text: &str) -> std::io::Result<()> {
 }
 
 fn readme(language: Language, first: Stage) -> String {
+    let (main_file, _) = language.files(first)[0];
     let mut readme = include_str!("../../templates/introduction.md")
-        .replace("{file}", language.files(first)[0].0)
+        .replace("{file}", main_file)
         .replace("{command}", &language.test_command(first));
     readme.extend(["\n", language.api()]);
+
     let mut file = first.starting_file().to_owned();
     for stage in Stage::ALL {
         readme.push_str(&task(language, stage));
+
         // The other languages have all stubs from the start.
         let extended = with_missing_stubs(&file, stage);
         let stubs = extended[file.len()..].trim();
@@ -177,6 +198,7 @@ fn readme(language: Language, first: Stage) -> String {
                 "\nAdd these stubs to your file:\n\n```js\n{stubs}\n```\n"
             );
         }
+
         let _ = write!(readme, "\n```sh\n{}\n```\n", language.test_command(stage));
         file = extended;
     }
@@ -185,13 +207,17 @@ fn readme(language: Language, first: Stage) -> String {
 
 fn task(language: Language, stage: Stage) -> String {
     let task = Task::of(stage);
-    let (title, headline, goal) = (task.title, task.headline, language.translate(task.goal));
+    let title = task.title;
+    let headline = task.headline;
+    let goal = language.translate(task.goal);
     let mut text = format!(
         "\n## Stage {stage}: {title}\n\n**{headline}** {goal}\n\n{}:\n\n",
         task.rules_heading
     );
+
     for rule in task.rules {
-        let (function, rule_text) = (language.name(rule.function), language.translate(rule.text));
+        let function = language.name(rule.function);
+        let rule_text = language.translate(rule.text);
         let _ = writeln!(text, "- `{function}`: {rule_text} ({})", rule.section);
     }
     text

@@ -11,7 +11,7 @@ use raftworks_view::i18n::join;
 use super::code::Subject;
 use super::{FailedRun, Outcome};
 use crate::diagnostic::{Diagnostic, excerpt};
-use crate::lab::table::table;
+use crate::lab::table::{cells, table};
 
 /// The number of a server's latest console lines that are shown.
 const CONSOLE_LINES: usize = 20;
@@ -32,14 +32,13 @@ pub(super) fn report(stage: Stage, subject: &Subject, outcome: &Outcome) -> Stri
         Outcome::Aborted(error) => notice(&Notice::program_error(error)),
         Outcome::TimedOut(limit) => notice(&Notice::timed_out(&format!("{limit:?}"))),
     };
+
     let paragraphs = [title]
         .into_iter()
         .chain(body)
-        .filter(|paragraph| !paragraph.trim().is_empty());
-    join(
-        paragraphs.map(|paragraph| paragraph.trim_end().to_owned()),
-        "\n\n",
-    ) + "\n"
+        .filter(|paragraph| !paragraph.trim().is_empty())
+        .map(|paragraph| paragraph.trim_end().to_owned());
+    join(paragraphs, "\n\n") + "\n"
 }
 
 /// Returns the text after `PASSED`, `FAILED` or `INCONCLUSIVE`.
@@ -82,8 +81,11 @@ fn inconclusive(totals: &Totals) -> Vec<String> {
 
 fn passed(pass: &Totals, subject: &Subject) -> Vec<String> {
     let summary = PassSummary::new(pass, subject.language);
-    let counts = summary.counts.iter();
-    let counts = counts.map(|(count, label)| format!("{count} {label}"));
+    let counts = summary
+        .counts
+        .iter()
+        .map(|(count, label)| format!("{count} {label}"));
+
     let mut paragraphs = vec![format!("{} {}", summary.headline, summary.details)];
     paragraphs.extend(summary.notes.iter().map(|note| format!("Note: {note}")));
     paragraphs.push(summary.outlook.to_string());
@@ -97,23 +99,27 @@ fn passed(pass: &Totals, subject: &Subject) -> Vec<String> {
 
 fn failed(run: &FailedRun, subject: &Subject) -> Vec<String> {
     let explanation = &run.explanation;
-    let (label, hint) = (&explanation.label, &explanation.hint);
+    let label = &explanation.label;
     let quote = indent(explanation.quote.as_deref().unwrap_or_default());
     let mut paragraphs = vec![
         format!("{}\n{quote}{}", explanation.headline, explanation.details),
         format!("{}, {}:\n{}", label.title, label.status, steps(explanation)),
     ];
+
     if let Some(panel) = explanation.call_panel(&run.replay, explanation.moment()) {
         let title = position(&panel.title.to_string(), explanation, subject);
         paragraphs.extend([title, arguments(&panel), state(&panel), console(&panel)]);
     }
+
+    let hint = &explanation.hint;
     paragraphs.push(format!("Hint: {}\nRule: {}", hint.question, hint.rule));
-    let path = run.recording.as_ref();
-    let recording = path.map_or_else(String::new, |path| {
-        format!("Recording: {}\n", path.display())
-    });
+
+    let recording = run
+        .recording
+        .as_ref()
+        .map(|path| format!("Recording: {}\n", path.display()));
     let digest = run.digest.map(|digest| format!("digest {digest:016x}"));
-    paragraphs.push(recording + &digest.unwrap_or_default());
+    paragraphs.push(recording.unwrap_or_default() + &digest.unwrap_or_default());
     paragraphs
 }
 
@@ -127,18 +133,19 @@ fn steps(explanation: &Explanation) -> String {
 
 /// Returns `title`, followed by the line at fault or else the whole handler.
 fn position(title: &str, explanation: &Explanation, subject: &Subject) -> String {
-    let mark = explanation.mark.as_ref();
-    let lines = mark.and_then(|mark| {
-        mark.line
-            .map(|line| line..=line)
-            .or(mark.handler_lines.clone())
+    let lines = explanation.mark.as_ref().and_then(|mark| match mark.line {
+        Some(line) => Some(line..=line),
+        None => mark.handler_lines.clone(),
     });
     let Some(lines) = lines else {
         return title.to_owned();
     };
-    let source = subject.source.as_deref();
-    let excerpt = source.and_then(|source| excerpt(title, &subject.name, source, &lines));
-    excerpt.unwrap_or_else(|| format!("{title}\n --> {}:{}", subject.name, lines.start()))
+
+    subject
+        .source
+        .as_deref()
+        .and_then(|source| excerpt(title, &subject.name, source, &lines))
+        .unwrap_or_else(|| format!("{title}\n --> {}:{}", subject.name, lines.start()))
 }
 
 fn arguments(panel: &CallPanel) -> String {
@@ -151,20 +158,30 @@ fn arguments(panel: &CallPanel) -> String {
 }
 
 fn state(panel: &CallPanel) -> String {
+    let heading = cells(["Variable", "Before", "After"]);
+    indented_table(
+        [heading]
+            .into_iter()
+            .chain(panel.state.iter().map(state_row)),
+    )
+}
+
+fn state_row(row: &StateRow) -> Vec<String> {
     let cell = |value: Option<&StateValue>| value.map(ToString::to_string).unwrap_or_default();
-    let row = |row: &StateRow| {
-        let flag = if row.is_wrong { "<-- wrong" } else { "" };
-        let (before, after) = (cell(row.before.as_ref()), cell(row.after.as_ref()));
-        vec![row.name.clone(), before, after, flag.to_owned()]
-    };
-    let heading = ["Variable", "Before", "After"].map(str::to_owned).to_vec();
-    indented_table([heading].into_iter().chain(panel.state.iter().map(row)))
+    let flag = if row.is_wrong { "<-- wrong" } else { "" };
+    vec![
+        row.name.clone(),
+        cell(row.before.as_ref()),
+        cell(row.after.as_ref()),
+        flag.to_owned(),
+    ]
 }
 
 fn console(panel: &CallPanel) -> String {
     if panel.console.is_empty() {
         return String::new();
     }
+
     let latest = &panel.console[panel.console.len().saturating_sub(CONSOLE_LINES)..];
     let rows = latest
         .iter()
@@ -178,10 +195,9 @@ fn console(panel: &CallPanel) -> String {
 
 fn not_loaded(error: &LoadError, subject: &Subject) -> Vec<String> {
     let text = Notice::load_error(error);
-    let (headline, source) = (
-        text.headline.to_string(),
-        subject.source.as_deref().unwrap_or_default(),
-    );
+    let headline = text.headline.to_string();
+    let source = subject.source.as_deref().unwrap_or_default();
+
     let marked = match *error {
         LoadError::Syntax { line, column, .. } => {
             let line = line as usize;
@@ -205,10 +221,11 @@ fn not_loaded(error: &LoadError, subject: &Subject) -> Vec<String> {
         }
         LoadError::TooLarge => None,
     };
-    marked.map_or_else(
-        || notice(&text),
-        |diagnostic| vec![diagnostic, text.details.to_string()],
-    )
+
+    match marked {
+        Some(diagnostic) => vec![diagnostic, text.details.to_string()],
+        None => notice(&text),
+    }
 }
 
 fn notice(notice: &Notice) -> Vec<String> {

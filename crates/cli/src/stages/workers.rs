@@ -25,20 +25,25 @@ pub(super) fn run(
     let code = code.clone();
     let mut workers = pool.start(move || new_worker(code.clone(), deadline));
     let bar = progress_bar();
+
     loop {
         if let Some(report) = session.report() {
             bar.finish_and_clear();
             return report.clone();
         }
         show(&bar, &session.progress());
+
         // Take no job ahead of time, because each result can change which job comes next.
         while workers.pending() < workers.max_threads()
             && let Some(job) = session.next_job()
         {
             workers.submit(job);
         }
-        let result = workers.next_result();
-        session.finish_job(match result.expect("a session has jobs until it is done") {
+
+        let result = workers
+            .next_result()
+            .expect("a session has jobs until it is done");
+        session.finish_job(match result {
             Ok((_, result)) => result,
             Err(Hang { job, function, .. }) => job.fail(ProgramError::Failed(format!(
                 "{function} did not return within {:?}; check its loops and the sizes of its \

@@ -6,8 +6,8 @@ use raftworks_labs::performance::load_test::LoadReport;
 use serde_json::Value;
 
 use crate::lab::experiment_output::{
-    PrintableReport, TextReport, nothing_measured, rounded, sample_headings, sample_record,
-    sample_row,
+    PrintableReport, ReportVerdict, TextReport, nothing_measured, rounded, sample_headings,
+    sample_record, sample_row,
 };
 use crate::lab::table::cell;
 
@@ -48,10 +48,10 @@ impl PrintableReport for LoadReport {
         records
     }
 
-    fn verdict(&self) -> Option<(bool, String)> {
+    fn verdict(&self) -> Option<ReportVerdict> {
         match (self.failure, self.last_below_knee()) {
             (Some(reason), _) => Some(nothing_measured(reason)),
-            (None, None) => Some((false, self.describe())),
+            (None, None) => Some(ReportVerdict::failed(self.describe())),
             (None, Some(_)) => None,
         }
     }

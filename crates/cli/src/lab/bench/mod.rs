@@ -25,8 +25,9 @@ use raftworks_sim::Setting;
 use serde_json::Value;
 
 use super::experiment_output::{
-    PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
-    nothing_measured, print_report, rounded, sample_headings, sample_record, sample_row,
+    PrintableReport, RATIO_HEADING, ReportFormat, ReportVerdict, TextReport, format_ratio,
+    insert_ratio, nothing_measured, print_report, rounded, sample_headings, sample_record,
+    sample_row,
 };
 use super::experiment_runner::run_experiment;
 use crate::diagnostic::{parse_error, with_help};
@@ -93,10 +94,12 @@ pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
         let report = reproduction.report(&run_experiment(&reproduction.series())?);
         return print_and_draw(&report, |size| report.chart(size), arguments);
     }
+
     let Some(file) = &arguments.file else {
         return Err("expected a scenario file or --preset".to_owned());
     };
 
+    // The only name that is not a `Metric` is "load".
     let Some(metric) = Metric::ALL
         .into_iter()
         .find(|metric| metric.name() == arguments.metric)
@@ -151,10 +154,13 @@ fn print_and_draw(
 ) -> Result<u8, String> {
     let format = if arguments.csv {
         ReportFormat::Csv
+    } else if arguments.json {
+        ReportFormat::JsonLines
     } else {
-        ReportFormat::JsonLines.or_text_unless(arguments.json)
+        ReportFormat::Text
     };
     let exit_code = print_report(report, format)?;
+
     if let Some(path) = &arguments.output {
         let svg = chart(CHART_SIZE).to_svg(&this_command());
         std::fs::write(path, svg).map_err(|error| io_error("write", path, &error))?;
@@ -165,7 +171,8 @@ fn print_and_draw(
 /// Formats an error in the overrides that `option` applies to the scenario `text`.
 fn override_error(option: &str, text: &str, invalid: &OverrideError) -> String {
     // The overrides are parsed as extra lines after the scenario's own.
-    let (overrides, mut error) = (&invalid.overrides, *invalid.error.clone());
+    let overrides = &invalid.overrides;
+    let mut error = *invalid.error.clone();
     error.line = error.line.saturating_sub(text.lines().count() as u32);
     if error.line == 0 {
         let problem = error.message();
@@ -191,7 +198,8 @@ fn warn_about_shadowing(scenario: &Scenario, overrides: impl Iterator<Item = Str
     let lines = overrides.collect::<Vec<_>>().join(";");
     for &(id, custom) in &scenario.cluster.options.overrides {
         let setting = Setting::Override(id, custom).to_string();
-        // The setting's name follows `server N` there, and an optional `option` here.
+
+        // In `setting`, the name follows `server N`. In `overrides`, it may follow `option`.
         let name = setting.split(' ').nth(2);
         let has_name = |line: &str| line.split_whitespace().find(|word| *word != "option") == name;
         if lines.split(';').any(has_name) {
@@ -212,17 +220,21 @@ fn variants(file: &Path, arguments: &BenchArguments) -> Result<Vec<ScenarioVaria
     )?;
     let swept = arguments.swept.iter().flat_map(SweepParameter::lines);
     warn_about_shadowing(&scenario, swept.chain(arguments.compared.iter().cloned()));
+
     if let Some(parameter) = &arguments.swept {
-        let variants = parameter.variants(&text);
-        return variants.map_err(|error| override_error("--sweep", &text, &error));
+        return parameter
+            .variants(&text)
+            .map_err(|error| override_error("--sweep", &text, &error));
     }
+
     let mut variants = vec![ScenarioVariant {
         name: "baseline".to_owned(),
         scenario: Arc::new(scenario),
     }];
     for overrides in &arguments.compared {
-        let variant = ScenarioVariant::new(&text, overrides);
-        variants.push(variant.map_err(|error| override_error("--compare", &text, &error))?);
+        let variant = ScenarioVariant::new(&text, overrides)
+            .map_err(|error| override_error("--compare", &text, &error))?;
+        variants.push(variant);
     }
     Ok(variants)
 }
@@ -236,11 +248,10 @@ impl PrintableReport for BenchmarkReport {
             ..
         } = &self.benchmark;
         let mut headings = sample_headings("Setting", *metric);
-        headings.extend(
-            self.benchmark
-                .is_comparison()
-                .then(|| RATIO_HEADING.to_owned()),
-        );
+        if self.benchmark.is_comparison() {
+            headings.push(RATIO_HEADING.to_owned());
+        }
+
         let mut rows = vec![headings];
         for (index, (variant, sample)) in variants.iter().zip(&self.samples).enumerate() {
             let mut row = sample_row(variant.name.clone(), *metric, sample);
@@ -248,43 +259,24 @@ impl PrintableReport for BenchmarkReport {
             rows.push(row);
         }
 
-        let mut notes: Vec<String> = self
-            .speedups
-            .iter()
-            .map(|speedup| speedup.describe(*metric))
-            .collect();
-        for (index, variant) in variants.iter().enumerate() {
-            // If it is the only one, the verdict gives the reason.
-            let failure = self.failures[index].filter(|_| variants.len() > 1);
-            let labeled = [
-                ("Note", self.describe_coverage(index)),
-                ("Not measured", failure.map(NoMeasurement::describe)),
-            ];
-            notes.extend(labeled.into_iter().filter_map(|(label, note)| {
-                Some(match variants.len() {
-                    1 => format!("{label}: {}", note?),
-                    _ => format!("{label} ({}): {}", variant.name, note?),
-                })
-            }));
-        }
         let (name, _) = metric_labels(*metric);
+        let runs = counted((seeds.end - seeds.start) as usize, "run");
         TextReport {
-            title: format!(
-                "{name}, {}",
-                counted((seeds.end - seeds.start) as usize, "run")
-            ),
+            title: format!("{name}, {runs}"),
             rows,
-            notes,
+            notes: notes(self),
         }
     }
 
-    fn verdict(&self) -> Option<(bool, String)> {
-        match self.failures[..] {
-            [Some(reason)] => Some(nothing_measured(reason)),
-            _ => self
-                .measured_nothing()
-                .then(|| (false, "nothing was measured with any setting".to_owned())),
+    fn verdict(&self) -> Option<ReportVerdict> {
+        if let [Some(reason)] = self.failures[..] {
+            return Some(nothing_measured(reason));
         }
+        if self.measured_nothing() {
+            let summary = "nothing was measured with any setting".to_owned();
+            return Some(ReportVerdict::failed(summary));
+        }
+        None
     }
 
     fn records(&self) -> Vec<Value> {
@@ -295,6 +287,7 @@ impl PrintableReport for BenchmarkReport {
             record["runs"] = sample.run_count().into();
             record["samples"] = sample.values().len().into();
             record["settings"] = variant.name.as_str().into();
+
             if let Some(parameter) = &self.benchmark.swept {
                 record[parameter.name()] = parameter.values[index].as_str().into();
             }
@@ -311,4 +304,33 @@ impl PrintableReport for BenchmarkReport {
         }
         records
     }
+}
+
+/// Returns the lines below the table of `report`.
+fn notes(report: &BenchmarkReport) -> Vec<String> {
+    let Benchmark {
+        metric, variants, ..
+    } = &report.benchmark;
+    let mut notes: Vec<String> = report
+        .speedups
+        .iter()
+        .map(|speedup| speedup.describe(*metric))
+        .collect();
+
+    for (index, variant) in variants.iter().enumerate() {
+        let labeled = |label: &str, note: &str| match variants.len() {
+            1 => format!("{label}: {note}"),
+            _ => format!("{label} ({}): {note}", variant.name),
+        };
+        if let Some(coverage) = report.describe_coverage(index) {
+            notes.push(labeled("Note", &coverage));
+        }
+        // With a single variant, the verdict gives the reason.
+        if let Some(reason) = report.failures[index]
+            && variants.len() > 1
+        {
+            notes.push(labeled("Not measured", &reason.describe()));
+        }
+    }
+    notes
 }

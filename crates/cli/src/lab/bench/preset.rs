@@ -6,7 +6,9 @@ use raftworks_labs::failover::leader_crash::{Agreement, FailoverResults};
 use raftworks_labs::failover::reproduction::ReproductionReport;
 use serde_json::Value;
 
-use crate::lab::experiment_output::{PrintableReport, TextReport, sample_record, statistic_name};
+use crate::lab::experiment_output::{
+    PrintableReport, ReportVerdict, TextReport, sample_record, statistic_name,
+};
 
 impl PrintableReport for ReproductionReport {
     fn text(&self) -> TextReport {
@@ -21,13 +23,13 @@ impl PrintableReport for ReproductionReport {
                 statistics.push(published.statistic);
             }
         }
+
         let mut headings = vec!["Setting".to_owned()];
-        headings.extend(
-            statistics
-                .iter()
-                .map(|statistic| format!("{} (ms)", statistic_name(*statistic))),
-        );
+        for &statistic in &statistics {
+            headings.push(format!("{} (ms)", statistic_name(statistic)));
+        }
         headings.push("Result".to_owned());
+
         let mut rows = vec![headings];
         rows.extend(self.results.iter().map(|results| row(results, &statistics)));
         TextReport {
@@ -43,19 +45,20 @@ impl PrintableReport for ReproductionReport {
     }
 
     /// Passes if no result differs and at least one was compared.
-    fn verdict(&self) -> Option<(bool, String)> {
-        let [matched, close, differed] = [
-            Agreement::Matches,
-            Agreement::WithinSamplingError,
-            Agreement::Differs,
-        ]
-        .map(|agreement| self.count(agreement));
+    fn verdict(&self) -> Option<ReportVerdict> {
+        let matched = self.count(Agreement::Matches);
+        let close = self.count(Agreement::WithinSamplingError);
+        let differed = self.count(Agreement::Differs);
         let skipped = self.results.len() - matched - close - differed;
+
         let summary = format!(
             "{matched} matched, {close} within sampling error, {differed} differed, \
              {skipped} not compared"
         );
-        Some((differed == 0 && matched + close > 0, summary))
+        Some(ReportVerdict {
+            passed: differed == 0 && matched + close > 0,
+            summary,
+        })
     }
 }
 
@@ -71,8 +74,12 @@ fn row(results: &FailoverResults, statistics: &[Statistic]) -> Vec<String> {
 }
 
 fn record(results: &FailoverResults) -> Value {
-    let published = results.case.published.iter();
-    let published = published.map(|value| (statistic_name(value.statistic), value.ms.into()));
+    let published = results
+        .case
+        .published
+        .iter()
+        .map(|value| (statistic_name(value.statistic), value.ms.into()));
+
     let mut record = sample_record(&results.times_ms, Statistic::MEDIAN);
     record["settings"] = results.case.name.as_str().into();
     record["runs"] = results.times_ms.run_count().into();

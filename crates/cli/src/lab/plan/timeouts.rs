@@ -1,7 +1,7 @@
 //! `raftworks plan timeouts`: recommends election timeouts for a cluster, and compares them with
 //! the current ones.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use crate::diagnostic::with_help;
 use crate::input;
 use crate::lab::experiment_output::{
-    PrintableReport, ReportFormat, TextReport, print_report, sample_record,
+    PrintableReport, ReportFormat, ReportVerdict, TextReport, print_report, sample_record,
 };
 use crate::lab::experiment_runner::run_experiment;
 use crate::lab::table::{cell, cells};
@@ -32,7 +32,11 @@ const DEFAULT_SETTINGS: &str = "loss 0.1%\n";
 /// The defaults of etcd 3.5 and later, which apply in addition if an option is in etcd's terms.
 const ETCD_SETTINGS: &str = "heartbeat 100ms\nelection-timeout 1s..2s\noption pre-vote on\n\
                              option check-quorum on\noption stickiness on\n";
+const DEFAULT_SERVERS: u64 = 5;
 const DEFAULT_DISK_US: u64 = 2_000;
+/// The default of `--round-trip-p99`, as a multiple of the median.
+const DEFAULT_P99_FACTOR: u64 = 4;
+
 const LIBRARY_NOTE: &str =
     "These numbers measure the Raftworks library. Other implementations differ.";
 const PAUSE_WARNING: &str =
@@ -84,14 +88,17 @@ fn parse_timeout(text: &str) -> Result<CurrentTimeout, String> {
     if let Ok(ms) = text.parse() {
         return Ok(CurrentTimeout::EtcdMs(ms));
     }
-    let range = text.split_once("..");
-    let range = range.and_then(|(min, max)| Some((parse_time(min)?.0, parse_time(max)?.0)));
+    if let Some((min, max)) = text.split_once("..")
+        && let (Some(Time(min_us)), Some(Time(max_us))) = (parse_time(min), parse_time(max))
+        && 0 < min_us
+        && min_us <= max_us
+    {
+        return Ok(CurrentTimeout::Range((min_us, max_us)));
+    }
+
     let expected = "expected a range of durations, such as 150ms..300ms, or etcd's number of \
                     milliseconds, such as 1000";
-    range
-        .filter(|(min_us, max_us)| 0 < *min_us && min_us <= max_us)
-        .map(CurrentTimeout::Range)
-        .ok_or_else(|| expected.to_owned())
+    Err(expected.to_owned())
 }
 
 pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
@@ -102,6 +109,7 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     if for_etcd && !cluster.heartbeat_us().is_multiple_of(1_000) {
         return Err("etcd's heartbeat interval is a whole number of milliseconds".to_owned());
     }
+
     let given = given_timeout(arguments, &cluster)?;
     if let Some(range) = given {
         cluster = cluster.with_election_timeout(range);
@@ -112,6 +120,7 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
             "the file's election timeout is not compared, because it conflicts with the options",
         );
     }
+
     let search = TimeoutSearch {
         has_current: is_possible && (given.is_some() || arguments.file.is_some()),
         cluster,
@@ -119,16 +128,18 @@ pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
         crashes: CRASHES,
     };
     let report = search.report(run_experiment)?;
-    let format = ReportFormat::JsonLines.or_text_unless(arguments.json);
-    let written = written.unwrap_or_else(|| search.cluster.clone());
-    print_report(
-        &TimeoutPlan {
-            written,
-            search,
-            report,
-        },
-        format,
-    )
+
+    let format = if arguments.json {
+        ReportFormat::JsonLines
+    } else {
+        ReportFormat::Text
+    };
+    let plan = TimeoutPlan {
+        written: written.unwrap_or_else(|| search.cluster.clone()),
+        search,
+        report,
+    };
+    print_report(&plan, format)
 }
 
 /// Builds the cluster from the file or the defaults, and applies the options.
@@ -137,6 +148,45 @@ fn cluster(
     written: Option<&Cluster>,
     for_etcd: bool,
 ) -> Result<Cluster, String> {
+    check_ranges(arguments)?;
+    let mut cluster = match written {
+        Some(cluster) => cluster.clone(),
+        None => default_cluster(arguments.servers.unwrap_or(DEFAULT_SERVERS), for_etcd)?,
+    };
+
+    if arguments.round_trip.is_some() || arguments.round_trip_p99.is_some() {
+        let median_us = arguments
+            .round_trip
+            .map_or(cluster.round_trip_us(), |time| time.0);
+        let p99_us = arguments
+            .round_trip_p99
+            .map_or(DEFAULT_P99_FACTOR * median_us, |time| time.0);
+        if p99_us < median_us {
+            return Err("--round-trip-p99 must not be less than the median round trip".to_owned());
+        }
+        cluster.set_round_trip(median_us, Some(p99_us));
+    }
+
+    if let Some(Time(disk_us)) = arguments.disk {
+        cluster.set_disk(disk_us);
+    } else if written.is_none() {
+        cluster.set_disk(DEFAULT_DISK_US);
+    }
+
+    if let Some(loss) = arguments.loss {
+        let loss_ppm = (loss * 1e6).round() as u32;
+        cluster.set_loss(loss_ppm);
+    }
+
+    if let Some(Time(heartbeat_us)) = arguments.heartbeat {
+        cluster.set_heartbeat(heartbeat_us);
+    } else if let Some(heartbeat_ms) = arguments.heartbeat_interval {
+        cluster.set_heartbeat(heartbeat_ms * 1_000);
+    }
+    Ok(cluster)
+}
+
+fn check_ranges(arguments: &TimeoutArguments) -> Result<(), String> {
     for (name, time, range) in [
         ("round-trip", arguments.round_trip, LATENCY_RANGE_US),
         ("disk", arguments.disk, LATENCY_RANGE_US),
@@ -147,60 +197,22 @@ fn cluster(
             return Err(format!("--{name}: expected a duration from {min} to {max}"));
         }
     }
-    let [round_trip_us, p99_us, mut disk_us, heartbeat_us] = [
-        arguments.round_trip,
-        arguments.round_trip_p99,
-        arguments.disk,
-        arguments.heartbeat,
-    ]
-    .map(|time| time.map(|time| time.0));
-    let mut cluster = if let Some(cluster) = written {
-        cluster.clone()
-    } else {
-        disk_us = disk_us.or(Some(DEFAULT_DISK_US));
-        let servers = arguments.servers.unwrap_or(5);
-        let etcd = if for_etcd { ETCD_SETTINGS } else { "" };
-        let scenario = Scenario::parse(&format!("servers {servers}\n{DEFAULT_SETTINGS}{etcd}"));
-        Cluster::at_start(Arc::new(scenario.map_err(|error| error.message())?))
-    };
-    if round_trip_us.or(p99_us).is_some() {
-        let median_us = round_trip_us.unwrap_or(cluster.round_trip_us());
-        let p99_us = p99_us.unwrap_or(4 * median_us);
-        if p99_us < median_us {
-            return Err("--round-trip-p99 must not be less than the median round trip".to_owned());
-        }
-        cluster.set_round_trip(median_us, Some(p99_us));
-    }
-    if let Some(us) = disk_us {
-        cluster.set_disk(us);
-    }
-    if let Some(loss) = arguments.loss {
-        cluster.set_loss((loss * 1e6).round() as u32);
-    }
-    if let Some(us) = heartbeat_us.or(arguments.heartbeat_interval.map(|ms| ms * 1_000)) {
-        cluster.set_heartbeat(us);
-    }
-    Ok(cluster)
+    Ok(())
+}
+
+fn default_cluster(servers: u64, for_etcd: bool) -> Result<Cluster, String> {
+    let etcd = if for_etcd { ETCD_SETTINGS } else { "" };
+    let text = format!("servers {servers}\n{DEFAULT_SETTINGS}{etcd}");
+    let scenario = Scenario::parse(&text).map_err(|error| error.message())?;
+    Ok(Cluster::at_start(Arc::new(scenario)))
 }
 
 /// Reads the cluster of a scenario, and warns about the parts that are not simulated.
-fn read_cluster(file: &std::path::Path) -> Result<Cluster, String> {
+fn read_cluster(file: &Path) -> Result<Cluster, String> {
     let scenario = Arc::new(input::scenario(file)?);
     let cluster = Cluster::at_start(Arc::clone(&scenario));
-    let is_used = |step: &ScenarioStep| {
-        matches!(step.when, Schedule::At(Time(0)))
-            && matches!(
-                step.directive,
-                Directive::Act(
-                    Action::Switch(_)
-                        | Action::Fault(Fault::Disk {
-                            fault: DiskFault::Latency(_),
-                            ..
-                        })
-                )
-            )
-    };
-    let omits_steps = !scenario.steps.iter().all(is_used);
+
+    let omits_steps = !scenario.steps.iter().all(is_simulated);
     if omits_steps || !scenario.cluster.clients.is_empty() || !scenario.cluster.logs.is_empty() {
         warning(&with_help(
             "the scenario's clients, initial logs and faults are not simulated",
@@ -210,12 +222,30 @@ fn read_cluster(file: &std::path::Path) -> Result<Cluster, String> {
     Ok(cluster)
 }
 
+/// Returns whether the simulated cluster reflects `step`, which must change a setting or a disk's
+/// latency at the very start.
+fn is_simulated(step: &ScenarioStep) -> bool {
+    let Directive::Act(action) = &step.directive else {
+        return false;
+    };
+    let is_setting = matches!(
+        action,
+        Action::Switch(_)
+            | Action::Fault(Fault::Disk {
+                fault: DiskFault::Latency(_),
+                ..
+            })
+    );
+    is_setting && matches!(step.when, Schedule::At(Time(0)))
+}
+
 /// Validates `--election-timeout` and converts it to a range.
 fn given_timeout(
     arguments: &TimeoutArguments,
     cluster: &Cluster,
 ) -> Result<Option<TimeoutRange>, String> {
-    let (heartbeat_us, longest_us) = (cluster.heartbeat_us(), cluster.longest_heartbeat_us());
+    let heartbeat_us = cluster.heartbeat_us();
+    let longest_us = cluster.longest_heartbeat_us();
     match arguments.election_timeout {
         None => Ok(None),
         Some(CurrentTimeout::Range(_)) if arguments.heartbeat_interval.is_some() => Err(with_help(
@@ -260,7 +290,10 @@ struct TimeoutPlan {
 
 impl TimeoutPlan {
     fn etcd_timers(&self, assessment: &TimeoutAssessment) -> Option<EtcdTimers> {
-        etcd_timers(&assessment.cluster).filter(|_| self.search.for_etcd)
+        if !self.search.for_etcd {
+            return None;
+        }
+        etcd_timers(&assessment.cluster)
     }
 
     /// Returns the range to switch to or to keep, with a verb that says which.
@@ -270,6 +303,48 @@ impl TimeoutPlan {
             TimeoutAdvice::Keep => Some(("Keep", report.current.as_ref()?)),
             _ => Some(("Recommended", report.recommended()?)),
         }
+    }
+
+    /// Returns the table with its headings, or nothing if no timeout was assessed.
+    fn rows(&self) -> Vec<Vec<String>> {
+        let mut rows = Vec::new();
+        for (label, assessment) in self.report.assessments() {
+            let mut range = range_of(&assessment.cluster).to_string();
+            if let Some(timers) = self.etcd_timers(assessment) {
+                range = format!("{} ({range})", timers.election_timeout_ms());
+            }
+            let [p50, p90, p99] =
+                [0.5, 0.9, 0.99].map(|fraction| cell(assessment.failover_ms.quantile(fraction)));
+            let spurious = assessment.spurious_text();
+            rows.push(cells([label, &range, &p50, &p90, &p99, &spurious]));
+        }
+
+        if !rows.is_empty() {
+            let spurious = "Spurious timeouts per year (network only)";
+            let headings = [
+                "Setting", "Timeout", "p50 (ms)", "p90 (ms)", "p99 (ms)", spurious,
+            ];
+            rows.insert(0, cells(headings));
+        }
+        rows
+    }
+
+    /// Returns the advice below the table.
+    fn notes(&self) -> Vec<String> {
+        let Some((verb, chosen)) = self.chosen() else {
+            return Vec::new();
+        };
+        let setting = match self.etcd_timers(chosen) {
+            Some(timers) => timers.to_string(),
+            None => format!("election-timeout {}", range_of(&chosen.cluster)),
+        };
+
+        let mut notes = vec![format!("{verb}: {setting}")];
+        notes.extend(self.report.describe_overrides(&self.written));
+        notes.push(self.report.advice.reason().to_owned());
+        notes.push(LIBRARY_NOTE.to_owned());
+        notes.push(PAUSE_WARNING.to_owned());
+        notes
     }
 
     fn record(&self, assessment: &TimeoutAssessment) -> Value {
@@ -290,42 +365,6 @@ impl TimeoutPlan {
 
 impl PrintableReport for TimeoutPlan {
     fn text(&self) -> TextReport {
-        let mut rows = Vec::new();
-        for (label, assessment) in self.report.assessments() {
-            let mut range = range_of(&assessment.cluster).to_string();
-            if let Some(timers) = self.etcd_timers(assessment) {
-                range = format!("{} ({range})", timers.election_timeout_ms());
-            }
-            let [p50, p90, p99] =
-                [0.5, 0.9, 0.99].map(|q| cell(assessment.failover_ms.quantile(q)));
-            rows.push(cells([
-                label,
-                &range,
-                &p50,
-                &p90,
-                &p99,
-                &assessment.spurious_text(),
-            ]));
-        }
-        if !rows.is_empty() {
-            let spurious = "Spurious timeouts per year (network only)";
-            let headings = [
-                "Setting", "Timeout", "p50 (ms)", "p90 (ms)", "p99 (ms)", spurious,
-            ];
-            rows.insert(0, cells(headings));
-        }
-        let notes = self.chosen().map_or(Vec::new(), |(verb, chosen)| {
-            let setting = match self.etcd_timers(chosen) {
-                Some(timers) => timers.to_string(),
-                None => format!("election-timeout {}", range_of(&chosen.cluster)),
-            };
-            let mut notes = vec![format!("{verb}: {setting}")];
-            notes.extend(self.report.describe_overrides(&self.written));
-            notes.push(self.report.advice.reason().to_owned());
-            notes.push(LIBRARY_NOTE.to_owned());
-            notes.push(PAUSE_WARNING.to_owned());
-            notes
-        });
         let cluster = self
             .chosen()
             .map_or(&self.search.cluster, |(_, chosen)| &chosen.cluster);
@@ -336,8 +375,8 @@ impl PrintableReport for TimeoutPlan {
                 counted(cluster.voters().len(), "voter"),
                 DelayDistribution::between(min_us, max_us)
             ),
-            rows,
-            notes,
+            rows: self.rows(),
+            notes: self.notes(),
         }
     }
 
@@ -352,6 +391,7 @@ impl PrintableReport for TimeoutPlan {
             | TimeoutAdvice::Unreliable
             | TimeoutAdvice::NoFailover => "none",
         };
+
         let obsolete = report.obsolete_overrides(&self.written);
         vec![json!({
             "advice": advice,
@@ -362,9 +402,12 @@ impl PrintableReport for TimeoutPlan {
         })]
     }
 
-    fn verdict(&self) -> Option<(bool, String)> {
+    fn verdict(&self) -> Option<ReportVerdict> {
+        if self.chosen().is_some() {
+            return None;
+        }
         let reason = self.report.advice.reason();
         let summary = format!("no election timeout can be recommended. {reason}");
-        self.chosen().is_none().then_some((false, summary))
+        Some(ReportVerdict::failed(summary))
     }
 }

@@ -161,9 +161,10 @@ impl Explanation {
         let Some(first) = run.world().violations().first() else {
             return;
         };
+
         let scenario = Arc::clone(run.scenario());
-        let replay = Run::replay(scenario, run.seed(), run.actions().to_vec());
-        let mut replay = replay.with_event_index();
+        let mut replay =
+            Run::replay(scenario, run.seed(), run.actions().to_vec()).with_event_index();
         replay.seek(run.moment());
         let Some(counterexample) = find_counterexample(&replay) else {
             return;
@@ -211,6 +212,7 @@ fn status(world: &ScenarioWorld) -> String {
         let (headline, details) = observed_status(world);
         return format!("{headline} {details}").trim_end().to_owned();
     }
+
     let mut claims = cluster_status(world).claims;
     claims.retain(|claim| !matches!(claim, Claim::Violated(_)));
     i18n::join(claims.iter().map(Claim::text), " ")

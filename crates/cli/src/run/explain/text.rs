@@ -6,8 +6,7 @@ use raftworks_scenario::analysis::action_impact::Wait;
 use raftworks_sim::ServerId;
 use raftworks_view::describe::servers;
 use raftworks_view::explain::action_report::wait_text;
-use raftworks_view::explain::run_history::describe_step_down;
-use raftworks_view::explain::run_history::{ElectionSeries, Tenure, TenureEnd};
+use raftworks_view::explain::run_history::{ElectionSeries, Tenure, TenureEnd, describe_step_down};
 use raftworks_view::i18n::{duration, time};
 
 use super::{ConditionsReport, Explanation, OutageReport, SnapshotReport};
@@ -30,6 +29,7 @@ pub(super) fn headline(outages: &[OutageReport]) -> String {
     };
     let startup = duration(startup_us);
     let is_ongoing = outages.last().is_some_and(|last| last.end_us.is_none());
+
     if later.is_empty() && is_ongoing {
         return format!("There was no working leader for the whole run of {startup}.");
     }
@@ -59,6 +59,7 @@ pub(super) fn tenure(tenure: &Tenure) -> String {
     let Some((at, end)) = tenure.end else {
         return elected;
     };
+
     let end = match end {
         TenureEnd::Crashed => format!("S{server} crashed."),
         TenureEnd::SteppedDown(reason) => describe_step_down(server, reason),
@@ -76,6 +77,7 @@ pub(super) fn elections(series: &ElectionSeries) -> String {
             counts.push(counted(count, noun));
         }
     }
+
     let ids: Vec<ServerId> = series.servers.iter().copied().collect();
     let started = format!("{} started {}", servers(&ids), counts.join(" and "));
     if series.first == series.last {
@@ -100,6 +102,7 @@ impl fmt::Display for Explanation {
             ("At the end", self.end_lines()),
             ("Violations", self.violation_lines()),
         ];
+
         for (title, lines) in sections {
             if !lines.is_empty() {
                 writeln!(f, "{title}\n  {}\n", lines.join("\n  "))?;
@@ -189,6 +192,7 @@ fn outage_lines(outage: &OutageReport) -> Vec<String> {
             changes.push(timed(conditions.time_us, text));
         }
     }
+
     if changes.is_empty() {
         return vec![period];
     }

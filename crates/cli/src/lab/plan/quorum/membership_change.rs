@@ -43,6 +43,7 @@ pub(super) fn run(
 ) -> Result<u8, String> {
     let json = arguments.json;
     let steps = |strategy| plan(from, to, strategy, &arguments.failures());
+
     let joint_consensus = match steps(ChangeStrategy::JointConsensus) {
         Ok(steps) => steps,
         Err(error @ (PlanError::InvalidConfiguration(_) | PlanError::TooManyVoters(_))) => {
@@ -58,6 +59,7 @@ pub(super) fn run(
         Err(PlanError::InvalidConfiguration(ConfigurationError::Disjoint(_))) => None,
         Err(error) => return Err(format!("--to: {error}")),
     };
+
     let report = PlanReport {
         one_at_a_time,
         joint_consensus: joint_consensus.into_iter().map(plan_step).collect(),
@@ -93,22 +95,23 @@ fn steps_table(steps: &[PlanStep]) -> String {
     if steps.is_empty() {
         return "  No changes are needed.\n".to_owned();
     }
+
     let mut rows = vec![cells([
         "  Action",
         "Fault tolerance",
         "Availability",
         "Note",
     ])];
-    rows.extend(steps.iter().map(|step| {
+    for step in steps {
         let action = step.action.as_deref().unwrap_or("(automatic)");
         let joint = step.is_joint.then_some("joint configuration");
         let note = step.warning.or(joint).unwrap_or_default();
-        vec![
+        rows.push(vec![
             format!("  {action}"),
             step.fault_tolerance.to_string(),
             format_availability(step.availability),
             note.to_owned(),
-        ]
-    }));
+        ]);
+    }
     table(&rows)
 }

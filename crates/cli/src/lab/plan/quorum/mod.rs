@@ -58,17 +58,21 @@ fn voters(text: &str) -> Result<ServerList, String> {
     parse::voters(text).map(ServerList)
 }
 
+/// A group of servers that fail together.
 #[derive(Clone)]
-struct Site(Vec<ServerId>, f64);
+struct Site {
+    servers: Vec<ServerId>,
+    /// The fraction of the time that the site is down.
+    downtime: f64,
+}
 
 fn site(text: &str) -> Result<Site, String> {
     let expected = || format!("expected servers and their downtime, such as 1,2:0.1%, not {text}");
     let (servers, fraction) = text.split_once(':').ok_or_else(expected)?;
-    let ServerList(ids) = self::servers(servers).map_err(|_| expected())?;
-    Ok(Site(
-        ids,
-        parse::fraction(fraction).map_err(|_| expected())?,
-    ))
+    Ok(Site {
+        servers: parse::servers(servers).map_err(|_| expected())?,
+        downtime: parse::fraction(fraction).map_err(|_| expected())?,
+    })
 }
 
 /// Analysis of a configuration whose quorums overlap.
@@ -78,7 +82,7 @@ struct QuorumReport {
     availability: f64,
     /// The assumed fraction of the time that each server is down.
     #[serde(skip)]
-    down: f64,
+    server_downtime: f64,
     /// The fault tolerance that is left with `--down`; `Some(None)` if there is no quorum.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[expect(
@@ -105,7 +109,7 @@ impl QuorumArguments {
             sites: self
                 .sites
                 .iter()
-                .map(|site| (site.0.clone(), site.1))
+                .map(|site| (site.servers.clone(), site.downtime))
                 .collect(),
         }
     }
@@ -113,6 +117,7 @@ impl QuorumArguments {
 
 pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
     check_servers(arguments)?;
+
     let mut members =
         Members::new(arguments.voters.0.clone()).map_err(|error| format!("--voters: {error}"))?;
     if let Some(sizes) = sizes(arguments)? {
@@ -127,6 +132,7 @@ pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
     if let Some(ServerList(to)) = &arguments.to {
         return membership_change::run(&members, to, arguments);
     }
+
     let report = analyze(members, arguments)?;
     let has_quorum = report.remaining_fault_tolerance != Some(None);
     let summary = if has_quorum {
@@ -141,14 +147,19 @@ pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
 /// Checks that `--site` and `--down` name only voters.
 fn check_servers(arguments: &QuorumArguments) -> Result<(), String> {
     let lists = [Some(&arguments.voters), arguments.to.as_ref()];
-    let is_voter = |id| lists.iter().flatten().any(|list| list.0.contains(id));
-    let sites = arguments.sites.iter().flat_map(|site| &site.0);
-    let mut named =
-        (sites.map(|id| ("--site", id))).chain(arguments.down().iter().map(|id| ("--down", id)));
-    match named.find(|(_, id)| !is_voter(*id)) {
-        Some((option, id)) => Err(format!("{option}: server {id} is not a voter")),
-        None => Ok(()),
+    let check = |option: &str, ids: &[ServerId]| {
+        for id in ids {
+            if !lists.iter().flatten().any(|list| list.0.contains(id)) {
+                return Err(format!("{option}: server {id} is not a voter"));
+            }
+        }
+        Ok(())
+    };
+
+    for site in &arguments.sites {
+        check("--site", &site.servers)?;
     }
+    check("--down", arguments.down())
 }
 
 /// Returns the election and commit quorum sizes, if they were given.
@@ -164,15 +175,15 @@ fn analyze(members: Members, arguments: &QuorumArguments) -> Result<QuorumReport
     let quorums = QuorumSystem::of(&members.into()).map_err(|error| error.to_string())?;
 
     let mut survives_site_failure = Vec::new();
-    for Site(servers, _) in &arguments.sites {
-        let down = [servers, arguments.down()].concat();
+    for site in &arguments.sites {
+        let down = [site.servers.as_slice(), arguments.down()].concat();
         survives_site_failure.push(quorums.remaining_fault_tolerance(&down).is_some());
     }
 
     Ok(QuorumReport {
         fault_tolerance: quorums.fault_tolerance(),
         availability: quorums.availability(&arguments.failures()),
-        down: arguments.failure_probability,
+        server_downtime: arguments.failure_probability,
         remaining_fault_tolerance: arguments
             .down
             .as_ref()
@@ -195,31 +206,22 @@ fn availability_with_extra_voter(arguments: &QuorumArguments) -> Option<f64> {
 }
 
 fn text(report: &QuorumReport, down: &[ServerId]) -> String {
-    let is_any_down = !down.is_empty();
-    let down = format_set(&raw_ids(down));
-    let condition = if is_any_down {
-        format!("with {down} down, if each other server")
-    } else {
-        "if each server".to_owned()
-    };
+    let down_set = format_set(&raw_ids(down));
 
     let mut lines = vec![format!(
         "Fault tolerance: {}",
         counted(report.fault_tolerance, "server"),
     )];
-    lines.extend(
-        report
-            .remaining_fault_tolerance
-            .map(|remaining| match remaining {
-                Some(more) => format!(
-                    "Remaining fault tolerance with {down} down: {}",
-                    counted(more, "server")
-                ),
-                None => {
-                    format!("Remaining fault tolerance with {down} down: none, the quorum is lost")
-                }
-            }),
-    );
+    if let Some(remaining) = report.remaining_fault_tolerance {
+        let tolerance = match remaining {
+            Some(servers) => counted(servers, "server"),
+            None => "none, the quorum is lost".to_owned(),
+        };
+        lines.push(format!(
+            "Remaining fault tolerance with {down_set} down: {tolerance}"
+        ));
+    }
+
     let sites = &report.survives_site_failure;
     if !sites.is_empty() {
         let critical = sites.iter().filter(|survives| !**survives).count();
@@ -228,18 +230,26 @@ fn text(report: &QuorumReport, down: &[ServerId]) -> String {
             sites.len()
         ));
     }
+
+    let condition = if down.is_empty() {
+        "if each server".to_owned()
+    } else {
+        format!("with {down_set} down, if each other server")
+    };
     lines.push(format!(
         "Availability: {} {condition} is down {}% of the time",
         format_availability(report.availability),
         // Rounded, because 0.07 * 100.0 is 7.000000000000001.
-        (report.down * 1e12).round() / 1e10
+        (report.server_downtime * 1e12).round() / 1e10
     ));
-    let larger = report.availability_with_extra_voter;
-    let larger = larger.map(|larger| format!(" ({} with one more voter)", format_downtime(larger)));
+
+    let with_extra_voter = report
+        .availability_with_extra_voter
+        .map(|availability| format!(" ({} with one more voter)", format_downtime(availability)));
     lines.push(format!(
         "Downtime per year: {}{}",
         format_downtime(report.availability),
-        larger.unwrap_or_default()
+        with_extra_voter.unwrap_or_default()
     ));
     lines.join("\n") + "\n"
 }

@@ -18,6 +18,7 @@ pub(super) fn run(disjoint: &DisjointPair, json: bool) -> Result<u8, String> {
             format!("Servers {first} can elect a leader that lacks entries committed by {second}.")
         }
     };
+
     let rule = disjoint.risk.rule();
     let text = format!("{risk}\nFor an example, run: raftworks run {rule}\n");
     let report = json!({ "disjoint_quorums": quorums, "rule": rule });
