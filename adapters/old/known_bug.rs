@@ -10,9 +10,10 @@ pub fn assert_found(harness: Harness, property: Property) {
     let report = harness
         .fail_fast(true)
         .threads(1)
-        .shrink_time_limit(std::time::Duration::MAX)
+        .shrink_time_limit(Duration::MAX)
         .fuzz();
     println!("{report}");
+
     assert!(violation(&report, property).steps() <= 10);
     assert!(report.elapsed() < Duration::from_secs(60));
 }
@@ -25,6 +26,7 @@ pub fn assert_recorded(harness: &Harness, property: Property) {
         .recording_path
         .as_ref()
         .unwrap();
+
     let name = harness.implementation().name().replace(' ', "-");
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/recordings");
     let actual = std::fs::read_to_string(recording).unwrap();
@@ -32,7 +34,8 @@ pub fn assert_recorded(harness: &Harness, property: Property) {
 }
 
 fn violation(report: &Report, property: Property) -> &Failure {
-    let failure = report.failure();
-    let failure = failure.filter(|failure| failure.kind == FailureKind::Violation(property));
-    failure.unwrap_or_else(|| panic!("expected a violation of {property:?}\n{report}"))
+    report
+        .failure()
+        .filter(|failure| failure.kind == FailureKind::Violation(property))
+        .unwrap_or_else(|| panic!("expected a violation of {property:?}\n{report}"))
 }

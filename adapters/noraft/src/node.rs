@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use noraft::{CommitStatus, LogEntries, LogEntry, LogPosition, Message, Node, NodeId};
+use noraft::{
+    ClusterConfig, CommitStatus, LogEntries, LogEntry, LogPosition, Message, Node, NodeId,
+};
 use raftworks_harness::{
     Capabilities, Change, EntryInfo, EntryKind, Input, Io, MembershipModel, MessageInfo, RaftNode,
     Setup, Status,
@@ -55,6 +57,7 @@ impl RaftNode for NoRaft {
     fn start(setup: &Setup, disk: &[Record], io: &mut Io<Self>) -> Self {
         let (node, commands) = storage::recover(setup, disk);
         io.restore(node.log().snapshot_position().index.get());
+
         let mut server = NoRaft {
             node,
             setup: setup.clone(),
@@ -68,6 +71,7 @@ impl RaftNode for NoRaft {
 
     fn step(&mut self, input: Input<Envelope>, io: &mut Io<Self>) {
         let is_leader = self.node.role().is_leader();
+        // The read that this step's messages name, if they serve to confirm one.
         let mut read = None;
         match input {
             Input::Timer | Input::ElectionTimeout => self.node.handle_election_timeout(),
@@ -84,15 +88,10 @@ impl RaftNode for NoRaft {
                 read = Some(request);
             }
             Input::ChangeMembership(change) => self.change_membership(change),
-            Input::Compact => {
-                let log = self.node.log();
-                if let Some((last, config)) = log.get_position_and_config(io.applied().into()) {
-                    let config = config.clone();
-                    self.install(Snapshot { last, config }, io);
-                }
-            }
+            Input::Compact => self.compact(io),
             _ => {}
         }
+
         self.perform_actions(read, io);
         self.apply_committed(io);
         self.acknowledge_committed(io);
@@ -104,7 +103,8 @@ impl RaftNode for NoRaft {
     }
 
     fn entry(&self, index: u64) -> Option<EntryInfo> {
-        let (log, index) = (self.node.log().entries(), index.into());
+        let log = self.node.log().entries();
+        let index = index.into();
         let term = log.get_term(index)?;
         let kind = match log.get_entry(index)? {
             LogEntry::Term(_) => EntryKind::Noop,
@@ -113,8 +113,10 @@ impl RaftNode for NoRaft {
                 EntryKind::Membership(Some(Box::new(report::membership(&config))))
             }
         };
-        let term = term.get();
-        Some(EntryInfo { term, kind })
+        Some(EntryInfo {
+            term: term.get(),
+            kind,
+        })
     }
 
     fn describe(envelope: &Envelope) -> MessageInfo {
@@ -139,29 +141,47 @@ impl NoRaft {
         if message.term() != self.node.current_term() {
             return None;
         }
+
         if let Some(snapshot) = envelope.snapshot
             && snapshot.last.index.get() > io.applied()
         {
             self.install(snapshot, io);
         }
-        if let Some(confirmed_by) = envelope.read.and_then(|read| self.reads.get_mut(&read)) {
+
+        // A call asks this server to confirm the read, and a reply confirms one of its own.
+        let read = envelope.read?;
+        if let Some(confirmed_by) = self.reads.get_mut(&read) {
             confirmed_by.insert(message.from());
         }
-        let is_call = matches!(message, Message::AppendEntriesCall { .. });
-        envelope.read.filter(|_| is_call)
+        matches!(message, Message::AppendEntriesCall { .. }).then_some(read)
+    }
+
+    /// Takes a snapshot at the last applied entry.
+    fn compact(&mut self, io: &mut Io<Self>) {
+        let log = self.node.log();
+        if let Some((last, config)) = log.get_position_and_config(io.applied().into()) {
+            let config = config.clone();
+            self.install(Snapshot { last, config }, io);
+        }
     }
 
     /// Replaces the log up to the end of `snapshot`, and the state machine if that is older.
     fn install(&mut self, snapshot: Snapshot, io: &mut Io<Self>) {
-        let (last, config) = (snapshot.last, snapshot.config.clone());
-        if self.node.handle_snapshot_installed(last, config) {
-            // The term on the disk must never be older than the snapshot's.
-            io.write(self.vote_record());
-            io.write(Record::Snapshot(snapshot));
-            io.sync();
-            if last.index.get() > io.applied() {
-                io.restore(last.index.get());
-            }
+        let last = snapshot.last;
+        if !self
+            .node
+            .handle_snapshot_installed(last, snapshot.config.clone())
+        {
+            return;
+        }
+
+        // The term on the disk must never be older than the snapshot's.
+        io.write(self.vote_record());
+        io.write(Record::Snapshot(snapshot));
+        io.sync();
+
+        if last.index.get() > io.applied() {
+            io.restore(last.index.get());
         }
     }
 
@@ -184,6 +204,8 @@ impl NoRaft {
                 config.non_voters = learners.into_iter().map(NodeId::new).collect();
             }
         }
+
+        // Setting `new_voters` makes the configuration joint. A change of learners needs none.
         if voters != config.voters {
             config.non_voters.retain(|id| !voters.contains(id));
             config.new_voters = voters;
@@ -197,6 +219,7 @@ impl NoRaft {
     /// Performs the library's pending actions. Writes are durable before any message is sent.
     fn perform_actions(&mut self, read: Option<u64>, io: &mut Io<Self>) {
         let actions = std::mem::take(self.node.actions_mut());
+
         let saves_vote = actions.save_current_term || actions.save_voted_for;
         if saves_vote {
             io.write(self.vote_record());
@@ -207,7 +230,9 @@ impl NoRaft {
         if saves_vote || actions.append_log_entries.is_some() {
             io.sync();
         }
+
         if actions.set_election_timeout {
+            // noraft has a single timer, on which a leader sends its heartbeats.
             let timeout_us = if self.node.role().is_leader() {
                 self.setup.heartbeat_us
             } else {
@@ -215,6 +240,7 @@ impl NoRaft {
             };
             io.wake_after(timeout_us);
         }
+
         if let Some(message) = actions.broadcast_message {
             let envelope = self.envelope(message, read);
             for peer in self.node.peers() {
@@ -251,24 +277,24 @@ impl NoRaft {
 
     /// Answers the reads that a quorum has confirmed, as [`Node::heartbeat`] describes.
     fn answer_reads(&mut self, io: &mut Io<Self>) {
-        let (node, config) = (&self.node, self.node.config());
+        let node = &self.node;
         // A new leader's commit index may be stale, but its log has every committed entry (§8).
         let read_index = node.log().last_position().index.get();
+
         self.reads.retain(|&read, confirmed_by| {
-            let has_majority = |voters: &BTreeSet<NodeId>| {
-                voters.is_empty() || voters.intersection(confirmed_by).count() > voters.len() / 2
-            };
             if !node.role().is_leader() {
                 io.reject(read);
-            } else if has_majority(&config.voters) && has_majority(&config.new_voters) {
-                io.read_at(read, read_index);
-            } else {
-                return true;
+                return false;
             }
-            false
+            let is_confirmed = is_quorum(node.config(), confirmed_by);
+            if is_confirmed {
+                io.read_at(read, read_index);
+            }
+            !is_confirmed
         });
     }
 
+    /// Wraps `message` with the commands of its entries, whose number it limits.
     fn envelope(&self, mut message: Message, read: Option<u64>) -> Envelope {
         let mut commands = Commands::new();
         if let Message::AppendEntriesCall { entries, .. } = &mut message {
@@ -286,7 +312,9 @@ impl NoRaft {
     /// Wraps the snapshot in an empty append, from which the follower first learns the term.
     fn snapshot_envelope(&self) -> Envelope {
         let log = self.node.log();
-        let (last, config) = (log.snapshot_position(), log.snapshot_config().clone());
+        let last = log.snapshot_position();
+        let config = log.snapshot_config().clone();
+
         let message = Message::AppendEntriesCall {
             from: self.node.id(),
             term: self.node.current_term(),
@@ -304,8 +332,18 @@ impl NoRaft {
     }
 
     fn commands_of(&self, entries: &LogEntries) -> Commands {
-        let positions = entries.iter_with_positions().map(|(position, _)| position);
-        let with_command = |position| Some((position, *self.commands.get(&position)?));
-        positions.filter_map(with_command).collect()
+        entries
+            .iter_with_positions()
+            .filter_map(|(position, _)| Some((position, *self.commands.get(&position)?)))
+            .collect()
     }
+}
+
+/// Returns whether `servers` are a majority of the voters, and in a joint configuration also of the
+/// new voters (§6).
+fn is_quorum(config: &ClusterConfig, servers: &BTreeSet<NodeId>) -> bool {
+    let has_majority = |voters: &BTreeSet<NodeId>| {
+        voters.is_empty() || voters.intersection(servers).count() > voters.len() / 2
+    };
+    has_majority(&config.voters) && has_majority(&config.new_voters)
 }

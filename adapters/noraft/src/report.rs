@@ -16,6 +16,7 @@ pub(crate) fn status(node: &Node) -> Status {
             next_index: None,
         })
     };
+
     Status {
         term: node.current_term().get(),
         role: match node.role() {

@@ -35,9 +35,11 @@ pub(crate) fn recover(setup: &Setup, disk: &[Record]) -> (Node, Commands) {
         non_voters: setup.learners.iter().copied().map(NodeId::new).collect(),
         ..ClusterConfig::new()
     };
-    let (mut term, mut voted_for) = (Term::ZERO, None);
+    let mut term = Term::ZERO;
+    let mut voted_for = None;
     let mut log = LogEntries::new(LogPosition::ZERO);
     let mut commands = Commands::new();
+
     for record in disk {
         match record {
             Record::Vote(new_term, new_vote) => (term, voted_for) = (*new_term, *new_vote),
@@ -47,18 +49,27 @@ pub(crate) fn recover(setup: &Setup, disk: &[Record]) -> (Node, Commands) {
                 commands.extend(new_commands);
             }
             Record::Snapshot(snapshot) => {
-                // Entries after a snapshot survive only if the log has its last entry (§7).
-                let suffix = log.iter().skip(count_up_to(&log, snapshot.last));
-                let is_kept = log.contains(snapshot.last);
-                log = LogEntries::from_iter(snapshot.last, suffix.filter(|_| is_kept));
+                log = entries_after(&log, snapshot.last);
                 config = &snapshot.config;
             }
         }
     }
+
     let log = Log::new(config.clone(), log);
     (release::restart(setup, term, voted_for, log), commands)
 }
 
+/// Returns the entries that survive a snapshot up to `last`: none, unless `log` has that entry (§7).
+fn entries_after(log: &LogEntries, last: LogPosition) -> LogEntries {
+    let covered = count_up_to(log, last);
+    if log.contains(last) {
+        LogEntries::from_iter(last, log.iter().skip(covered))
+    } else {
+        LogEntries::new(last)
+    }
+}
+
+/// Returns the number of entries from the start of `log` up to and including `last`.
 fn count_up_to(log: &LogEntries, last: LogPosition) -> usize {
     (last.index - log.prev_position().index).get() as usize
 }

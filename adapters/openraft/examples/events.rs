@@ -4,13 +4,18 @@ use openraft_adapter::OpenRaft;
 use raftworks_harness::{Harness, RaftNode};
 
 fn main() {
-    let seeds = std::env::args().nth(1);
-    let seeds = seeds.map_or(500, |text| {
-        text.parse().expect("expected a number of seeds")
-    });
-    let harness = Harness::new::<OpenRaft>().seeds(0..seeds).threads(1);
-    let report = harness.fail_fast(true).count_failures();
+    let seeds = match std::env::args().nth(1) {
+        Some(text) => text.parse().expect("expected a number of seeds"),
+        None => 500,
+    };
+
+    let report = Harness::new::<OpenRaft>()
+        .seeds(0..seeds)
+        .threads(1)
+        .fail_fast(true)
+        .count_failures();
     assert_eq!(report.error(), None);
+
     let rate = report.events() as f64 / report.elapsed().as_secs_f64();
     println!("{}: {rate:.0} events/s", OpenRaft::NAME);
 }

@@ -10,6 +10,7 @@ use raftworks_harness::Change;
 use crate::Raft;
 use crate::host::Host;
 
+/// Proposes `command`, and reports the outcome if it is certain.
 pub(crate) async fn propose(raft: Raft, host: Host, command: u64) {
     match raft.client_write(command).await {
         Ok(_) => host.io(move |io| io.acknowledge(command)),
@@ -21,13 +22,18 @@ pub(crate) async fn propose(raft: Raft, host: Host, command: u64) {
     }
 }
 
+/// Answers a linearizable read, or rejects it.
 pub(crate) async fn read(raft: Raft, host: Host, read: u64) {
-    let is_recovering = host.lock().is_recovering;
-    if !is_recovering
-        && raft
-            .ensure_linearizable(ReadPolicy::ReadIndex)
-            .await
-            .is_ok()
+    if host.lock().is_recovering {
+        host.io(move |io| io.reject(read));
+        return;
+    }
+
+    // `ensure_linearizable` also waits for the state machine, so the answer need not wait.
+    if raft
+        .ensure_linearizable(ReadPolicy::ReadIndex)
+        .await
+        .is_ok()
     {
         host.io(move |io| io.read_at(read, 0));
     } else {
@@ -43,24 +49,20 @@ pub(crate) async fn recover(raft: Raft, host: Host) {
     }
 }
 
+/// Changes the voters, and then removes the nodes that this has left behind.
 pub(crate) async fn change_membership(raft: Raft, change: Change) {
     let current = raft.metrics().borrow_watched().membership_config.clone();
-    let old_voters = current.get_joint_config().last().cloned();
-    let old_voters = old_voters.unwrap_or_default();
+    let old_voters = current
+        .get_joint_config()
+        .last()
+        .cloned()
+        .unwrap_or_default();
     let old_nodes: BTreeSet<u64> = current.nodes().map(|(id, _)| *id).collect();
-    let (mut voters, mut nodes) = (old_voters.clone(), old_nodes.clone());
-    match change {
-        Change::AddVoter(id) => drop((voters.insert(id), nodes.insert(id))),
-        Change::AddLearner(id) => drop((voters.remove(&id), nodes.insert(id))),
-        Change::Remove(id) => drop((voters.remove(&id), nodes.remove(&id))),
-        Change::Replace {
-            voters: new,
-            learners,
-        } => {
-            nodes = new.iter().copied().chain(learners).collect();
-            voters = new.into_iter().collect();
-        }
-    }
+
+    let mut voters = old_voters.clone();
+    let mut nodes = old_nodes.clone();
+    apply_change(change, &mut voters, &mut nodes);
+
     // openraft either removes all outgoing voters or keeps them all as learners.
     let retain = old_voters.difference(&voters).any(|id| nodes.contains(id));
     let added = nodes.iter().map(|&id| (id, EmptyNode {})).collect();
@@ -68,13 +70,42 @@ pub(crate) async fn change_membership(raft: Raft, change: Change) {
         ChangeMembers::AddNodes(added),
         ChangeMembers::ReplaceAllVoters(voters),
     ]);
+    if raft.change_membership(changes, retain).await.is_err() {
+        return;
+    }
+
     let mut removed = &old_nodes - &nodes;
     if !retain {
         removed = &removed - &old_voters;
     }
-    if raft.change_membership(changes, retain).await.is_ok() && !removed.is_empty() {
+    if !removed.is_empty() {
         let removal = ChangeMembers::RemoveNodes(removed);
         drop(raft.change_membership(removal, false).await);
+    }
+}
+
+/// Applies `change` to the set of `voters`, and to that of all `nodes`, which includes the learners.
+fn apply_change(change: Change, voters: &mut BTreeSet<u64>, nodes: &mut BTreeSet<u64>) {
+    match change {
+        Change::AddVoter(id) => {
+            voters.insert(id);
+            nodes.insert(id);
+        }
+        Change::AddLearner(id) => {
+            voters.remove(&id);
+            nodes.insert(id);
+        }
+        Change::Remove(id) => {
+            voters.remove(&id);
+            nodes.remove(&id);
+        }
+        Change::Replace {
+            voters: new,
+            learners,
+        } => {
+            *nodes = new.iter().copied().chain(learners).collect();
+            *voters = new.into_iter().collect();
+        }
     }
 }
 

@@ -24,11 +24,16 @@ thread_local! {
 
 /// The tasks of one node. Dropping it drops them all, as a crash would.
 pub(crate) struct Executor {
-    tasks: BTreeMap<u64, (BoxFuture<'static, ()>, Waker)>,
+    tasks: BTreeMap<u64, Task>,
     ready: ReadyTasks,
     next_task: u64,
     /// `None` while the scope is lent to the thread.
     scope: Option<Scope>,
+}
+
+struct Task {
+    future: BoxFuture<'static, ()>,
+    waker: Waker,
 }
 
 /// The IDs of the tasks that were woken. It is a set because the order of wake-ups must not matter:
@@ -40,9 +45,16 @@ pub(crate) struct Scope {
     pub(crate) now: Duration,
     pub(crate) rng: SmallRng,
     pub(crate) spawned: Vec<BoxFuture<'static, ()>>,
-    /// The sleeping tasks, by deadline and timer ID.
-    timers: BTreeMap<(Duration, u64), Waker>,
+    /// The wakers of the sleeping tasks.
+    timers: BTreeMap<Timer, Waker>,
     next_timer: u64,
+}
+
+/// The identity of a [`Sleep`]. Timers are ordered by deadline, and then by creation.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Timer {
+    deadline: Duration,
+    id: u64,
 }
 
 /// Calls `function` with the scope of the node that is running.
@@ -72,19 +84,20 @@ impl Executor {
         let _lent = LentScope::new(&mut self.scope);
         with_scope(|scope| scope.advance(now));
         first();
+
         for _ in 0..MAX_POLLS {
             for future in with_scope(|scope| std::mem::take(&mut scope.spawned)) {
-                let (id, ready) = (self.next_task, Arc::clone(&self.ready));
-                let waker = Waker::from(Arc::new(TaskWaker { id, ready }));
-                waker.wake_by_ref();
-                self.tasks.insert(id, (future, waker));
+                let id = self.next_task;
                 self.next_task += 1;
+                self.tasks.insert(id, Task::new(id, future, &self.ready));
             }
+
             let Some(id) = pop_random(&self.ready) else {
-                return with_scope(|scope| scope.timers.keys().next().map(|key| key.0));
+                return with_scope(|scope| scope.timers.keys().next().map(|timer| timer.deadline));
             };
-            if let Some((task, waker)) = self.tasks.get_mut(&id)
-                && (task.as_mut().poll(&mut Context::from_waker(waker))).is_ready()
+            // A waker can outlive its task, so the ID may be stale.
+            if let Some(task) = self.tasks.get_mut(&id)
+                && task.poll().is_ready()
             {
                 self.tasks.remove(&id);
             }
@@ -102,6 +115,21 @@ impl Drop for Executor {
     }
 }
 
+impl Task {
+    /// Creates a task, and marks it as ready for its first poll.
+    fn new(id: u64, future: BoxFuture<'static, ()>, ready: &ReadyTasks) -> Task {
+        let ready = Arc::clone(ready);
+        let waker = Waker::from(Arc::new(TaskWaker { id, ready }));
+        waker.wake_by_ref();
+        Task { future, waker }
+    }
+
+    fn poll(&mut self) -> Poll<()> {
+        let mut context = Context::from_waker(&self.waker);
+        self.future.as_mut().poll(&mut context)
+    }
+}
+
 /// Picks the next task by the node's seed, since a multi-threaded runtime may use any order.
 fn pop_random(ready: &ReadyTasks) -> Option<u64> {
     let mut ready = ready.lock().unwrap();
@@ -112,10 +140,11 @@ fn pop_random(ready: &ReadyTasks) -> Option<u64> {
 }
 
 impl Scope {
+    /// Moves the clock forward to `now`, and wakes the tasks whose timers are due.
     fn advance(&mut self, now: Duration) {
         self.now = self.now.max(now);
         while let Some(timer) = self.timers.first_entry()
-            && timer.key().0 <= self.now
+            && timer.key().deadline <= self.now
         {
             timer.remove().wake();
         }
@@ -150,13 +179,16 @@ impl Wake for TaskWaker {
 }
 
 /// A future that completes at a deadline on the virtual clock.
-pub struct Sleep((Duration, u64));
+pub struct Sleep(Timer);
 
 impl Sleep {
     pub(crate) fn until(deadline: Duration) -> Sleep {
         with_scope(|scope| {
             scope.next_timer += 1;
-            Sleep((deadline, scope.next_timer))
+            Sleep(Timer {
+                deadline,
+                id: scope.next_timer,
+            })
         })
     }
 }
@@ -166,7 +198,7 @@ impl Future for Sleep {
 
     fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
         with_scope(|scope| {
-            if self.0.0 <= scope.now {
+            if self.0.deadline <= scope.now {
                 return Poll::Ready(());
             }
             scope.timers.insert(self.0, context.waker().clone());

@@ -68,6 +68,7 @@ impl Host {
     /// Calls `callback` once all records so far are durable.
     pub(crate) fn flush_then(&self, callback: impl FnOnce() + Send + 'static) {
         self.lock().flushes.push_back(Box::new(callback));
+        // Flushes complete in order, so they need no token.
         self.io(|io| io.flush(0));
     }
 

@@ -87,17 +87,20 @@ impl RaftNode for OpenRaft {
     }
 
     fn step(&mut self, input: Input<Message>, io: &mut Io<Self>) {
-        let (raft, host) = (self.raft.clone(), self.host.clone());
+        let raft = self.raft.clone();
+        let host = self.host.clone();
         run(&mut self.executor, &self.host, io, || {
             handle(raft, host, input);
         });
+
         if let Err(error) = &self.raft.metrics().borrow_watched().running_state {
             panic!("openraft has stopped: {error}");
         }
     }
 
     fn status(&self) -> Status {
-        let (metrics, data) = (self.raft.metrics(), self.raft.data_metrics());
+        let metrics = self.raft.metrics();
+        let data = self.raft.data_metrics();
         report::status(
             &self.host.lock(),
             &metrics.borrow_watched(),
@@ -126,24 +129,16 @@ impl OpenRaft {
             io.restore(snapshot.snapshot);
         }
         let host = Host::new(options, store, setup.incarnation);
-        let config = Arc::new(config(setup));
-        let network = Network {
-            host: host.clone(),
-            timeout: Duration::from_millis(config.election_timeout_max),
-        };
-        let new = Raft::new(setup.id, config, network, host.clone(), host.clone());
-        let (mut executor, mut task) = (Executor::new(setup.seed), None);
-        run(&mut executor, &host, io, || {
-            task = Some(Runtime::spawn(new))
-        });
-        let result = task.and_then(|mut task| task.try_recv().ok());
-        let result = result.expect("the start does not wait for the disk");
-        let raft = result.unwrap_or_else(|error| panic!("openraft failed to start: {error}"));
+
+        let mut executor = Executor::new(setup.seed);
+        let raft = start_raft(setup, &mut executor, &host, io);
+
         if !disk.is_empty() {
             host.lock().is_recovering = true;
             let recover = application::recover(raft.clone(), host.clone());
             run(&mut executor, &host, io, || spawn(recover));
         }
+
         OpenRaft {
             executor,
             raft,
@@ -152,17 +147,39 @@ impl OpenRaft {
     }
 }
 
+/// Runs openraft's asynchronous constructor to its end.
+fn start_raft(setup: &Setup, executor: &mut Executor, host: &Host, io: &mut Io<OpenRaft>) -> Raft {
+    let config = Arc::new(config(setup));
+    let network = Network {
+        host: host.clone(),
+        timeout: Duration::from_millis(config.election_timeout_max),
+    };
+    let constructor = Raft::new(setup.id, config, network, host.clone(), host.clone());
+
+    let mut task = None;
+    run(executor, host, io, || {
+        task = Some(Runtime::spawn(constructor));
+    });
+    task.and_then(|mut task| task.try_recv().ok())
+        .expect("the start does not wait for the disk")
+        .unwrap_or_else(|error| panic!("openraft failed to start: {error}"))
+}
+
 fn config(setup: &Setup) -> Config {
     // openraft counts in milliseconds, and requires these three to increase strictly.
     let heartbeat_interval = (setup.heartbeat_us / 1000).max(1);
     let election_timeout_min = (setup.election_timeout_min_us / 1000).max(heartbeat_interval + 1);
+    let election_timeout_max = (setup.election_timeout_max_us / 1000).max(election_timeout_min + 1);
+
     let config = Config {
         heartbeat_interval,
         election_timeout_min,
-        election_timeout_max: (setup.election_timeout_max_us / 1000).max(election_timeout_min + 1),
+        election_timeout_max,
         enable_pre_vote: Some(setup.pre_vote),
         max_payload_entries: setup.max_entries_per_message,
+        // The simulator decides when to take a snapshot.
         snapshot_policy: SnapshotPolicy::Never,
+        // These two vary between runs, so that a search covers several settings.
         max_in_snapshot_log_to_keep: setup.cluster_seed % 3,
         broadcast_submitted_on_append: Some(setup.cluster_seed % 2 == 1),
         ..Config::default()
@@ -181,6 +198,7 @@ fn run(executor: &mut Executor, host: &Host, io: &mut Io<OpenRaft>, first: impl 
     }
 }
 
+/// Handles `input`, usually by starting a task.
 fn handle(raft: Raft, host: Host, input: Input<Message>) {
     match input {
         Input::Timer if leads_joint_configuration(&raft) => {

@@ -71,8 +71,11 @@ pub(crate) async fn receive(raft: Raft, host: Host, from: u64, message: Message)
             }
         }
         Body::Response(response) => {
+            // The call may have timed out, or this response may be a duplicate.
             let caller = host.lock().calls.remove(&call);
-            drop(caller.map(|caller| caller.send(response)));
+            if let Some(caller) = caller {
+                _ = caller.send(response);
+            }
         }
     }
 }
@@ -103,8 +106,11 @@ impl RaftNetworkFactory<Types> for Network {
     type Network = Client;
 
     async fn new_client(&mut self, to: u64, _: &EmptyNode) -> Client {
-        let (host, timeout) = (self.host.clone(), self.timeout);
-        Client { host, timeout, to }
+        Client {
+            host: self.host.clone(),
+            timeout: self.timeout,
+            to,
+        }
     }
 }
 
@@ -116,23 +122,33 @@ pub(crate) struct Client {
 }
 
 impl Client {
+    /// Sends `request`, and waits for its response until the timeout.
     async fn call(&self, request: Request) -> Result<Response, NetworkError<Types>> {
         let (sender, receiver) = oneshot::channel();
-        let call = {
-            let mut state = self.host.lock();
-            state.calls.retain(|_, caller| !caller.is_closed());
-            state.next_call += 1;
-            let call = state.next_call;
-            state.calls.insert(call, sender);
-            call
-        };
-        let (to, info) = (self.to, report::request(&request, self.to));
+        let call = self.register_call(sender);
+
+        let to = self.to;
+        let info = report::request(&request, to);
         let body = Body::Request(request);
-        (self.host).io(move |io| io.send(to, Message { call, body, info }));
+        self.host
+            .io(move |io| io.send(to, Message { call, body, info }));
+
         match Runtime::timeout(self.timeout, receiver).await {
             Ok(Ok(response)) => Ok(response),
             _ => Err(NetworkError::from_string("timed out")),
         }
+    }
+
+    /// Returns the number of a new call, whose response will go to `sender`.
+    fn register_call(&self, sender: oneshot::Sender<Response>) -> u64 {
+        let mut state = self.host.lock();
+        // A call that has timed out or was canceled leaves its sender behind.
+        state.calls.retain(|_, caller| !caller.is_closed());
+
+        state.next_call += 1;
+        let call = state.next_call;
+        state.calls.insert(call, sender);
+        call
     }
 }
 

@@ -23,22 +23,28 @@ pub(crate) fn status(
     data: &RaftDataMetrics<Types>,
 ) -> Status {
     let store = &host.store;
-    let (role, snapshot) = (role(host, metrics), store.snapshot_id());
+    let role = role(host, metrics);
+    let snapshot = store.snapshot_id();
     let term_now = store.vote.map_or(0, |vote| vote.leader_id.term);
-    let leader = store.vote.filter(|vote| vote.committed);
-    let leader = leader.map(|vote| vote.leader_id.voted_for);
+    // openraft calls a vote committed once a quorum has granted it.
+    let leader = store
+        .vote
+        .filter(|vote| vote.committed)
+        .map(|vote| vote.leader_id.voted_for);
+
+    // The metrics may describe another log or term than the storage does.
     let members = if data.last_log == store.last_log_id() {
         Some(metrics.membership_config.membership())
     } else {
         store.latest_members()
     };
     let is_leading = role == NodeRole::Leader && metrics.current_term == term_now;
-    let followers = metrics.replication.iter().flatten().filter(|_| is_leading);
-    let followers = followers.map(|(&id, &matched)| Progress {
-        id,
-        match_index: index(matched),
-        next_index: None,
-    });
+    let followers = if is_leading {
+        followers(metrics)
+    } else {
+        Vec::new()
+    };
+
     Status {
         term: term_now,
         role,
@@ -49,19 +55,34 @@ pub(crate) fn status(
         snapshot_index: index(snapshot),
         snapshot_term: term(snapshot),
         membership: Some(members.map(membership).unwrap_or_default()),
-        followers: followers.collect(),
+        followers,
         election_deadline_us: None,
     }
 }
 
+fn followers(metrics: &RaftMetrics<Types>) -> Vec<Progress> {
+    metrics
+        .replication
+        .iter()
+        .flatten()
+        .map(|(&id, &matched)| Progress {
+            id,
+            match_index: index(matched),
+            next_index: None,
+        })
+        .collect()
+}
+
 fn role(host: &HostState, metrics: &RaftMetrics<Types>) -> NodeRole {
-    let vote = host.store.vote;
-    let own_vote = vote.filter(|vote| vote.leader_id.voted_for == metrics.id);
+    let own_vote = host
+        .store
+        .vote
+        .filter(|vote| vote.leader_id.voted_for == metrics.id);
     // A node keeps its own vote when it steps down or restarts.
-    let is = |state| host.is_saving_vote || metrics.state == state;
+    let may_be = |state| host.is_saving_vote || metrics.state == state;
     match own_vote {
-        Some(vote) if vote.committed && is(ServerState::Leader) => NodeRole::Leader,
-        Some(vote) if !vote.committed && is(ServerState::Candidate) => NodeRole::Candidate,
+        Some(vote) if vote.committed && may_be(ServerState::Leader) => NodeRole::Leader,
+        Some(vote) if !vote.committed && may_be(ServerState::Candidate) => NodeRole::Candidate,
         _ => NodeRole::Follower,
     }
 }
@@ -79,8 +100,12 @@ pub(crate) fn entry(entry: &Entry) -> EntryInfo {
 }
 
 fn membership(members: &Members) -> Membership {
-    let configs = members.get_joint_config().iter().rev();
-    let mut configs = configs.map(|voters| voters.iter().copied().collect());
+    // A joint configuration lists the outgoing voters first.
+    let mut configs = members
+        .get_joint_config()
+        .iter()
+        .rev()
+        .map(|voters| voters.iter().copied().collect());
     Membership {
         voters: configs.next().unwrap_or_default(),
         outgoing_voters: configs.next().unwrap_or_default(),
@@ -88,6 +113,7 @@ fn membership(members: &Members) -> Membership {
     }
 }
 
+/// Describes a request to the server `to`.
 pub(crate) fn request(request: &Request, to: u64) -> MessageInfo {
     match request {
         Request::Vote(request) => MessageInfo::RequestVote {
@@ -100,6 +126,7 @@ pub(crate) fn request(request: &Request, to: u64) -> MessageInfo {
             term: request.vote.leader_id.term,
             prev_log_index: index(request.prev_log_id),
             prev_log_term: term(request.prev_log_id),
+            // For the checkers, the log starts at index 1.
             entries: request
                 .entries
                 .iter()
@@ -118,6 +145,7 @@ pub(crate) fn request(request: &Request, to: u64) -> MessageInfo {
     }
 }
 
+/// Describes a response, which often has no meaning without its request.
 pub(crate) fn response(request: &Request, response: &Response) -> MessageInfo {
     match (request, response) {
         (Request::Vote(_), Response::Vote(response)) => MessageInfo::RequestVoteReply {

@@ -54,14 +54,20 @@ impl rt::AsyncRuntime for Runtime {
     where
         F: Future<Output = R> + rt::OptionalSend,
     {
-        Timeout(Box::pin(future), Self::sleep(duration))
+        Timeout {
+            future: Box::pin(future),
+            deadline: Self::sleep(duration),
+        }
     }
 
     fn timeout_at<R, F>(deadline: Instant, future: F) -> Self::Timeout<R, F>
     where
         F: Future<Output = R> + rt::OptionalSend,
     {
-        Timeout(Box::pin(future), Self::sleep_until(deadline))
+        Timeout {
+            future: Box::pin(future),
+            deadline: Self::sleep_until(deadline),
+        }
     }
 
     fn is_panic(_: &Self::JoinError) -> bool {
@@ -83,17 +89,21 @@ impl rt::AsyncRuntime for Runtime {
 }
 
 /// A future with a deadline.
-pub struct Timeout<F>(Pin<Box<F>>, Sleep);
+pub struct Timeout<F> {
+    future: Pin<Box<F>>,
+    deadline: Sleep,
+}
 
 impl<F: Future> Future for Timeout<F> {
     type Output = Result<F::Output, &'static str>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
-        if let Poll::Ready(output) = self.0.as_mut().poll(context) {
+        if let Poll::Ready(output) = self.future.as_mut().poll(context) {
             return Poll::Ready(Ok(output));
         }
-        let deadline = Pin::new(&mut self.1).poll(context);
-        deadline.map(|()| Err("timed out"))
+        Pin::new(&mut self.deadline)
+            .poll(context)
+            .map(|()| Err("timed out"))
     }
 }
 
@@ -120,6 +130,7 @@ impl rt::Instant for Instant {
 
 impl Add<Duration> for Instant {
     type Output = Instant;
+
     fn add(self, duration: Duration) -> Instant {
         Instant(self.0 + duration)
     }
@@ -127,6 +138,7 @@ impl Add<Duration> for Instant {
 
 impl Sub<Duration> for Instant {
     type Output = Instant;
+
     fn sub(self, duration: Duration) -> Instant {
         Instant(self.0.saturating_sub(duration))
     }
@@ -134,6 +146,7 @@ impl Sub<Duration> for Instant {
 
 impl Sub for Instant {
     type Output = Duration;
+
     fn sub(self, earlier: Instant) -> Duration {
         self.0.saturating_sub(earlier.0)
     }

@@ -48,6 +48,7 @@ impl Store {
     /// Replays the disk. The state machine starts from the snapshot.
     pub(crate) fn recover(setup: &Setup, disk: &[Record]) -> Store {
         let mut store = Store::default();
+
         // This is the entry that `Raft::initialize` writes. That function cannot add learners,
         // and starts an election at once.
         if setup.voters.contains(&setup.id) || setup.learners.contains(&setup.id) {
@@ -58,6 +59,7 @@ impl Store {
                 payload: EntryPayload::Membership(members),
             }));
         }
+
         for record in disk {
             store.apply(record);
         }
@@ -67,17 +69,13 @@ impl Store {
         store
     }
 
+    /// Applies a record, whether it is new or replayed.
     pub(crate) fn apply(&mut self, record: &Record) {
         match record {
-            Record::Vote(vote) => {
-                let old = self.vote.replace(*vote);
-                if !vote.committed {
-                    self.voted_for = Some(vote.leader_id.voted_for);
-                } else if old.is_none_or(|old| old.leader_id.term != vote.leader_id.term) {
-                    self.voted_for = None;
-                }
+            Record::Vote(vote) => self.set_vote(*vote),
+            Record::Entry(entry) => {
+                self.log.insert(entry.log_id.index, entry.clone());
             }
-            Record::Entry(entry) => drop(self.log.insert(entry.log_id.index, entry.clone())),
             Record::Truncate(last) => drop(self.log.split_off(&last.next_index())),
             Record::Purge(last) => {
                 self.log = self.log.split_off(&(last.index + 1));
@@ -91,23 +89,35 @@ impl Store {
         }
     }
 
+    /// Replaces the vote. A committed vote names the term's leader, not whom this server voted for.
+    fn set_vote(&mut self, vote: Vote) {
+        let old = self.vote.replace(vote);
+        if !vote.committed {
+            self.voted_for = Some(vote.leader_id.voted_for);
+        } else if old.is_none_or(|old| old.leader_id.term != vote.leader_id.term) {
+            self.voted_for = None;
+        }
+    }
+
     pub(crate) fn snapshot_id(&self) -> Option<LogId> {
         self.snapshot.as_ref()?.meta.last_log_id
     }
 
     pub(crate) fn last_log_id(&self) -> Option<LogId> {
-        let last = self.log.values().next_back();
-        last.map(|entry| entry.log_id).or(self.purged)
+        match self.log.values().next_back() {
+            Some(entry) => Some(entry.log_id),
+            None => self.purged,
+        }
     }
 
     /// Returns the latest membership in the log or the snapshot.
     pub(crate) fn latest_members(&self) -> Option<&Members> {
-        let mut entries = self.log.range(self.snapshot_id().next_index()..).rev();
-        let logged = entries.find_map(|(_, entry)| match &entry.payload {
-            EntryPayload::Membership(members) => Some(members),
-            _ => None,
-        });
-        logged.or_else(|| Some(self.snapshot.as_ref()?.meta.last_membership.membership()))
+        for (_, entry) in self.log.range(self.snapshot_id().next_index()..).rev() {
+            if let EntryPayload::Membership(members) = &entry.payload {
+                return Some(members);
+            }
+        }
+        Some(self.snapshot.as_ref()?.meta.last_membership.membership())
     }
 }
 
@@ -117,12 +127,8 @@ impl RaftLogReader<Types> for Host {
         range: R,
     ) -> io::Result<Vec<Entry>> {
         let state = self.lock();
-        Ok(state
-            .store
-            .log
-            .range(range)
-            .map(|(_, entry)| entry.clone())
-            .collect())
+        let entries = state.store.log.range(range);
+        Ok(entries.map(|(_, entry)| entry.clone()).collect())
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
@@ -169,6 +175,7 @@ impl RaftLogStorage<Types> for Host {
         for entry in entries {
             self.write(Record::Entry(entry));
         }
+
         if self.lock().options.acknowledge_before_flush {
             callback.io_completed(Ok(()));
             self.flush_then(|| ());
@@ -205,6 +212,7 @@ impl RaftStateMachine<Types> for Host {
     {
         while let Some((Entry { log_id, payload }, responder)) = entries.try_next().await? {
             self.wait_for_state_machine().await;
+
             self.lock().store.applied.last_log_id = Some(log_id);
             let command = match payload {
                 EntryPayload::Blank => None,
@@ -215,6 +223,8 @@ impl RaftStateMachine<Types> for Host {
                     None
                 }
             };
+
+            // For the simulator, the log starts at index 1.
             if log_id.index > 0 {
                 self.io(move |io| io.apply(log_id.index, command));
             }
@@ -227,8 +237,14 @@ impl RaftStateMachine<Types> for Host {
 
     async fn get_snapshot_builder(&mut self) -> SnapshotBuilder {
         let meta = self.lock().store.applied.clone();
-        let snapshot = meta.last_log_id.index().unwrap_or(0);
-        SnapshotBuilder(self.clone(), Snapshot { meta, snapshot })
+        let applied = meta.last_log_id.index().unwrap_or(0);
+        SnapshotBuilder {
+            host: self.clone(),
+            snapshot: Snapshot {
+                meta,
+                snapshot: applied,
+            },
+        }
     }
 
     async fn install_snapshot(
@@ -252,13 +268,16 @@ impl RaftStateMachine<Types> for Host {
 }
 
 /// A snapshot that is yet to be written.
-pub(crate) struct SnapshotBuilder(Host, Snapshot);
+pub(crate) struct SnapshotBuilder {
+    host: Host,
+    snapshot: Snapshot,
+}
 
 impl RaftSnapshotBuilder<Types> for SnapshotBuilder {
     type SnapshotData = u64;
 
     async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
-        let SnapshotBuilder(host, snapshot) = self;
+        let SnapshotBuilder { host, snapshot } = self;
         host.write(Record::Snapshot(snapshot.clone()));
         host.flush().await;
         Ok(snapshot.clone())

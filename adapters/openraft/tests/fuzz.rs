@@ -41,9 +41,13 @@ fn the_search_finds_a_storage_that_acknowledges_before_it_flushes() {
         acknowledge_before_flush: true,
     };
     let report = harness(options).seeds(0..10).count_failures();
-    let mut kinds = report.failure_counts().iter().map(|count| &count.kind);
+
     let expected = FailureKind::Violation(Property::AckTruthful);
-    assert!(kinds.any(|kind| *kind == expected), "{report}");
+    let counts = report.failure_counts();
+    assert!(
+        counts.iter().any(|count| count.kind == expected),
+        "{report}"
+    );
 }
 
 #[test]
@@ -66,7 +70,8 @@ fn nodes_can_move_between_threads() {
 fn assert_same_digests(other: &Harness, seeds: u64) {
     let plain = Harness::new::<OpenRaft>();
     for seed in 0..seeds {
-        let (first, second) = (plain.run_seed(seed).result, other.run_seed(seed).result);
+        let first = plain.run_seed(seed).result;
+        let second = other.run_seed(seed).result;
         assert!(first.events > 0, "seed {seed}");
         assert_eq!(first.digest, second.digest, "seed {seed}");
     }

@@ -49,17 +49,10 @@ impl RaftNode for RaftIo {
         let actions = match input {
             Input::Read(id) => server.handle(Event::Read { id }, Some(id), io),
             Input::TransferLeadership(id) => server.handle(Event::TransferLeadership(id), None, io),
-            Input::ChangeMembership(change) => {
-                let event = match change {
-                    Change::AddVoter(id) => Event::AddServer(id),
-                    Change::AddLearner(id) => Event::AddLearner(id),
-                    Change::Remove(id) => Event::RemoveServer(id),
-                    Change::Replace { .. } => unreachable!("`joint_changes` is not declared"),
-                };
-                server.handle(event, None, io)
-            }
+            Input::ChangeMembership(change) => server.handle(membership_event(change), None, io),
             input => server.step(input, io),
         };
+
         for action in actions {
             match action {
                 // The library has already applied everything that the read must see.
@@ -85,8 +78,10 @@ impl RaftNode for RaftIo {
             }
             None => EntryKind::Command(decode(&entry.command)),
         };
-        let term = entry.term;
-        Some(EntryInfo { term, kind })
+        Some(EntryInfo {
+            term: entry.term,
+            kind,
+        })
     }
 
     fn describe(message: &Message) -> MessageInfo {
@@ -110,6 +105,15 @@ fn initial_snapshot(setup: &Setup) -> Snapshot {
     const SEPARATOR: u64 = u64::MAX;
     let members = [&setup.voters[..], &[SEPARATOR], &setup.learners].concat();
     Snapshot::with_config(0, 0, members, encode(0))
+}
+
+fn membership_event(change: Change) -> Event {
+    match change {
+        Change::AddVoter(id) => Event::AddServer(id),
+        Change::AddLearner(id) => Event::AddLearner(id),
+        Change::Remove(id) => Event::RemoveServer(id),
+        Change::Replace { .. } => unreachable!("`joint_changes` is not declared"),
+    }
 }
 
 fn membership(voters: Vec<u64>, learners: Vec<u64>) -> Membership {

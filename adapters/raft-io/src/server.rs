@@ -6,6 +6,9 @@ use raftworks_harness::{Input, Io, MessageInfo, NodeRole, Setup, Status};
 use crate::RaftIo;
 use crate::storage::{DiskLog, decode, encode};
 
+/// The number of ticks into which the shortest election timeout is divided, at least.
+const MIN_ELECTION_TICKS: u64 = 5;
+
 /// A raft-io node and its clock, which counts ticks.
 pub(crate) struct Server {
     pub(crate) node: raft_io::RaftNode<DiskLog>,
@@ -14,9 +17,12 @@ pub(crate) struct Server {
 }
 
 impl Server {
+    /// Starts a node on `log`, and schedules its first tick.
     pub(crate) fn start(setup: &Setup, log: DiskLog, io: &mut Io<RaftIo>) -> Server {
-        let tick_us = setup.heartbeat_us.min(setup.election_timeout_min_us / 5);
-        let tick_us = tick_us.max(1);
+        let tick_us = setup
+            .heartbeat_us
+            .min(setup.election_timeout_min_us / MIN_ELECTION_TICKS)
+            .max(1);
         let ticks = |time_us: u64| time_us.div_ceil(tick_us) as u32;
         let max_election_ticks = ticks(setup.election_timeout_max_us);
         let config = RaftConfig::new(setup.id, setup.voters.iter().copied())
@@ -24,9 +30,11 @@ impl Server {
             .with_heartbeat_interval((setup.heartbeat_us / tick_us) as u32)
             .with_max_batch(setup.max_entries_per_message as usize)
             .with_seed(setup.seed);
+
         // Real servers do not tick in unison.
         let phase_us = io.random(1..=tick_us);
         io.wake_after(phase_us);
+
         Server {
             node: raft_io::RaftNode::with_log(config, log),
             tick_us,
@@ -36,21 +44,23 @@ impl Server {
 
     /// Handles `input`, and returns the actions to [`perform`].
     pub(crate) fn step(&mut self, input: Input<Message>, io: &mut Io<RaftIo>) -> Vec<Action> {
-        let (event, request) = match input {
+        match input {
             Input::Timer => {
                 io.wake_after(self.tick_us);
-                (Event::Tick, None)
+                self.handle(Event::Tick, None, io)
             }
-            Input::ElectionTimeout => return self.tick_until_timeout(io),
-            Input::Message { message, .. } => (Event::Message(message), None),
-            Input::Propose(command) => (Event::Propose(encode(command)), Some(command)),
+            Input::ElectionTimeout => self.tick_until_timeout(io),
+            Input::Message { message, .. } => self.handle(Event::Message(message), None, io),
+            Input::Propose(command) => {
+                self.handle(Event::Propose(encode(command)), Some(command), io)
+            }
             Input::Compact => {
-                let (index, data) = (io.applied(), encode(io.applied()));
-                (Event::Snapshot { index, data }, None)
+                let index = io.applied();
+                let data = encode(index);
+                self.handle(Event::Snapshot { index, data }, None, io)
             }
-            _ => return Vec::new(),
-        };
-        self.handle(event, request, io)
+            _ => Vec::new(),
+        }
     }
 
     /// Passes `event` to the library. If it refuses the event, rejects the client's `request`.
@@ -62,13 +72,17 @@ impl Server {
     ) -> Vec<Action> {
         let result = self.node.step(event);
         self.node.log().submit(io);
-        match (result, request) {
-            (Ok(actions), _) => return actions,
-            (Err(error @ Error::Storage { .. }), _) => panic!("{error}"),
-            (Err(_), Some(request)) => io.reject(request),
-            (Err(_), None) => {}
+
+        match result {
+            Ok(actions) => actions,
+            Err(error @ Error::Storage { .. }) => panic!("{error}"),
+            Err(_) => {
+                if let Some(request) = request {
+                    io.reject(request);
+                }
+                Vec::new()
+            }
         }
-        Vec::new()
     }
 
     /// Runs the clock forward until the node acts. The library has no call to start an election.
@@ -80,7 +94,8 @@ impl Server {
     }
 
     pub(crate) fn status(&self) -> Status {
-        let (node, log) = (&self.node, self.node.log());
+        let node = &self.node;
+        let log = node.log();
         Status {
             term: node.term(),
             role: match node.role() {
@@ -99,6 +114,7 @@ impl Server {
     }
 }
 
+/// Performs an action that all releases have, and ignores any other.
 pub(crate) fn perform(action: Action, io: &mut Io<RaftIo>) {
     match action {
         Action::Send { to, message } => io.send(to, message),
@@ -108,6 +124,7 @@ pub(crate) fn perform(action: Action, io: &mut Io<RaftIo>) {
     }
 }
 
+/// Describes a message that all releases have. Any other is [`MessageInfo::Other`].
 pub(crate) fn describe(message: &Message) -> MessageInfo {
     let term = message.term();
     match message {

@@ -21,6 +21,7 @@ pub enum Record {
     Snapshot(Snapshot),
 }
 
+/// A disk operation that waits for the end of the library's step.
 enum Operation {
     Write(Record),
     Sync,
@@ -49,6 +50,7 @@ impl DiskLog {
         if let Some(snapshot) = memory.snapshot() {
             io.restore(decode(&snapshot.data));
         }
+
         DiskLog {
             memory,
             initial,

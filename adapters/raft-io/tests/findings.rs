@@ -170,10 +170,15 @@ fn new_leaders_no_op_entry_removes_all_learners() {
 struct Cluster {
     voters: Vec<u64>,
     nodes: BTreeMap<u64, RaftNode>,
-    /// The sender, recipient and contents of each message in flight.
-    in_flight: Vec<(u64, u64, Message)>,
+    in_flight: Vec<Envelope>,
     /// Each node's actions, other than sending a message.
     actions: BTreeMap<u64, Vec<Action>>,
+}
+
+struct Envelope {
+    from: u64,
+    to: u64,
+    message: Message,
 }
 
 impl Cluster {
@@ -192,13 +197,17 @@ impl Cluster {
         let log = self.nodes[&id].log().clone();
         let node = RaftNode::with_log(config(id, &self.voters), log);
         self.nodes.insert(id, node);
-        self.in_flight.retain(|(from, ..)| *from != id);
+        self.in_flight.retain(|sent| sent.from != id);
     }
 
     fn step(&mut self, id: u64, event: Event) {
         for action in self.nodes.get_mut(&id).unwrap().step(event).unwrap() {
             match action {
-                Action::Send { to, message } => self.in_flight.push((id, to, message)),
+                Action::Send { to, message } => self.in_flight.push(Envelope {
+                    from: id,
+                    to,
+                    message,
+                }),
                 action => self.actions.get_mut(&id).unwrap().push(action),
             }
         }
@@ -210,10 +219,10 @@ impl Cluster {
 
     /// Takes the messages on one link out of the network.
     fn take(&mut self, from: u64, to: u64) -> Vec<Message> {
-        let taken = self
-            .in_flight
-            .extract_if(.., |sent| (sent.0, sent.1) == (from, to));
-        taken.map(|(.., message)| message).collect()
+        self.in_flight
+            .extract_if(.., |sent| sent.from == from && sent.to == to)
+            .map(|sent| sent.message)
+            .collect()
     }
 
     fn receive(&mut self, id: u64, messages: Vec<Message>) {
@@ -230,7 +239,7 @@ impl Cluster {
     /// Delivers messages within `group` until there are none. All other messages are lost.
     fn settle(&mut self, group: &[u64]) {
         while !self.in_flight.is_empty() {
-            let (from, to, message) = self.in_flight.remove(0);
+            let Envelope { from, to, message } = self.in_flight.remove(0);
             if group.contains(&from) && group.contains(&to) {
                 self.step(to, Event::Message(message));
             }
@@ -253,6 +262,7 @@ impl Cluster {
             group.iter().for_each(|&id| self.step(id, Event::Tick));
         }
         self.in_flight.clear();
+
         for _ in 0..3 * ELECTION_TICKS {
             self.step(leader, Event::Tick);
             self.settle(group);
@@ -262,11 +272,15 @@ impl Cluster {
 
     /// Returns the index and text of each command that a node has applied.
     fn applied(&self, id: u64) -> Vec<(u64, &str)> {
-        let commands = self.actions[&id].iter().filter_map(|action| match action {
-            Action::Apply { index, command, .. } => Some((*index, str::from_utf8(command).ok()?)),
-            _ => None,
-        });
-        commands.collect()
+        self.actions[&id]
+            .iter()
+            .filter_map(|action| match action {
+                Action::Apply { index, command, .. } => {
+                    Some((*index, str::from_utf8(command).ok()?))
+                }
+                _ => None,
+            })
+            .collect()
     }
 }
 

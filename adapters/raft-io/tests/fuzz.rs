@@ -11,9 +11,11 @@ use raftworks_harness::{Capabilities, Harness, MembershipModel, RaftNode};
 /// from a search with the feature that its bug needs.
 fn search(seeds: Range<u64>) {
     let with = |capabilities| {
-        let harness = Harness::new::<RaftIo>().seeds(seeds.clone());
-        harness.capabilities(capabilities)
+        Harness::new::<RaftIo>()
+            .seeds(seeds.clone())
+            .capabilities(capabilities)
     };
+
     with(Capabilities {
         transfers: false,
         ..RaftIo::CAPABILITIES

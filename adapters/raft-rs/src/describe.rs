@@ -16,6 +16,7 @@ pub(crate) fn status(raft: &Raft<Store>, membership: Membership) -> Status {
         match_index: progress.matched,
         next_index: Some(progress.next_idx),
     });
+
     Status {
         term: raft.term,
         role: match raft.state {
@@ -52,7 +53,10 @@ pub(crate) fn entry(entry: &Entry) -> EntryInfo {
 
 /// Returns the client command in `entry`, if it has one.
 pub(crate) fn command(entry: &Entry) -> Option<u64> {
-    decode(entry.get_data()).filter(|_| entry.get_entry_type() == EntryType::EntryNormal)
+    match entry.get_entry_type() {
+        EntryType::EntryNormal => decode(entry.get_data()),
+        _ => None,
+    }
 }
 
 /// Encodes the number of a command or read.
@@ -60,17 +64,17 @@ pub(crate) fn encode(number: u64) -> Vec<u8> {
     number.to_le_bytes().to_vec()
 }
 
+/// Decodes a number from [`encode`]. Returns `None` for other data, such as that of a no-op entry.
 pub(crate) fn decode(bytes: &[u8]) -> Option<u64> {
     bytes.try_into().ok().map(u64::from_le_bytes)
 }
 
 pub(crate) fn message(message: &Message) -> MessageInfo {
-    let (term, index, log_term) = (
-        message.get_term(),
-        message.get_index(),
-        message.get_log_term(),
-    );
+    let term = message.get_term();
+    let index = message.get_index();
+    let log_term = message.get_log_term();
     let granted = !message.get_reject();
+
     match message.get_msg_type() {
         MessageType::MsgRequestVote => MessageInfo::RequestVote {
             term,

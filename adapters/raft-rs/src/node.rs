@@ -41,13 +41,21 @@ pub struct RaftRs {
     ticker: Ticker,
     writes_in_background: bool,
     is_flushing: bool,
-    /// The number of each `Ready` that is not yet durable, and the messages that wait for it.
-    unpersisted: VecDeque<(u64, Vec<Message>)>,
+    /// The `Ready`s that are being written in the background, oldest first.
+    unpersisted: VecDeque<UnpersistedReady>,
     /// The committed entries that wait for the state machine.
     unapplied: VecDeque<Entry>,
     is_apply_paused: bool,
+    /// The contexts of the reads that were forwarded to this server.
     forwarded_reads: BTreeSet<Vec<u8>>,
     disabled: Option<Workaround>,
+}
+
+/// A `Ready` that is not yet durable.
+struct UnpersistedReady {
+    number: u64,
+    /// The messages that must wait until it is.
+    messages: Vec<Message>,
 }
 
 impl RaftNode for RaftRs {
@@ -78,6 +86,7 @@ impl RaftNode for RaftRs {
         let members = ConfState::from((setup.voters.clone(), setup.learners.clone()));
         let store = Store::recover(members, disk);
         io.restore(store.applied);
+
         let ticker = Ticker::start(setup, io);
         let config = ticker.config(setup, store.applied);
         let logger = Logger::root(Discard, o!());
@@ -101,12 +110,13 @@ impl RaftNode for RaftRs {
             self.handle_ready(io);
             self.apply_committed(io);
         }
+
         // One flush covers all the writes that were made during the previous one.
         if !self.is_flushing
-            && let Some((number, _)) = self.unpersisted.back()
+            && let Some(latest) = self.unpersisted.back()
         {
             self.is_flushing = true;
-            io.flush(*number);
+            io.flush(latest.number);
         }
     }
 
@@ -160,17 +170,7 @@ impl RaftRs {
                 }
             }
             Input::Message { message, .. } => self.receive(message),
-            Input::Flushed(number) => {
-                self.is_flushing = false;
-                self.raw.on_persist_ready(number);
-                while self
-                    .unpersisted
-                    .front()
-                    .is_some_and(|ready| ready.0 <= number)
-                {
-                    send(self.unpersisted.pop_front().unwrap_or_default().1, io);
-                }
-            }
+            Input::Flushed(number) => self.finish_background_write(number, io),
             Input::Propose(command) => {
                 if self.raw.propose(Vec::new(), encode(command)).is_err() {
                     io.reject(command);
@@ -200,9 +200,10 @@ impl RaftRs {
     fn receive(&mut self, message: Message) {
         let is_dropped = match message.get_msg_type() {
             MessageType::MsgTimeoutNow => !self.may_campaign(),
-            MessageType::MsgReadIndex if self.uses(Workaround::DropDuplicateReads) => !self
-                .forwarded_reads
-                .insert(message.entries[0].data.to_vec()),
+            MessageType::MsgReadIndex if self.uses(Workaround::DropDuplicateReads) => {
+                let context = message.entries[0].data.to_vec();
+                !self.forwarded_reads.insert(context)
+            }
             _ => false,
         };
         if !is_dropped {
@@ -211,6 +212,7 @@ impl RaftRs {
         }
     }
 
+    /// Returns whether [`Workaround::PersistBeforeCampaign`] allows an election now.
     fn may_campaign(&self) -> bool {
         let log = &self.raw.raft.raft_log;
         log.persisted == log.last_index() || !self.uses(Workaround::PersistBeforeCampaign)
@@ -223,26 +225,33 @@ impl RaftRs {
 
 /// Outputs.
 impl RaftRs {
+    /// Performs the writes, messages and reads of the next `Ready`, and queues its committed entries.
     fn handle_ready(&mut self, io: &mut Io<Self>) {
         let mut ready = self.raw.ready();
+
+        // This compares with the stored term, which `store_ready` is about to replace.
         let leads_new_term =
             self.is_leader() && self.raw.raft.term > self.raw.store().hard_state.term;
         self.store_ready(&mut ready, io);
         if leads_new_term && self.uses(Workaround::SyncTermBeforeLeading) {
             io.sync();
         }
+
         // A leader replicates while it writes to its own disk (dissertation §10.2.1).
         send(ready.take_messages(), io);
         for read in ready.take_read_states() {
-            io.read_at(
-                decode(&read.request_ctx).expect("we encoded it"),
-                read.index,
-            );
+            let number = decode(&read.request_ctx).expect("we encoded it");
+            io.read_at(number, read.index);
         }
+
+        // A `Ready` that needs no sync must still wait for earlier ones that do.
         let mut committed = ready.take_committed_entries();
         if self.writes_in_background && (ready.must_sync() || !self.unpersisted.is_empty()) {
             let messages = ready.take_persisted_messages();
-            self.unpersisted.push_back((ready.number(), messages));
+            self.unpersisted.push_back(UnpersistedReady {
+                number: ready.number(),
+                messages,
+            });
             self.raw.advance_append_async(ready);
         } else {
             committed.extend(self.finish_blocking_write(ready, io));
@@ -250,22 +259,24 @@ impl RaftRs {
         self.unapplied.extend(committed);
     }
 
+    /// Writes the snapshot, entries and hard state of `ready` as one record, without a sync.
     fn store_ready(&mut self, ready: &mut Ready, io: &mut Io<Self>) {
         let snapshot = (!ready.snapshot().is_empty()).then(|| ready.snapshot().clone());
         if let Some(snapshot) = &snapshot {
+            // The snapshot covers all entries that were waiting.
             self.unapplied.clear();
             io.restore(snapshot.get_metadata().index);
         }
-        let (entries, hard_state) = (ready.take_entries(), ready.hs().cloned());
+
+        let entries = ready.take_entries();
+        let hard_state = ready.hs().cloned();
         if snapshot.is_some() || !entries.is_empty() || hard_state.is_some() {
-            self.write(
-                Record::Ready {
-                    snapshot,
-                    entries,
-                    hard_state,
-                },
-                io,
-            );
+            let record = Record::Ready {
+                snapshot,
+                entries,
+                hard_state,
+            };
+            self.write(record, io);
         }
     }
 
@@ -275,12 +286,28 @@ impl RaftRs {
             io.sync();
         }
         send(ready.take_persisted_messages(), io);
+
         let mut light = self.raw.advance_append(ready);
         if let Some(index) = light.commit_index() {
             self.write(Record::Commit(index), io);
         }
         send(light.take_messages(), io);
         light.take_committed_entries()
+    }
+
+    /// Reports the `Ready`s up to `number` as durable, and sends the messages that waited for them.
+    fn finish_background_write(&mut self, number: u64, io: &mut Io<Self>) {
+        self.is_flushing = false;
+        self.raw.on_persist_ready(number);
+
+        while self
+            .unpersisted
+            .front()
+            .is_some_and(|ready| ready.number <= number)
+            && let Some(ready) = self.unpersisted.pop_front()
+        {
+            send(ready.messages, io);
+        }
     }
 
     fn write(&mut self, record: Record, io: &mut Io<Self>) {
@@ -291,14 +318,18 @@ impl RaftRs {
     fn apply(&mut self, entry: &Entry, io: &mut Io<Self>) {
         io.apply(entry.index, describe::command(entry));
         self.raw.mut_store().applied = entry.index;
-        if entry.entry_type != EntryType::EntryConfChangeV2 {
-            return;
+        if entry.entry_type == EntryType::EntryConfChangeV2 {
+            self.apply_conf_change(entry);
         }
+    }
+
+    fn apply_conf_change(&mut self, entry: &Entry) {
         let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("raft-rs encoded it");
         // An invalid change, such as removing the last voter, fails on every server alike.
         if let Ok(members) = self.raw.apply_conf_change(&change) {
             self.raw.mut_store().members = members;
         }
+
         let is_removed = self.is_leader() && !self.raw.raft.promotable();
         if is_removed && self.uses(Workaround::StepDownWhenRemoved) {
             let term = self.raw.raft.term;
@@ -313,6 +344,7 @@ impl RaftRs {
         {
             self.apply(&entry, io);
         }
+
         // raft-rs accepts the index of a snapshot only once that is durable.
         let applied = self.raw.store().applied;
         if applied <= self.raw.raft.raft_log.persisted {
@@ -327,6 +359,7 @@ fn send(messages: Vec<Message>, io: &mut Io<RaftRs>) {
     }
 }
 
+/// Translates `change` into the steps that lead to it from the current `members`.
 fn conf_change(change: Change, members: &ConfState) -> ConfChangeV2 {
     use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 
@@ -336,16 +369,22 @@ fn conf_change(change: Change, members: &ConfState) -> ConfChangeV2 {
         Change::AddLearner(id) => vec![(AddLearnerNode, id)],
         Change::Remove(id) => vec![(RemoveNode, id)],
         Change::Replace { voters, learners } => {
+            // Enters a joint configuration, which raft-rs then leaves by itself.
             conf_change.transition = ConfChangeTransition::Implicit;
-            let old = members.voters.iter().chain(&members.learners);
-            let removed = old.filter(|id| !voters.contains(id) && !learners.contains(id));
-            let steps = removed.map(|&id| (RemoveNode, id));
-            let steps = steps.chain(voters.iter().map(|&id| (AddNode, id)));
-            steps
+
+            let removals = members
+                .voters
+                .iter()
+                .chain(&members.learners)
+                .filter(|id| !voters.contains(id) && !learners.contains(id))
+                .map(|&id| (RemoveNode, id));
+            removals
+                .chain(voters.iter().map(|&id| (AddNode, id)))
                 .chain(learners.iter().map(|&id| (AddLearnerNode, id)))
                 .collect()
         }
     };
+
     for (change_type, node_id) in steps {
         conf_change.changes.push(ConfChangeSingle {
             change_type,

@@ -6,6 +6,10 @@ use raft::{GetEntriesContext, RaftState, Result, StorageError};
 /// An upper bound on the encoded size of an entry with a command.
 pub(crate) const ENTRY_BYTES: u64 = 16;
 
+// Every server starts from a snapshot that names the initial members.
+const INITIAL_SNAPSHOT_INDEX: u64 = 1;
+const INITIAL_SNAPSHOT_TERM: u64 = 1;
+
 /// One atomic write.
 #[derive(Clone, Debug)]
 pub enum Record {
@@ -41,15 +45,18 @@ impl Store {
     /// Replays `disk` on top of the cluster's first snapshot, which names the initial `members`.
     pub(crate) fn recover(members: ConfState, disk: &[Record]) -> Store {
         let mut store = Store::default();
-        store.hard_state.set_term(1);
-        store.hard_state.set_commit(1);
-        store.install(&snapshot(1, 1, members));
+        store.hard_state.set_term(INITIAL_SNAPSHOT_TERM);
+        store.hard_state.set_commit(INITIAL_SNAPSHOT_INDEX);
+        let initial = snapshot(INITIAL_SNAPSHOT_INDEX, INITIAL_SNAPSHOT_TERM, members);
+        store.install(&initial);
+
         for record in disk {
             store.update(record);
         }
         store
     }
 
+    /// Applies a record, whether it is new or replayed.
     pub(crate) fn update(&mut self, record: &Record) {
         match record {
             Record::Ready {
@@ -61,10 +68,7 @@ impl Store {
                     self.entries.clear();
                     self.install(snapshot);
                 }
-                if let Some(first) = entries.first() {
-                    self.entries.truncate(self.offset(first.get_index()));
-                    self.entries.extend_from_slice(entries);
-                }
+                self.append(entries);
                 if let Some(hard_state) = hard_state {
                     self.hard_state.clone_from(hard_state);
                 }
@@ -75,6 +79,14 @@ impl Store {
                 self.entries.drain(..covered);
                 self.install(snapshot);
             }
+        }
+    }
+
+    /// Appends `entries`, in place of those at the same and later indexes.
+    fn append(&mut self, entries: &[Entry]) {
+        if let Some(first) = entries.first() {
+            self.entries.truncate(self.offset(first.get_index()));
+            self.entries.extend_from_slice(entries);
         }
     }
 
@@ -103,8 +115,9 @@ impl Store {
         if index <= self.snapshot_index() {
             return Err(StorageError::Compacted.into());
         }
-        let entry = self.entries.get(self.offset(index));
-        entry.ok_or_else(|| StorageError::Unavailable.into())
+        self.entries
+            .get(self.offset(index))
+            .ok_or_else(|| StorageError::Unavailable.into())
     }
 
     pub(crate) fn term_at(&self, index: u64) -> Result<u64> {
@@ -114,6 +127,7 @@ impl Store {
         self.entry(index).map(Entry::get_term)
     }
 
+    /// Returns the position of `index` in `entries`. It must be after the snapshot.
     fn offset(&self, index: u64) -> usize {
         (index - self.snapshot_index() - 1) as usize
     }
@@ -135,8 +149,10 @@ impl raft::Storage for Store {
         _: GetEntriesContext,
     ) -> Result<Vec<Entry>> {
         let max_entries = (max_size.into().unwrap_or(u64::MAX) / ENTRY_BYTES).max(1);
-        let indexes = (low..high).take(max_entries.try_into().unwrap_or(usize::MAX));
-        indexes.map(|index| self.entry(index).cloned()).collect()
+        (low..high)
+            .take(max_entries.try_into().unwrap_or(usize::MAX))
+            .map(|index| self.entry(index).cloned())
+            .collect()
     }
 
     fn term(&self, index: u64) -> Result<u64> {

@@ -19,6 +19,7 @@ impl Ticker {
         let tick_us = setup.heartbeat_us;
         let phase_us = io.random(1..=tick_us);
         io.wake_after(phase_us);
+
         // The first tick of a timeout can come at once, so it does not count toward the minimum.
         let min = setup.election_timeout_min_us.div_ceil(tick_us) + 1;
         let max = setup.election_timeout_max_us.div_ceil(tick_us).max(min + 1);
@@ -55,6 +56,7 @@ impl Ticker {
             let ticks = io.random(self.election_ticks.clone());
             raw.raft.set_randomized_election_timeout(ticks as usize);
         }
+
         report_snapshots_sent(raw);
         raw.tick();
     }
@@ -63,9 +65,14 @@ impl Ticker {
 /// Resumes replication to the followers that were sent a snapshot. If a snapshot was lost, the
 /// follower rejects the next entries, and the leader sends another.
 fn report_snapshots_sent(raw: &mut RawNode<Store>) {
-    let followers = raw.raft.prs().iter();
-    let waiting = followers.filter(|(_, progress)| progress.state == ProgressState::Snapshot);
-    for id in waiting.map(|(id, _)| *id).collect::<Vec<_>>() {
+    let waiting: Vec<u64> = raw
+        .raft
+        .prs()
+        .iter()
+        .filter(|(_, progress)| progress.state == ProgressState::Snapshot)
+        .map(|(id, _)| *id)
+        .collect();
+    for id in waiting {
         raw.report_snapshot(id, SnapshotStatus::Finish);
     }
 }

@@ -77,8 +77,10 @@ impl Server {
         messages
     }
 
+    /// Takes the next `Ready`, and handles all of it but its messages.
     fn begin_ready(&mut self) -> Ready {
         let mut ready = self.raw.ready();
+
         let storage = self.raw.store().clone();
         if !ready.snapshot().is_empty() {
             storage
@@ -90,6 +92,7 @@ impl Server {
         if let Some(hard_state) = ready.hs() {
             storage.wl().set_hardstate(hard_state.clone());
         }
+
         self.reads.extend(ready.take_read_states());
         self.apply(ready.take_committed_entries());
         ready
@@ -114,12 +117,13 @@ fn run(servers: &mut [&mut Server]) -> Vec<Message> {
         .iter_mut()
         .flat_map(|server| server.process())
         .collect();
+
     let mut undelivered = Vec::new();
     while let Some(message) = queue.pop_front() {
-        match servers
+        let recipient = servers
             .iter_mut()
-            .find(|server| server.raw.raft.id == message.to)
-        {
+            .find(|server| server.raw.raft.id == message.to);
+        match recipient {
             Some(server) => queue.extend(server.receive(vec![message]).process()),
             None => undelivered.push(message),
         }
@@ -189,6 +193,7 @@ fn election_timeout_panics_while_a_snapshot_is_being_written() {
         leader.propose(command);
         run(&mut [&mut leader, &mut follower]);
     }
+
     let applied = leader.raw.raft.raft_log.applied;
     leader.raw.store().wl().commit_to(applied).unwrap();
     leader.raw.store().wl().compact(applied).unwrap();
@@ -200,6 +205,7 @@ fn election_timeout_panics_while_a_snapshot_is_being_written() {
             .receive(lagging.receive(messages).process())
             .process();
     }
+
     lagging.receive(messages).process_in_background();
     lagging.time_out();
 }

@@ -12,15 +12,19 @@ fn conforms() {
 
 #[test]
 fn passes_500_seeds() {
-    let harness = Harness::new::<RaftRs>().seeds(0..500);
-    harness.fuzz().assert_passed();
+    Harness::new::<RaftRs>()
+        .seeds(0..500)
+        .fuzz()
+        .assert_passed();
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn passes_20_000_seeds() {
-    let harness = Harness::new::<RaftRs>().seeds(0..20_000);
-    harness.fuzz().assert_passed();
+    Harness::new::<RaftRs>()
+        .seeds(0..20_000)
+        .fuzz()
+        .assert_passed();
 }
 
 /// Returns the first failure without `workaround`, and checks that the workaround prevents it.

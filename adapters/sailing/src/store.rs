@@ -1,5 +1,6 @@
 //! The library's two storage traits. Every write completes in the background.
 
+use std::cmp::Ordering;
 use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::ops::Range;
@@ -10,34 +11,60 @@ use sailing_proto::{
     SnapshotMeta, SnapshotStaging, StableDone, StableStore, Term,
 };
 
+/// The encoded size of a command, which is a `u64`.
+pub(crate) const COMMAND_BYTES: u64 = 8;
+
+/// The size of the largest snapshot that a server accepts. Ours hold only one number.
+const MAX_SNAPSHOT_BYTES: usize = 1024;
+
 /// One write to either store.
 #[derive(Clone, Debug)]
 pub enum Record {
+    /// Entries, which replace those at the same and later indexes.
     Append(OpId, Vec<Entry>),
+    /// The removal of the entries up to this index.
     Compact(Index),
+    /// The replacement of the whole log by a snapshot with this last index and term.
     Restore(Index, Term),
+    /// The term and vote.
     Hard(OpId, HardState<u64>),
+    /// A snapshot that was taken or received.
     Snapshot(OpId, SnapshotMeta<u64>, Bytes),
 }
 
 /// Rebuilds both stores from the durable `records`.
 pub fn recover(records: &[Record]) -> (Log, Stable) {
-    let (mut log, mut stable) = (Log::default(), Stable::default());
+    let mut log = Log::default();
+    let mut stable = Stable::default();
     for record in records.iter().cloned() {
         match record {
             Record::Append(id, entries) => log.submit_append(id, &entries),
             Record::Compact(index) => log.compact(index),
             Record::Restore(index, term) => log.restore(index, term),
-            Record::Hard(_, state) => (stable.hard, stable.latest) = (Some(state), Some(state)),
+            Record::Hard(_, state) => {
+                stable.hard = Some(state);
+                stable.latest = Some(state);
+            }
             Record::Snapshot(_, meta, data) => {
                 stable.durable_snapshot = Some(meta.clone());
                 stable.snapshot = Some((meta, data));
             }
         }
     }
+
+    // The replay has queued the log's records again, but they are on the disk already.
     log.writes.clear();
     log.waiting.clear();
     (log, stable)
+}
+
+/// Takes the records that both stores have queued for the disk, in the order in which to write them.
+pub fn take_writes(log: &mut Log, stable: &mut Stable) -> Vec<Record> {
+    stable
+        .writes
+        .drain(..)
+        .chain(log.writes.drain(..))
+        .collect()
 }
 
 /// Tells the store that wrote `record` that it is durable.
@@ -65,47 +92,68 @@ pub fn complete(record: Record, log: &mut Log, stable: &mut Stable) {
 pub struct Log {
     /// The index of the entry before `entries`.
     pub base: u64,
+    /// The term of that entry.
     pub base_term: Term,
+    /// The entries, including those that are not yet durable.
     pub entries: Vec<Entry>,
+    /// The records that have yet to be passed to the disk.
     pub writes: Vec<Record>,
     /// Appends whose completion is still wanted.
     pub waiting: Vec<OpId>,
+    /// The completions that the library has yet to poll.
     pub done: VecDeque<LogDone>,
+}
+
+impl Log {
+    /// Returns the position of `index` in `entries`. It must be after `base`.
+    fn offset(&self, index: Index) -> usize {
+        (index.get() - self.base - 1) as usize
+    }
 }
 
 impl LogStore for Log {
     type Error = Infallible;
+
     fn first_index(&self) -> Index {
         Index::new(self.base + 1)
     }
+
     fn last_index(&self) -> Index {
         Index::new(self.base + self.entries.len() as u64)
     }
+
     fn term(&self, index: Index) -> Result<Term, Infallible> {
-        Ok(match index.get().checked_sub(self.base) {
-            Some(0) => self.base_term,
-            Some(n) => self
+        Ok(match index.get().cmp(&self.base) {
+            Ordering::Less => Term::ZERO,
+            Ordering::Equal => self.base_term,
+            Ordering::Greater => self
                 .entries
-                .get(n as usize - 1)
+                .get(self.offset(index))
                 .map_or(Term::ZERO, Entry::term),
-            None => Term::ZERO,
         })
     }
+
     fn entries(&self, range: Range<Index>, max_bytes: u64) -> Result<EntriesRead<'_>, Infallible> {
-        let at = |index: Index| ((index.get() - self.base - 1) as usize).min(self.entries.len());
-        let slice = &self.entries[at(range.start)..at(range.end)];
-        let count = slice.len().min((max_bytes / 8).max(1) as usize);
+        let start = self.offset(range.start).min(self.entries.len());
+        let end = self.offset(range.end).min(self.entries.len());
+        let slice = &self.entries[start..end];
+
+        let max_entries = (max_bytes / COMMAND_BYTES).max(1) as usize;
+        let count = slice.len().min(max_entries);
         Ok(EntriesRead::Ready(MaybeOwned::Borrowed(&slice[..count])))
     }
+
     fn submit_append(&mut self, id: OpId, entries: &[Entry]) {
         if let Some(first) = entries.first() {
-            self.entries
-                .truncate((first.index().get() - self.base - 1) as usize);
+            let kept = self.offset(first.index());
+            self.entries.truncate(kept);
         }
         self.entries.extend_from_slice(entries);
+
         self.waiting.push(id);
         self.writes.push(Record::Append(id, entries.to_vec()));
     }
+
     fn compact(&mut self, up_to: Index) {
         if up_to.get() > self.base {
             self.base_term = self.term(up_to).unwrap();
@@ -114,16 +162,22 @@ impl LogStore for Log {
             self.writes.push(Record::Compact(up_to));
         }
     }
+
     fn restore(&mut self, index: Index, term: Term) {
-        (self.base, self.base_term) = (index.get(), term);
+        self.base = index.get();
+        self.base_term = term;
         self.entries.clear();
+        self.writes.push(Record::Restore(index, term));
+
+        // The trait forbids completions for discarded entries, which the library would acknowledge.
         self.waiting.clear();
         self.done.clear();
-        self.writes.push(Record::Restore(index, term));
     }
+
     fn poll(&mut self) -> Option<Result<LogDone, Infallible>> {
         self.done.pop_front().map(Ok)
     }
+
     fn has_pending(&self) -> bool {
         !self.done.is_empty()
     }
@@ -136,33 +190,44 @@ pub struct Stable {
     pub hard: Option<HardState<u64>>,
     /// The term and vote that were last submitted.
     pub latest: Option<HardState<u64>>,
+    /// The snapshot that was last submitted.
     pub snapshot: Option<(SnapshotMeta<u64>, Bytes)>,
+    /// The snapshot that last became durable.
     pub durable_snapshot: Option<SnapshotMeta<u64>>,
+    /// The snapshot that is being received in chunks.
     pub staging: Option<(SnapshotMeta<u64>, SnapshotStaging)>,
+    /// The records that have yet to be passed to the disk.
     pub writes: Vec<Record>,
+    /// The completions that the library has yet to poll.
     pub done: VecDeque<StableDone>,
 }
 
 impl StableStore for Stable {
     type NodeId = u64;
     type Error = Infallible;
+
     fn hard_state(&self) -> HardState<u64> {
         self.hard.unwrap_or(HardState::initial())
     }
+
     fn submit_write(&mut self, id: OpId, state: HardState<u64>) {
         self.latest = Some(state);
         self.writes.push(Record::Hard(id, state));
     }
+
     fn submit_snapshot(&mut self, id: OpId, meta: SnapshotMeta<u64>, data: Bytes) {
         self.snapshot = Some((meta.clone(), data.clone()));
         self.writes.push(Record::Snapshot(id, meta, data));
     }
+
     fn snapshot(&self) -> Option<(SnapshotMeta<u64>, Bytes)> {
         self.snapshot.clone()
     }
+
     fn durable_snapshot(&self) -> Option<SnapshotMeta<u64>> {
         self.durable_snapshot.clone()
     }
+
     fn snapshot_chunk(
         &self,
         offset: u64,
@@ -170,6 +235,7 @@ impl StableStore for Stable {
     ) -> Option<Result<(SnapshotMeta<u64>, u64, SnapshotChunkRead), Infallible>> {
         self.resident_snapshot_chunk(offset, len)
     }
+
     fn accept_snapshot_chunk(
         &mut self,
         meta: &SnapshotMeta<u64>,
@@ -177,36 +243,33 @@ impl StableStore for Stable {
         offset: u64,
         data: &Bytes,
     ) -> Result<u64, Infallible> {
-        if !self
+        let is_started = self
             .staging
             .as_ref()
-            .is_some_and(|(old, _)| old.identity_eq(meta))
-        {
-            self.staging = Some((
-                meta.clone(),
-                SnapshotStaging::new(meta.last_index(), total, 1024).unwrap(),
-            ));
+            .is_some_and(|(old, _)| old.identity_eq(meta));
+        if !is_started {
+            let staging = SnapshotStaging::new(meta.last_index(), total, MAX_SNAPSHOT_BYTES);
+            self.staging = Some((meta.clone(), staging.unwrap()));
         }
-        Ok(self
-            .staging
-            .as_mut()
-            .unwrap()
-            .1
-            .accept(offset, data)
-            .unwrap())
+
+        let (_, staging) = self.staging.as_mut().unwrap();
+        Ok(staging.accept(offset, data).unwrap())
     }
+
     fn take_staged_snapshot(&mut self, meta: &SnapshotMeta<u64>) -> Option<Bytes> {
-        let staged = self
-            .staging
-            .take_if(|(old, staging)| old.identity_eq(meta) && staging.is_complete());
-        staged.map(|(_, staging)| staging.into_vec().into())
+        self.staging
+            .take_if(|(old, staging)| old.identity_eq(meta) && staging.is_complete())
+            .map(|(_, staging)| staging.into_vec().into())
     }
+
     fn discard_snapshot_staging(&mut self) {
-        self.staging = None
+        self.staging = None;
     }
+
     fn poll(&mut self) -> Option<Result<StableDone, Infallible>> {
         self.done.pop_front().map(Ok)
     }
+
     fn has_pending(&self) -> bool {
         !self.done.is_empty()
     }

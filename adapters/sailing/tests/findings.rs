@@ -11,30 +11,30 @@ use sailing_proto::{
     PoisonReason, Role, SnapshotMeta, StateMachine, Term,
 };
 
+/// A state machine without a state.
 struct Machine;
+
 impl StateMachine for Machine {
     type Command = u64;
     type Response = ();
     type Snapshot = u64;
     type Error = Infallible;
+
     fn apply(&mut self, _: Index, _: u64) -> Result<(), Infallible> {
         Ok(())
     }
+
     fn snapshot(&self) -> Result<u64, Infallible> {
         Ok(0)
     }
+
     fn restore(&mut self, _: u64) -> Result<(), Infallible> {
         Ok(())
     }
 }
 
 fn complete_writes(log: &mut Log, stable: &mut Stable) {
-    let records: Vec<_> = stable
-        .writes
-        .drain(..)
-        .chain(log.writes.drain(..))
-        .collect();
-    for record in records {
+    for record in store::take_writes(log, stable) {
         store::complete(record, log, stable);
     }
 }
@@ -58,14 +58,16 @@ impl Pair {
     fn new(snapshot_threshold: usize) -> Pair {
         let ms = Duration::from_millis;
         let servers = [1, 2].map(|id| {
-            let config = Config::try_new(id, vec![1, 2], ms(150), ms(50)).unwrap();
-            let config = config.with_snapshot_threshold(snapshot_threshold);
+            let config = Config::try_new(id, vec![1, 2], ms(150), ms(50))
+                .unwrap()
+                .with_snapshot_threshold(snapshot_threshold);
             Server {
                 raft: Endpoint::new(config, Instant::from_origin(ms(0)), id, Machine),
                 log: Log::default(),
                 stable: Stable::default(),
             }
         });
+
         let mut pair = Pair {
             servers,
             now_ms: 0,
@@ -90,6 +92,7 @@ impl Pair {
             let Server { raft, log, stable } = &mut self.servers[position];
             raft.handle_timeout(now, log, stable);
         }
+
         for from in [0, 1, 0, 1] {
             let messages = self.take_messages(from);
             self.deliver(from, messages);
@@ -112,6 +115,7 @@ impl Pair {
         std::iter::from_fn(|| Some(raft.poll_message()?.into_parts().1)).collect()
     }
 
+    /// Delivers `messages` from the server at position `from` to the other one.
     fn deliver(&mut self, from: usize, messages: Vec<Message<u64>>) {
         let now = self.now();
         for message in messages {
@@ -146,8 +150,8 @@ fn a_late_append_stops_a_follower_that_has_compacted_its_log() {
 fn a_removed_leader_with_a_longer_log_prevents_all_elections() {
     let mut pair = Pair::new(10_000);
     let now = pair.now();
-    let removal = vec![ConfChangeSingle::new(ConfChangeType::RemoveNode, 1)];
-    let removal = ConfChangeV2::new(ConfChangeTransition::Auto, removal, Bytes::new());
+    let steps = vec![ConfChangeSingle::new(ConfChangeType::RemoveNode, 1)];
+    let removal = ConfChangeV2::new(ConfChangeTransition::Auto, steps, Bytes::new());
     let Server { raft, log, stable } = &mut pair.servers[0];
     raft.propose_conf_change_v2(now, log, stable, removal)
         .unwrap();
@@ -174,11 +178,14 @@ fn a_removed_leader_with_a_longer_log_prevents_all_elections() {
 #[test]
 fn a_late_snapshot_replaces_a_newer_one_and_prevents_a_restart() {
     let ms = Duration::from_millis;
-    let (now, term) = (Instant::from_origin(ms(0)), Term::new(1));
-    let config = Config::try_new(2, vec![1, 2, 3], ms(150), ms(50)).unwrap();
-    let config = config.with_snapshot_threshold(3);
+    let now = Instant::from_origin(ms(0));
+    let term = Term::new(1);
+    let config = Config::try_new(2, vec![1, 2, 3], ms(150), ms(50))
+        .unwrap()
+        .with_snapshot_threshold(3);
     let mut raft = Endpoint::new(config.clone(), now, 0, Machine);
-    let (log, stable) = (&mut Log::default(), &mut Stable::default());
+    let log = &mut Log::default();
+    let stable = &mut Stable::default();
 
     // The follower applies five committed entries, and starts to write them and its own snapshot.
     let entry = |index| Entry::new(term, Index::new(index), EntryKind::Empty, Bytes::new());

@@ -31,8 +31,12 @@ fn adapter_conforms() {
 #[test]
 fn the_search_finds_each_frequent_bug_before_any_other_failure() {
     for (wanted, other) in [(LATE_APPEND, REMOVED_LEADER), (REMOVED_LEADER, LATE_APPEND)] {
-        let harness = Harness::new::<Sailing>().fail_fast(true).set_aside(other);
-        let report = harness.seeds(Harness::DEFAULT_SEEDS).shrink_runs(0).fuzz();
+        let report = Harness::new::<Sailing>()
+            .fail_fast(true)
+            .set_aside(other)
+            .seeds(Harness::DEFAULT_SEEDS)
+            .shrink_runs(0)
+            .fuzz();
         let failure = report.failure().expect("a failure");
         assert!(has_symptom(failure, wanted), "{report}");
     }

@@ -14,6 +14,7 @@ fn find(harness: Harness) -> Failure {
         .threads(1)
         .fuzz();
     println!("{report}");
+
     let failure = report.failure().expect("the search finds a failure");
     assert!(failure.steps() <= 10);
     failure.clone()
@@ -22,6 +23,7 @@ fn find(harness: Harness) -> Failure {
 /// Like [`find`], but also checks that the shrunk scenario passes with `fixed`.
 pub fn find_and_fix(buggy: Harness, fixed: &Harness) -> Failure {
     let failure = find(buggy);
+
     let mut scenario = failure.scenario.clone();
     // The scenario ends at the failure, which `fixed` might merely delay.
     scenario.until = scenario.until.after_us(1_000_000);
