@@ -48,7 +48,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Runs one server until its mailbox is closed.
+/// Runs one server until the program exits.
 fn serve(
     id: ServerId,
     mailbox: &Receiver<Input>,
@@ -70,9 +70,11 @@ fn serve(
         let timeout = Duration::from_micros(deadline.0.saturating_sub(now().0));
         match mailbox.recv_timeout(timeout) {
             Ok(Input::Message(message)) => server.receive(now(), message)?,
-            // The command takes effect later, when `poll` returns it in an `Apply`.
+            // A command takes effect only if `poll` later returns it in an `Apply`.
             Ok(Input::Command(command)) => {
-                server.propose(now(), command)?;
+                if let Err(refusal) = server.propose(now(), command) {
+                    eprintln!("server {id} refused a command: {refusal}");
+                }
             }
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => return Ok(()),
