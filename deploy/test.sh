@@ -5,6 +5,16 @@
 # Run it with `cargo xtask campaign --only many-machines`, which installs the tools and starts
 # this script as PID 1 of new PID, network, mount and UTS namespaces. The daemons can
 # reach only a private loopback interface, and the kernel kills them when the script exits.
+# The test needs root, and installs Debian's packages for Slurm, MUNGE and the OpenSSH server,
+# which may enable their system services. Use a disposable machine.
+#
+# What is covered, and what is not:
+# - fuzz-parallel.sh runs with SSH and rsync over loopback: no separate machines or network faults.
+# - fuzz-slurm.sh runs on a one-node cluster: no further nodes or network file system.
+# - The Dockerfile passes hadolint, and its build command runs outside a container. The image is
+#   neither built nor run.
+# - The two Job manifests pass schema validation, and their commands run outside a container. No
+#   pod runs, and no volume is mounted.
 set -euo pipefail
 
 fail() {

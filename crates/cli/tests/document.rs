@@ -2,7 +2,7 @@
 //! every command and option.
 
 use std::fs::File;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::common::{commands, help, words};
@@ -31,6 +31,15 @@ const SLOW_DOCUMENTS: &[&str] = &[
     "docs/failover.md",
     "docs/measure.md",
     "docs/reproduce-an-outage.md",
+];
+
+/// The documents with pictures that the CLI draws. A comment above each picture has its command.
+const ILLUSTRATED_DOCUMENTS: &[&str] = &[
+    "docs/embed-docs.md",
+    "docs/failover.md",
+    "docs/measure.md",
+    "docs/reproduce-an-outage.md",
+    "docs/threats.md",
 ];
 
 fn read(document: &str) -> String {
@@ -62,25 +71,21 @@ fn examples(document: &str) -> Vec<Example> {
 
 /// Returns whether `line` matches `shown`, in which an ellipsis matches any text.
 fn line_matches(shown: &str, line: &str) -> bool {
-    let mut parts = shown.split('\u{2026}');
-    let first = parts.next().unwrap_or_default();
+    let parts: Vec<&str> = shown.split('\u{2026}').collect();
+    let [first, middle @ .., last] = parts.as_slice() else {
+        return line == shown;
+    };
+
     let Some(mut rest) = line.strip_prefix(first) else {
         return false;
     };
-    let mut parts = parts.peekable();
-    if parts.peek().is_none() {
-        return rest.is_empty();
-    }
-    while let Some(part) = parts.next() {
-        if parts.peek().is_none() {
-            return rest.ends_with(part);
-        }
-        let Some(index) = rest.find(part) else {
+    for part in middle {
+        let Some((_, after)) = rest.split_once(part) else {
             return false;
         };
-        rest = &rest[index + part.len()..];
+        rest = after;
     }
-    true
+    rest.ends_with(last)
 }
 
 /// Returns whether the output matches `shown`. An ellipsis on its own line matches any lines.
@@ -127,19 +132,15 @@ fn the_examples_print_what_is_shown() {
 fn check_examples(documents: &[&str]) {
     let mut failures = Vec::new();
     for path in documents {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
-            .join("documents")
-            .join(path);
-        let _ = std::fs::remove_dir_all(&folder);
-        for shared in ["scenarios", "clients/python", "docs/recordings"] {
-            copy(&Path::new(ROOT).join(shared), &folder.join(shared));
-        }
+        let folder = scratch_folder(path);
         let document = read(path);
         save_files(&document, &folder);
+
         let examples = examples(&document);
         if examples.is_empty() {
             failures.push(format!("{path} has no console examples"));
         }
+
         for Example { command, shown } in examples {
             let printed = run(&command, &folder);
             if !matches(&shown, &printed.lines().collect::<Vec<_>>()) {
@@ -150,13 +151,27 @@ fn check_examples(documents: &[&str]) {
             }
         }
     }
+
     assert!(failures.is_empty(), "{}", failures.join("\n\n"));
+}
+
+/// Creates a fresh folder for a document's examples, with the files that they may refer to.
+fn scratch_folder(document: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
+        .join("documents")
+        .join(document);
+    let _ = std::fs::remove_dir_all(&folder);
+    for shared in ["scenarios", "clients/python", "docs/recordings"] {
+        copy(&Path::new(ROOT).join(shared), &folder.join(shared));
+    }
+    folder
 }
 
 /// Runs a command and returns standard output and standard error, interleaved as in a terminal.
 fn run(command: &str, folder: &Path) -> String {
     let words = words(command);
     assert_eq!(words[0], "raftworks", "{command}");
+
     let path = folder.join("output.txt");
     let output = File::create(&path).expect("an output file");
     Command::new(env!("CARGO_BIN_EXE_raftworks"))
@@ -176,13 +191,14 @@ fn every_command_and_option_is_documented() {
         let heading = format!("# {command}\n");
         let (_, rest) = reference.split_once(&heading).expect(&heading);
         let section = rest.split("\n## ").next().unwrap_or_default();
+
         let text = help(&command);
         let options = text
             .lines()
-            .filter(|line| line.trim_start().starts_with('-'));
-        let options =
-            options.filter_map(|line| line.split(' ').find(|word| word.starts_with("--")));
-        for option in options.filter(|option| *option != "--help") {
+            .filter(|line| line.trim_start().starts_with('-'))
+            .filter_map(|line| line.split(' ').find(|word| word.starts_with("--")))
+            .filter(|option| *option != "--help");
+        for option in options {
             let documented = [' ', '`'].map(|end| format!("`{option}{end}"));
             assert!(
                 documented.iter().any(|text| section.contains(text)),
@@ -209,5 +225,31 @@ mod slow {
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn the_examples_print_what_is_shown() {
         check_examples(SLOW_DOCUMENTS);
+    }
+
+    #[test]
+    #[ignore = "slow; run by `cargo xtask test --full`"]
+    fn the_pictures_match_their_commands() {
+        for path in ILLUSTRATED_DOCUMENTS {
+            // The test of the examples runs in parallel, and uses the folder named `path`.
+            let folder = scratch_folder(&format!("pictures/{path}"));
+            let document = read(path);
+            save_files(&document, &folder);
+
+            let commands: Vec<&str> = document
+                .lines()
+                .filter_map(|line| line.strip_prefix("<!-- ")?.strip_suffix(" -->"))
+                .filter(|comment| comment.starts_with("raftworks "))
+                .collect();
+            assert!(!commands.is_empty(), "{path} has no generated picture");
+
+            for command in commands {
+                let printed = run(command, &folder);
+                let (_, name) = command.rsplit_once(" -o ").expect("an output file");
+                let picture = std::fs::read_to_string(folder.join(name)).expect(&printed);
+                let stored = Path::new(ROOT).join("docs/pictures").join(name);
+                expect_test::expect_file![stored].assert_eq(&picture);
+            }
+        }
     }
 }

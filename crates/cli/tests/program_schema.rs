@@ -71,6 +71,7 @@ fn validator(pointer: &str) -> impl Fn(&Value) -> Result<(), String> + use<> {
     let index = compiler
         .compile(&format!("{URL}#{pointer}"), &mut schemas)
         .expect("a valid schema");
+
     move |value| {
         schemas
             .validate(value, index)
@@ -78,18 +79,19 @@ fn validator(pointer: &str) -> impl Fn(&Value) -> Result<(), String> + use<> {
     }
 }
 
+/// Runs `raftworks` with `raft.py`, checks its exit status, and returns the inputs and the replies.
+fn tap(arguments: &str, status: i32) -> [Vec<Value>; 2] {
+    let pipeline = "tee -a inputs | python3 -S raft.py | tee -a replies";
+    let output = command(arguments, &["sh", "-c", pipeline]).output();
+    exits_with(status, &output.expect("the command runs"));
+    ["inputs", "replies"].map(|name| json_lines(&temp_path(name)))
+}
+
 /// Runs `scenario` against `program`, and returns the inputs and the replies.
 fn traffic(program: &str, scenario: &str, arguments: &str, status: i32) -> [Vec<Value>; 2] {
     install(program);
     file("a.raft", scenario.as_bytes());
-    let tapped = [
-        "sh",
-        "-c",
-        "tee -a inputs | python3 -S raft.py | tee -a replies",
-    ];
-    let output = command(&format!("run a.raft{arguments}"), &tapped).output();
-    exits_with(status, &output.expect("the command runs"));
-    ["inputs", "replies"].map(|name| json_lines(&temp_path(name)))
+    tap(&format!("run a.raft{arguments}"), status)
 }
 
 /// Tests the Python solution with a bug in it, and returns the inputs and the replies of all
@@ -101,28 +103,18 @@ fn handler_traffic() -> [Vec<Value>; 2] {
         "raftworks_stages.py",
         include_bytes!("../templates/python/raftworks_stages.py"),
     );
-    let tapped = [
-        "sh",
-        "-c",
-        "tee -a inputs | python3 -S raft.py | tee -a replies",
-    ];
-    let output = command("test --stage 8 --threads 1", &tapped).output();
-    exits_with(1, &output.expect("the command runs"));
-    ["inputs", "replies"].map(|name| json_lines(&temp_path(name)))
+    tap("test --stage 8 --threads 1", 1)
 }
 
 /// Returns the values of `type` that a definition allows.
 fn declared_types(definition: &Value) -> BTreeSet<&str> {
-    let variants = definition["oneOf"].as_array().expect("variants").iter();
-    let types = variants.map(|variant| &variant["properties"]["type"]);
-    let names = types.flat_map(|definition| {
-        definition["enum"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .chain(definition.get("const"))
-    });
-    names.filter_map(Value::as_str).collect()
+    let mut names = BTreeSet::new();
+    for variant in definition["oneOf"].as_array().expect("variants") {
+        let allowed = &variant["properties"]["type"];
+        let listed = allowed["enum"].as_array().into_iter().flatten();
+        names.extend(listed.chain(allowed.get("const")).filter_map(Value::as_str));
+    }
+    names
 }
 
 fn used_types<'a>(values: impl Iterator<Item = &'a Value>) -> BTreeSet<&'a str> {
@@ -131,11 +123,12 @@ fn used_types<'a>(values: impl Iterator<Item = &'a Value>) -> BTreeSet<&'a str> 
 
 #[test]
 fn the_reference_names_every_type_and_field() {
-    // The protocol refers to the guide for the fields that are the same in Rust.
+    // The protocol refers to the harness reference for the fields that are the same in Rust.
     let page = concat!(
         include_str!("../../../docs/protocol.md"),
-        include_str!("../../../docs/test-your-raft.md")
+        include_str!("../../../docs/harness-reference.md")
     );
+
     let schema = schema();
     let mut names: BTreeSet<&str> = ["input", "output", "message_info"]
         .iter()
@@ -148,6 +141,7 @@ fn the_reference_names_every_type_and_field() {
             .filter_map(|definition| definition["properties"].as_object());
         names.extend(objects.flat_map(|object| object.keys()).map(String::as_str));
     }
+
     for name in names {
         let is_named = ['`', '"']
             .iter()
@@ -195,6 +189,7 @@ mod python {
             replies.extend(more_replies);
         }
         assert_eq!(inputs.len(), replies.len());
+
         let validate_line = validator("");
         for (name, lines) in [("input", &inputs), ("reply", &replies)] {
             let validate_definition = validator(&format!("/$defs/{name}"));
@@ -203,6 +198,7 @@ mod python {
                 assert_eq!(validate_definition(line), Ok(()), "{line}");
             }
         }
+
         assert_eq!(
             used_types(inputs.iter()),
             declared_types(&schema["$defs"]["input"])
@@ -215,6 +211,7 @@ mod python {
             used_types(outputs),
             declared_types(&schema["$defs"]["output"])
         );
+
         assert!(replies.iter().any(|reply| reply["error"].is_string()));
         assert!(
             replies

@@ -1,10 +1,11 @@
-//! Checks the guide for library authors against the code.
+//! Checks the guide and the reference for library authors against the code.
 
 use raftworks_harness::{Capabilities, Status};
 
 use crate::fixtures::{Textbook, harness_for};
 
 const GUIDE: &str = include_str!("../../../docs/test-your-raft.md");
+const REFERENCE: &str = include_str!("../../../docs/harness-reference.md");
 const PROTOCOL: &str = concat!(
     include_str!("../../sim/src/external/protocol.rs"),
     include_str!("../../sim/src/message/external.rs"),
@@ -29,7 +30,7 @@ fn item(header: &str) -> &'static str {
 }
 
 #[test]
-fn the_guide_names_every_input_call_field_and_capability() {
+fn the_reference_names_every_input_call_field_and_capability() {
     let fields = format!("{:#?}\n{:#?}", Capabilities::NONE, Status::default());
     let variants = [
         "pub enum Input<",
@@ -51,8 +52,8 @@ fn the_guide_names_every_input_call_field_and_capability() {
         for name in group {
             let is_named = ["`", "(", " {"]
                 .iter()
-                .any(|end| GUIDE.contains(&format!("`{name}{end}")));
-            assert!(is_named, "the guide does not mention `{name}`");
+                .any(|end| REFERENCE.contains(&format!("`{name}{end}")));
+            assert!(is_named, "the reference does not mention `{name}`");
         }
     }
 }

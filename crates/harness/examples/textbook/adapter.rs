@@ -132,18 +132,21 @@ impl<const BUG: bool> Textbook<BUG> {
     /// Does what the library asks for, in the order that its documentation requires.
     fn handle_ready(&mut self, io: &mut Io<Self>) {
         let ready = self.raft.take_ready();
+
         if !ready.updates.is_empty() {
             for update in ready.updates {
                 io.write(update);
             }
             io.sync();
         }
+
         for (to, message) in ready.messages {
             io.send(to, message);
         }
         for (index, command) in ready.committed {
             io.apply(index, Some(command));
         }
+
         if ready.resets_timer {
             let delay_us = match self.raft.role {
                 Role::Leader => self.heartbeat_us,
