@@ -20,20 +20,25 @@ fn leader() -> Host {
     };
     let mut host = Host::new(config, 3, saved(0, &[]), 1).elected();
     host.receive(2, 1, accepted(1));
+
     let learner = Change::AddLearner(ServerId(4));
     let change = host.server.change_configuration(host.now, learner);
     assert_eq!(change.expect("a change").index, Index(2));
     host.flush();
     host.receive(2, 1, accepted(2));
+
     host.propose(b"more");
     assert_eq!(catch_up(&host).target, Index(2));
     host
 }
 
 fn catch_up(host: &Host) -> CatchUp {
-    let mut followers = host.server.followers().iter();
-    let learner = followers.find(|follower| follower.id() == ServerId(4));
-    learner.expect("a learner").catch_up()
+    host.server
+        .followers()
+        .iter()
+        .find(|follower| follower.id() == ServerId(4))
+        .expect("a learner")
+        .catch_up()
 }
 
 /// Advances the clock by `delay_us` and delivers the learner's acknowledgment of `index`. Returns
@@ -106,6 +111,7 @@ fn silent_learner_is_not_promoted_until_it_replies_again() {
 
     run_for(&mut host, TIMEOUT_US, |_| {});
     assert!(!is_promotable(&host));
+
     assert_eq!(ack_after(&mut host, 3, 0), (1, true));
     assert!(is_promotable(&host));
 }
@@ -114,6 +120,7 @@ fn silent_learner_is_not_promoted_until_it_replies_again() {
 fn learner_that_replies_but_falls_behind_is_not_promoted() {
     let mut host = leader();
     ack_after(&mut host, 3, 0);
+
     host.propose(b"never stored");
     run_for(&mut host, 2 * TIMEOUT_US, |host| {
         host.receive(4, 1, accepted(3));

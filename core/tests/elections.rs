@@ -26,6 +26,7 @@ fn lose_election(host: &mut Host, refusals: u64) -> u64 {
     for voter in 2..2 + refusals {
         host.receive(voter, term, vote(false));
     }
+
     host.time_out();
     host.flush();
     host.server.election_timeout_us()
@@ -48,6 +49,7 @@ fn timeout_doubles_when_half_of_the_voters_refuse() {
         host.time_out();
         host.flush();
         assert_eq!(host.server.election_timeout_us(), TIMEOUT_US);
+
         let next = lose_election(&mut host, refusals);
         assert_eq!(next, factor * TIMEOUT_US, "{refusals} of {size} refuse");
     }
@@ -58,6 +60,7 @@ fn backoff_is_capped_and_resets_on_becoming_follower_or_leader() {
     let mut host = host(3, |config| config.backoff = Backoff::Exponential);
     host.time_out();
     host.flush();
+
     let doubled: Vec<u64> = (0..8)
         .map(|_| lose_election(&mut host, 2) / TIMEOUT_US)
         .collect();
@@ -87,6 +90,7 @@ fn candidate_timeout_range_applies_and_combines_with_doubling() {
     for (backoff, second) in [(Backoff::Redraw, TIMEOUT_US), (range, 2_000), (both, 4_000)] {
         let mut host = host(3, |config| config.backoff = backoff);
         assert_eq!(host.server.election_timeout_us(), TIMEOUT_US);
+
         host.time_out();
         host.flush();
         let first = if backoff == Backoff::Redraw {
@@ -110,6 +114,7 @@ fn refused_pre_votes_do_not_trigger_backoff() {
         term: Term(1),
         granted,
     };
+
     for _ in 0..3 {
         host.time_out();
         host.flush();
@@ -117,6 +122,7 @@ fn refused_pre_votes_do_not_trigger_backoff() {
             host.receive(voter, 0, pre_vote(false));
         }
     }
+
     host.time_out();
     host.flush();
     host.receive(2, 0, pre_vote(true));
@@ -137,6 +143,7 @@ fn own_vote_counts_once_even_if_other_votes_arrive_first() {
         "the own vote is missing"
     );
     assert_eq!(host.server.votes().count(), 2);
+
     host.complete_write();
     assert_eq!(host.server.role(), Role::Leader);
 
@@ -146,6 +153,7 @@ fn own_vote_counts_once_even_if_other_votes_arrive_first() {
     host.time_out();
     let write = host.pending_writes[0].id;
     host.flush();
+
     host.server.written(host.now, write).expect("it was issued");
     assert_eq!(host.server.role(), Role::Candidate);
     assert_eq!(host.server.votes().count(), 1);
@@ -193,11 +201,13 @@ fn stickiness_lasts_exactly_the_minimum_election_timeout() {
 #[test]
 fn leader_stickiness_is_measured_from_the_last_quorum_contact() {
     let mut leader = host(5, |config| config.leader_stickiness = true).elected();
+
     leader.now = Time(8_000);
     for (follower, time) in [(2, 4_000), (3, 6_000), (5, 8_000)] {
         leader.now = Time(time);
         leader.receive(follower, 1, crate::common::accepted(1));
     }
+
     // The leader and servers 3 and 5 form a majority, last heard from at 6 ms.
     let until = 6_000 + TIMEOUT_US;
     let message = leader.message_from(4, 9, request_vote(at(9, 9)));
@@ -206,6 +216,7 @@ fn leader_stickiness_is_measured_from_the_last_quorum_contact() {
         .receive(Time(until - 1), message.clone())
         .expect("fair");
     assert!(leader.server.is_leader());
+
     leader.server.receive(Time(until), message).expect("fair");
     assert_eq!(leader.server.term().0, 9);
 }
@@ -214,11 +225,13 @@ fn leader_stickiness_is_measured_from_the_last_quorum_contact() {
 fn pre_vote_for_the_current_term_is_refused_as_stale() {
     let mut host = Host::start(1, 3, saved(3, &[]));
     host.server.observer_mut().enabled = true;
+
     let body = Body::RequestPreVote {
         term: Term(3),
         last: at(3, 3),
     };
     host.receive(2, 3, body);
+
     let refused = Note::PreVoteRefused {
         candidate: ServerId(2),
         term: Term(3),
@@ -238,6 +251,7 @@ fn server_with_campaigning_disabled_votes_but_never_leads() {
 
     host.receive(2, 1, request_vote(at(0, 0)));
     assert_eq!(host.server.voted_for(), Some(ServerId(2)));
+
     // A leader may still choose this server as a transfer target, since it does not know the
     // setting.
     host.receive(2, 1, append(at(0, 0), &[], 0));

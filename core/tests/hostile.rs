@@ -50,7 +50,7 @@ fn entries_at(positions: &[(u64, u64)]) -> Body<Bytes> {
     }
 }
 
-/// Builds one chunk of a four-byte snapshot.
+/// Builds one chunk of a four-byte snapshot, with `bytes` bytes at `offset`.
 fn snapshot_chunk(last: Position, (offset, bytes): (u64, usize), done: bool) -> Body<Bytes> {
     Body::InstallSnapshot {
         snapshot: Arc::new(Snapshot {
@@ -86,6 +86,7 @@ fn invalid_messages_are_refused_without_changing_state() {
     let beyond = |index| E::MatchBeyondLog {
         match_index: Index(index),
     };
+
     let table: Vec<(Host, u64, Body<Bytes>, ReceiveError)> = vec![
         (follower(), 4, entries_at(&[(4, 4)]), bad(4)),
         (follower(), 4, entries_at(&[(4, 2)]), bad(2)),
@@ -134,6 +135,7 @@ fn invalid_messages_are_refused_without_changing_state() {
         (leader(), 3, accepted(MAX), beyond(MAX)),
         (leader(), 3, installed(at(3, 4)), beyond(4)),
     ];
+
     for (mut host, term, body, error) in table {
         let before = format!("{:?}", host.server);
         assert!(!format!("{error}").is_empty());
@@ -222,6 +224,7 @@ fn wrong_recipient_or_invalid_sender_is_refused() {
         assert_eq!(format!("{:?}", host.server), before, "not even the time");
         refused.err()
     };
+
     let to = ServerId(3);
     assert_eq!(error_of(1, 3), Some(ReceiveError::NotForMe { to }));
     for id in [0, 2] {
@@ -263,12 +266,14 @@ fn boundary_values_preserve_invariants() {
         for message in boundary_messages() {
             let mut host = start();
             let before = StateSample::of(&host.server);
+
             let _ = host.try_receive(message.from.0, message.term.0, message.body.clone());
             host.flush();
             host.time_out();
             host.server.advance(Time(MAX));
             host.server.campaign(Time(MAX));
             host.flush();
+
             check(&before, &host.server).unwrap_or_else(|why| panic!("{why}\n{message:?}"));
         }
     }
@@ -279,6 +284,7 @@ fn term_does_not_overflow() {
     let mut host = follower();
     host.receive(1, MAX, request_vote(at(9, 9)));
     host.flush();
+
     host.time_out();
     host.server.campaign(Time(MAX));
     assert_eq!(host.server.term(), Term(MAX));
@@ -291,17 +297,20 @@ fn a_vote_counts_once_and_only_from_a_voter() {
     let mut host = Host::start(1, 5, saved(0, &[]));
     host.time_out();
     host.flush();
+
     for voter in [2, 2, 2, 6, 7, MAX] {
         host.receive(voter, 1, vote(true));
         assert_eq!(host.server.role(), Role::Candidate, "{voter}");
     }
     let votes: Vec<_> = host.server.votes().map(|(voter, _)| voter.0).collect();
     assert_eq!(votes, [1, 2], "strangers are not even noted");
+
     // Only a voter's first reply counts, because a correct server never changes its vote within a
     // term.
     host.receive(3, 1, vote(false));
     host.receive(3, 1, vote(true));
     assert_eq!(host.server.role(), Role::Candidate);
+
     host.receive(4, 1, vote(true));
     assert_eq!(host.server.role(), Role::Leader);
 }
@@ -314,6 +323,7 @@ fn leader_ignores_replies_from_non_members() {
             host.receive(non_member, 3, body);
         }
     }
+
     assert_eq!(host.server.commit_index(), Index(0));
     assert_eq!(host.take_sent(), []);
 }

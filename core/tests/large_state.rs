@@ -18,7 +18,8 @@ fn leader(config: Config) -> Host {
 
 /// Returns the numbers of requests that were sent to server 3 with and without data.
 fn requests_to_third(host: &mut Host) -> (usize, usize) {
-    let (mut with_data, mut empty) = (0, 0);
+    let mut with_data = 0;
+    let mut empty = 0;
     for (to, _, body) in host.flush_and_take_sent() {
         match body {
             _ if to != 3 => {}
@@ -51,6 +52,7 @@ fn neither_reads_nor_heartbeats_repeat_a_probe() {
 fn rejection_of_next_heartbeat(host: &mut Host) -> Body<Vec<u8>> {
     host.time_out();
     host.flush();
+
     let heartbeat = host.sent.drain(..).find(|message| message.to.0 == 3);
     let Body::AppendEntries {
         previous, round, ..
@@ -76,6 +78,7 @@ fn lost_probe_is_repeated_once_however_many_heartbeats_are_rejected() {
 
     host.receive(3, 1, first);
     assert_eq!(requests_to_third(&mut host), (1, 0));
+
     host.receive(3, 1, second);
     assert_eq!(requests_to_third(&mut host), (0, 0));
 }
@@ -116,6 +119,7 @@ fn reads_do_not_repeat_a_snapshot_chunk() {
     host.server.snapshot_taken(Index(4), 10).unwrap();
     host.time_out();
     assert_eq!(requests_to_third(&mut host).0, 1, "the only chunk");
+
     assert_reads_send_no_data(&mut host);
 }
 
@@ -128,6 +132,7 @@ fn snapshot_that_followers_would_reject_is_refused() {
     let refused = host.server.snapshot_taken(Index(4), 101);
     assert_eq!(refused, Err(SnapshotError::TooLarge));
     assert_eq!(host.server.log().base().index, Index(0));
+
     assert!(host.server.snapshot_taken(Index(4), 100).is_ok());
 }
 
@@ -144,11 +149,13 @@ fn recommended_settings_repair_a_lost_entry_without_a_snapshot() {
     host.server.snapshot_taken(Index(4), 16 << 20).unwrap();
     host.time_out();
     host.flush_and_take_sent();
+
     let mut rejection = rejected(4, at(1, 3));
     if let Body::AppendEntriesRejected { round, .. } = &mut rejection {
         round.0 = u64::MAX;
     }
     host.receive(3, 1, rejection);
+
     let sent = host.flush_and_take_sent();
     let [(3, _, Body::AppendEntries { entries, .. })] = &sent[..] else {
         panic!("{sent:?}");

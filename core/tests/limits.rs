@@ -44,6 +44,7 @@ fn commands_that_are_too_large_are_refused() {
     let error = host.server.propose(host.now, vec![0; 4]).unwrap_err();
     assert_eq!(error.reason, refusal);
     assert_eq!(error.command, [0; 4]);
+
     host.propose(&[0; 3]);
 }
 
@@ -56,6 +57,7 @@ fn proposals_are_refused_at_the_uncommitted_entry_limit() {
         refused.unwrap_err().reason,
         ProposeRefusal::TooManyUncommitted
     );
+
     host.flush();
     host.receive(2, 1, accepted(1));
     assert_eq!(host.propose(b"one is committed"), at(1, 3));
@@ -80,6 +82,7 @@ fn batches_respect_limits_but_carry_at_least_one_entry() {
         }
         host.flush();
         host.take_sent();
+
         host.receive(2, 1, accepted(1));
         assert_eq!(
             command_sizes(host.take_sent()),
@@ -100,11 +103,13 @@ fn bytes_in_flight_are_limited() {
     for _ in 0..4 {
         host.propose(&[0; 4]);
     }
+
     let in_flight = |host: &Host| {
         let follower = host.server.followers().first().expect("server 2");
         (follower.messages_in_flight(), follower.bytes_in_flight())
     };
     assert_eq!(in_flight(&host), (2, 8));
+
     for (acked, left) in [(2, (2, 8)), (4, (1, 4)), (5, (0, 0))] {
         host.receive(2, 1, accepted(acked));
         assert_eq!(in_flight(&host), left, "{acked} confirmed");
@@ -117,12 +122,13 @@ fn read_index_request(read: u64) -> Body<Bytes> {
 
 /// Returns the refused ReadIndex requests as `(follower, read)`.
 fn refused_reads(host: &mut Host) -> Vec<(u64, ReadId)> {
-    let sent = host.flush_and_take_sent().into_iter();
-    let refused = sent.filter_map(|(to, _, body)| match body {
-        Body::ReadIndexReply { read, index: None } => Some((to, read)),
-        _ => None,
-    });
-    refused.collect()
+    host.flush_and_take_sent()
+        .into_iter()
+        .filter_map(|(to, _, body)| match body {
+            Body::ReadIndexReply { read, index: None } => Some((to, read)),
+            _ => None,
+        })
+        .collect()
 }
 
 #[test]
@@ -132,8 +138,10 @@ fn reads_are_refused_at_the_pending_read_limit() {
     let own = host.server.read(host.now, ReadKind::Index);
     own.expect("room for two");
     assert_eq!(host.server.pending_reads(), 2);
+
     let third = host.server.read(host.now, ReadKind::Index);
     assert_eq!(third, Err(ReadRefusal::TooManyReads));
+
     host.receive(3, 1, read_index_request(8));
     assert_eq!(refused_reads(&mut host), [(3, ReadId(8))]);
 }
@@ -148,9 +156,10 @@ fn follower_refuses_read_index_requests_immediately() {
 
 /// Returns the number of InstallSnapshot requests sent since the last call.
 fn snapshot_requests_sent(host: &mut Host) -> usize {
-    let begins = |body: &Body<Bytes>| matches!(body, Body::InstallSnapshot { .. });
-    let sent = host.flush_and_take_sent();
-    sent.iter().filter(|(_, _, body)| begins(body)).count()
+    host.flush_and_take_sent()
+        .iter()
+        .filter(|(_, _, body)| matches!(body, Body::InstallSnapshot { .. }))
+        .count()
 }
 
 #[test]
@@ -163,20 +172,19 @@ fn concurrent_snapshot_transfers_are_limited() {
             host.receive(follower, 1, accepted(1));
         }
         host.flush();
+
         let taken = host.server.snapshot_taken(Index(1), 10);
         taken.expect("entry 1 is applied");
         host.flush_and_take_sent();
+
         // Three followers have none of the entries that the snapshot covers.
         for follower in 5..=7 {
-            host.server
-                .receive(
-                    host.now,
-                    host.message_from(follower, 1, rejected(0, at(0, 0))),
-                )
-                .expect("fair");
+            let rejection = host.message_from(follower, 1, rejected(0, at(0, 0)));
+            host.server.receive(host.now, rejection).expect("fair");
         }
         host.time_out();
         assert_eq!(snapshot_requests_sent(&mut host), limit as usize);
+
         // The remaining followers stay queued: a heartbeat does not start their transfers.
         host.time_out();
         assert_eq!(
@@ -184,7 +192,8 @@ fn concurrent_snapshot_transfers_are_limited() {
             limit as usize,
             "the same parts again"
         );
-        let sending = |f: &&raftworks_core::Progress| f.mode() == Mode::Snapshot;
+
+        let sending = |follower: &&raftworks_core::Progress| follower.mode() == Mode::Snapshot;
         assert_eq!(
             host.server.followers().iter().filter(sending).count(),
             limit as usize
@@ -198,9 +207,11 @@ fn lost_chunk_is_repeated_once_per_round() {
     let mut host = leader(|_| {});
     host.receive(2, 1, accepted(1));
     host.flush();
+
     let taken = host.server.snapshot_taken(Index(1), 10);
     taken.expect("entry 1 is applied");
     host.flush_and_take_sent();
+
     host.receive(3, 1, rejected(0, at(0, 0)));
     host.time_out();
     assert_eq!(
@@ -208,6 +219,7 @@ fn lost_chunk_is_repeated_once_per_round() {
         2,
         "the chunk and a heartbeat"
     );
+
     let nothing_yet = Body::InstallSnapshotReply {
         last: at(1, 1),
         received: 0,
@@ -216,6 +228,7 @@ fn lost_chunk_is_repeated_once_per_round() {
     };
     host.receive(3, 1, nothing_yet.clone());
     assert_eq!(snapshot_requests_sent(&mut host), 1);
+
     host.receive(3, 1, nothing_yet);
     assert_eq!(snapshot_requests_sent(&mut host), 0);
 }
@@ -229,6 +242,7 @@ fn unpolled_and_held_messages_are_bounded() {
         let request = never_polled.message_from(1, 1, request_vote(at(0, 0)));
         never_polled.server.receive(Time(0), request).expect("fair");
     }
+
     assert_eq!(
         waiting_for_the_disk.server.held().count(),
         MAX_QUEUED_MESSAGES
@@ -258,6 +272,7 @@ fn pending_writes_and_snapshots_are_bounded() {
         host.propose(b"waits");
     }
     assert_eq!(host.pending_writes.len(), MAX_WRITES);
+
     for index in 1..=MAX_SNAPSHOTS {
         let taken = host.server.snapshot_taken(Index(index), 1);
         taken.expect("room for its write");
@@ -271,7 +286,11 @@ fn pending_writes_and_snapshots_are_bounded() {
     host.flush();
     let last = Index(all + MANY);
     assert_eq!(host.server.stable_index(), last);
-    let covered = host.disk.snapshot.as_ref().map(|s| s.last.index);
+    let covered = host
+        .disk
+        .snapshot
+        .as_ref()
+        .map(|snapshot| snapshot.last.index);
     assert_eq!(covered, Some(Index(MAX_SNAPSHOTS)));
     assert_eq!(
         host.disk.entries.last().map(|entry| entry.index),
@@ -285,6 +304,7 @@ fn time_does_not_run_backwards() {
     let shortest_us = host.server.config().election_timeout_min_us;
     host.server.advance(Time(100_000));
     host.server.advance(Time(0));
+
     for _ in 0..50 {
         let heartbeat = host.message_from(1, 1, append(at(0, 0), &[], 0));
         host.server.receive(Time(5), heartbeat).expect("fair");
@@ -298,9 +318,11 @@ fn time_does_not_run_backwards() {
 fn non_voter_has_no_deadline_and_never_campaigns() {
     let mut host = Host::start(4, 3, saved(1, &[]));
     assert_eq!(host.server.deadline(), None);
+
     host.server.advance(Time(u64::MAX));
     host.server.campaign(Time(u64::MAX));
     assert_eq!(host.server.role(), Role::Follower);
+
     host.receive(1, 1, append(at(0, 0), &[1], 0));
     host.receive(2, 2, request_vote(at(1, 1)));
     assert_eq!(host.flush_and_take_sent(), [(2, 2, vote(true))]);
@@ -312,32 +334,45 @@ type Adjust = fn(&mut Config);
 fn invalid_settings_are_refused() {
     let table: [(Adjust, ConfigError); 9] = [
         (
-            |c| {
-                c.backoff = raftworks_core::Backoff::CandidateRange {
+            |config| {
+                config.backoff = raftworks_core::Backoff::CandidateRange {
                     min_us: 0,
                     max_us: 1,
                 }
             },
             ConfigError::BackoffIsZero,
         ),
-        (|c| c.id = ServerId(0), ConfigError::IdIsZero),
+        (|config| config.id = ServerId(0), ConfigError::IdIsZero),
         (
-            |c| c.election_timeout_max_us = 149_999,
+            |config| config.election_timeout_max_us = 149_999,
             ConfigError::TimeoutsReversed,
         ),
         (
-            |c| c.heartbeat_interval_us = 0,
+            |config| config.heartbeat_interval_us = 0,
             ConfigError::HeartbeatIsZero,
         ),
         (
-            |c| c.heartbeat_interval_us = 150_000,
+            |config| config.heartbeat_interval_us = 150_000,
             ConfigError::HeartbeatTooSlow,
         ),
-        (|c| c.max_entries_per_message = 0, ConfigError::LimitIsZero),
-        (|c| c.max_messages_in_flight = 0, ConfigError::LimitIsZero),
-        (|c| c.max_bytes_in_flight = 0, ConfigError::LimitIsZero),
-        (|c| c.max_uncommitted_entries = 0, ConfigError::LimitIsZero),
+        (
+            |config| config.max_entries_per_message = 0,
+            ConfigError::LimitIsZero,
+        ),
+        (
+            |config| config.max_messages_in_flight = 0,
+            ConfigError::LimitIsZero,
+        ),
+        (
+            |config| config.max_bytes_in_flight = 0,
+            ConfigError::LimitIsZero,
+        ),
+        (
+            |config| config.max_uncommitted_entries = 0,
+            ConfigError::LimitIsZero,
+        ),
     ];
+
     for (adjust, error) in table {
         let mut config = Config::new(ServerId(1));
         adjust(&mut config);
@@ -371,6 +406,7 @@ fn follower_refuses_reads_that_it_cannot_forward() {
     for _ in 0..MAX_QUEUED_MESSAGES {
         host.server.read(host.now, ReadKind::Index).unwrap();
     }
+
     let refused = host.server.read(host.now, ReadKind::Index);
     assert_eq!(refused, Err(ReadRefusal::TooManyReads));
 

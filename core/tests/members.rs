@@ -33,13 +33,16 @@ fn a_removed_server_learns_that_it_may_stop() {
     let mut cluster = elected_cluster();
     let removed = |cluster: &mut Cluster| ALL.map(|id| cluster.host(id).server.was_removed());
     assert_eq!(removed(&mut cluster), [false; 3]);
+
     change(&mut cluster, Change::Remove(ServerId(3))).expect("two are left");
     assert_eq!(removed(&mut cluster), [false, false, true]);
+
     cluster.restart(3);
     assert!(
         !cluster.host(3).server.was_removed(),
         "it knows of no commit"
     );
+
     // A server that is still waiting to join does not count as removed.
     let config = Config::new(ServerId(4));
     let new = Host::with_configuration(config, Configuration::joining(), Saved::default(), 4);
@@ -55,6 +58,7 @@ fn a_server_keeps_campaigning_until_its_removal_is_committed() {
         config.campaigns = campaigns;
         host.server.set_config(config).unwrap();
     };
+
     host.server
         .change_configuration(host.now, Change::Remove(ServerId(1)))
         .unwrap();
@@ -84,6 +88,7 @@ fn addresses_are_replicated_and_removed_with_their_server() {
             address.map(ToString::to_string)
         })
     };
+
     change(&mut cluster, set_address.clone()).expect("a word changes no quorum");
     assert_eq!(
         change(&mut cluster, set_address),
@@ -91,8 +96,10 @@ fn addresses_are_replicated_and_removed_with_their_server() {
     );
     let expected = [(); 3].map(|()| Some("10.0.0.4:4000".to_owned()));
     assert_eq!(addresses(&mut cluster), expected);
+
     change(&mut cluster, Change::AddLearner(new)).expect("learners are harmless");
     assert_eq!(addresses(&mut cluster), expected);
+
     change(&mut cluster, Change::Remove(new)).expect("it is a member");
     assert_eq!(addresses(&mut cluster), [None, None, None]);
 }
@@ -101,16 +108,20 @@ fn addresses_are_replicated_and_removed_with_their_server() {
 fn change_of_learners_keeps_custom_quorums() {
     for (size, election, commit) in [(5, 4, 2), (4, 3, 2), (3, 2, 3)] {
         let quorums = Quorums { election, commit };
-        let members = Members::new((1..=size).map(ServerId).collect());
-        let members = members.unwrap().with_quorums(quorums).unwrap();
+        let members = Members::new((1..=size).map(ServerId).collect())
+            .unwrap()
+            .with_quorums(quorums)
+            .unwrap();
         let config = Config::new(ServerId(1));
         let mut host = Host::with_configuration(config, members.into(), saved(0, &[]), 1).elected();
+
         for change in [Change::AddLearner(ServerId(9)), Change::Remove(ServerId(9))] {
             host.flush();
             let last = host.server.log().last().index.0;
             for follower in 2..=size {
                 host.receive(follower, 1, accepted(last));
             }
+
             host.server.change_configuration(host.now, change).unwrap();
             let members = host.server.configuration().members().unwrap();
             assert_eq!(members.quorums(), quorums);

@@ -1,7 +1,7 @@
 //! Tests that persisted commands can be evicted from memory and read back from disk for
 //! replication.
 
-use raftworks_core::{Body, Entry, Index, Payload};
+use raftworks_core::{Body, Entry, Index};
 
 use crate::common::cluster::Cluster;
 use crate::common::{Bytes, TestMessage, entries_after};
@@ -34,6 +34,7 @@ fn lagging_follower_receives_commands_evicted_from_memory() {
     cluster.heartbeat_among(1, &[1, 2]);
     let leader = cluster.host(1);
     assert_eq!(leader.server.last_applied(), Index(ENTRIES + 1));
+
     // This entry's write is still pending, so it must not be evicted.
     leader.propose(b"new");
 
@@ -44,31 +45,32 @@ fn lagging_follower_receives_commands_evicted_from_memory() {
         evicted += 1;
     });
     assert_eq!((evicted, next), (ENTRIES, Index(ENTRIES + 2)));
+
     let again = leader
         .server
         .unload(next, |index, _| panic!("{index} is needed"));
     assert_eq!(again, next);
 
     let disk = leader.disk.entries.clone();
-    let (mut quiet, mut fetched) = (0, 0);
+    let mut quiet = 0;
+    let mut fetched = 0;
     while quiet < 2 {
         cluster.host(1).time_out();
-        for id in [1, 3] {
-            let host = cluster.host(id);
+        for (from, to) in [(1, 3), (3, 1)] {
+            let host = cluster.host(from);
             host.flush();
             let sent = std::mem::take(&mut host.sent);
-            for mut message in sent.into_iter().filter(|message| message.to.0 == 4 - id) {
+            for mut message in sent.into_iter().filter(|message| message.to.0 == to) {
                 fetched += refill_commands(&mut message, &disk);
-                cluster
-                    .host(4 - id)
-                    .receive(id, message.term.0, message.body);
+                cluster.host(to).receive(from, message.term.0, message.body);
             }
         }
+
         let (leader, follower) = (cluster.host(1).disk.clone(), &cluster.host(3).disk);
         quiet += u64::from(leader.entries == follower.entries);
     }
+
     assert!(fetched >= ENTRIES, "{fetched} commands came from the disk");
-    let empty =
-        |entry: &Entry<Bytes>| matches!(&entry.payload, Payload::Command(c) if c.is_empty());
+    let empty = |entry: &Entry<Bytes>| entry.command().is_some_and(Vec::is_empty);
     assert!(!cluster.host(3).applied.iter().any(empty));
 }

@@ -29,11 +29,15 @@ fn stale_and_duplicate_replies_never_undo_progress() {
         (rejected(5, at(0, 0)), (5, 6, 0)),
         (accepted(7), (7, 8, 0)),
     ];
+
     for (body, expected) in table {
         host.receive(2, 3, body.clone());
         let follower = &host.server.followers()[0];
-        let (matched, next) = (follower.match_index(), follower.next_index());
-        let progress = (matched.0, next.0, follower.messages_in_flight());
+        let progress = (
+            follower.match_index().0,
+            follower.next_index().0,
+            follower.messages_in_flight(),
+        );
         assert_eq!(progress, expected, "{body:?}");
     }
 }
@@ -59,8 +63,10 @@ fn full_window() -> Cluster {
 fn a_full_window_that_was_lost_recovers_with_the_next_heartbeat() {
     let mut cluster = full_window();
     assert_eq!(cluster.host(1).take_sent().len(), 4, "two to each");
+
     cluster.host(1).propose(b"waits");
     assert_eq!(cluster.host(1).take_sent(), [], "no more until one answers");
+
     cluster.heartbeat_among(1, &[1, 2, 3]);
     let leader = cluster.host(1);
     assert_eq!(leader.server.commit_index(), Index(7));
@@ -76,10 +82,12 @@ fn acks_free_the_window_cumulatively() {
     let mut cluster = full_window();
     let leader = cluster.host(1);
     leader.take_sent();
+
     // Acknowledging the second message implies that the first arrived too.
     leader.receive(2, 2, accepted(3));
     let indexes: Vec<_> = leader.take_sent().into_iter().map(first_index).collect();
     assert_eq!(indexes, [(2, 4), (2, 5)]);
+
     leader.receive(2, 2, accepted(2));
     assert_eq!(leader.take_sent(), [], "old news frees nothing");
 }

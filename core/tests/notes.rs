@@ -25,7 +25,8 @@ struct RecordedServer(Server<Bytes, NoteRecorder>);
 impl RecordedServer {
     /// Starts server 1 of three, in term 3 with two entries.
     fn start() -> RecordedServer {
-        let (config, disk) = (Config::new(ServerId(1)), saved(3, &[1, 3]));
+        let config = Config::new(ServerId(1));
+        let disk = saved(3, &[1, 3]);
         let server = Server::new(config, voters(3), disk, 1, Time(0));
         RecordedServer(server.expect("a good start"))
     }
@@ -72,7 +73,6 @@ fn refused_votes_report_their_reason() {
         candidate: at(1, 9),
         voter: at(4, 3),
     };
-    let for_candidate = ServerId(3);
     let table = [
         (3, at(9, 9), VoteRefusal::StaleTerm { current }),
         (4, at(9, 9), VoteRefusal::Leading),
@@ -81,6 +81,7 @@ fn refused_votes_report_their_reason() {
     for (term, last, reason) in table {
         let mut recorded = RecordedServer::elected();
         recorded.take_notes();
+
         recorded.deliver(2, term, request_vote(last));
         let refused = Note::VoteRefused {
             candidate: ServerId(2),
@@ -89,13 +90,16 @@ fn refused_votes_report_their_reason() {
         };
         assert_eq!(recorded.take_notes().last(), Some(&refused));
     }
+
     let mut recorded = RecordedServer::start();
     recorded.deliver(3, 4, request_vote(at(3, 2)));
     recorded.deliver(2, 4, request_vote(at(3, 2)));
     let refused = Note::VoteRefused {
         candidate: ServerId(2),
         term: Term(4),
-        reason: VoteRefusal::AlreadyVoted { for_candidate },
+        reason: VoteRefusal::AlreadyVoted {
+            for_candidate: ServerId(3),
+        },
     };
     assert_eq!(recorded.take_notes().last(), Some(&refused));
 }
@@ -111,6 +115,7 @@ fn refused_appends_report_their_reason() {
         last: at(3, 2),
     };
     let stale = AppendRefusal::StaleTerm { current: Term(3) };
+
     for (term, previous, reason) in [
         (2, at(1, 1), stale),
         (3, at(2, 2), mismatch),
@@ -133,6 +138,7 @@ fn election_reports_its_cause_votes_and_result() {
         votes,
         needed: 2,
     };
+
     for (term, reason) in [(4, ElectionReason::TimedOut), (5, ElectionReason::NoWinner)] {
         let deadline = recorded.0.deadline().expect("a voter");
         recorded.0.advance(deadline);
@@ -141,15 +147,19 @@ fn election_reports_its_cause_votes_and_result() {
         let started = Note::ElectionStarted { term, reason };
         assert_eq!(recorded.take_notes(), [started, counted(1, true, 1)]);
     }
+
     recorded.deliver(2, 5, vote(false));
     recorded.deliver(3, 5, vote(true));
     let elected = Note::LeaderElected {
         term: Term(5),
         last: at(3, 2),
     };
-    let (first, last) = (Index(3), Index(3));
-    let noop = Note::EntriesAppended { first, last };
-    let (refused, granted) = (counted(2, false, 1), counted(3, true, 2));
+    let noop = Note::EntriesAppended {
+        first: Index(3),
+        last: Index(3),
+    };
+    let refused = counted(2, false, 1);
+    let granted = counted(3, true, 2);
     assert_eq!(recorded.take_notes(), [refused, granted, elected, noop]);
 }
 
@@ -158,7 +168,9 @@ fn election_reports_its_cause_votes_and_result() {
 fn commits_and_withheld_commits_are_reported() {
     let mut recorded = RecordedServer::elected();
     recorded.take_notes();
-    let (follower, index) = (ServerId(2), Index(2));
+
+    let follower = ServerId(2);
+    let index = Index(2);
     recorded.deliver(2, 4, accepted(2));
     let matched = |match_index| Note::MatchAdvanced {
         follower,
@@ -169,6 +181,7 @@ fn commits_and_withheld_commits_are_reported() {
         term: Term(3),
     };
     assert_eq!(recorded.take_notes(), [matched(index), withheld]);
+
     recorded.deliver(2, 4, accepted(3));
     let committed = Note::CommitAdvanced {
         index: Index(3),
@@ -181,8 +194,12 @@ fn commits_and_withheld_commits_are_reported() {
 fn stepping_down_and_following_are_reported() {
     let mut recorded = RecordedServer::elected();
     recorded.take_notes();
+
     recorded.deliver(3, 6, append(at(3, 2), &[6], 2));
-    let (from, leader, term) = (ServerId(3), ServerId(3), Term(6));
+
+    let from = ServerId(3);
+    let leader = from;
+    let term = Term(6);
     let expected = [
         Note::TermAdopted {
             from,
@@ -224,13 +241,18 @@ fn election_timer_resets_report_their_deadline() {
         let timer = last_timer(&mut recorded.0);
         assert_eq!(timer, Some((recorded.0.deadline(), reason)));
     };
+
     expect(&mut recorded, TimerReason::Started);
+
     recorded.deliver(2, 4, request_vote(at(9, 9)));
     expect(&mut recorded, TimerReason::VoteGranted);
+
     recorded.deliver(2, 4, append(at(0, 0), &[], 0));
     expect(&mut recorded, TimerReason::HeardFromLeader);
+
     recorded.0.campaign(Time(0));
     expect(&mut recorded, TimerReason::ElectionStarted);
+
     recorded.flush();
     recorded.deliver(3, 5, vote(true));
     recorded.deliver(3, 6, vote(false));
@@ -248,6 +270,7 @@ fn proposal_status_tracks_commit_overwrite_and_compaction() {
     let later = cluster.host(1).propose(b"nor does this");
     let status =
         |cluster: &mut Cluster, id, position| cluster.host(id).server.proposal_status(position);
+
     cluster.host(1).flush();
     assert_eq!(status(&mut cluster, 1, lost), Pending);
     assert_eq!(status(&mut cluster, 2, lost), Undecided);
@@ -260,9 +283,11 @@ fn proposal_status_tracks_commit_overwrite_and_compaction() {
         Undecided,
         "nothing newer is committed"
     );
+
     cluster.heartbeat_among(2, &[2, 3]);
     assert_eq!(status(&mut cluster, 2, kept), Committed);
     assert_eq!(status(&mut cluster, 2, lost), Overwritten { by: Term(2) });
+
     // This index is past the end of the log, but an entry of a later term is committed before it.
     let beyond = at(1, 9);
     assert_eq!(status(&mut cluster, 2, beyond), Overwritten { by: Term(2) });
@@ -279,6 +304,7 @@ fn proposal_status_tracks_commit_overwrite_and_compaction() {
         let overwritten = Overwritten { by: Term(2) };
         assert_eq!(status(&mut cluster, 1, proposed), overwritten);
     }
+
     let host = cluster.host(2);
     let taken = host.server.snapshot_taken(Index(3), 1);
     taken.expect("entry 3 is applied");
@@ -299,6 +325,7 @@ fn notes_display_as_log_lines() {
         was: Role::Leader,
         reason: StepDownReason::NoQuorum,
     };
+
     let table = [
         (
             refused,

@@ -3,7 +3,7 @@
 //! The risk arises because round numbers restart in each term, and the read counter is lost when a
 //! server restarts.
 
-use raftworks_core::{Body, Config, Index, Mode, ReadKind, Round, ServerId};
+use raftworks_core::{Body, Config, Index, Mode, Progress, ReadKind, Round, ServerId};
 
 use crate::common::{Host, append, at, entries_after, saved};
 
@@ -16,6 +16,7 @@ fn reply_to_stale_request() -> Body<Vec<u8>> {
         commit: Index(2),
         round: Round(82),
     };
+
     follower.receive(1, 1, request);
     follower.flush();
     let reply = follower.sent.pop().expect("an answer");
@@ -31,6 +32,15 @@ fn reply_to_an_earlier_term_carries_round_zero() {
     assert_eq!(round, Round(0));
 }
 
+fn follower_2(leader: &Host) -> &Progress {
+    leader
+        .server
+        .followers()
+        .iter()
+        .find(|follower| follower.id() == ServerId(2))
+        .expect("a follower")
+}
+
 /// After reelection, the leader must not conclude from the stale reply that the follower lost
 /// entries it acknowledged in this term, or that it acknowledged a later round.
 #[test]
@@ -42,25 +52,15 @@ fn reelected_leader_ignores_replies_to_its_earlier_term() {
         round: Round(1),
     };
     leader.receive(2, 2, accepted);
-    let acked = |host: &Host| {
-        let follower = host
-            .server
-            .followers()
-            .iter()
-            .find(|f| f.id() == ServerId(2));
-        let follower = follower.expect("a follower");
-        (
-            follower.mode(),
-            follower.match_index(),
-            follower.acked_round(),
-        )
-    };
-    let before = acked(&leader);
-    assert_eq!(before.1, Index(4));
+    let follower = follower_2(&leader);
+    assert_eq!(follower.match_index(), Index(4));
+    let acked_round = follower.acked_round();
+
     leader.receive(2, 2, reply_to_stale_request());
-    assert_eq!(acked(&leader).1, Index(4));
-    assert_ne!(acked(&leader).0, Mode::Regressed);
-    assert_eq!(acked(&leader).2, before.2);
+    let follower = follower_2(&leader);
+    assert_eq!(follower.match_index(), Index(4));
+    assert_ne!(follower.mode(), Mode::Regressed);
+    assert_eq!(follower.acked_round(), acked_round);
 }
 
 /// A follower restarts and issues a new read. The reply to a read from before the restart must not
@@ -75,14 +75,17 @@ fn read_index_reply_from_before_a_restart_is_ignored() {
         host.flush();
         (host, read)
     };
+
     let (_, before) = start_read(1);
     let (mut host, read) = start_read(2);
     let reply = |read| Body::ReadIndexReply {
         read,
         index: Some(Index(1)),
     };
+
     host.receive(1, 1, reply(before));
     assert_eq!(host.reads, []);
+
     host.receive(1, 1, reply(read));
     assert_eq!(host.reads, [(read, Ok(Index(1)))]);
 }

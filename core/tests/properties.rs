@@ -73,21 +73,22 @@ fn any_change() -> impl Strategy<Value = Change> {
 
 /// Generates valid settings with tiny limits.
 fn any_config() -> impl Strategy<Value = Config> {
-    let config = (vec(1..4_u32, 7), vec(0..6_u64, 4)).prop_map(|(positive, any)| Config {
-        max_entries_per_message: positive[0].into(),
-        max_messages_in_flight: positive[1],
-        max_bytes_in_flight: positive[2].into(),
-        max_uncommitted_entries: positive[3].into(),
-        max_log_entries: positive[4].into(),
-        snapshot_chunk_bytes: positive[5].into(),
-        max_snapshot_parts_in_flight: positive[6],
-        max_bytes_per_message: any[0],
-        max_uncommitted_bytes: any[1],
-        max_trailing_bytes: any[2],
-        trailing_entries: any[3],
-        ..Config::recommended(ServerId(1))
-    });
-    config.prop_filter("invalid", |config| config.check().is_ok())
+    (vec(1..4_u32, 7), vec(0..6_u64, 4))
+        .prop_map(|(positive, any)| Config {
+            max_entries_per_message: positive[0].into(),
+            max_messages_in_flight: positive[1],
+            max_bytes_in_flight: positive[2].into(),
+            max_uncommitted_entries: positive[3].into(),
+            max_log_entries: positive[4].into(),
+            snapshot_chunk_bytes: positive[5].into(),
+            max_snapshot_parts_in_flight: positive[6],
+            max_bytes_per_message: any[0],
+            max_uncommitted_bytes: any[1],
+            max_trailing_bytes: any[2],
+            trailing_entries: any[3],
+            ..Config::recommended(ServerId(1))
+        })
+        .prop_filter("invalid", |config| config.check().is_ok())
 }
 
 proptest! {
@@ -102,6 +103,7 @@ proptest! {
             config.max_bytes_per_message = 64 << 10;
             config.max_bytes_in_flight = 64 << 10;
         });
+
         let mut bytes = 0;
         for step in 1..80 {
             let leader = cluster.host(1);
@@ -140,6 +142,7 @@ proptest! {
                 5 => drop(host.report_write(0)),
                 _ => host.receive(1, term, chunk_of(&snapshot(1, index, 3), offset, 1)),
             }
+
             let restarted = Host::start(2, 3, host.disk.clone()).server;
             let resumed = restarted.incoming_snapshot().map(|(snapshot, _)| snapshot);
             for needed in resumed.into_iter().chain(restarted.snapshot()) {
@@ -156,6 +159,7 @@ proptest! {
                 let config = Config { id: ServerId(id), ..config.clone() };
                 cluster.host(id).server.set_config(config).unwrap();
             }
+
             for _ in 0..5 {
                 let leader = cluster.host(1);
                 if let Err(refusal) = leader.server.propose(leader.now, vec![0]) {
@@ -165,6 +169,7 @@ proptest! {
                 }
                 cluster.exchange_among(&[1, 2]);
             }
+
             compact(cluster.host(1), 5);
             for _ in 0..5 {
                 cluster.heartbeat_among(1, ALL);
@@ -181,6 +186,7 @@ proptest! {
             if change(&mut cluster, next.clone()).is_err() || !cluster.host(1).server.is_leader() {
                 continue;
             }
+
             let members = cluster.host(1).server.configuration().members().unwrap().clone();
             let voters = members.voters().iter().copied().map(Change::AddVoter);
             let learners = members.learners().iter().copied().map(Change::AddLearner);
@@ -197,6 +203,7 @@ fn replies_from_before_a_removal_are_ignored() {
     change(&mut cluster, Change::Remove(ServerId(3))).unwrap();
     *cluster.host(3) = Host::start(3, 3, saved(0, &[]));
     let old = cluster.delivered.clone();
+
     let leader = cluster.host(1);
     leader
         .server
@@ -205,6 +212,7 @@ fn replies_from_before_a_removal_are_ignored() {
     for reply in old.into_iter().filter(|message| message.from.0 == 3) {
         leader.receive(3, 1, reply.body);
     }
+
     cluster.heartbeat_among(1, ALL);
     assert_eq!(cluster.host(3).server.log().last(), at(1, 3));
 }
@@ -218,6 +226,7 @@ fn held_replies_never_silence_a_slow_follower() {
         for _ in 0..4200 {
             host.receive(1, 1, request.clone());
         }
+
         host.now = Time(1_000_000);
         host.receive(1, 1, append(at(1, 1), &[1], 0));
         assert_eq!(host.take_sent(), [(1, 1, accepted(0))]);
@@ -231,12 +240,14 @@ fn held_replies_never_silence_a_slow_follower() {
 fn lowered_read_timeout_applies_to_every_read() {
     let mut host = Host::leader(3, 1, &[]);
     let earlier = host.server.read(host.now, ReadKind::Index).unwrap();
+
     let config = Config {
         read_timeout_us: 100,
         ..Config::new(ServerId(1))
     };
     host.server.set_config(config).unwrap();
     let later = host.server.read(host.now, ReadKind::Index).unwrap();
+
     host.time_out();
     assert_eq!(host.now, Time(100));
     assert_eq!(

@@ -14,11 +14,13 @@ fn transfer_target_is_set_only_during_a_transfer() {
     let mut leader = Host::leader(3, 2, &[1]);
     leader.flush();
     assert_eq!(leader.server.transfer_target(), None);
+
     let now = leader.now;
     let mut transfer = |id| leader.server.transfer_leadership(now, ServerId(id));
     assert_eq!(transfer(9), Err(TransferRefusal::CannotLead));
     assert_eq!(transfer(2), Ok(()));
     assert_eq!(leader.server.transfer_target(), Some(ServerId(2)));
+
     let longest = Config::new(ServerId(1)).election_timeout_max_us;
     while leader.now < now.after_us(longest) {
         leader.time_out();
@@ -33,6 +35,7 @@ fn the_deadline_includes_a_transfer_that_ends_between_heartbeats() {
     let start = leader.now.after_us(1);
     let result = leader.server.transfer_leadership(start, ServerId(2));
     result.expect("a transfer");
+
     while leader.server.transfer_target().is_some() {
         leader.time_out();
     }
@@ -64,6 +67,7 @@ fn a_log_is_empty_until_it_has_an_entry() {
     let empty = Host::start(1, 3, saved(0, &[]));
     assert!(empty.server.log().is_empty());
     assert_eq!(empty.server.log().len(), 0);
+
     let one = Host::start(1, 3, saved(1, &[1]));
     assert!(!one.server.log().is_empty());
     assert_eq!(one.server.log().len(), 1);
@@ -74,6 +78,7 @@ fn compacted_log_keeps_the_term_of_its_base() {
     let mut leader = Host::leader(1, 2, &[1, 1]);
     leader.flush();
     leader.server.snapshot_taken(Index(2), 5).expect("applied");
+
     let log = leader.server.log();
     assert_eq!(log.base(), at(1, 2));
     assert!(log.contains(at(1, 2)));
@@ -99,6 +104,7 @@ fn quorum_index_is_correct_for_large_configurations() {
     let reached = |id: ServerId| Index([4, 9, 2, 7, 7, 1, 8, 3, 7, 5, 6][id.0 as usize - 1]);
     let mut sorted: Vec<Index> = ids.iter().map(|&id| reached(id)).collect();
     sorted.sort_unstable();
+
     for commit in 6..=11 {
         let quorums = Quorums {
             election: 6,
@@ -123,13 +129,15 @@ fn apply_up_to_limits_applied_entries_and_delays_reads() {
     let mut leader = host.elected();
     assert_eq!(leader.server.commit_index(), Index(3));
     assert_eq!(leader.server.last_applied(), Index(1));
-    let (first, last) = (Index(2), Index(3));
+    let first = Index(2);
+    let last = Index(3);
     let next = leader.server.next_to_apply();
     assert_eq!(next, Some(Output::Apply { first, last }));
 
     let read = leader.server.read(leader.now, ReadKind::Index);
     leader.poll();
     assert_eq!(leader.reads, []);
+
     leader.server.apply_up_to(Index(9));
     leader.poll();
     assert_eq!(leader.applied.len(), 3);

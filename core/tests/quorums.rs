@@ -4,7 +4,7 @@
 //! voters on each side. They also show that concurrent single-server changes can produce disjoint
 //! quorums.
 
-use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
+use raftworks_core::{Configuration, DisjointQuorums, Index, Leave, Members, Quorums, ServerId};
 
 /// A set of servers as a bit mask. Bit 0 is server 1.
 type ServerMask = u32;
@@ -40,15 +40,17 @@ fn configurations(max_voters: u32) -> Vec<(Configuration, ServerMask)> {
     for now in 1..=max_voters {
         for before in 0..=max_voters {
             for shared in 0..=now.min(before) {
-                let here = consecutive(0, now);
-                let there = consecutive(now - shared, before);
-                let here = members(here, None).expect("members");
+                let incoming = consecutive(0, now);
+                let outgoing = consecutive(now - shared, before);
+                let new = members(incoming, None).expect("members");
                 all.push(if before == 0 {
-                    (Configuration::from(here), consecutive(0, now))
+                    (Configuration::from(new), incoming)
                 } else {
-                    let there = members(there, None).expect("members");
-                    let both = consecutive(0, now) | consecutive(now - shared, before);
-                    (Configuration::joint(there, here, Leave::Automatic), both)
+                    let old = members(outgoing, None).expect("members");
+                    (
+                        Configuration::joint(old, new, Leave::Automatic),
+                        incoming | outgoing,
+                    )
                 });
             }
         }
@@ -56,19 +58,22 @@ fn configurations(max_voters: u32) -> Vec<(Configuration, ServerMask)> {
     all
 }
 
-/// Returns whether `set` is a commit quorum (if `commit`) or an election quorum, by counting its
-/// voters on each side of the configuration.
-fn is_quorum_by_counting(configuration: &Configuration, set: ServerMask, commit: bool) -> bool {
+#[derive(Clone, Copy)]
+enum QuorumKind {
+    Election,
+    Commit,
+}
+
+/// Returns whether `set` is a quorum, by counting its voters on each side of the configuration.
+fn is_quorum_by_counting(configuration: &Configuration, set: ServerMask, kind: QuorumKind) -> bool {
     let groups = [configuration.members(), configuration.outgoing()];
     groups.into_iter().flatten().all(|members| {
         let votes = members.voters().iter().filter(|&&id| has(set)(id)).count();
-        let quorums = members.quorums();
-        votes
-            >= if commit {
-                quorums.commit
-            } else {
-                quorums.election
-            }
+        let needed = match kind {
+            QuorumKind::Election => members.quorums().election,
+            QuorumKind::Commit => members.quorums().commit,
+        };
+        votes >= needed
     })
 }
 
@@ -83,14 +88,16 @@ fn is_quorum_and_votes_needed_match_brute_force() {
             .rev()
             .filter(|set| set & !all_voters == 0)
         {
-            let quorum = is_quorum_by_counting(&configuration, set, false);
+            let quorum = is_quorum_by_counting(&configuration, set, QuorumKind::Election);
             assert_eq!(configuration.is_quorum(has(set)), quorum, "{set:b}");
-            let more = (0..32).map(|bit| set | 1 << bit);
-            let more = more.filter(|&more| more != set && more & !all_voters == 0);
+
             smallest[set as usize] = if quorum {
                 set.count_ones()
             } else {
-                more.map(|more| smallest[more as usize])
+                (0..32)
+                    .map(|bit| set | 1 << bit)
+                    .filter(|&larger| larger != set && larger & !all_voters == 0)
+                    .map(|larger| smallest[larger as usize])
                     .min()
                     .unwrap_or(u32::MAX)
             };
@@ -115,18 +122,26 @@ fn quorum_index_and_missing_voters_match_brute_force() {
                 let slot = voters.iter().position(|&voter| voter == id);
                 slot.map_or(0, |slot| combination >> (2 * slot) & 3)
             };
-            let by = |index: u32| {
-                let them = voters.iter().filter(|&&id| reached(id) >= index);
-                them.map(|id| 1 << (id.0 - 1)).sum::<ServerMask>()
+            let voters_at = |index: u32| {
+                voters
+                    .iter()
+                    .filter(|&&id| reached(id) >= index)
+                    .map(|id| 1 << (id.0 - 1))
+                    .sum::<ServerMask>()
             };
+
             let best = (0..=3)
-                .filter(|&i| is_quorum_by_counting(&configuration, by(i), true))
+                .filter(|&index| {
+                    is_quorum_by_counting(&configuration, voters_at(index), QuorumKind::Commit)
+                })
                 .max();
             let found = configuration.quorum_index(|id| Index(reached(id).into()));
             assert_eq!(Some(found.0 as u32), best, "{configuration:?}");
+
             for index in 0..=3 {
                 let missing = configuration.missing(|id| reached(id) >= index);
-                let quorum = is_quorum_by_counting(&configuration, by(index), true);
+                let quorum =
+                    is_quorum_by_counting(&configuration, voters_at(index), QuorumKind::Commit);
                 assert_eq!(missing.is_empty(), quorum);
                 assert!(missing.iter().all(|&id| reached(id) < index));
             }
@@ -154,6 +169,7 @@ fn flexible_quorums_are_accepted_only_if_they_intersect() {
                 let intersect = sizes
                     && !disjoint(all, election, all, election)
                     && !disjoint(all, election, all, commit);
+
                 let quorums = Some((election as usize, commit as usize));
                 let found = members(all, quorums).is_some();
                 assert_eq!(
@@ -169,24 +185,28 @@ fn flexible_quorums_are_accepted_only_if_they_intersect() {
 fn disjoint_from_matches_brute_force() {
     for (now, before) in (1..=5).flat_map(|now| (1..=5).map(move |before| (now, before))) {
         for shared in 0..=now.min(before) {
-            let (here, there) = (consecutive(0, now), consecutive(now - shared, before));
+            let here = consecutive(0, now);
+            let there = consecutive(now - shared, before);
             let old = members(here, None).expect("members");
             let new = members(there, None).expect("members");
+
             let are_disjoint = disjoint(here, now / 2 + 1, there, before / 2 + 1);
             let found = old.disjoint_from(&new);
             assert_eq!(found.is_some(), are_disjoint, "{old:?} {new:?}");
-            if let Some(pair) = found {
-                assert!(pair.0.iter().all(|id| old.voters().contains(id)));
-                assert!(pair.1.iter().all(|id| new.voters().contains(id)));
-                assert!(pair.0.iter().all(|id| !pair.1.contains(id)));
+            if let Some(DisjointQuorums(of_old, of_new)) = found {
+                assert!(of_old.iter().all(|id| old.voters().contains(id)));
+                assert!(of_new.iter().all(|id| new.voters().contains(id)));
+                assert!(of_old.iter().all(|id| !of_new.contains(id)));
             }
         }
     }
+
     // Dissertation §4.1: adding or removing one server is always safe.
     for size in 1..=7 {
         let of = |count| members(consecutive(0, count), None).expect("members");
         assert_eq!(of(size).disjoint_from(&of(size + 1)), None);
     }
+
     // Figure 4.2: going directly from three servers to five is unsafe.
     let three = members(consecutive(0, 3), None).expect("members");
     let five = members(consecutive(0, 5), None).expect("members");
@@ -210,6 +230,7 @@ fn concurrent_changes_to_an_even_sized_cluster_can_have_disjoint_quorums() {
             (added, also_added),
             (removed, also_removed),
         ];
+
         for (one, other) in pairs {
             let of = |set| members(set, None).expect("members");
             assert_eq!(of(parent).disjoint_from(&of(one)), None);

@@ -9,7 +9,9 @@ mod logs;
 mod one_server;
 mod world;
 
+use proptest::prelude::{Strategy, any};
 use proptest::test_runner::Config;
+use raftworks_core::ReadKind;
 
 /// Returns a proptest configuration that runs `count` cases, unless `PROPTEST_CASES` overrides it.
 fn cases(count: u32) -> Config {
@@ -21,4 +23,14 @@ fn cases(count: u32) -> Config {
         failure_persistence: None,
         ..default
     }
+}
+
+fn read_kind() -> impl Strategy<Value = ReadKind> {
+    any::<bool>().prop_map(|is_lease| {
+        if is_lease {
+            ReadKind::Lease
+        } else {
+            ReadKind::Index
+        }
+    })
 }

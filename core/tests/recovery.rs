@@ -75,6 +75,7 @@ fn torn_writes(write: &DiskWrite) -> Vec<DiskWrite> {
         log: None,
     };
     parts.push(part.clone());
+
     // Installing the snapshot and discarding the log are separate steps.
     part.snapshot = match write.snapshot.as_deref() {
         Some(SnapshotWrite::Part {
@@ -85,10 +86,13 @@ fn torn_writes(write: &DiskWrite) -> Vec<DiskWrite> {
         _ => write.snapshot.clone(),
     };
     parts.push(part.clone());
+
     part.snapshot.clone_from(&write.snapshot);
     parts.push(part.clone());
+
     part.compact = write.compact;
     parts.push(part.clone());
+
     if let Some((first, entries)) = &write.log {
         for count in 0..=entries.len() {
             part.log = Some((*first, entries[..count].to_vec()));
@@ -117,7 +121,10 @@ fn honors(server: &crate::common::TestServer, message: &TestMessage) -> bool {
     if server.term() != message.term {
         return server.term() > message.term;
     }
-    let snapshot = server.snapshot().map_or(Index(0), |s| s.last.index);
+
+    let snapshot = server
+        .snapshot()
+        .map_or(Index(0), |snapshot| snapshot.last.index);
     match &message.body {
         Body::AppendEntriesAccepted { match_index, .. } => {
             server.log().last().index >= *match_index
@@ -152,6 +159,7 @@ fn exchange(one: &mut Host, other: &mut Host) {
         if messages.is_empty() {
             return;
         }
+
         for message in messages {
             let to = message.to;
             for host in [&mut *one, &mut *other] {
@@ -169,12 +177,14 @@ fn exchange(one: &mut Host, other: &mut Host) {
 fn assert_catches_up(disk: &Saved<Bytes>) {
     let mut server = Host::start(2, 3, disk.clone());
     let mut leader = Host::start(3, 3, saved(9, &HISTORY));
+
     leader.server.campaign(leader.now);
     exchange(&mut leader, &mut server);
     for _ in 0..2 {
         leader.time_out();
         exchange(&mut leader, &mut server);
     }
+
     assert_eq!(leader.server.role(), Role::Leader, "{disk:?}");
     let (theirs, ours) = (leader.server.log(), server.server.log());
     assert_eq!(ours.last(), theirs.last(), "{disk:?}");
@@ -183,18 +193,38 @@ fn assert_catches_up(disk: &Saved<Bytes>) {
         theirs.last().index,
         "{disk:?}"
     );
+
     // The writes since the restart, on top of the torn state, must survive a second restart.
     let again = Host::start(2, 3, server.disk.clone()).server;
     assert_eq!(again.log().last(), theirs.last(), "{disk:?}");
 }
 
+/// Asserts that a server restarted from `disk` has a snapshot that fits its log and the committed
+/// history, and honors the messages that it `sent`.
+fn assert_restarts_soundly(disk: &Saved<Bytes>, sent: &[TestMessage]) {
+    let server = Host::start(2, 3, disk.clone()).server;
+    if let Some(covered) = server.snapshot().map(|snapshot| snapshot.last) {
+        let log = server.log();
+        let fits = log.base().index <= covered.index && log.last() >= covered;
+        assert!(fits, "{disk:?}");
+        assert_eq!(covered.term, term_at(covered.index), "{disk:?}");
+        assert!(server.commit_index() >= covered.index);
+    }
+
+    for message in sent {
+        assert!(honors(&server, message), "{message:?} and {disk:?}");
+    }
+}
+
 #[test]
 fn server_recovers_from_any_crash_during_a_snapshot() {
-    let (mut promises, mut disks) = (0, 0);
+    let mut promises = 0;
+    let mut disks = 0;
     for disk_lag in 0..6 {
         let mut config = Config::new(ServerId(2));
         config.trailing_entries = disk_lag as u64 % 2;
         let mut host = Host::new(config, 3, Saved::default(), 2);
+
         for step in inputs() {
             match step {
                 Input::Receive(from, term, body) => host.receive(from, term, body),
@@ -208,23 +238,14 @@ fn server_recovers_from_any_crash_during_a_snapshot() {
             while host.pending_writes.len() > disk_lag {
                 host.complete_write();
             }
+
             for disk in crash_states(&host) {
-                let start = Host::start(2, 3, disk.clone()).server;
-                let snapshot = start.snapshot().map(|snapshot| snapshot.last);
-                if let Some(covered) = snapshot {
-                    let log = start.log();
-                    let fits = log.base().index <= covered.index && log.last() >= covered;
-                    assert!(fits, "{disk:?}");
-                    assert_eq!(covered.term, term_at(covered.index), "{disk:?}");
-                    assert!(start.commit_index() >= covered.index);
-                }
-                for message in &host.sent {
-                    assert!(honors(&start, message), "{message:?} and {disk:?}");
-                }
+                assert_restarts_soundly(&disk, &host.sent);
                 assert_catches_up(&disk);
                 disks += 1;
             }
         }
+
         promises += host.sent.len();
     }
     assert!(promises > 40 && disks > 150, "{promises} and {disks}");
@@ -238,6 +259,7 @@ fn server_without_a_configuration_refuses_to_snapshot() {
     let mut host = Host::with_configuration(Config::new(ServerId(2)), joining, Saved::default(), 5);
     host.receive(1, 1, append(at(0, 0), &[1, 1], 2));
     host.flush();
+
     let refused = host.server.snapshot_taken(Index(2), 4);
     assert_eq!(refused.err(), Some(SnapshotError::NoConfiguration));
 }

@@ -32,15 +32,14 @@ fn leader(voters: u64, learners: &[u64]) -> Host {
 
 /// Returns the round of the latest AppendEntries request.
 fn round(host: &Host) -> Round {
-    let mut rounds = host
-        .sent
+    host.sent
         .iter()
         .rev()
-        .filter_map(|message| match message.body {
+        .find_map(|message| match message.body {
             Body::AppendEntries { round, .. } => Some(round),
             _ => None,
-        });
-    rounds.next().expect("a question")
+        })
+        .expect("a question")
 }
 
 fn ack_of(round: Round) -> Body<Bytes> {
@@ -65,6 +64,7 @@ fn lease_starts_when_the_acknowledged_round_was_sent() {
     let second = heartbeat(&mut host);
     let third = heartbeat(&mut host);
     assert_eq!(host.server.lease_until(), None);
+
     for (round, began) in [(first, 1), (third, 3), (second, 3)] {
         host.receive(2, 1, ack_of(round));
         let until = began * HEARTBEAT_US + TIMEOUT_US;
@@ -77,8 +77,10 @@ fn lease_starts_when_the_acknowledged_round_was_sent() {
 fn only_recent_unacknowledged_rounds_can_start_a_lease() {
     let mut host = leader(3, &[]);
     let rounds: Vec<Round> = (0..200).map(|_| heartbeat(&mut host)).collect();
+
     host.receive(2, 1, ack_of(rounds[0]));
     assert_eq!(host.server.lease_until(), None);
+
     for index in [150, 199] {
         host.receive(2, 1, ack_of(rounds[index]));
         let until = (index as u64 + 1) * HEARTBEAT_US + TIMEOUT_US;
@@ -94,6 +96,7 @@ fn learner_replies_neither_confirm_nor_delay_reads() {
     let read = host.server.read(host.now, ReadKind::Index).expect("a read");
     host.flush();
     let sent_round = round(&host);
+
     for learner in [4, 5] {
         host.receive(learner, 1, ack_of(sent_round));
     }
@@ -103,6 +106,7 @@ fn learner_replies_neither_confirm_nor_delay_reads() {
         missing,
     };
     assert_eq!(host.server.read_status(read), waits);
+
     host.receive(3, 1, ack_of(sent_round));
     assert_eq!(host.reads, [(read, Ok(Index(1)))]);
 }
@@ -115,6 +119,7 @@ fn read_needs_distinct_acks_of_its_own_round() {
     let read = host.server.read(host.now, ReadKind::Index).expect("a read");
     host.flush();
     let sent_round = round(&host);
+
     for (follower, round) in [
         (3, early),
         (4, early),
@@ -125,6 +130,7 @@ fn read_needs_distinct_acks_of_its_own_round() {
         host.receive(follower, 1, ack_of(round));
     }
     assert_eq!(host.reads, []);
+
     host.receive(5, 1, ack_of(sent_round));
     assert_eq!(host.reads, [(read, Ok(Index(1)))]);
 }
@@ -134,10 +140,12 @@ fn read_needs_distinct_acks_of_its_own_round() {
 fn concurrent_reads_share_a_round() {
     let mut host = leader(3, &[]);
     let before = heartbeat(&mut host);
+
     let read = |host: &mut Host| host.server.read(host.now, ReadKind::Index).expect("a read");
     let together = [read(&mut host), read(&mut host)];
     host.flush();
     let later = read(&mut host);
+
     let waits = |host: &Host, read| match host.server.read_status(read) {
         ReadStatus::NeedsQuorum { round, .. } => round,
         other => panic!("{other:?}"),
@@ -171,6 +179,7 @@ fn lease_is_dropped_on_transfer_or_when_disabled() {
     config.lease_reads = false;
     host.server.set_config(config).expect("settings");
     assert_eq!(host.server.lease_until(), None);
+
     let (mut host, _) = lease();
     // Server 3 has not acknowledged anything, so it is not sent TimeoutNow yet.
     let result = host.server.transfer_leadership(host.now, ServerId(3));

@@ -14,16 +14,16 @@ use crate::common::{Bytes, at, saved, voters};
 /// Returns members that use every feature: learners, flexible quorums and an address.
 fn members() -> Members {
     let ids = |range: std::ops::RangeInclusive<u64>| range.map(ServerId).collect();
-    let members = Members::new(ids(1..=5))
+    Members::new(ids(1..=5))
         .and_then(|members| members.with_learners(ids(6..=7)))
         .and_then(|members| {
             members.with_quorums(Quorums {
                 election: 4,
                 commit: 2,
             })
-        });
-    let members = members.expect("they can decide");
-    members.with_address(ServerId(7), "10.0.0.7:4000".into())
+        })
+        .expect("they can decide")
+        .with_address(ServerId(7), "10.0.0.7:4000".into())
 }
 
 fn snapshot() -> Arc<Snapshot> {
@@ -64,6 +64,7 @@ fn messages_round_trip() {
         },
         Body::TimeoutNow,
     ];
+
     for body in bodies {
         let message = Message {
             from: ServerId(1),
@@ -92,6 +93,7 @@ fn writes_and_saved_state_round_trip() {
     };
     let text = to_string(&write).expect("JSON");
     assert_eq!(from_str::<Write>(&text).expect(&text), write);
+
     let mut disk = saved(3, &[1, 2, 3]);
     disk.partial = Some((snapshot(), 2));
     let text = to_string(&disk).expect("JSON");
@@ -102,6 +104,7 @@ fn writes_and_saved_state_round_trip() {
 fn deserialization_rejects_invalid_members() {
     let good = to_string(&Configuration::from(members())).expect("JSON");
     assert!(from_str::<Configuration>(&good).is_ok());
+
     let table = [
         (
             r#""voters":[1,2,3,4,5]"#,
@@ -129,6 +132,7 @@ fn deserialization_rejects_invalid_members() {
         let error = refused.expect_err(replacement).to_string();
         assert!(error.contains(expected_error), "{replacement}: {error}");
     }
+
     // A joint configuration with no incoming members is invalid.
     let joint = to_string(&snapshot().configuration).expect("JSON");
     let start = joint.find(r#""outgoing""#).expect("it is joint");
@@ -137,5 +141,6 @@ fn deserialization_rejects_invalid_members() {
         from_str::<Configuration>(&no_members).is_err(),
         "{no_members}"
     );
+
     assert!(from_str::<Configuration>(&to_string(&voters(3)).expect("JSON")).is_ok());
 }

@@ -17,9 +17,11 @@ fn candidate_gets_a_full_timeout_after_a_slow_vote() {
         host.time_out();
     }
     assert_eq!(host.server.term(), Term(1));
+
     host.now = raftworks_core::Time(host.server.timer().expect("a timer").0 - 1);
     host.flush();
     assert!(host.server.timer() >= Some(host.now.after_us(TIMEOUT_US / 2)));
+
     host.receive(2, 1, vote(true));
     assert!(host.server.is_leader());
 }
@@ -30,6 +32,7 @@ fn voter_does_not_campaign_while_its_vote_is_being_written() {
     host.receive(2, 1, request_vote(at(0, 0)));
     host.time_out();
     assert_eq!(host.flush_and_take_sent(), [(2, 1, vote(true))]);
+
     host.time_out();
     assert_eq!(host.server.role(), Role::Candidate);
 }

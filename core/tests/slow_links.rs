@@ -150,7 +150,11 @@ impl Case {
             if leader.server.followers()[1].match_index() == last {
                 return (now, requests.data_bytes_sent);
             }
-            for message in leader.sent.drain(..).filter(|m| m.to == ServerId(3)) {
+            for message in leader
+                .sent
+                .drain(..)
+                .filter(|message| message.to == ServerId(3))
+            {
                 requests.send(now, message);
             }
 
@@ -163,7 +167,7 @@ impl Case {
 
             let is_halfway = requests.data_bytes_sent > self.backlog.bytes() / 2;
             let is_due = |fault: &mut Fault| match fault {
-                Fault::LostLastReply => follower.sent.iter().any(|m| acknowledges(m, last)),
+                Fault::LostLastReply => follower.sent.iter().any(|reply| acknowledges(reply, last)),
                 _ => is_halfway,
             };
             match pending_fault.take_if(is_due) {
@@ -175,7 +179,11 @@ impl Case {
                 }
                 Some(Fault::SteadyLoss) | None => {}
             }
-            for message in follower.sent.drain(..).filter(|m| m.to == ServerId(1)) {
+            for message in follower
+                .sent
+                .drain(..)
+                .filter(|message| message.to == ServerId(1))
+            {
                 replies.send(now, message);
             }
 

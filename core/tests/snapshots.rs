@@ -84,12 +84,14 @@ fn invalid_snapshots_are_refused() {
         (snapshot(3, 4, SIZE), bad),
         (snapshot(2, u64::MAX, SIZE), bad),
     ];
+
     for (snapshot, expected) in table {
         let mut host = follower();
         let refused = host.try_receive(1, 2, single_chunk(&snapshot));
         assert_eq!(refused, Err(expected), "{snapshot:?}");
         assert_eq!(host.server.incoming_snapshot(), None);
     }
+
     // The second-highest index is valid, because the log can still continue after it.
     let mut host = follower();
     host.receive(1, 2, single_chunk(&snapshot(2, u64::MAX - 1, SIZE)));
@@ -120,6 +122,7 @@ fn zero_byte_snapshot_is_sent_and_restored() {
     let mut host = leader(voters(3));
     host.server.snapshot_taken(Index(3), 0).expect("applied");
     assert_eq!(snapshots_sent(&mut host), [(Index(3), 0)]);
+
     let mut restarted = Host::start(1, 3, host.disk.clone());
     assert!(restarted.server.may_campaign());
     restarted.poll();
@@ -141,6 +144,7 @@ fn snapshot_must_be_newer_than_the_previous_one() {
     host.flush();
     host.receive(2, 1, accepted(4));
     host.flush();
+
     for (index, refused) in [(3, false), (3, true), (2, true), (4, false)] {
         let taken = host.server.snapshot_taken(Index(index), SIZE);
         let expected = if refused {
@@ -166,6 +170,7 @@ fn leader(configuration: Configuration) -> Host {
     };
     let disk = saved(0, &[]);
     let mut host = Host::with_configuration(config, configuration, disk, 1).elected();
+
     for value in [b"a", b"b"] {
         host.propose(value);
     }
@@ -203,13 +208,17 @@ fn outgoing_snapshot_stays_in_use_until_installed() {
     let mut host = leader(voters(3));
     host.server.snapshot_taken(Index(2), SIZE).expect("applied");
     assert_eq!(snapshots_sent(&mut host), [(Index(2), SIZE)]);
+
     host.server.snapshot_taken(Index(3), SIZE).expect("applied");
     host.flush();
     let used = |host: &Host| -> Vec<Index> {
-        let used = host.server.snapshots_in_use();
-        used.map(|snapshot| snapshot.last.index).collect()
+        host.server
+            .snapshots_in_use()
+            .map(|snapshot| snapshot.last.index)
+            .collect()
     };
     assert_eq!(used(&host), [Index(3), Index(2)]);
+
     let done = Body::InstallSnapshotReply {
         last: at(1, 2),
         received: SIZE,
@@ -223,16 +232,21 @@ fn outgoing_snapshot_stays_in_use_until_installed() {
 #[test]
 fn snapshot_on_the_disk_stays_in_use_until_its_successor_is_durable() {
     let used = |host: &Host| -> Vec<u64> {
-        let used = host.server.snapshots_in_use();
-        used.map(|snapshot| snapshot.last.index.0).collect()
+        host.server
+            .snapshots_in_use()
+            .map(|snapshot| snapshot.last.index.0)
+            .collect()
     };
+
     let mut host = follower();
     host.server.snapshot_taken(Index(1), SIZE).expect("applied");
     host.poll();
+
     host.receive(1, 2, single_chunk(&snapshot(2, 4, SIZE)));
     host.complete_write();
     assert_eq!(host.disk.snapshot.as_ref().unwrap().last.index, Index(1));
     assert_eq!(used(&host), [4, 1]);
+
     host.flush();
     assert_eq!(used(&host), [4]);
 }
@@ -254,6 +268,7 @@ fn only_a_new_leader_replaces_a_transfer_with_an_older_snapshot() {
         host.receive(1, 2, chunk_of(snapshot, 0, 1));
         assert_eq!(host.server.incoming_snapshot(), Some((&newer, 1)));
     }
+
     host.receive(3, 3, chunk_of(&older, 0, 1));
     assert_eq!(host.server.incoming_snapshot(), Some((&older, 1)));
 }
@@ -278,16 +293,19 @@ fn trailing_entries_are_limited_in_bytes() {
 #[test]
 fn snapshot_of_unwritten_entries_leaves_no_gap_on_disk() {
     let mut host = follower();
+
     // Deliver both messages before polling.
     host.try_receive(1, 2, append(at(1, 1), &[2, 2, 2], 1))
         .expect("entries");
     host.try_receive(1, 2, single_chunk(&snapshot(2, 3, SIZE)))
         .expect("a snapshot");
     host.poll();
+
     for write in &mut host.pending_writes {
         write.compact = None;
     }
     host.flush();
+
     let again = Host::start(2, 3, host.disk);
     assert_eq!(again.server.log().last(), at(2, 4));
 }
@@ -302,6 +320,7 @@ fn acknowledgment_waits_for_entries_that_are_batched_with_chunks() {
         host.try_receive(1, 2, body).expect("a valid message");
     }
     host.poll();
+
     let mut is_acknowledged = false;
     while !host.pending_writes.is_empty() {
         host.complete_write();
@@ -317,6 +336,7 @@ fn acknowledgment_waits_for_entries_that_are_batched_with_chunks() {
 fn snapshot_is_not_sent_until_it_is_recorded_on_disk() {
     let mut host = leader(voters(3));
     host.take_sent();
+
     host.server.snapshot_taken(Index(3), SIZE).expect("applied");
     host.time_out();
     let is_chunk = |(_, _, body): &(_, _, _)| matches!(body, Body::InstallSnapshot { .. });
@@ -344,6 +364,7 @@ fn forced_reconfiguration_ignores_a_log_that_the_snapshot_supersedes() {
     let mut disk = saved(2, &[1, 1, 1, 1]);
     disk.snapshot = Some(snapshot(2, 2, SIZE));
     assert_eq!(disk.last(), at(2, 2));
+
     let alone = Members::new(vec![ServerId(2)]).expect("a voter");
     let (write, entry) = disk.force_members(&voters(3), alone).expect("a full log");
     disk.apply(&write, [entry.clone()]);

@@ -12,20 +12,24 @@ use raftworks_core::{
 use crate::common::Bytes;
 
 /// An in-memory storage that passes each write through a corrupting function.
-struct FaultyStorage(Saved<Bytes>, fn(&mut Write, &mut Vec<Entry<Bytes>>));
+struct FaultyStorage {
+    saved: Saved<Bytes>,
+    corrupt: fn(&mut Write, &mut Vec<Entry<Bytes>>),
+}
 
 impl Storage<Bytes> for FaultyStorage {
     type Error = &'static str;
 
     fn write(&mut self, write: &Write, entries: &[Entry<Bytes>]) -> Result<(), &'static str> {
-        let (mut write, mut entries) = (write.clone(), entries.to_vec());
-        self.1(&mut write, &mut entries);
-        self.0.apply(&write, entries);
+        let mut write = write.clone();
+        let mut entries = entries.to_vec();
+        (self.corrupt)(&mut write, &mut entries);
+        self.saved.apply(&write, entries);
         Ok(())
     }
 
     fn load(&mut self) -> Result<Saved<Bytes>, &'static str> {
-        Ok(self.0.clone())
+        Ok(self.saved.clone())
     }
 }
 
@@ -34,7 +38,10 @@ impl Storage<Bytes> for FaultyStorage {
 fn first_mismatch(
     corrupt: fn(&mut Write, &mut Vec<Entry<Bytes>>),
 ) -> Option<(WriteId, &'static str)> {
-    let mut storage = FaultyStorage(Saved::default(), corrupt);
+    let mut storage = FaultyStorage {
+        saved: Saved::default(),
+        corrupt,
+    };
     match storage::check(&mut storage, |number| vec![number as u8]) {
         Ok(()) => None,
         Err(CheckError::Differs { after, what, .. }) => Some((after, what)),
@@ -59,16 +66,20 @@ fn lost_state_is_detected() {
         write.hard_state = write.hard_state.map(forget);
     });
     assert_eq!(vote, Some((WriteId(1), "hard state")));
+
     let entry = first_mismatch(|_, entries| drop(entries.pop()));
     assert_eq!(entry, Some((WriteId(2), "log")));
+
     let removal = first_mismatch(|write, entries| {
         if entries.is_empty() {
             write.log = None;
         }
     });
     assert_eq!(removal, Some((WriteId(4), "log")));
+
     let snapshot = first_mismatch(|write, _| write.snapshot = None);
     assert_eq!(snapshot, Some((WriteId(5), "snapshot")));
+
     let too_much = first_mismatch(|write, _| write.compact = write.compact.map(Index::next));
     assert_eq!(too_much, Some((WriteId(5), "log")));
 }
@@ -87,6 +98,7 @@ fn log_kept_after_snapshot_installation_is_detected() {
 fn lost_configurations_are_detected() {
     let lost = first_mismatch(|_, entries| entries.retain(|entry| entry.command().is_some()));
     assert_eq!(lost, Some((WriteId(2), "log")));
+
     let only_voters = first_mismatch(|write, _| {
         let changes = write.snapshot.as_deref_mut();
         let Some(SnapshotWrite::Taken(of) | SnapshotWrite::Part { snapshot: of, .. }) = changes
@@ -118,6 +130,7 @@ fn lost_parts_of_combined_writes_are_detected() {
         }
     });
     assert!(matches!(entries, Some((_, "log"))));
+
     let term = first_mismatch(|write, _| {
         if write.snapshot.is_some() {
             write.hard_state = None;
@@ -138,31 +151,38 @@ fn storage_errors_are_propagated() {
             Ok(Saved::default())
         }
     }
+
     let failed = storage::check(&mut Full, |_| Vec::new());
     assert_eq!(failed, Err(CheckError::Failed("no room")));
 }
 
 /// An in-memory storage whose corrupting function also has access to the stored state.
-struct StatefulStorage<F>(Saved<Bytes>, F);
+struct StatefulStorage<F> {
+    saved: Saved<Bytes>,
+    corrupt: F,
+}
 
 impl<F: Fn(&mut Saved<Bytes>, &mut Write)> Storage<Bytes> for StatefulStorage<F> {
     type Error = &'static str;
 
     fn write(&mut self, write: &Write, entries: &[Entry<Bytes>]) -> Result<(), &'static str> {
         let mut write = write.clone();
-        self.1(&mut self.0, &mut write);
-        self.0.apply(&write, entries.iter().cloned());
+        (self.corrupt)(&mut self.saved, &mut write);
+        self.saved.apply(&write, entries.iter().cloned());
         Ok(())
     }
 
     fn load(&mut self) -> Result<Saved<Bytes>, &'static str> {
-        Ok(self.0.clone())
+        Ok(self.saved.clone())
     }
 }
 
 /// Returns the part of the state that differs if `corrupt` runs before each write.
 fn differing_part(corrupt: impl Fn(&mut Saved<Bytes>, &mut Write)) -> Option<&'static str> {
-    let mut storage = StatefulStorage(Saved::default(), corrupt);
+    let mut storage = StatefulStorage {
+        saved: Saved::default(),
+        corrupt,
+    };
     match storage::check(&mut storage, |number| vec![number as u8]).err()? {
         CheckError::Differs { what, .. } => Some(what),
         other => panic!("no such fault: {other:?}"),

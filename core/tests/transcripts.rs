@@ -28,6 +28,7 @@ fn transcripts_match_their_golden_files() {
         .collect();
     files.sort();
     let count = files.len();
+
     for path in files {
         let golden = std::fs::read_to_string(&path).expect("a text");
         let name = path.file_name().unwrap_or_default().to_string_lossy();
@@ -49,6 +50,7 @@ fn known_bug_table_is_complete_and_matches_the_transcripts() {
         ('M', 11),
         ('Q', 5),
     ];
+
     for (letter, count) in letters {
         for number in 1..=count {
             let row = format!("| {letter}{number} |");
@@ -64,6 +66,7 @@ fn known_bug_table_is_complete_and_matches_the_transcripts() {
             }
         }
     }
+
     for entry in std::fs::read_dir(transcript_dir()).expect("the folder") {
         let name = entry.expect("a file").file_name();
         let name = name.to_string_lossy();

@@ -60,9 +60,11 @@ impl Cluster {
             if messages.is_empty() {
                 return;
             }
+
             for message in messages.into_iter().filter(|message| allow(message)) {
                 self.delivered.push(message.clone());
-                let (from, term) = (message.from.0, message.term.0);
+                let from = message.from.0;
+                let term = message.term.0;
                 self.host(message.to.0).receive(from, term, message.body);
             }
         }

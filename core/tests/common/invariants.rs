@@ -45,11 +45,19 @@ pub(crate) fn check(before: &StateSample, server: &TestServer) -> Result<(), Str
     check_log(server)?;
     check_configuration(server)?;
     check_progress(server)?;
-    let now = StateSample::of(server);
-    let both = (before, &now);
-    let last = server.log().last();
-    let same_term = before.term == now.term;
 
+    let now = StateSample::of(server);
+    check_indexes(before, &now, server)?;
+    check_election_state(before, &now, server)
+}
+
+/// Checks the term and the commit, applied and stable indexes.
+fn check_indexes(
+    before: &StateSample,
+    now: &StateSample,
+    server: &TestServer,
+) -> Result<(), String> {
+    let both = (before, now);
     ensure(now.term >= before.term, "terms only grow", both)?;
     ensure(now.commit >= before.commit, "commitIndex only grows", both)?;
     ensure(
@@ -57,27 +65,38 @@ pub(crate) fn check(before: &StateSample, server: &TestServer) -> Result<(), Str
         "lastApplied only grows",
         both,
     )?;
-    ensure(now.commit <= last.index, "what is committed exists", &now)?;
+
+    let last = server.log().last();
+    ensure(now.commit <= last.index, "what is committed exists", now)?;
     ensure(
         now.applied <= now.commit,
         "what is applied is committed",
-        &now,
+        now,
     )?;
     ensure(
         now.applied <= server.stable_index() || server.log().base().index >= now.applied,
         "what is applied is durable",
-        &now,
+        now,
     )?;
     ensure(
         server.stable_index() <= last.index,
         "what is stable exists",
-        &now,
+        now,
     )?;
     ensure(
         last.term <= now.term,
         "no entry is newer than the term",
         last,
-    )?;
+    )
+}
+
+fn check_election_state(
+    before: &StateSample,
+    now: &StateSample,
+    server: &TestServer,
+) -> Result<(), String> {
+    let both = (before, now);
+    let same_term = before.term == now.term;
     ensure(
         !same_term || before.voted_for.is_none() || before.voted_for == now.voted_for,
         "one vote per term",
@@ -90,16 +109,17 @@ pub(crate) fn check(before: &StateSample, server: &TestServer) -> Result<(), Str
         "leaders are elected in a term of their own",
         both,
     )?;
+
     ensure(
         matches!(now.role, Role::Follower | Role::PreCandidate)
             || now.voted_for == Some(server.id()),
         "candidates and leaders voted for themselves",
-        &now,
+        now,
     )?;
     ensure(
         now.role != Role::Leader || server.leader() == Some(server.id()),
         "a leader knows itself",
-        &now,
+        now,
     )
 }
 
@@ -116,15 +136,22 @@ fn check_log(server: &TestServer) -> Result<(), String> {
 
 fn check_configuration(server: &TestServer) -> Result<(), String> {
     let log = server.log();
+
     // Entries that the snapshot covers are represented by the snapshot's own configuration.
-    let covered = server.snapshot().map_or(Index::ZERO, |s| s.last.index);
-    let entries = log.range(covered.next(), log.last().index);
-    let latest = entries.filter_map(|entry| Some((entry.index, entry.configuration()?)));
+    let covered = server
+        .snapshot()
+        .map_or(Index::ZERO, |snapshot| snapshot.last.index);
+    let latest = log
+        .range(covered.next(), log.last().index)
+        .filter_map(|entry| Some((entry.index, entry.configuration()?)))
+        .last();
+
     let active = (server.configuration_index(), server.configuration());
-    let is_latest = match latest.last() {
+    let is_latest = match latest {
         Some((index, latest)) => active == (index, &**latest),
         None => active.0 <= covered,
     };
+
     ensure(
         is_latest,
         "the latest configuration in the log counts",

@@ -15,6 +15,7 @@ pub(crate) mod cluster;
 pub(crate) mod invariants;
 
 pub(crate) type Bytes = Vec<u8>;
+
 /// An observer that records the server's notes while enabled.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NoteRecorder {
@@ -108,8 +109,9 @@ pub(crate) fn rejected(probed: u64, hint: Position) -> Body<Bytes> {
 
 pub(crate) fn terms(server: &TestServer) -> Vec<u64> {
     let log = server.log();
-    let all = log.range(Index(1), log.last().index);
-    all.map(|entry| entry.term.0).collect()
+    log.range(Index(1), log.last().index)
+        .map(|entry| entry.term.0)
+        .collect()
 }
 
 /// A write requested by the server, with a copy of its entries taken at the time of the request.
@@ -211,11 +213,13 @@ impl Host {
     pub(crate) fn elected(mut self) -> Host {
         self.server.campaign(Time(0));
         self.flush();
+
         let term = self.server.term().0;
         for voter in 2..=self.server.configuration().voters().len() as u64 {
             self.receive(voter, term, vote(true));
         }
         self.flush();
+
         self.sent.clear();
         assert!(self.server.is_leader(), "all votes are a majority");
         self
@@ -316,6 +320,7 @@ impl Host {
         if self.unreported_writes.is_empty() {
             return false;
         }
+
         let id = self
             .unreported_writes
             .remove(index % self.unreported_writes.len());
@@ -344,8 +349,8 @@ impl Host {
 
     /// Drains the sent messages as `(recipient, term, body)`, with round numbers zeroed.
     pub(crate) fn take_sent(&mut self) -> Vec<(u64, u64, Body<Bytes>)> {
-        let sent = std::mem::take(&mut self.sent);
-        sent.into_iter()
+        std::mem::take(&mut self.sent)
+            .into_iter()
             .map(|message| (message.to.0, message.term.0, without_round(message.body)))
             .collect()
     }

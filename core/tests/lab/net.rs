@@ -34,6 +34,12 @@ pub(crate) struct Node {
     pub(crate) applied: Vec<Option<Bytes>>,
 }
 
+impl Node {
+    fn is_reachable(&self) -> bool {
+        self.up && self.connected
+    }
+}
+
 pub(crate) struct Net {
     pub(crate) nodes: Vec<Node>,
     pub(crate) now: u64,
@@ -41,11 +47,13 @@ pub(crate) struct Net {
     /// Number of applied entries between snapshots, or `None` to take no snapshots.
     pub(crate) snapshot_every: Option<u64>,
     adjust: fn(&mut Config),
+    /// The arrival time of each message, with its key in `in_flight`.
     queue: BinaryHeap<Reverse<(u64, u64)>>,
     in_flight: BTreeMap<u64, Message<Bytes>>,
     random: u64,
-    /// Number of requests sent. `bytes` totals the commands and snapshot data in them.
+    /// Number of requests sent.
     pub(crate) requests: u64,
+    /// Total size of the commands and snapshot data in those requests.
     pub(crate) bytes: u64,
 }
 
@@ -63,6 +71,7 @@ impl Net {
             requests: 0,
             bytes: 0,
         };
+
         for id in 1..=servers {
             let server = net.start(id, servers, Saved::default());
             net.nodes.push(Node {
@@ -85,12 +94,14 @@ impl Net {
         config.heartbeat_interval_us = 100_000;
         config.snapshot_chunk_bytes = 500;
         (self.adjust)(&mut config);
+
         let voters = Configuration::new((1..=servers).map(ServerId).collect());
         let seed = self.random();
         let server = Server::new(config, voters.expect("voters"), disk, seed, Time(self.now));
         server.expect("a disk that a server wrote")
     }
 
+    /// Returns the next number of a xorshift generator.
     pub(crate) fn random(&mut self) -> u64 {
         self.random ^= self.random << 13;
         self.random ^= self.random >> 7;
@@ -107,40 +118,59 @@ impl Net {
     pub(crate) fn wait_ms(&mut self, ms: u64) {
         let end = self.now + ms * 1_000;
         loop {
-            let timers = self.nodes.iter().filter(|node| node.up);
-            let timer = timers.filter_map(|node| node.server.deadline()).min();
-            let timer = timer.map_or(u64::MAX, |deadline| deadline.0.max(self.now));
+            let timer = self.next_timer();
             let arrival = self.queue.peek().map_or(u64::MAX, |Reverse((at, _))| *at);
             let next = timer.min(arrival);
             if next > end {
                 break;
             }
+
             self.now = next;
             if arrival == next {
-                let Some(Reverse((_, number))) = self.queue.pop() else {
-                    continue;
-                };
-                if let Some(message) = self.in_flight.remove(&number) {
-                    self.deliver(message);
-                }
+                self.deliver_next();
             } else {
-                for slot in 0..self.nodes.len() {
-                    if self.nodes[slot].up {
-                        self.nodes[slot].server.advance(Time(self.now));
-                        self.drive(slot);
-                    }
-                }
+                self.advance_servers();
             }
         }
         self.now = end;
     }
 
+    /// Returns the time at which the next timer of a running server fires, or `u64::MAX`.
+    fn next_timer(&self) -> u64 {
+        self.nodes
+            .iter()
+            .filter(|node| node.up)
+            .filter_map(|node| node.server.deadline())
+            .min()
+            .map_or(u64::MAX, |deadline| deadline.0.max(self.now))
+    }
+
+    fn advance_servers(&mut self) {
+        for slot in 0..self.nodes.len() {
+            if self.nodes[slot].up {
+                self.nodes[slot].server.advance(Time(self.now));
+                self.drive(slot);
+            }
+        }
+    }
+
+    fn deliver_next(&mut self) {
+        let Some(Reverse((_, number))) = self.queue.pop() else {
+            return;
+        };
+        if let Some(message) = self.in_flight.remove(&number) {
+            self.deliver(message);
+        }
+    }
+
     fn deliver(&mut self, message: Message<Bytes>) {
         let (from, to) = (message.from.0 as usize - 1, message.to.0 as usize - 1);
         let reaches = self.nodes[from].connected && self.nodes[to].connected;
+
         if !reaches || !self.nodes[to].up {
             return;
         }
+
         let now = Time(self.now);
         let result = self.nodes[to].server.receive(now, message);
         result.expect("a fair message");
@@ -177,9 +207,11 @@ impl Net {
     fn write(&mut self, slot: usize, write: &Write) {
         let node = &mut self.nodes[slot];
         let disk = &mut node.disk;
+
         if let Some(hard_state) = write.hard_state {
             disk.hard_state = hard_state;
         }
+
         match write.snapshot.as_deref() {
             Some(SnapshotWrite::Taken(snapshot)) => disk.snapshot = Some(Arc::clone(snapshot)),
             Some(SnapshotWrite::Part {
@@ -203,14 +235,17 @@ impl Net {
             }
             None => {}
         }
+
         if let Some(to) = write.compact {
             disk.entries.retain(|entry| entry.index > to);
         }
+
         if let Some(log) = write.log {
             disk.entries.retain(|entry| entry.index < log.first);
             let entries = node.server.log().range(log.first, log.last);
             disk.entries.extend(entries.cloned());
         }
+
         let written = node.server.written(Time(self.now), write.id);
         written.expect("an issued write");
     }
@@ -232,21 +267,9 @@ impl Net {
                 _ => 0,
             };
         }
-        let delay = match self.network {
-            NetworkMode::Reliable => 500 + self.random_below(500),
-            NetworkMode::Unreliable | NetworkMode::Reordering => {
-                if self.random_below(10) == 0 {
-                    return;
-                }
-                let late =
-                    is_reply && self.network == NetworkMode::Reordering && self.random_below(3) < 2;
-                if late {
-                    let max_ms = 1 + self.random_below(2_000);
-                    (200 + self.random_below(max_ms)) * 1_000
-                } else {
-                    self.random_below(27) * 1_000
-                }
-            }
+
+        let Some(delay) = self.random_delay_us(is_reply) else {
+            return;
         };
         if self.nodes[message.from.0 as usize - 1].connected {
             let number = self.random();
@@ -255,10 +278,29 @@ impl Net {
         }
     }
 
+    /// Draws the delay of a message. Returns `None` if the network drops it.
+    fn random_delay_us(&mut self, is_reply: bool) -> Option<u64> {
+        if self.network == NetworkMode::Reliable {
+            return Some(500 + self.random_below(500));
+        }
+        if self.random_below(10) == 0 {
+            return None;
+        }
+
+        let is_late =
+            is_reply && self.network == NetworkMode::Reordering && self.random_below(3) < 2;
+        let delay_ms = if is_late {
+            let max_ms = 1 + self.random_below(2_000);
+            200 + self.random_below(max_ms)
+        } else {
+            self.random_below(27)
+        };
+        Some(delay_ms * 1_000)
+    }
+
     fn apply(&mut self, slot: usize, first: Index, last: Index) {
         let node = &mut self.nodes[slot];
-        let entries = node.server.log().range(first, last);
-        for entry in entries {
+        for entry in node.server.log().range(first, last) {
             assert_eq!(
                 node.applied.len() as u64 + 1,
                 entry.index.0,
@@ -269,15 +311,25 @@ impl Net {
                 _ => None,
             });
         }
+
         self.check_agreement(slot);
+        self.take_snapshot_if_due(slot, last);
+    }
+
+    fn take_snapshot_if_due(&mut self, slot: usize, last: Index) {
         let Some(every) = self.snapshot_every else {
             return;
         };
+
         let node = &mut self.nodes[slot];
-        let since = node.server.snapshot().map_or(0, |s| s.last.index.0);
+        let since = node
+            .server
+            .snapshot()
+            .map_or(0, |snapshot| snapshot.last.index.0);
         if last.0 - since < every {
             return;
         }
+
         let image = encode(&node.applied);
         let taken = node.server.snapshot_taken(last, image.len() as u64);
         if taken.is_ok() {
@@ -289,8 +341,7 @@ impl Net {
     fn check_agreement(&self, slot: usize) {
         let ours = &self.nodes[slot].applied;
         for other in &self.nodes {
-            let both = ours.iter().zip(&other.applied);
-            for (index, (one, other)) in both.enumerate() {
+            for (index, (one, other)) in ours.iter().zip(&other.applied).enumerate() {
                 assert_eq!(one, other, "entry {}", index + 1);
             }
         }
@@ -328,12 +379,23 @@ impl Net {
         let servers = self.nodes.len() as u64;
         let disk = self.node(id).disk.clone();
         let server = self.start(id, servers, disk);
+
         let node = self.node(id);
         node.server = server;
         node.applied.clear();
         node.up = true;
         node.connected = true;
         self.drive(id as usize - 1);
+    }
+
+    /// Crashes all servers, then restarts them.
+    pub(crate) fn restart_all(&mut self) {
+        for id in self.ids() {
+            self.crash(id);
+        }
+        for id in self.ids() {
+            self.restart(id);
+        }
     }
 
     /// Proposes `command` to server `id`. Returns `None` if the server is down or refuses.
@@ -359,15 +421,21 @@ impl Net {
 
     /// Returns the number of servers that have applied `command` at any index.
     pub(crate) fn count_applied(&self, command: &[u8]) -> usize {
-        let has = |node: &&Node| node.applied.iter().any(|e| e.as_deref() == Some(command));
+        let has = |node: &&Node| {
+            node.applied
+                .iter()
+                .any(|entry| entry.as_deref() == Some(command))
+        };
         self.nodes.iter().filter(has).count()
     }
 
     /// Returns the running, connected leader with the highest term, if any.
     pub(crate) fn leader(&self) -> Option<u64> {
-        let leads = |node: &&Node| node.up && node.connected && node.server.is_leader();
-        let leaders = self.nodes.iter().filter(leads);
-        let leader = leaders.max_by_key(|node| node.server.term())?;
+        let leader = self
+            .nodes
+            .iter()
+            .filter(|node| node.is_reachable() && node.server.is_leader())
+            .max_by_key(|node| node.server.term())?;
         Some(leader.server.id().0)
     }
 
@@ -375,13 +443,15 @@ impl Net {
     pub(crate) fn check_one_leader(&mut self) -> u64 {
         for _ in 0..20 {
             self.wait_ms(500);
+
             let mut terms: BTreeMap<Term, u64> = BTreeMap::new();
-            for node in self.nodes.iter().filter(|n| n.up && n.connected) {
+            for node in self.nodes.iter().filter(|node| node.is_reachable()) {
                 if node.server.is_leader() {
                     *terms.entry(node.server.term()).or_default() += 1;
                 }
             }
             assert!(terms.values().all(|&leaders| leaders == 1), "{terms:?}");
+
             if let Some(leader) = self.leader() {
                 return leader;
             }
@@ -394,12 +464,8 @@ impl Net {
     pub(crate) fn agree_on(&mut self, command: &[u8], servers: usize) -> Position {
         let end = self.now + 10_000_000;
         while self.now < end {
-            let ids = self.ids();
-            let reachable = ids.into_iter().filter(|&id| {
-                let node = &self.nodes[id as usize - 1];
-                node.up && node.connected
-            });
-            let reachable: Vec<u64> = reachable.collect();
+            let mut reachable = self.ids();
+            reachable.retain(|&id| self.nodes[id as usize - 1].is_reachable());
             let proposed = reachable
                 .into_iter()
                 .find_map(|id| self.propose(id, command));
@@ -407,6 +473,7 @@ impl Net {
                 self.wait_ms(50);
                 continue;
             };
+
             for _ in 0..100 {
                 self.wait_ms(20);
                 if self.applied_by(position, command) >= servers {
@@ -428,6 +495,7 @@ fn size(entry: &raftworks_core::Entry<Bytes>) -> u64 {
     }
 }
 
+/// Encodes each applied entry as a byte that is 1 for a command, a 32-bit length, and the command.
 fn encode(applied: &[Option<Bytes>]) -> Vec<u8> {
     let mut image = Vec::new();
     for entry in applied {

@@ -3,12 +3,13 @@
 use crate::lab::net::{Net, NetworkMode};
 use crate::lab::{command, for_each_variant};
 
-fn restart_all(net: &mut Net) {
+/// Restarts the crashed servers and reconnects all.
+fn heal(net: &mut Net) {
     for id in net.ids() {
-        net.crash(id);
-    }
-    for id in net.ids() {
-        net.restart(id);
+        if !net.node(id).up {
+            net.restart(id);
+        }
+        net.connect(id);
     }
 }
 
@@ -16,18 +17,23 @@ fn restart_all(net: &mut Net) {
 fn persist_1_3c() {
     for_each_variant(3, |net| {
         net.agree_on(&command(11), 3);
-        restart_all(net);
+
+        net.restart_all();
         net.agree_on(&command(12), 3);
+
         let leader = net.check_one_leader();
         net.disconnect(leader);
         net.crash(leader);
         net.restart(leader);
         net.agree_on(&command(13), 3);
+
         let leader = net.check_one_leader();
         net.crash(leader);
         net.agree_on(&command(14), 2);
+
         net.restart(leader);
         net.agree_on(&command(15), 3);
+
         for number in 11..=15 {
             assert_eq!(net.count_applied(&command(number)), 3);
         }
@@ -40,11 +46,13 @@ fn persist_2_3c() {
         let mut number = 1;
         for _ in 0..5 {
             net.agree_on(&command(number), 5);
+
             let leader = net.check_one_leader();
             let after = |step: u64| (leader - 1 + step) % 5 + 1;
             net.disconnect(after(1));
             net.disconnect(after(2));
             net.agree_on(&command(number + 1), 3);
+
             for step in [0, 3, 4] {
                 net.disconnect(after(step));
             }
@@ -56,6 +64,7 @@ fn persist_2_3c() {
             net.crash(after(3));
             net.restart(after(3));
             net.agree_on(&command(number + 2), 3);
+
             net.connect(after(4));
             net.connect(after(0));
             number += 3;
@@ -68,15 +77,19 @@ fn persist_2_3c() {
 fn persist_3_3c() {
     for_each_variant(3, |net| {
         net.agree_on(&command(101), 3);
+
         let leader = net.check_one_leader();
-        let (second, third) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+        let second = leader % 3 + 1;
+        let third = (leader + 1) % 3 + 1;
         net.disconnect(third);
         net.agree_on(&command(102), 2);
+
         net.crash(leader);
         net.crash(second);
         net.connect(third);
         net.restart(leader);
         net.agree_on(&command(103), 2);
+
         net.restart(second);
         net.agree_on(&command(104), 3);
     });
@@ -87,23 +100,27 @@ fn persist_3_3c() {
 /// are reordered from that step on.
 fn figure_8(net: &mut Net, steps: u64, reorder_from: u64) {
     net.agree_on(&command(0), 1);
+
     let mut up = 5;
     for step in 0..steps {
         if step == reorder_from {
             net.network = NetworkMode::Reordering;
         }
+
         let mut leader = None;
         for id in net.ids() {
             if net.propose(id, &command(10_000 + step)).is_some() {
                 leader = Some(id);
             }
         }
+
         let pause = if net.random_below(1_000) < 100 {
             net.random_below(500)
         } else {
             net.random_below(13)
         };
         net.wait_ms(pause);
+
         if let Some(leader) = leader {
             if reorder_from < steps {
                 if net.node(leader).connected && net.random_below(1_000) < 500 {
@@ -115,6 +132,7 @@ fn figure_8(net: &mut Net, steps: u64, reorder_from: u64) {
                 up -= 1;
             }
         }
+
         if up < 3 {
             let id = net.random_below(5) + 1;
             if !net.node(id).up {
@@ -126,12 +144,8 @@ fn figure_8(net: &mut Net, steps: u64, reorder_from: u64) {
             }
         }
     }
-    for id in net.ids() {
-        if !net.node(id).up {
-            net.restart(id);
-        }
-        net.connect(id);
-    }
+
+    heal(net);
     net.agree_on(&command(99_999), 5);
 }
 
@@ -160,9 +174,34 @@ fn unreliable_agree_3c() {
             }
             net.agree_on(&command(round), 1);
         }
+
         net.network = NetworkMode::Reliable;
         net.agree_on(&command(100), 5);
     });
+}
+
+/// May disconnect a server, may bring one back, and may crash one.
+fn inject_random_faults(net: &mut Net) {
+    if net.random_below(1_000) < 200 {
+        let id = net.random_below(5) + 1;
+        net.disconnect(id);
+    }
+
+    if net.random_below(1_000) < 500 {
+        let id = net.random_below(5) + 1;
+        if net.node(id).up {
+            net.connect(id);
+        } else {
+            net.restart(id);
+        }
+    }
+
+    if net.random_below(1_000) < 200 {
+        let id = net.random_below(5) + 1;
+        if net.node(id).up {
+            net.crash(id);
+        }
+    }
 }
 
 /// Runs three clients while servers crash and disconnect, then asserts that every server applies
@@ -171,29 +210,13 @@ fn churn(net: &mut Net) {
     let mut acknowledged: Vec<Vec<u8>> = Vec::new();
     let mut number = 0;
     for _ in 0..20 {
-        if net.random_below(1_000) < 200 {
-            let id = net.random_below(5) + 1;
-            net.disconnect(id);
-        }
-        if net.random_below(1_000) < 500 {
-            let id = net.random_below(5) + 1;
-            if net.node(id).up {
-                net.connect(id);
-            } else {
-                net.restart(id);
-            }
-        }
-        if net.random_below(1_000) < 200 {
-            let id = net.random_below(5) + 1;
-            if net.node(id).up {
-                net.crash(id);
-            }
-        }
+        inject_random_faults(net);
+
         for _client in 0..3 {
             number += 1;
             let value = command(number);
-            let ids = net.ids();
-            let proposed: Vec<_> = ids
+            let proposed: Vec<_> = net
+                .ids()
                 .into_iter()
                 .filter_map(|id| net.propose(id, &value))
                 .collect();
@@ -205,16 +228,14 @@ fn churn(net: &mut Net) {
                 }
             }
         }
+
         net.wait_ms(350);
     }
+
     net.network = NetworkMode::Reliable;
-    for id in net.ids() {
-        if !net.node(id).up {
-            net.restart(id);
-        }
-        net.connect(id);
-    }
+    heal(net);
     net.agree_on(&command(1_000_000), 5);
+
     assert!(!acknowledged.is_empty());
     for value in acknowledged {
         assert_eq!(

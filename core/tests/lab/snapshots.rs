@@ -3,12 +3,21 @@
 use crate::lab::net::{Net, NetworkMode};
 use crate::lab::{command, for_each_variant};
 
-/// Runs 30 rounds of writes with snapshots enabled. In each round, one server is optionally
-/// disconnected or crashed and returns after the others have compacted their logs.
-fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, disconnects: bool, crashes: bool) {
+/// How a server is taken out of service during a round.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fault {
+    None,
+    Disconnect,
+    Crash,
+}
+
+/// Runs 30 rounds of writes with snapshots enabled. In each round, one server suffers `fault` and
+/// returns after the others have compacted their logs.
+fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, fault: Fault) {
     net.network = network;
     net.snapshot_every = Some(10);
     net.agree_on(&command(0), 3);
+
     let mut number = 1;
     for round in 0..30 {
         let leader = net.check_one_leader();
@@ -17,18 +26,18 @@ fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, disconnects: bool, c
         } else {
             leader % 3 + 1
         };
-        if disconnects {
-            net.disconnect(victim);
+        match fault {
+            Fault::None => {}
+            Fault::Disconnect => net.disconnect(victim),
+            Fault::Crash => net.crash(victim),
+        }
+        if fault != Fault::None {
             net.agree_on(&command(number), 2);
             number += 1;
         }
-        if crashes {
-            net.crash(victim);
-            net.agree_on(&command(number), 2);
-            number += 1;
-        }
+
         let count = 5 + net.random_below(10);
-        let servers = if disconnects || crashes { 2 } else { 3 };
+        let servers = if fault == Fault::None { 3 } else { 2 };
         for _ in 0..count {
             if let Some(leader) = net.leader() {
                 net.propose(leader, &command(number));
@@ -37,6 +46,7 @@ fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, disconnects: bool, c
         }
         net.agree_on(&command(number), servers);
         number += 1;
+
         for node in &net.nodes {
             let entries = node.server.log().last().index.0 - node.server.log().base().index.0;
             assert!(
@@ -44,17 +54,16 @@ fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, disconnects: bool, c
                 "{entries} entries are kept"
             );
         }
-        if disconnects {
-            net.connect(victim);
-            net.agree_on(&command(number), 3);
-            number += 1;
+
+        match fault {
+            Fault::None => continue,
+            Fault::Disconnect => net.connect(victim),
+            Fault::Crash => net.restart(victim),
         }
-        if crashes {
-            net.restart(victim);
-            net.agree_on(&command(number), 3);
-            number += 1;
-        }
+        net.agree_on(&command(number), 3);
+        number += 1;
     }
+
     let all_have_snapshots = net
         .nodes
         .iter()
@@ -65,35 +74,35 @@ fn run_snapshot_rounds(net: &mut Net, network: NetworkMode, disconnects: bool, c
 #[test]
 fn snapshot_basic_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Reliable, false, false);
+        run_snapshot_rounds(net, NetworkMode::Reliable, Fault::None);
     });
 }
 
 #[test]
 fn snapshot_install_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Reliable, true, false);
+        run_snapshot_rounds(net, NetworkMode::Reliable, Fault::Disconnect);
     });
 }
 
 #[test]
 fn snapshot_install_unreliable_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Unreliable, true, false);
+        run_snapshot_rounds(net, NetworkMode::Unreliable, Fault::Disconnect);
     });
 }
 
 #[test]
 fn snapshot_install_crash_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Reliable, false, true);
+        run_snapshot_rounds(net, NetworkMode::Reliable, Fault::Crash);
     });
 }
 
 #[test]
 fn snapshot_install_un_crash_3d() {
     for_each_variant(3, |net| {
-        run_snapshot_rounds(net, NetworkMode::Unreliable, false, true);
+        run_snapshot_rounds(net, NetworkMode::Unreliable, Fault::Crash);
     });
 }
 
@@ -102,6 +111,7 @@ fn snapshot_all_crash_3d() {
     for_each_variant(3, |net| {
         net.snapshot_every = Some(10);
         net.agree_on(&command(0), 3);
+
         let mut number = 1;
         for _ in 0..5 {
             let count = 5 + net.random_below(15);
@@ -111,12 +121,8 @@ fn snapshot_all_crash_3d() {
             }
             let before = net.agree_on(&command(number), 3).index;
             number += 1;
-            for id in net.ids() {
-                net.crash(id);
-            }
-            for id in net.ids() {
-                net.restart(id);
-            }
+
+            net.restart_all();
             let after = net.agree_on(&command(number), 3).index;
             number += 1;
             assert!(after > before, "indexes never decrease");
@@ -131,15 +137,12 @@ fn snapshot_init_3d() {
         for number in 0..12 {
             net.agree_on(&command(number), 3);
         }
+
         for round in 0..2 {
-            for id in net.ids() {
-                net.crash(id);
-            }
-            for id in net.ids() {
-                net.restart(id);
-            }
+            net.restart_all();
             net.agree_on(&command(100 + round), 3);
         }
+
         assert_eq!(
             net.count_applied(&command(0)),
             3,

@@ -60,6 +60,7 @@ fn stale_requests_are_refused_and_stale_replies_ignored() {
             let mut host = start();
             host.flush();
             let before = (host.server.role(), host.server.deadline());
+
             host.receive(2, 1, body.clone());
             assert_eq!(before, (host.server.role(), host.server.deadline()));
             assert_eq!(host.server.commit_index().0, 0, "{body:?}");
@@ -95,6 +96,7 @@ fn a_leader_sends_each_follower_one_heartbeat_per_interval() {
     for follower in [2, 3] {
         host.receive(follower, 2, accepted(2));
     }
+
     for _ in 0..3 {
         let before = host.server.deadline().expect("a voter");
         host.server.advance(Time(before.0 - 1));
@@ -103,6 +105,7 @@ fn a_leader_sends_each_follower_one_heartbeat_per_interval() {
             [],
             "not before the interval ends"
         );
+
         host.time_out();
         let heartbeat = append(at(2, 2), &[], 2);
         let expected = [2, 3].map(|peer| (peer, 2, heartbeat.clone()));
@@ -118,6 +121,7 @@ fn a_timeout_starts_an_election_with_a_vote_for_itself_and_one_request_per_peer(
     for (start, term) in [(follower as fn() -> Host, 3), (candidate, 3)] {
         let mut host = start();
         let last = host.server.log().last();
+
         host.time_out();
         assert_eq!(host.server.role(), Role::Candidate);
         assert_eq!(host.server.voted_for(), Some(ServerId(1)));
@@ -152,6 +156,7 @@ fn candidate_becomes_leader_only_with_a_majority() {
         for (&granted, voter) in replies.iter().zip(2..) {
             host.receive(voter, 1, vote(granted));
         }
+
         assert_eq!(host.server.role(), role, "{size} voters, {replies:?}");
         assert_eq!(host.server.term().0, 1);
     }
@@ -172,6 +177,7 @@ fn one_vote_per_term_goes_to_the_first_candidate_and_can_be_repeated() {
         let mut disk = saved(1, &[]);
         disk.hard_state.voted_for = voted_for.map(ServerId);
         let mut host = Host::start(1, 3, disk);
+
         host.receive(candidate_id, 1, request_vote(at(0, 0)));
         assert_eq!(
             host.flush_and_take_sent(),
@@ -200,6 +206,7 @@ fn only_a_granted_vote_and_a_leader_reset_the_election_timer() {
         let mut host = follower();
         host.server.advance(Time(100_000));
         let before = host.server.deadline();
+
         let message = host.message_from(2, term, body.clone());
         host.server.receive(Time(100_000), message).expect("fair");
         assert_eq!(host.server.deadline() != before, resets, "{term} {body:?}");
@@ -251,11 +258,13 @@ fn election_timeouts_are_rerandomized_over_the_whole_range() {
         host.receive(2, term, append(at(0, 0), &[], 0));
         as_follower.insert(host.server.election_timeout_us());
     }
+
     let mut as_candidate = BTreeSet::new();
     for _ in 0..500 {
         host.time_out();
         as_candidate.insert(host.server.election_timeout_us());
     }
+
     assert_eq!(as_follower, (10..=19).collect());
     assert_eq!(as_candidate, (10..=19).collect());
 }

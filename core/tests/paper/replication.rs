@@ -16,9 +16,11 @@ fn proposal_is_sent_immediately_with_the_previous_position() {
     for follower in [2, 3] {
         host.receive(follower, 2, accepted(2));
     }
+
     let position = host.propose(b"x");
     assert_eq!(position, at(2, 3));
     assert_eq!(host.server.stable_index().0, 2, "the disk is behind");
+
     let sent = host.take_sent();
     assert_eq!(sent.len(), 2);
     for ((to, term, body), peer) in sent.into_iter().zip([2, 3]) {
@@ -50,11 +52,16 @@ fn a_committed_entry_is_applied_and_announced_with_the_next_message() {
     host.receive(2, 1, accepted(1));
     assert_eq!(host.server.commit_index().0, 1);
     assert_eq!(applied(&host), [1]);
+
     host.take_sent();
     host.time_out();
-    let commits = host.take_sent().into_iter().map(|(_, _, body)| body);
+    let heartbeats: Vec<_> = host
+        .take_sent()
+        .into_iter()
+        .map(|(_, _, body)| body)
+        .collect();
     assert_eq!(
-        commits.collect::<Vec<_>>(),
+        heartbeats,
         [append(at(1, 1), &[], 1), append(at(1, 1), &[], 1)]
     );
 }
@@ -77,9 +84,11 @@ fn an_entry_is_committed_once_a_majority_stores_it() {
         let mut host = Host::leader(size, 1, &[]);
         host.propose(b"x");
         host.flush();
+
         for &acceptor in acceptors {
             host.receive(acceptor, 1, accepted(2));
         }
+
         let commit = host.server.commit_index().0;
         assert_eq!(
             commit,
@@ -196,8 +205,10 @@ fn non_leader_refuses_proposals_with_a_leader_hint() {
     };
     let refusal = |leader| Err(ProposeRefusal::NotLeader { leader });
     assert_eq!(propose(&mut host), refusal(None));
+
     host.receive(1, 1, append(at(0, 0), &[], 0));
     assert_eq!(propose(&mut host), refusal(Some(ServerId(1))));
+
     host.time_out();
     assert_eq!(host.server.role(), Role::Candidate);
     assert_eq!(propose(&mut host), refusal(None));

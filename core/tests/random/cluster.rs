@@ -8,8 +8,8 @@ use raftworks_core::{
     Backoff, Change, Config, Index, Leave, Members, Payload, Quorums, ReadKind, ServerId, Time,
 };
 
-use crate::random::cases;
 use crate::random::world::CheckedCluster;
+use crate::random::{cases, read_kind};
 
 /// One step of a schedule. Indexes are taken modulo the number of servers, messages or writes.
 #[derive(Clone, Copy, Debug)]
@@ -25,9 +25,19 @@ enum ScheduleStep {
     Crash(usize),
     Transfer(usize, usize),
     /// A membership change: the server to submit it to, the kind of change, and its target.
-    Change(usize, u8, usize),
+    Change(usize, ChangeKind, usize),
     Snapshot(usize, u64),
-    Read(usize, bool),
+    Read(usize, ReadKind),
+}
+
+#[derive(Clone, Copy, Debug)]
+enum ChangeKind {
+    AddVoter,
+    AddLearner,
+    Remove,
+    Leave,
+    SetQuorums,
+    Replace(Leave),
 }
 
 #[derive(Clone)]
@@ -40,16 +50,26 @@ struct Schedule {
 
 impl fmt::Debug for Schedule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let lines = self
-            .run()
-            .map_or_else(|(_, trace)| trace, |(_, trace)| trace);
-        let (size, options) = (self.size, self.options);
+        let (Ok((_, lines)) | Err((_, lines))) = self.run();
+        let Schedule { size, options, .. } = self;
         write!(
             f,
             "{size} servers, options {options:b}\n  {}",
             lines.join("\n  ")
         )
     }
+}
+
+fn change_kind() -> impl Strategy<Value = ChangeKind> {
+    (0..7_u8).prop_map(|choice| match choice {
+        0 => ChangeKind::AddVoter,
+        1 => ChangeKind::AddLearner,
+        2 => ChangeKind::Remove,
+        3 => ChangeKind::Leave,
+        4 => ChangeKind::SetQuorums,
+        5 => ChangeKind::Replace(Leave::Automatic),
+        _ => ChangeKind::Replace(Leave::OnRequest),
+    })
 }
 
 fn step() -> impl Strategy<Value = ScheduleStep> {
@@ -65,9 +85,10 @@ fn step() -> impl Strategy<Value = ScheduleStep> {
         12 => n().prop_map(ScheduleStep::Flush),
         1 => n().prop_map(ScheduleStep::Crash),
         1 => (n(), n()).prop_map(|(from, to)| ScheduleStep::Transfer(from, to)),
-        3 => (n(), 0..7_u8, n()).prop_map(|(of, kind, target)| ScheduleStep::Change(of, kind, target)),
+        3 => (n(), change_kind(), n())
+            .prop_map(|(of, kind, target)| ScheduleStep::Change(of, kind, target)),
         1 => (n(), 0..3_u64).prop_map(|(of, back)| ScheduleStep::Snapshot(of, back)),
-        1 => (n(), any::<bool>()).prop_map(|(of, lease)| ScheduleStep::Read(of, lease)),
+        1 => (n(), read_kind()).prop_map(|(of, kind)| ScheduleStep::Read(of, kind)),
     ]
 }
 
@@ -86,6 +107,7 @@ fn execute_step(world: &mut CheckedCluster, step: ScheduleStep) -> Result<Option
     let size = world.hosts.len();
     let in_flight = world.network.len();
     let server = |slot: usize| format!("server {}", slot % size + 1);
+
     let done = match step {
         ScheduleStep::Deliver(_) | ScheduleStep::Duplicate(_) | ScheduleStep::Lose(_)
             if in_flight == 0 =>
@@ -158,15 +180,10 @@ fn execute_step(world: &mut CheckedCluster, step: ScheduleStep) -> Result<Option
             host.poll();
             taken
                 .ok()
-                .map(|description| format!("{} takes {description:?}", server(of)))
+                .map(|snapshot| format!("{} takes {snapshot:?}", server(of)))
         }
-        ScheduleStep::Read(of, lease) => {
+        ScheduleStep::Read(of, kind) => {
             let host = &mut world.hosts[of % size];
-            let kind = if lease {
-                ReadKind::Lease
-            } else {
-                ReadKind::Index
-            };
             let read = host.server.read(host.now, kind);
             host.poll();
             read.ok()
@@ -183,18 +200,18 @@ fn execute_step(world: &mut CheckedCluster, step: ScheduleStep) -> Result<Option
 /// Builds a membership change of the given kind for the current configuration.
 fn change(
     current: &raftworks_core::Configuration,
-    kind: u8,
+    kind: ChangeKind,
     target: usize,
     size: usize,
 ) -> Option<Change> {
     let id = ServerId((target % size) as u64 + 1);
     let members = current.members()?;
     Some(match kind {
-        0 => Change::AddVoter(id),
-        1 => Change::AddLearner(id),
-        2 => Change::Remove(id),
-        3 => Change::Leave,
-        4 => {
+        ChangeKind::AddVoter => Change::AddVoter(id),
+        ChangeKind::AddLearner => Change::AddLearner(id),
+        ChangeKind::Remove => Change::Remove(id),
+        ChangeKind::Leave => Change::Leave,
+        ChangeKind::SetQuorums => {
             let voters = members.voters().len();
             let election = (target % voters) + 1;
             Change::SetQuorums(Quorums {
@@ -202,15 +219,12 @@ fn change(
                 commit: voters + 1 - election,
             })
         }
-        _ => {
+        ChangeKind::Replace(leave) => {
             // Use the bits of `target` to choose an arbitrary set of voters.
-            let chosen = (0..size).filter(|slot| target >> slot & 1 == 1);
-            let voters = chosen.map(|slot| ServerId(slot as u64 + 1)).collect();
-            let leave = if kind == 5 {
-                Leave::Automatic
-            } else {
-                Leave::OnRequest
-            };
+            let voters = (0..size)
+                .filter(|slot| target >> slot & 1 == 1)
+                .map(|slot| ServerId(slot as u64 + 1))
+                .collect();
             Change::Replace {
                 members: Members::new(voters).ok()?,
                 leave,
@@ -222,26 +236,28 @@ fn change(
 type ScheduleResult = Result<(CheckedCluster, Vec<String>), (String, Vec<String>)>;
 
 impl Schedule {
+    /// Derives a server's settings from the bits of `options`.
+    fn configure(&self, config: &mut Config) {
+        let has = |bit: u8| self.options >> bit & 1 == 1;
+        config.pre_vote = has(0);
+        config.check_quorum = has(1);
+        config.leader_stickiness = has(2);
+        config.lease_reads = has(2) && has(3);
+        config.require_catch_up = has(4);
+        config.trailing_entries = if has(5) { 2 } else { 0 };
+        config.snapshot_chunk_bytes = if has(6) { 1 } else { 8 };
+        if has(5) {
+            config.backoff = Backoff::Both {
+                min_us: 50_000,
+                max_us: 100_000,
+            };
+        }
+    }
+
     /// Runs all steps and returns the final cluster or the first violation, with a trace in both
     /// cases.
     fn run(&self) -> ScheduleResult {
-        let options = self.options;
-        let mut world = CheckedCluster::new(self.size, |config: &mut Config| {
-            let has = |bit: u8| options >> bit & 1 == 1;
-            config.pre_vote = has(0);
-            config.check_quorum = has(1);
-            config.leader_stickiness = has(2);
-            config.lease_reads = has(2) && has(3);
-            config.require_catch_up = has(4);
-            config.trailing_entries = if has(5) { 2 } else { 0 };
-            config.snapshot_chunk_bytes = if has(6) { 1 } else { 8 };
-            if has(5) {
-                config.backoff = Backoff::Both {
-                    min_us: 50_000,
-                    max_us: 100_000,
-                };
-            }
-        });
+        let mut world = CheckedCluster::new(self.size, |config| self.configure(config));
         let mut trace = Vec::new();
         for &step in &self.steps {
             let done = execute_step(&mut world, step).and_then(|done| {
@@ -266,6 +282,7 @@ fn heal(world: &mut CheckedCluster) -> Result<u32, String> {
         .max()
         .unwrap_or(Time(0));
     let command = b"healed".to_vec();
+
     for deadlines in 0..100 {
         exchange(world)?;
         let leading = world
@@ -279,6 +296,7 @@ fn heal(world: &mut CheckedCluster) -> Result<u32, String> {
         if applied_by_all(world, &command) {
             return Ok(deadlines);
         }
+
         let next = world
             .hosts
             .iter()
@@ -299,13 +317,14 @@ fn applied_by_all(world: &CheckedCluster, command: &[u8]) -> bool {
     let Some(leader) = leading.max_by_key(|host| host.server.term()) else {
         return false;
     };
+
     let configuration = leader.server.configuration();
-    let mut members = world
+    let healed = Payload::Command(command.to_vec());
+    world
         .hosts
         .iter()
-        .filter(|host| configuration.contains(host.server.id()));
-    let healed = Payload::Command(command.to_vec());
-    members.all(|host| host.applied.iter().any(|entry| entry.payload == healed))
+        .filter(|host| configuration.contains(host.server.id()))
+        .all(|host| host.applied.iter().any(|entry| entry.payload == healed))
 }
 
 /// Completes writes and delivers messages until the network is empty.
@@ -330,8 +349,7 @@ proptest! {
     /// Machine Safety; and progress once the faults end.
     #[test]
     fn cluster_stays_safe_and_recovers_after_healing(schedule in schedule()) {
-        let run = schedule.run();
-        let (mut world, _) = run.map_err(|(problem, _)| TestCaseError::fail(problem))?;
+        let (mut world, _) = schedule.run().map_err(|(problem, _)| TestCaseError::fail(problem))?;
         let committed = world.committed();
         heal(&mut world).map_err(TestCaseError::fail)?;
         prop_assert!(world.committed() > committed);

@@ -42,16 +42,18 @@ proptest! {
         let leader = [shared.clone(), rising_terms(top + 2, 2, &ours)].concat();
         let differing = rising_terms(top + 1, 2, &theirs);
         let follower = [shared, differing.clone()].concat();
+
         let term = leader.iter().chain(&follower).max().copied().unwrap_or(0);
         let mut cluster = Cluster::new(term, &[&leader, &follower, &leader], |_| {});
         cluster.elect(1, term + 1, &[1, 3]);
         for _ in 0..3 {
             cluster.heartbeat_among(1, &[1, 2]);
         }
+
         let expected = [leader, vec![term + 1]].concat();
         prop_assert_eq!(terms(&cluster.host(2).server), expected);
-        let questions = cluster.rejections_from(2);
-        prop_assert!(questions <= distinct(&differing) + 1, "{} questions", questions);
+        let rejections = cluster.rejections_from(2);
+        prop_assert!(rejections <= distinct(&differing) + 1, "{} questions", rejections);
     }
 
     /// §5.3, known bug R11: the quorum index is the highest index that every member of some
@@ -63,9 +65,11 @@ proptest! {
         let size = reached.len();
         let voters = (1..=size as u64).map(ServerId).collect();
         let configuration = Configuration::new(voters).expect("a configuration");
+
         let majorities = (0_u32..1 << size).filter(|set| set.count_ones() as usize * 2 > size);
         let together = |set: u32| (0..size).filter(|i| set >> i & 1 == 1).map(|i| reached[i]).min();
         let best = majorities.filter_map(together).max().expect("all are a majority");
+
         let index = configuration.quorum_index(|id| Index(reached[id.0 as usize - 1]));
         prop_assert_eq!(index, Index(best));
     }

@@ -1,9 +1,9 @@
 //! Fuzzes a single server with arbitrary messages, API calls and write completions, checking its
 //! invariants after every step.
 
-use proptest::prelude::*;
 use std::sync::Arc;
 
+use proptest::prelude::*;
 use raftworks_core::{
     Body, Change, Config, Configuration, Entry, Index, Payload, Position, ReadId, ReadKind, Round,
     ServerId, Snapshot, Term, WriteId,
@@ -11,7 +11,7 @@ use raftworks_core::{
 
 use crate::common::invariants::{StateSample, check};
 use crate::common::{Bytes, Host, saved};
-use crate::random::cases;
+use crate::random::{cases, read_kind};
 
 /// A number chosen relative to the server's current state, so that fuzzing hits boundary cases.
 #[derive(Clone, Copy, Debug)]
@@ -37,15 +37,26 @@ impl RelativeValue {
 enum MessageSpec {
     RequestVote(RelativeValue, RelativeValue),
     Vote(bool),
-    /// Fields: the previous index, whether the previous term matches the server's log, the term
-    /// increments between entries, whether the entries are well formed, and the commit index.
-    Append(RelativeValue, bool, Vec<u64>, bool, RelativeValue),
+    Append {
+        previous_index: RelativeValue,
+        /// Whether the previous term is taken from the server's log.
+        matches_log: bool,
+        /// The term increments between entries.
+        term_steps: Vec<u64>,
+        well_formed: bool,
+        commit: RelativeValue,
+    },
     Accepted(RelativeValue),
     Rejected(RelativeValue, RelativeValue, RelativeValue),
     PreVote(RelativeValue, RelativeValue, RelativeValue),
     PreVoteReply(RelativeValue, bool),
-    /// Fields: the snapshot's last term, last index and size, then the chunk's offset and length.
-    Chunk(RelativeValue, RelativeValue, u64, u64, u64),
+    Chunk {
+        last_term: RelativeValue,
+        last_index: RelativeValue,
+        size_bytes: u64,
+        offset: u64,
+        length: u64,
+    },
     ChunkReply(RelativeValue, u64, bool),
     TimeoutNow,
     ReadIndex(u64),
@@ -66,7 +77,7 @@ enum FuzzStep {
     Transfer(u64),
     Change(u64, u64),
     Snapshot(RelativeValue),
-    Read(bool),
+    Read(ReadKind),
 }
 
 fn near() -> impl Strategy<Value = RelativeValue> {
@@ -87,30 +98,58 @@ fn term() -> impl Strategy<Value = RelativeValue> {
     ]
 }
 
-fn message_spec() -> impl Strategy<Value = MessageSpec> {
-    let steps = prop::collection::vec(prop_oneof![4 => Just(0_u64), 1 => 1..3_u64], 0..4);
+fn append_spec() -> impl Strategy<Value = MessageSpec> {
+    let term_steps = prop::collection::vec(prop_oneof![4 => Just(0_u64), 1 => 1..3_u64], 0..4);
     let likely = || prop::bool::weighted(0.8);
+    (near(), likely(), term_steps, likely(), near()).prop_map(
+        |(previous_index, matches_log, term_steps, well_formed, commit)| MessageSpec::Append {
+            previous_index,
+            matches_log,
+            term_steps,
+            well_formed,
+            commit,
+        },
+    )
+}
+
+fn chunk_spec() -> impl Strategy<Value = MessageSpec> {
+    (near(), near(), 0..4_u64, 0..4_u64, 0..4_u64).prop_map(
+        |(last_term, last_index, size_bytes, offset, length)| MessageSpec::Chunk {
+            last_term,
+            last_index,
+            size_bytes,
+            offset,
+            length,
+        },
+    )
+}
+
+fn message_spec() -> impl Strategy<Value = MessageSpec> {
     prop_oneof![
         2 => (near(), near()).prop_map(|(term, index)| MessageSpec::RequestVote(term, index)),
         3 => any::<bool>().prop_map(MessageSpec::Vote),
-        8 => (near(), likely(), steps, likely(), near())
-            .prop_map(|(at, same, steps, well_formed, commit)| MessageSpec::Append(at, same, steps, well_formed, commit)),
+        8 => append_spec(),
         4 => near().prop_map(MessageSpec::Accepted),
-        3 => (near(), near(), near()).prop_map(|(at, term, index)| MessageSpec::Rejected(at, term, index)),
-        1 => (term(), near(), near()).prop_map(|(of, term, index)| MessageSpec::PreVote(of, term, index)),
-        2 => (term(), any::<bool>()).prop_map(|(term, granted)| MessageSpec::PreVoteReply(term, granted)),
-        3 => (near(), near(), 0..4_u64, 0..4_u64, 0..4_u64)
-            .prop_map(|(term, index, size, offset, bytes)| MessageSpec::Chunk(term, index, size, offset, bytes)),
-        1 => (near(), 0..4_u64, any::<bool>()).prop_map(|(last, got, done)| MessageSpec::ChunkReply(last, got, done)),
+        3 => (near(), near(), near())
+            .prop_map(|(at, term, index)| MessageSpec::Rejected(at, term, index)),
+        1 => (term(), near(), near())
+            .prop_map(|(of, term, index)| MessageSpec::PreVote(of, term, index)),
+        2 => (term(), any::<bool>())
+            .prop_map(|(term, granted)| MessageSpec::PreVoteReply(term, granted)),
+        3 => chunk_spec(),
+        1 => (near(), 0..4_u64, any::<bool>())
+            .prop_map(|(last, got, done)| MessageSpec::ChunkReply(last, got, done)),
         1 => Just(MessageSpec::TimeoutNow),
         1 => (0..4_u64).prop_map(MessageSpec::ReadIndex),
-        1 => (0..4_u64, prop::option::of(near())).prop_map(|(read, index)| MessageSpec::ReadIndexReply(read, index)),
+        1 => (0..4_u64, prop::option::of(near()))
+            .prop_map(|(read, index)| MessageSpec::ReadIndexReply(read, index)),
     ]
 }
 
 fn step() -> impl Strategy<Value = FuzzStep> {
     prop_oneof![
-        20 => (1..5_u64, term(), message_spec()).prop_map(|(from, term, spec)| FuzzStep::Receive(from, term, spec)),
+        20 => (1..5_u64, term(), message_spec())
+            .prop_map(|(from, term, spec)| FuzzStep::Receive(from, term, spec)),
         2 => Just(FuzzStep::TimeOut),
         1 => Just(FuzzStep::Campaign),
         4 => Just(FuzzStep::Propose),
@@ -121,32 +160,42 @@ fn step() -> impl Strategy<Value = FuzzStep> {
         1 => (1..5_u64).prop_map(FuzzStep::Transfer),
         1 => (0..5_u64, 1..5_u64).prop_map(|(kind, id)| FuzzStep::Change(kind, id)),
         1 => near().prop_map(FuzzStep::Snapshot),
-        1 => any::<bool>().prop_map(FuzzStep::Read),
+        1 => read_kind().prop_map(FuzzStep::Read),
     ]
+}
+
+/// Resolves a term and an index against the `last` position of the server's log.
+fn position(last: Position, term: RelativeValue, index: RelativeValue) -> Position {
+    Position {
+        term: Term(term.resolve(last.term.0)),
+        index: Index(index.resolve(last.index.0)),
+    }
 }
 
 /// Builds the body of a message in `term`, resolving relative numbers against the server's log.
 fn body(host: &Host, term: u64, spec: &MessageSpec) -> Body<Bytes> {
     let last = host.server.log().last();
-    let (last_term, last_index) = (last.term.0, last.index.0);
-    let position = |term: RelativeValue, index: RelativeValue| Position {
-        term: Term(term.resolve(last_term)),
-        index: Index(index.resolve(last_index)),
-    };
+    let last_index = last.index.0;
     match *spec {
         MessageSpec::RequestVote(term, index) => Body::RequestVote {
-            last: position(term, index),
+            last: position(last, term, index),
             transfer: index.resolve(0) > 0,
         },
         MessageSpec::Vote(granted) => Body::RequestVoteReply { granted },
-        MessageSpec::Append(at, same, ref steps, well_formed, commit) => {
-            let mut previous = position(RelativeValue::Below(0), at);
-            if let (true, Some(term)) = (same, host.server.log().term_at(previous.index)) {
+        MessageSpec::Append {
+            previous_index,
+            matches_log,
+            ref term_steps,
+            well_formed,
+            commit,
+        } => {
+            let mut previous = position(last, RelativeValue::Below(0), previous_index);
+            if matches_log && let Some(term) = host.server.log().term_at(previous.index) {
                 previous.term = term;
             }
             Body::AppendEntries {
                 previous,
-                entries: entries(previous, term, steps, well_formed),
+                entries: entries(previous, term, term_steps, well_formed),
                 commit: Index(commit.resolve(last_index)),
                 round: Round(last_index),
             }
@@ -157,34 +206,33 @@ fn body(host: &Host, term: u64, spec: &MessageSpec) -> Body<Bytes> {
         },
         MessageSpec::Rejected(probed, term, index) => Body::AppendEntriesRejected {
             probed: Index(probed.resolve(last_index)),
-            hint: position(term, index),
+            hint: position(last, term, index),
             round: Round(probed.resolve(3)),
         },
-        ref other => extension_body(other, (term, last_term, last_index)),
+        ref other => extension_body(other, term, last),
     }
 }
 
 /// Builds the messages for pre-votes, snapshots, leadership transfer and reads.
-fn extension_body(
-    spec: &MessageSpec,
-    (term, last_term, last_index): (u64, u64, u64),
-) -> Body<Bytes> {
-    let position = |term: RelativeValue, index: RelativeValue| Position {
-        term: Term(term.resolve(last_term)),
-        index: Index(index.resolve(last_index)),
-    };
+fn extension_body(spec: &MessageSpec, term: u64, last: Position) -> Body<Bytes> {
     match *spec {
         MessageSpec::PreVote(of, at, index) => Body::RequestPreVote {
             term: Term(of.resolve(term.saturating_add(1))),
-            last: position(at, index),
+            last: position(last, at, index),
         },
         MessageSpec::PreVoteReply(of, granted) => Body::RequestPreVoteReply {
             term: Term(of.resolve(term.saturating_add(1))),
             granted,
         },
-        MessageSpec::Chunk(at, index, size_bytes, offset, bytes) => Body::InstallSnapshot {
+        MessageSpec::Chunk {
+            last_term,
+            last_index,
+            size_bytes,
+            offset,
+            length,
+        } => Body::InstallSnapshot {
             snapshot: Arc::new(Snapshot {
-                last: position(at, index),
+                last: position(last, last_term, last_index),
                 configuration: Arc::new(
                     Configuration::new((1..=3).map(ServerId).collect()).expect("three voters"),
                 ),
@@ -192,12 +240,12 @@ fn extension_body(
                 size_bytes,
             }),
             offset,
-            data: vec![7; bytes as usize],
-            done: offset + bytes == size_bytes,
+            data: vec![7; length as usize],
+            done: offset + length == size_bytes,
             round: Round(1),
         },
         MessageSpec::ChunkReply(index, received, installed) => Body::InstallSnapshotReply {
-            last: position(RelativeValue::Below(0), index),
+            last: position(last, RelativeValue::Below(0), index),
             received,
             installed,
             round: Round(received),
@@ -205,7 +253,7 @@ fn extension_body(
         MessageSpec::ReadIndex(read) => Body::ReadIndex { read: ReadId(read) },
         MessageSpec::ReadIndexReply(read, index) => Body::ReadIndexReply {
             read: ReadId(read),
-            index: index.map(|index| Index(index.resolve(last_index))),
+            index: index.map(|index| Index(index.resolve(last.index.0))),
         },
         _ => Body::TimeoutNow,
     }
@@ -266,13 +314,8 @@ fn execute_step(host: &mut Host, step: &FuzzStep) -> Result<String, String> {
             let index = Index(index.resolve(host.server.last_applied().0));
             let _ = host.server.snapshot_taken(index, 3);
         }
-        FuzzStep::Read(lease) => {
-            let kind = if *lease {
-                ReadKind::Lease
-            } else {
-                ReadKind::Index
-            };
-            let _ = host.server.read(host.now, kind);
+        FuzzStep::Read(kind) => {
+            let _ = host.server.read(host.now, *kind);
         }
     }
     host.poll();
@@ -288,6 +331,7 @@ fn deliver(
     let term = term.resolve(host.server.term().0);
     let body = body(host, term, spec);
     let before = format!("{:?}", host.server);
+
     let refused = host.try_receive(from, term, body.clone()).err();
     if refused.is_some() && format!("{:?}", host.server) != before {
         return Err(format!("a refused message changed something: {body:?}"));
@@ -301,6 +345,7 @@ fn deliver(
 /// Checks the invariants that must hold even if every peer is Byzantine.
 fn check_invariants(host: &mut Host, before: &StateSample) -> Result<(), String> {
     check(before, &host.server)?;
+
     for entry in &host.applied {
         let log = host.server.log();
         let here = entry.index > log.base().index;
@@ -308,6 +353,7 @@ fn check_invariants(host: &mut Host, before: &StateSample) -> Result<(), String>
             return Err(format!("applied and changed later: {entry:?}"));
         }
     }
+
     for message in host.sent.drain(..) {
         if message.term > host.disk.hard_state.term {
             return Err(format!("sent before its term was durable: {message:?}"));
@@ -316,16 +362,25 @@ fn check_invariants(host: &mut Host, before: &StateSample) -> Result<(), String>
     Ok(())
 }
 
+// The bits of the `options` of `run`.
+const PRE_VOTE: u8 = 1;
+const CHECK_QUORUM: u8 = 2;
+const STICKINESS: u8 = 4;
+const LEASE_READS: u8 = 8;
+const REQUIRE_CATCH_UP: u8 = 16;
+
 fn run(options: u8, steps: &[FuzzStep]) -> Result<Host, String> {
+    let has = |option: u8| options & option != 0;
     let config = Config {
-        pre_vote: options & 1 != 0,
-        check_quorum: options & 2 != 0,
-        leader_stickiness: options & 4 != 0,
-        lease_reads: options & 0b1100 == 0b1100,
-        require_catch_up: options & 16 != 0,
+        pre_vote: has(PRE_VOTE),
+        check_quorum: has(CHECK_QUORUM),
+        leader_stickiness: has(STICKINESS),
+        lease_reads: has(STICKINESS) && has(LEASE_READS),
+        require_catch_up: has(REQUIRE_CATCH_UP),
         ..Config::new(ServerId(2))
     };
     let mut host = Host::new(config, 3, saved(2, &[1, 2]), 2);
+
     let mut trace = Vec::new();
     for step in steps {
         let before = StateSample::of(&host.server);
@@ -343,15 +398,23 @@ fn run(options: u8, steps: &[FuzzStep]) -> Result<Host, String> {
 fn snapshot_waits_until_the_term_is_durable() {
     use MessageSpec::{Chunk, Rejected, RequestVote, Vote};
     const SAME: RelativeValue = RelativeValue::Below(0);
+    let chunk = Chunk {
+        last_term: SAME,
+        last_index: SAME,
+        size_bytes: 1,
+        offset: 0,
+        length: 1,
+    };
     let steps = [
-        FuzzStep::Receive(1, SAME, Chunk(SAME, SAME, 1, 0, 1)),
+        FuzzStep::Receive(1, SAME, chunk),
         FuzzStep::Receive(1, SAME, RequestVote(SAME, SAME)),
         FuzzStep::Campaign,
         FuzzStep::Receive(3, SAME, Vote(true)),
         FuzzStep::Receive(1, SAME, Vote(true)),
         FuzzStep::Receive(3, SAME, Rejected(RelativeValue::Below(1), SAME, SAME)),
     ];
-    let host = run(16, &steps).unwrap();
+
+    let host = run(REQUIRE_CATCH_UP, &steps).unwrap();
     assert!(host.server.is_leader());
 }
 

@@ -29,17 +29,19 @@ impl CheckedCluster {
     /// Creates `size` voters and two spare servers that have not joined yet.
     pub(crate) fn new(size: u64, adjust: impl Fn(&mut Config)) -> CheckedCluster {
         let bootstrap = voters(size);
-        let hosts = (1..=size + 2).map(|id| {
-            let mut config = Config::new(ServerId(id));
-            adjust(&mut config);
-            let configuration = if id <= size {
-                bootstrap.clone()
-            } else {
-                Configuration::joining()
-            };
-            Host::with_configuration(config, configuration, saved(0, &[]), id)
-        });
-        let hosts: Vec<Host> = hosts.collect();
+        let hosts: Vec<Host> = (1..=size + 2)
+            .map(|id| {
+                let mut config = Config::new(ServerId(id));
+                adjust(&mut config);
+                let configuration = if id <= size {
+                    bootstrap.clone()
+                } else {
+                    Configuration::joining()
+                };
+                Host::with_configuration(config, configuration, saved(0, &[]), id)
+            })
+            .collect();
+
         CheckedCluster {
             bootstrap,
             samples: hosts
@@ -77,6 +79,7 @@ impl CheckedCluster {
         } else {
             Configuration::joining()
         };
+
         let now = host.now;
         *host = Host::with_configuration(config, configuration, host.disk.clone(), seed);
         host.now = now;
@@ -91,11 +94,13 @@ impl CheckedCluster {
                 self.check_sent_message(slot, &message)?;
                 self.network.push(message);
             }
+
             check(&self.samples[slot], &self.hosts[slot].server)?;
             self.samples[slot] = StateSample::of(&self.hosts[slot].server);
             self.check_commits(slot)?;
             self.check_leader(slot)?;
         }
+
         let excess = self.network.len().saturating_sub(MAX_IN_FLIGHT);
         self.network.drain(..excess);
         self.check_log_matching()
@@ -108,6 +113,7 @@ impl CheckedCluster {
         if message.term > disk.hard_state.term {
             return Err(format!("the term is not on the disk: {message:?}"));
         }
+
         let candidate = match message.body {
             Body::RequestVote { .. } => message.from,
             Body::RequestVoteReply { granted: true } => message.to,
@@ -129,18 +135,22 @@ impl CheckedCluster {
         if server.log().base().index > known {
             return Err(format!("a snapshot of what is not committed: {known:?}"));
         }
+
         for entry in server.log().range(known.next(), server.commit_index()) {
             let has = |id: ServerId| {
                 let disk = &self.hosts[id.0 as usize - 1].disk;
                 let covered = disk.snapshot.as_ref().map(|snapshot| snapshot.last.index);
-                let mut entries = disk.entries.iter();
                 covered.is_some_and(|covered| covered >= entry.index)
-                    || entries.any(|other| other.position() == entry.position())
+                    || disk
+                        .entries
+                        .iter()
+                        .any(|other| other.position() == entry.position())
             };
             let has_quorum = |members: &raftworks_core::Members| {
                 let count = members.voters().iter().filter(|&&id| has(id)).count();
                 count >= members.quorums().commit
             };
+
             let configuration = server.configuration();
             let (new, old) = (configuration.members(), configuration.outgoing());
             // Only check leaders: a follower's configuration may be ahead of or behind the deciding
@@ -150,17 +160,21 @@ impl CheckedCluster {
             }
             self.committed.push((entry.clone(), server.term()));
         }
+
         let base = server.log().base().index.0 as usize;
         let committed = || self.committed.iter().map(|(entry, _)| entry);
         let in_log = server.log().range(Index(1), server.commit_index());
-        let mut both = in_log.zip(committed().skip(base));
-        if let Some((ours, theirs)) = both.find(|(a, b)| a != b) {
+        if let Some((ours, theirs)) = in_log.zip(committed().skip(base)).find(|(a, b)| a != b) {
             return Err(format!("committed {theirs:?} and then {ours:?}"));
         }
+
         let host = &self.hosts[slot];
         let restored = host.restored.last().map_or(0, |last| last.index.0 as usize);
-        let expected = committed().skip(restored);
-        if !expected.zip(&host.applied).all(|(a, b)| a == b) {
+        if !committed()
+            .skip(restored)
+            .zip(&host.applied)
+            .all(|(a, b)| a == b)
+        {
             return Err(format!("server {} applied {:?}", slot + 1, host.applied));
         }
         Ok(())
@@ -172,15 +186,19 @@ impl CheckedCluster {
         if !server.is_leader() {
             return Ok(());
         }
+
         let first = *self.leaders.entry(server.term()).or_insert(server.id());
         if first != server.id() {
             return Err(format!("{first} and {} lead one term", server.id()));
         }
+
         let known = server.log().base().index;
-        let earlier =
-            |(entry, term): &&(Entry<Bytes>, Term)| *term < server.term() && entry.index > known;
-        let mut earlier = self.committed.iter().filter(earlier);
-        match earlier.find(|(entry, _)| !server.log().contains(entry.position())) {
+        let lost = self
+            .committed
+            .iter()
+            .filter(|(entry, term)| *term < server.term() && entry.index > known)
+            .find(|(entry, _)| !server.log().contains(entry.position()));
+        match lost {
             Some(lost) => Err(format!("leader {} lacks {lost:?}", server.id())),
             None => Ok(()),
         }

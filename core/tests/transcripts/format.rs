@@ -25,8 +25,7 @@ pub(crate) fn payload(payload: &Payload<Bytes>) -> String {
 }
 
 pub(crate) fn entry(entry: &Entry<Bytes>) -> String {
-    let (index, term, contents) = (entry.index, entry.term, payload(&entry.payload));
-    format!("{index}@{term} {contents}")
+    format!("{}@{} {}", entry.index, entry.term, payload(&entry.payload))
 }
 
 /// Formats a configuration as `{1 2 3}`, or as `{1 2 3}+{1 2 4}` if it is joint, followed by any
@@ -39,6 +38,7 @@ pub(crate) fn configuration(configuration: &Configuration) -> String {
     let Some(members) = configuration.members() else {
         return "{}".to_owned();
     };
+
     let mut text = format!("{{{}}}", ids(members.voters()));
     if let Some(outgoing) = configuration.outgoing() {
         text = format!("{{{}}}+{text}", ids(outgoing.voters()));
@@ -92,7 +92,8 @@ pub(crate) fn body(body: &Body<Bytes>) -> String {
             done,
             ..
         } => {
-            let (last, to) = (position(snapshot.last), offset + data.len() as u64);
+            let last = position(snapshot.last);
+            let to = offset + data.len() as u64;
             let size = snapshot.size_bytes;
             let end = if *done { ", the end" } else { "" };
             format!("{name} to {last}: bytes {offset}..{to} of {size}{end}")
@@ -136,6 +137,7 @@ pub(crate) fn shorten_debug(debug: &str) -> String {
             text.replace_range(start..=end, &number);
         }
     }
+
     let open = "Position { term: ";
     while let Some(start) = text.find(open) {
         let end = start + text[start..].find(" }").expect("a closing brace") + 2;
@@ -143,5 +145,6 @@ pub(crate) fn shorten_debug(debug: &str) -> String {
         let (term, index) = fields.split_once(", index: ").expect("a position");
         text.replace_range(start..end, &format!("{index}@{term}"));
     }
+
     text.replace(" { ", " (").replace(" }", ")")
 }

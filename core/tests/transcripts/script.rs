@@ -28,6 +28,7 @@ pub(crate) fn play(name: &str, text: &str) -> String {
         let Some(command) = line.strip_prefix("> ") else {
             continue;
         };
+
         writeln!(transcript, "> {command}").expect("text");
         let line = CommandLine::new(name, command);
         if line.verb == "cluster" {
@@ -35,11 +36,13 @@ pub(crate) fn play(name: &str, text: &str) -> String {
             line.assert_options_used();
             continue;
         }
+
         let world = world
             .as_mut()
             .unwrap_or_else(|| line.fail("a cluster first"));
         run_command(world, &line);
         line.assert_options_used();
+
         world.collect_output();
         for output in world.take_lines() {
             writeln!(transcript, "{output}").expect("text");
@@ -65,8 +68,10 @@ impl<'a> CommandLine<'a> {
         let mut parts = text.split_whitespace();
         let verb = parts.next().unwrap_or_default();
         let (keyed, words): (Vec<&str>, Vec<&str>) = parts.partition(|word| word.contains('='));
-        let keys = keyed.iter().filter_map(|word| word.split_once('='));
-        let options: BTreeMap<&str, &str> = keys.collect();
+        let options: BTreeMap<&str, &str> = keyed
+            .iter()
+            .filter_map(|word| word.split_once('='))
+            .collect();
         CommandLine {
             file,
             text,
@@ -126,9 +131,10 @@ impl<'a> CommandLine<'a> {
 
     /// Parses the first argument as a link, such as `2->3`.
     fn link(&self) -> (u64, u64) {
-        let ends = self.arg(0).split_once("->");
-        let ends = ends.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
-        ends.unwrap_or_else(|| self.fail("a link such as 1->2"))
+        self.arg(0)
+            .split_once("->")
+            .and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)))
+            .unwrap_or_else(|| self.fail("a link such as 1->2"))
     }
 
     /// Parses the option `key` as `index@term`, such as `3@2`. Defaults to the start of the log.
@@ -136,26 +142,29 @@ impl<'a> CommandLine<'a> {
         let Some(value) = self.value(key) else {
             return Position::default();
         };
-        let parts = value.split_once('@');
-        let parts = parts.and_then(|(index, term)| Some((index.parse().ok()?, term.parse().ok()?)));
-        let (index, term) = parts.unwrap_or_else(|| self.fail("a position such as 3@2"));
+        let (index, term) = value
+            .split_once('@')
+            .and_then(|(index, term)| Some((index.parse().ok()?, term.parse().ok()?)))
+            .unwrap_or_else(|| self.fail("a position such as 3@2"));
         at(term, index)
     }
 
     fn members(&self, key: &str) -> Option<Members> {
-        let list = |key: &str| self.value(key).map_or(Vec::new(), ids);
         self.value(key)?;
-        let members =
-            Members::new(list(key)).and_then(|members| members.with_learners(list("learners")));
-        let members = members.unwrap_or_else(|error| self.fail(&error.to_string()));
+        let list = |key: &str| self.value(key).map_or(Vec::new(), ids);
+        let members = Members::new(list(key))
+            .and_then(|members| members.with_learners(list("learners")))
+            .unwrap_or_else(|error| self.fail(&error.to_string()));
+
         Some(match (self.option("elect"), self.option("commit")) {
             (Some(election), Some(commit)) => {
                 let quorums = Quorums {
                     election: election as usize,
                     commit: commit as usize,
                 };
-                let members = members.with_quorums(quorums);
-                members.unwrap_or_else(|error| self.fail(&error.to_string()))
+                members
+                    .with_quorums(quorums)
+                    .unwrap_or_else(|error| self.fail(&error.to_string()))
             }
             (None, None) => members,
             _ => self.fail("both elect= and commit="),
@@ -178,14 +187,17 @@ fn configure(line: &CommandLine<'_>, config: &mut Config) {
     if !line.args[1..].iter().all(|word| FLAGS.contains(word)) {
         line.fail::<()>(&format!("flags among {FLAGS:?}"));
     }
+
     config.pre_vote |= line.has("pre-vote");
     config.check_quorum |= line.has("check-quorum");
     config.leader_stickiness |= line.has("stickiness") || line.has("lease");
     config.lease_reads |= line.has("lease");
     config.require_catch_up &= !line.has("no-catch-up");
+
     // An option such as `batch-2=1` applies to one server, and overrides `batch=`.
     let id = config.id;
     let own = |key: &str| line.option(&format!("{key}-{id}")).or(line.option(key));
+
     let limits: [(&str, &mut u64); 10] = [
         ("batch", &mut config.max_entries_per_message),
         ("trailing", &mut config.trailing_entries),
@@ -198,10 +210,10 @@ fn configure(line: &CommandLine<'_>, config: &mut Config) {
         ("read-timeout", &mut config.read_timeout_us),
         ("drift", &mut config.max_clock_drift_ppm),
     ];
-    let values = limits.map(|(key, limit)| (own(key), limit));
-    for (value, limit) in values {
-        *limit = value.unwrap_or(*limit);
+    for (key, limit) in limits {
+        *limit = own(key).unwrap_or(*limit);
     }
+
     let counts = [
         ("snapshots", &mut config.max_snapshots_in_flight),
         ("parts", &mut config.max_snapshot_parts_in_flight),
@@ -210,6 +222,7 @@ fn configure(line: &CommandLine<'_>, config: &mut Config) {
     for (key, limit) in counts {
         *limit = own(key).map_or(*limit, |count| count as u32);
     }
+
     if line.has("pre-vote-off") {
         config.pre_vote = false;
     }
@@ -229,6 +242,7 @@ fn cluster(line: &CommandLine<'_>) -> TranscriptCluster {
         configure(line, &mut config);
         config
     };
+
     let mut world = TranscriptCluster::new(servers, configuration, config);
     world.shows_timers = line.has("timers");
     world
@@ -263,9 +277,9 @@ fn run_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
         "propose" => propose(world, line),
         "disk" => {
             // Example: `disk 2 term=3 vote=1 log 1 1 2`
-            let log = line.args.iter().skip(2).map(ToString::to_string);
-            let log: Vec<String> = log.collect();
-            let (id, term) = (line.number(0), line.option("term").unwrap_or(0));
+            let log: Vec<String> = line.args.iter().skip(2).map(ToString::to_string).collect();
+            let id = line.number(0);
+            let term = line.option("term").unwrap_or(0);
             world.set_disk(id, term, line.option("vote"), &log);
         }
         "switch" => {
@@ -343,12 +357,19 @@ fn run_disk_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
         }
         "disk-of" => {
             let disk = &world.hosts[&id].disk;
-            let terms: Vec<String> = disk.entries.iter().map(|e| e.term.to_string()).collect();
-            let vote = disk.hard_state.voted_for;
-            let vote = vote.map_or("-".to_owned(), |id| id.to_string());
-            let (term, terms) = (disk.hard_state.term, terms.join(" "));
+            let terms: Vec<String> = disk
+                .entries
+                .iter()
+                .map(|entry| entry.term.to_string())
+                .collect();
+            let term = disk.hard_state.term;
+            let vote = disk
+                .hard_state
+                .voted_for
+                .map_or("-".to_owned(), |id| id.to_string());
             world.record(format!(
-                "{id}: on disk term {term}, vote {vote}, log [{terms}]"
+                "{id}: on disk term {term}, vote {vote}, log [{}]",
+                terms.join(" ")
             ));
         }
         "force" => match line.members("voters") {
@@ -386,7 +407,7 @@ fn run_network_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
             let copies: Vec<TestMessage> = world
                 .in_flight
                 .iter()
-                .filter(|m| on(line.link())(m))
+                .filter(|message| on(line.link())(message))
                 .cloned()
                 .collect();
             world.in_flight.extend(copies);
@@ -407,7 +428,8 @@ fn run_network_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
         "flying" => {
             let flying = world.in_flight.clone();
             for message in flying {
-                let (from, to, what) = (message.from, message.to, format::body(&message.body));
+                let (from, to) = (message.from, message.to);
+                let what = format::body(&message.body);
                 world.record(format!("{from} -> {to} flies: {what}"));
             }
         }
@@ -425,6 +447,7 @@ fn forge(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
             .map(|term| term.parse().expect("a term"))
             .collect()
     });
+
     let body: Body<Bytes> = match line.arg(1) {
         "request-vote" => request_vote(line.position("last")),
         "vote" => vote(true),
@@ -455,6 +478,7 @@ fn forge(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
         },
         _ => line.fail("a kind of message"),
     };
+
     world.deliver(Message {
         from: ServerId(from),
         to: ServerId(to),
@@ -471,8 +495,7 @@ fn run_admin_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
     let output = match line.verb {
         "transfer" => refusal_text(server.transfer_leadership(now, line.id(1))),
         "read" => {
-            let lease = line.has("lease");
-            let kind = if lease {
+            let kind = if line.has("lease") {
                 ReadKind::Lease
             } else {
                 ReadKind::Index
@@ -499,33 +522,36 @@ fn run_admin_command(world: &mut TranscriptCluster, line: &CommandLine<'_>) {
             let status = server.read_status(ReadId(line.number(1)));
             Some(format::shorten_debug(&format!("{status:?}")))
         }
-        verb => {
-            let change = match verb {
-                "add-voter" => Change::AddVoter(line.id(1)),
-                "add-learner" => Change::AddLearner(line.id(1)),
-                "remove" => Change::Remove(line.id(1)),
-                "leave" => Change::Leave,
-                "quorums" => Change::SetQuorums(Quorums {
-                    election: line.number(1) as usize,
-                    commit: line.number(2) as usize,
-                }),
-                "replace" => Change::Replace {
-                    members: line
-                        .members("voters")
-                        .unwrap_or_else(|| line.fail("voters=")),
-                    leave: if line.has("stay") {
-                        Leave::OnRequest
-                    } else {
-                        Leave::Automatic
-                    },
-                },
-                _ => line.fail("a verb"),
-            };
-            refusal_text(server.change_configuration(now, change).map(drop))
-        }
+        _ => refusal_text(server.change_configuration(now, change(line)).map(drop)),
     };
+
     if let Some(output) = output {
         world.record(format!("{id}: {output}"));
+    }
+}
+
+/// Parses a membership change.
+fn change(line: &CommandLine<'_>) -> Change {
+    match line.verb {
+        "add-voter" => Change::AddVoter(line.id(1)),
+        "add-learner" => Change::AddLearner(line.id(1)),
+        "remove" => Change::Remove(line.id(1)),
+        "leave" => Change::Leave,
+        "quorums" => Change::SetQuorums(Quorums {
+            election: line.number(1) as usize,
+            commit: line.number(2) as usize,
+        }),
+        "replace" => Change::Replace {
+            members: line
+                .members("voters")
+                .unwrap_or_else(|| line.fail("voters=")),
+            leave: if line.has("stay") {
+                Leave::OnRequest
+            } else {
+                Leave::Automatic
+            },
+        },
+        _ => line.fail("a verb"),
     }
 }
 

@@ -48,6 +48,7 @@ impl TranscriptCluster {
             reads_recorded: BTreeMap::new(),
             shows_timers: false,
         };
+
         for id in 1..=servers {
             let host = Host::with_configuration(
                 config(id),
@@ -86,8 +87,9 @@ impl TranscriptCluster {
     pub(crate) fn restart(&mut self, id: u64) {
         let initial = self.initial_configuration_of(id);
         let host = self.host(id);
-        let (config, disk, now) = (host.server.config().clone(), host.disk.clone(), host.now);
-        *host = Host::starting_at(config, initial, disk, id, now);
+        let config = host.server.config().clone();
+        *host = Host::starting_at(config, initial, host.disk.clone(), id, host.now);
+
         self.down.remove(&id);
         self.on_start(id);
     }
@@ -111,6 +113,7 @@ impl TranscriptCluster {
                 self.host(id).sent.clear();
                 continue;
             }
+
             let slow = self.slow_disks.contains(&id);
             let host = self.host(id);
             if slow {
@@ -120,6 +123,7 @@ impl TranscriptCluster {
             }
             let notes = std::mem::take(&mut host.server.observer_mut().notes);
             let sent = std::mem::take(&mut host.sent);
+
             for note in notes {
                 let text = format::note(&note);
                 if self.shows_timers || !text.starts_with("TimerReset") {
@@ -128,16 +132,22 @@ impl TranscriptCluster {
             }
             self.collect_reads(id);
             for message in sent {
-                let (to, what) = (message.to, format::body(&message.body));
-                let lost = self.cut_links.contains(&(id, to.0)) || !self.hosts.contains_key(&to.0);
-                let end = if lost { " (lost)" } else { "" };
-                self.lines
-                    .push(format!("{id} -> {to} term {}: {what}{end}", message.term));
-                if !lost {
-                    self.in_flight.push(message);
-                }
+                self.send(id, message);
             }
             self.check(id);
+        }
+    }
+
+    /// Records a message from server `id`, and puts it in flight unless it cannot arrive.
+    fn send(&mut self, id: u64, message: TestMessage) {
+        let to = message.to;
+        let what = format::body(&message.body);
+        let lost = self.cut_links.contains(&(id, to.0)) || !self.hosts.contains_key(&to.0);
+        let end = if lost { " (lost)" } else { "" };
+        self.lines
+            .push(format!("{id} -> {to} term {}: {what}{end}", message.term));
+        if !lost {
+            self.in_flight.push(message);
         }
     }
 
@@ -160,6 +170,7 @@ impl TranscriptCluster {
         let outcome = check(&self.samples[&id], &host.server);
         outcome.unwrap_or_else(|problem| panic!("server {id}: {problem}"));
         self.samples.insert(id, StateSample::of(&host.server));
+
         for entry in &host.applied {
             let ours = (entry.term, entry.payload.clone());
             let theirs = self.applied.entry(entry.index.0).or_insert(ours.clone());
@@ -205,7 +216,7 @@ impl TranscriptCluster {
         oldest: bool,
         newest: bool,
     ) -> Vec<TestMessage> {
-        let mut messages = self.take_matching(|messages| (messages.from.0, messages.to.0) == link);
+        let mut messages = self.take_matching(|message| (message.from.0, message.to.0) == link);
         if newest {
             messages.reverse();
         }
@@ -271,12 +282,14 @@ impl TranscriptCluster {
             let vote = server
                 .voted_for()
                 .map_or("-".to_owned(), |id| id.to_string());
+
             let base = server.log().base().index;
             let entries = server.log().range(base.next(), server.log().last().index);
             let mut terms: Vec<String> = entries.map(|entry| entry.term.to_string()).collect();
             if base > Index(0) {
                 terms.insert(0, format!("..{base}"));
             }
+
             let line = format!(
                 "{id}: {role}, term {}, vote {vote}, log [{}], commit {}, applied {}, {}",
                 server.term(),
@@ -292,14 +305,14 @@ impl TranscriptCluster {
     /// Records the replication progress of each follower of leader `id`.
     pub(crate) fn record_followers(&mut self, id: u64) {
         let followers = self.hosts[&id].server.followers().to_vec();
-        for one in followers {
+        for follower in followers {
             let line = format!(
                 "{id}: follower {}: {:?}, match {}, next {}, in flight {}",
-                one.id(),
-                one.mode(),
-                one.match_index(),
-                one.next_index(),
-                one.messages_in_flight()
+                follower.id(),
+                follower.mode(),
+                follower.match_index(),
+                follower.next_index(),
+                follower.messages_in_flight()
             );
             self.record(line);
         }
@@ -326,6 +339,7 @@ impl TranscriptCluster {
             };
             entries.push(entry);
         }
+
         let host = self.host(id);
         host.disk.hard_state.term = Term(term);
         host.disk.hard_state.voted_for = vote.map(ServerId);
@@ -336,8 +350,8 @@ impl TranscriptCluster {
 
 /// Parses server IDs separated by commas or spaces.
 pub(crate) fn ids(text: &str) -> Vec<ServerId> {
-    let words = text.split([',', ' ']).filter(|word| !word.is_empty());
-    words
+    text.split([',', ' '])
+        .filter(|word| !word.is_empty())
         .map(|word| ServerId(word.parse().expect("a server")))
         .collect()
 }

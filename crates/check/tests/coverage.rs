@@ -15,10 +15,13 @@ fn run_to_end(scenario: &Arc<Scenario>) -> Run {
 
 fn all_scenarios() -> Coverage {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
-    let files = std::fs::read_dir(folder).expect("the folder of scenarios");
+    let paths = std::fs::read_dir(folder)
+        .expect("the folder of scenarios")
+        .map(|file| file.expect("a file").path())
+        .filter(|path| path.extension() == Some("raft".as_ref()));
+
     let mut all = Coverage::default();
-    let paths = files.map(|file| file.expect("a file").path());
-    for path in paths.filter(|path| path.extension() == Some("raft".as_ref())) {
+    for path in paths {
         let text = std::fs::read_to_string(path).expect("text");
         let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
         all.merge(&run_to_end(&scenario).world().coverage());
@@ -30,24 +33,28 @@ fn all_scenarios() -> Coverage {
 fn counters_match_the_events_of_a_run() {
     let text = "servers 3\nuntil 2s\nclient pause 10ms..20ms timeout 300ms\nat 1s crash leader\n";
     let run = run_to_end(&Arc::new(Scenario::parse(text).expect("a scenario")));
-    let (world, coverage) = (run.world(), run.world().coverage());
+    let world = run.world();
+    let coverage = world.coverage();
+
     let of = |group, name, how| coverage.get(group, name, how).expect("a name");
     assert_eq!(of("action", "crash", "done"), 1);
     assert_eq!(of("action", "crash", "skipped"), 0);
     assert!(of("decision", "leader-elected", "") >= 2);
     assert!(of("role", "candidate", "leader") >= 2);
     assert!(of("message", "append", "receiver-down") > 0);
+
     let events = coverage.items().filter(|item| item.group == "event");
     assert_eq!(events.map(|item| item.count).sum::<u64>(), world.events());
+
     // Every sent message was delivered, was lost, or is still in flight.
     let mut sent = 0;
     let mut ended = 0;
     for item in coverage.items().filter(|item| item.group == "message") {
-        *(if item.qualifier == "sent" {
-            &mut sent
+        if item.qualifier == "sent" {
+            sent += item.count;
         } else {
-            &mut ended
-        }) += item.count;
+            ended += item.count;
+        }
     }
     assert_eq!(sent, ended + world.in_flight_messages().count() as u64);
 }
@@ -57,9 +64,12 @@ fn counters_match_the_events_of_a_run() {
 fn seeking_does_not_double_count() {
     let text = "servers 3\nuntil 20s\nclient pause 1ms..2ms timeout 300ms\n";
     let mut run = run_to_end(&Arc::new(Scenario::parse(text).expect("a scenario")));
-    let (moment, coverage) = (run.moment(), run.world().coverage());
+    let moment = run.moment();
+    let coverage = run.world().coverage();
+
     run.seek(moment / 2);
     assert_ne!(run.world().coverage(), coverage);
+
     run.seek(moment);
     assert_eq!(run.world().coverage(), coverage);
 }
@@ -75,7 +85,11 @@ fn scenarios_check_every_property_and_cover_most_decisions() {
             property.name()
         );
     }
-    let decisions: Vec<_> = all.items().filter(|i| i.group == "decision").collect();
+
+    let decisions: Vec<_> = all
+        .items()
+        .filter(|item| item.group == "decision")
+        .collect();
     let missed: Vec<String> = decisions
         .iter()
         .filter(|item| item.count == 0)

@@ -32,6 +32,15 @@ const PROFILE: SwarmProfile = SwarmProfile {
     membership: true,
 };
 
+/// Properties that the naive checker does not evaluate.
+const NOT_COMPARED: [Property; 5] = [
+    Property::ExactlyOnce,
+    Property::RealTimeOrder,
+    Property::Linearizability,
+    Property::RunsOn,
+    Property::ApiContract,
+];
+
 /// Seeds on which the checkers once disagreed.
 const REGRESSION_SEEDS: [u64; 6] = [
     189,    // An entry is appended and compacted in one event.
@@ -44,8 +53,10 @@ const REGRESSION_SEEDS: [u64; 6] = [
 
 /// Returns the number of seeds to run: `DIFFERENTIAL_SEEDS` if it is set, or else `default`.
 fn seeds(default: u64) -> u64 {
-    let value = std::env::var("DIFFERENTIAL_SEEDS").ok();
-    value.and_then(|text| text.parse().ok()).unwrap_or(default)
+    std::env::var("DIFFERENTIAL_SEEDS")
+        .ok()
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(default)
 }
 
 /// Runs until either checker finds a violation. Returns the properties reported by the incremental
@@ -58,21 +69,23 @@ fn run_both_checkers(
     scenario
         .steps
         .retain(|step| !matches!(step.directive.action(), Some(Action::ForceMembers { .. })));
+
     let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
     let mut naive = NaiveChecker::new(&world);
     while world.events() < MAX_EVENTS && world.step().is_some() {
         naive.observe(&world);
-        let excluded = [
-            Property::ExactlyOnce,
-            Property::RealTimeOrder,
-            Property::Linearizability,
-            Property::RunsOn,
-            Property::ApiContract,
-        ];
-        let violations = world.violations().iter().map(|v| v.property);
-        let incremental = violations.filter(|property| !excluded.contains(property));
-        let incremental: BTreeSet<_> = incremental.map(Property::number).collect();
-        let from_scratch: BTreeSet<_> = naive.violated().iter().map(|p| p.number()).collect();
+        let incremental: BTreeSet<_> = world
+            .violations()
+            .iter()
+            .map(|violation| violation.property)
+            .filter(|property| !NOT_COMPARED.contains(property))
+            .map(Property::number)
+            .collect();
+        let from_scratch: BTreeSet<_> = naive
+            .violated()
+            .iter()
+            .map(|property| property.number())
+            .collect();
         if !incremental.is_empty() || !from_scratch.is_empty() {
             return (incremental, from_scratch, world.events());
         }
@@ -112,6 +125,7 @@ fn checkers_agree_when_a_rule_is_disabled() {
         let mut scenario = swarm::scenario(seed, &PROFILE);
         let rule = rule(seed);
         scenario.cluster.set(Setting::Rule(rule, false));
+
         let (incremental, naive, event) = run_both_checkers(scenario, seed);
         if incremental == naive {
             found.extend(naive);
@@ -122,6 +136,7 @@ fn checkers_agree_when_a_rule_is_disabled() {
             ));
         }
     }
+
     assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
     println!("broken: {found:?}");
     assert!(found.len() >= 6, "only {found:?} were ever broken");

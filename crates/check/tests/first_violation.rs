@@ -11,13 +11,17 @@ use raftworks_scenario::{Run, Scenario};
 
 /// Returns the properties that fail when the rule `name` is disabled, in order of first violation.
 fn violated(name: &str) -> Vec<Property> {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../scenarios/rules");
-    let path = path.join(name).with_extension("raft");
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+        .join("../../scenarios/rules")
+        .join(name)
+        .with_extension("raft");
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{name}: {error}"));
-    let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
-    let scenario = Arc::new(scenario);
+    let scenario =
+        Arc::new(Scenario::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}")));
+
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
     run.seek_time(scenario.until);
+
     let mut violated: Vec<Property> = Vec::new();
     for violation in run.world().violations() {
         if !violated.contains(&violation.property) {
@@ -29,7 +33,7 @@ fn violated(name: &str) -> Vec<Property> {
 
 #[test]
 fn disabled_rule_violates_its_own_property_first() {
-    let steps = [
+    let table = [
         ("apply-committed", "I14"),
         ("commit-majority", "I9"),
         ("confirm-reads", "I23"),
@@ -46,10 +50,13 @@ fn disabled_rule_violates_its_own_property_first() {
         ("vote-up-to-date", "I4"),
         ("votes-of-this-term", "I5"),
     ];
+
     let mut mismatches = Vec::new();
-    for (rule, number) in steps {
+    for (rule, number) in table {
         let violated = violated(rule);
-        let first = violated.first().map_or("nothing", |p| p.number());
+        let first = violated
+            .first()
+            .map_or("nothing", |property| property.number());
         if first != number {
             let all: Vec<_> = violated.iter().map(|property| property.number()).collect();
             mismatches.push(format!("(\"{rule}\", \"{number}\"): {all:?}"));

@@ -10,7 +10,7 @@ use raftworks_check::history::{KeySearch, OperationStatus};
 use raftworks_check::linearizability::{LinearizabilitySearch, RegisterOp, SearchVerdict};
 use raftworks_check::{LinearizabilityResult, Property, ViolationDetail};
 use raftworks_scenario::{Run, Scenario};
-use raftworks_sim::{CommandResult, Invocation, Time};
+use raftworks_sim::{Client, CommandResult, Invocation, Time};
 
 /// A scenario with every kind of client and several faults.
 const BUSY: &str = "servers 5\nloss 5%\nduplicate 10%\nreorder on\noption snapshots 40\n\
@@ -35,19 +35,22 @@ fn log_order_and_search_both_show_linearizability() {
         let world = run.world();
         assert_eq!(world.violations(), []);
         assert!(world.suspicions().is_empty());
+
         let verdict = world.linearizability(0);
         assert_eq!(verdict.result, LinearizabilityResult::Linearizable);
         assert!(verdict.searched.is_empty(), "no search was needed");
+
         let history = world.history();
         let keys: BTreeSet<&str> = history
             .records()
             .map(|record| record.invocation.key())
             .collect();
         assert_eq!(keys.len(), 4);
+
         for key in keys {
-            let mut investigation = KeySearch::new(history, key);
-            assert!(investigation.calls().len() > 20);
-            let explanation = investigation.finish(5_000_000);
+            let mut search = KeySearch::new(history, key);
+            assert!(search.calls().len() > 20);
+            let explanation = search.finish(5_000_000);
             assert_eq!(
                 explanation.result,
                 LinearizabilityResult::Linearizable,
@@ -63,13 +66,17 @@ fn every_operation_is_recorded_with_its_outcome() {
     let run = run_to(BUSY, 3, 7_000_000);
     let world = run.world();
     let history = world.history();
-    let (mut open, mut abandoned_count, mut applied_but_abandoned) = (0, 0, 0);
+
+    let mut open = 0;
     let mut answered = 0;
+    let mut abandoned_count = 0;
+    let mut applied_but_abandoned = 0;
     for (record, number) in history.records().zip(0..) {
         assert_eq!(record.number, number);
         let same = history.get_by_sequence(record.client, record.invocation.sequence());
         assert_eq!(same, Some(record));
         assert!(record.contacted.count() > 0);
+
         match &record.status {
             OperationStatus::Pending => open += 1,
             OperationStatus::Abandoned { at } => {
@@ -91,13 +98,9 @@ fn every_operation_is_recorded_with_its_outcome() {
             }
         }
     }
-    let clients = world.clients().iter();
-    let (completed, abandoned) = clients.fold((0, 0), |(completed, abandoned), client| {
-        (
-            completed + client.completed(),
-            abandoned + client.abandoned(),
-        )
-    });
+
+    let completed: u64 = world.clients().iter().map(Client::completed).sum();
+    let abandoned: u64 = world.clients().iter().map(Client::abandoned).sum();
     assert_eq!((answered, abandoned_count), (completed, abandoned));
     let pending = world
         .clients()
@@ -114,8 +117,10 @@ fn every_operation_is_recorded_with_its_outcome() {
 fn seeking_restores_the_history() {
     let mut run = run_to(BUSY, 5, 3_000_000);
     let early: Vec<_> = run.world().history().records().cloned().collect();
+
     run.seek_time(Time(7_000_000));
     assert!(run.world().history().len() > early.len() as u64);
+
     run.seek_time(Time(3_000_000));
     assert!(run.world().history().records().eq(&early));
 }
@@ -134,6 +139,7 @@ fn stale_mode_reads_are_exempt_from_linearizability() {
         world.linearizability(0).result,
         LinearizabilityResult::Linearizable
     );
+
     let history = world.history();
     let records: Vec<_> = history.records().collect();
     assert_eq!(records.len(), 3);
@@ -142,22 +148,24 @@ fn stale_mode_reads_are_exempt_from_linearizability() {
     };
     let value = Some("1".into());
     assert_eq!(*outcome, CommandResult::Value { value });
+
     let mut calls = KeySearch::new(history, "x").calls().to_vec();
     assert_eq!(calls.len(), 2);
-    let at = |moment: Option<raftworks_check::history::Moment>| moment.map(|moment| moment.event);
-    let first = calls[0].op;
-    let RegisterOp::Write(one) = first else {
+
+    // Add the stale read to the calls by hand.
+    let RegisterOp::Write(one) = calls[0].op else {
         panic!("a write");
     };
     let mut read = calls[1];
     read.invoked = records[2].invoked.event;
-    read.returned = at(records[2].returned());
+    read.returned = records[2].returned().map(|moment| moment.event);
     read.op = RegisterOp::Read(one);
     calls.push(read);
     let verdict = LinearizabilitySearch::new(&calls).finish(1_000);
     assert!(
         matches!(&verdict, SearchVerdict::NotLinearizable { order, stuck: 2, .. } if *order == [0, 1])
     );
+
     let evaluations = world.evaluations(Property::Linearizability);
     assert_eq!(evaluations, 2, "the stale read is not judged");
 }
@@ -184,18 +192,22 @@ fn unconfirmed_read_is_flagged_by_log_order_and_confirmed_by_search() {
         suspicion.detail,
         ViolationDetail::StaleRead { .. }
     ));
+
     let explanation = &suspicion.analysis;
     assert_eq!(explanation.result, LinearizabilityResult::NotLinearizable);
     let history = world.history();
     let invocations = |numbers: &[u64]| -> Vec<String> {
-        let records = numbers.iter().filter_map(|&number| history.get(number));
-        records
+        numbers
+            .iter()
+            .filter_map(|&number| history.get(number))
             .map(|record| record.invocation.to_string())
             .collect()
     };
     assert_eq!(invocations(&explanation.order), ["x=1", "x=2"]);
-    let named = [explanation.stuck, explanation.conflict].map(|n| n.expect("it is named"));
+    let named =
+        [explanation.stuck, explanation.conflict].map(|number| number.expect("it is named"));
     assert_eq!(invocations(&named), ["x?", "x=2"]);
+
     assert_eq!(world.violations().len(), 1);
     assert_eq!(world.violations()[0].property, Property::Linearizability);
     assert_eq!(world.violations()[0].event, suspicion.event);
@@ -223,6 +235,7 @@ fn unobservable_stale_read_is_cleared_by_search() {
         LinearizabilityResult::Linearizable
     );
     assert_eq!(world.violations(), []);
+
     let verdict = world.linearizability(10_000);
     assert_eq!(verdict.result, LinearizabilityResult::Linearizable);
     assert_eq!(verdict.searched.len(), 1, "the log is no proof for x");
@@ -240,6 +253,7 @@ fn reading_a_failed_write_violates_linearizability() {
     assert!(matches!(record.status, OperationStatus::Failed { by, .. } if by.0 == 1));
     assert!(record.effect.is_some(), "the next leader committed it");
     assert_eq!(run.world().violations(), []);
+
     let verdict = run.world().linearizability(10_000);
     assert_eq!(
         verdict.result,
@@ -258,8 +272,11 @@ fn reading_a_failed_write_violates_linearizability() {
         world.linearizability(10_000).result,
         LinearizabilityResult::NotLinearizable
     );
-    let ends = world.history().records().map(|record| &record.status);
-    let failed = ends.filter(|end| matches!(end, OperationStatus::Failed { .. }));
+
+    let failed = world
+        .history()
+        .records()
+        .filter(|record| matches!(record.status, OperationStatus::Failed { .. }));
     assert_eq!(failed.count(), 1, "the write, and nothing else");
 }
 
@@ -270,11 +287,13 @@ fn state_machine_without_sessions_violates_exactly_once() {
                 client pause 5ms timeout 200ms keys 1 cas 100% duplicate 50%\n";
     let run = run_to(text, 1, 3_000_000);
     let world = run.world();
-    let of = |property: Property| {
-        let violations = world.violations().iter();
-        violations.filter(move |v| v.property == property).count()
-    };
-    assert!(of(Property::ExactlyOnce) > 0);
+
+    assert!(
+        world
+            .violations()
+            .iter()
+            .any(|violation| violation.property == Property::ExactlyOnce)
+    );
     // After a duplicate is applied, no order that contains each command once can explain the
     // responses, so linearizability may fail too.
     assert!(world.violations().iter().all(|violation| matches!(

@@ -17,19 +17,19 @@ impl XorShift {
     }
 }
 
-fn call(invoked: u64, returned: u64, step: RegisterOp) -> RegisterCall {
+fn call(invoked: u64, returned: u64, op: RegisterOp) -> RegisterCall {
     RegisterCall {
         invoked,
         returned: Some(returned),
-        op: step,
+        op,
     }
 }
 
-fn unanswered(invoked: u64, step: RegisterOp) -> RegisterCall {
+fn unanswered(invoked: u64, op: RegisterOp) -> RegisterCall {
     RegisterCall {
         invoked,
         returned: None,
-        op: step,
+        op,
     }
 }
 
@@ -70,6 +70,7 @@ fn brute_force(calls: &[RegisterCall]) -> bool {
         if complete && is_valid_order(calls, order) {
             return true;
         }
+
         for index in 0..calls.len() {
             if !order.contains(&index) {
                 order.push(index);
@@ -81,6 +82,7 @@ fn brute_force(calls: &[RegisterCall]) -> bool {
         }
         false
     }
+
     extend(calls, &mut Vec::new())
 }
 
@@ -88,31 +90,32 @@ fn brute_force(calls: &[RegisterCall]) -> bool {
 /// linearizable.
 fn random_history(rng: &mut XorShift) -> Vec<RegisterCall> {
     let count = 1 + rng.below(7);
-    let calls = (0..count).map(|_| {
-        let mut value = || rng.below(3) as u32;
-        let (a, b) = (value(), value());
-        let step = match rng.below(6) {
-            0 | 1 => RegisterOp::Write(1 + a % 2),
-            2 | 3 => RegisterOp::Read(a),
-            4 => RegisterOp::CasSucceeded(a, 1 + b % 2),
-            _ if a == b => RegisterOp::CasFailed(a, (b + 1) % 3),
-            _ => RegisterOp::CasFailed(a, b),
-        };
-        let invoked = rng.below(12);
-        let returned = (rng.below(5) > 0).then(|| invoked + 1 + rng.below(6));
-        let step = match (step, returned) {
-            (RegisterOp::CasSucceeded(a, b) | RegisterOp::CasFailed(a, b), None) => {
-                RegisterOp::CasUnknown(a, b)
-            }
-            (step, _) => step,
-        };
-        RegisterCall {
-            invoked,
-            returned,
-            op: step,
+    (0..count).map(|_| random_call(rng)).collect()
+}
+
+fn random_call(rng: &mut XorShift) -> RegisterCall {
+    let a = rng.below(3) as u32;
+    let b = rng.below(3) as u32;
+    let op = match rng.below(6) {
+        0 | 1 => RegisterOp::Write(1 + a % 2),
+        2 | 3 => RegisterOp::Read(a),
+        4 => RegisterOp::CasSucceeded(a, 1 + b % 2),
+        _ if a == b => RegisterOp::CasFailed(a, (b + 1) % 3),
+        _ => RegisterOp::CasFailed(a, b),
+    };
+
+    let invoked = rng.below(12);
+    if rng.below(5) > 0 {
+        return call(invoked, invoked + 1 + rng.below(6), op);
+    }
+
+    // Without a response, the outcome of a compare-and-set is unknown.
+    match op {
+        RegisterOp::CasSucceeded(a, b) | RegisterOp::CasFailed(a, b) => {
+            unanswered(invoked, RegisterOp::CasUnknown(a, b))
         }
-    });
-    calls.collect()
+        _ => unanswered(invoked, op),
+    }
 }
 
 #[test]
@@ -124,6 +127,7 @@ fn search_matches_brute_force() {
         let expected = brute_force(&calls);
         let verdict = search_to_end(&calls);
         counts[usize::from(expected)] += 1;
+
         match &verdict {
             SearchVerdict::Linearizable { order } => {
                 assert!(expected, "{calls:?}");
@@ -149,6 +153,7 @@ fn search_matches_brute_force() {
             SearchVerdict::Unknown { .. } => panic!("the search was finished: {calls:?}"),
         }
     }
+
     assert!(
         counts[0] > 500 && counts[1] > 500,
         "both verdicts: {counts:?}"
@@ -159,24 +164,28 @@ fn search_matches_brute_force() {
 fn classic_histories_get_the_expected_verdicts() {
     use RegisterOp::{CasFailed, CasSucceeded, CasUnknown, Read, Write};
     assert!(is_linearizable(&[]));
+
     // Herlihy and Wing: a read that overlaps a write may return the old or the new value.
     assert!(is_linearizable(&[
         call(0, 10, Write(1)),
         call(1, 2, Read(0)),
         call(3, 4, Read(1))
     ]));
+
     // Once a read has returned the new value, a later read cannot return the old one.
     assert!(!is_linearizable(&[
         call(0, 10, Write(1)),
         call(1, 2, Read(1)),
         call(3, 4, Read(0))
     ]));
+
     // A stale read.
     assert!(!is_linearizable(&[
         call(0, 1, Write(1)),
         call(2, 3, Write(2)),
         call(4, 5, Read(1)),
     ]));
+
     // All readers must see two concurrent writes in the same order.
     let writes = [call(0, 9, Write(1)), call(0, 9, Write(2))];
     let reads = |a, b, c, d| {
@@ -192,6 +201,7 @@ fn classic_histories_get_the_expected_verdicts() {
     assert!(!is_linearizable(
         &[&writes[..], &reads(1, 2, 2, 2)].concat()
     ));
+
     // A lost update: two compare-and-set operations cannot both succeed on the same value.
     assert!(!is_linearizable(&[
         call(0, 1, Write(1)),
@@ -203,6 +213,7 @@ fn classic_histories_get_the_expected_verdicts() {
         call(2, 9, CasSucceeded(1, 2)),
         call(2, 9, CasFailed(1, 2)),
     ]));
+
     // An unanswered write may take effect at any time after its invocation, or never.
     assert!(is_linearizable(&[
         unanswered(0, Write(1)),
@@ -223,6 +234,7 @@ fn classic_histories_get_the_expected_verdicts() {
         call(1, 2, Read(1)),
         unanswered(3, Write(1))
     ]));
+
     // An unanswered compare-and-set takes effect at most once.
     assert!(!is_linearizable(&[
         call(0, 1, Write(1)),
@@ -231,6 +243,7 @@ fn classic_histories_get_the_expected_verdicts() {
         call(5, 6, Write(1)),
         call(7, 8, Read(2)),
     ]));
+
     // An operation that returns at the instant another is invoked precedes it.
     assert!(!is_linearizable(&[
         call(0, 5, Write(1)),
@@ -246,6 +259,7 @@ fn verdict_identifies_the_conflicting_operation() {
         call(2, 4, RegisterOp::Read(2)),
         call(5, 6, RegisterOp::Read(1)),
     ];
+
     let verdict = search_to_end(&calls);
     assert_eq!(
         verdict,
@@ -257,6 +271,13 @@ fn verdict_identifies_the_conflicting_operation() {
     );
 }
 
+/// The progress of a client's operation, with its index in the history.
+#[derive(Clone, Copy)]
+enum Stage {
+    Invoked(usize),
+    TookEffect(usize),
+}
+
 /// Generates a history of concurrent clients on a correct register, each with one operation at a
 /// time. If `corrupt` is set, one read in the second half returns a stale value.
 fn register_history(
@@ -265,26 +286,28 @@ fn register_history(
     operations: usize,
     corrupt: bool,
 ) -> Vec<RegisterCall> {
-    let (mut value, mut next_value, mut time) = (0, 0, 0);
-    let mut open: Vec<Option<(usize, bool)>> = vec![None; clients];
+    let mut value = 0;
+    let mut next_value = 0;
+    let mut time = 0;
+    let mut open: Vec<Option<Stage>> = vec![None; clients];
     let mut calls: Vec<RegisterCall> = Vec::new();
     let mut corrupted = !corrupt;
+
     while calls.len() < operations || open.iter().any(Option::is_some) {
         time += 1;
         let client = rng.below(clients as u64) as usize;
         match open[client] {
             None if calls.len() < operations => {
                 next_value += 1;
-                let step = match rng.below(3) {
+                let op = match rng.below(3) {
                     0 => RegisterOp::Write(next_value),
                     1 => RegisterOp::CasSucceeded(0, next_value),
                     _ => RegisterOp::Read(0),
                 };
-                open[client] = Some((calls.len(), false));
-                calls.push(unanswered(time, step));
+                open[client] = Some(Stage::Invoked(calls.len()));
+                calls.push(unanswered(time, op));
             }
-            // The operation takes effect.
-            Some((index, false)) => {
+            Some(Stage::Invoked(index)) => {
                 let call = &mut calls[index];
                 call.op = match call.op {
                     RegisterOp::Write(new) => {
@@ -303,15 +326,16 @@ fn register_history(
                     }
                     _ => RegisterOp::Read(value),
                 };
-                open[client] = Some((index, true));
+                open[client] = Some(Stage::TookEffect(index));
             }
-            Some((index, true)) => {
+            Some(Stage::TookEffect(index)) => {
                 calls[index].returned = Some(time);
                 open[client] = None;
             }
             None => {}
         }
     }
+
     assert!(corrupted, "a read was spoiled");
     calls
 }
@@ -327,6 +351,7 @@ fn long_histories_are_searched_quickly() {
             matches!(verdict, SearchVerdict::Linearizable { .. }),
             "{clients}"
         );
+
         let calls = register_history(&mut rng, clients, 400, true);
         let mut search = LinearizabilitySearch::new(&calls);
         let verdict = search.finish(20_000_000);
@@ -345,6 +370,7 @@ fn search_can_be_resumed_after_every_step() {
         let calls = register_history(&mut rng, 6, 120, corrupt);
         let mut at_once = LinearizabilitySearch::new(&calls);
         let verdict = at_once.step(u64::MAX).expect("an end");
+
         let mut search = LinearizabilitySearch::new(&calls);
         let mut steps = 0;
         let result = loop {
@@ -363,6 +389,7 @@ fn search_can_be_resumed_after_every_step() {
         assert_eq!(result, verdict);
         assert!(steps > 100 || corrupt);
         assert_eq!(search.step(0), Some(result), "it stays finished");
+
         // With too small a step budget, the verdict is "unknown".
         let mut short = LinearizabilitySearch::new(&calls);
         let budget = if corrupt { 1 } else { steps / 2 };

@@ -78,6 +78,7 @@ fn narrow_timeouts_excuse_only_a_slow_election() {
 fn failure_after_hidden(fault: &str) -> Option<LivenessFailure> {
     let mut world = ScenarioWorld::new(scenario(PROTECTED, fault), 1);
     while world.next_event_by(Time(1_700_000)).is_some() {}
+
     let mut checker = LivenessChecker::new(&world).expect("a healed cluster");
     while checker.observe(&world).is_none() {
         world.step();
@@ -87,7 +88,8 @@ fn failure_after_hidden(fault: &str) -> Option<LivenessFailure> {
 
 #[test]
 fn faults_that_an_idle_cluster_hides_are_detected() {
-    let (leader, follower) = (ServerId(1), ServerId(3));
+    let leader = ServerId(1);
+    let follower = ServerId(3);
     for (fault, expected) in [
         ("snapshot 3", None),
         (
@@ -116,9 +118,11 @@ fn failure_under_a_lasting_fault_shrinks() {
     let mut shrinker = Shrinker::new(&failing, 1, ShrinkTarget::DoesNotRecover).expect("a failure");
     let missed = shrinker.failure().missed;
     assert_ne!(missed, Some(LivenessRequirement::Leader));
+
     while !shrinker.step(100) {}
     let text = shrinker.best().to_string();
     assert!(shrinker.best().steps.len() < failing.steps.len(), "{text}");
+
     let shrunk = Arc::new(Scenario::parse(&text).expect("a plain scenario"));
     let verdict = swarm::run_scenario(Arc::clone(&shrunk), shrunk.seed).liveness;
     assert_eq!(
@@ -139,6 +143,7 @@ fn fuzzer_checks_lasting_faults_in_many_seeds() {
         let verdict = || swarm::run_scenario(Arc::new(scenario.clone()), seed).liveness;
         has_faults && verdict().is_some_and(|verdict| verdict.guaranteed)
     };
+
     let checked = (0..100).filter(is_checked).count();
     // The share is about a quarter. The margin allows for sampling error.
     assert!(checked >= 15, "{checked} of 100 seeds");

@@ -20,14 +20,26 @@ struct RunResult {
     abort_reason: Option<String>,
 }
 
+impl RunResult {
+    fn failed_expectations(&self) -> Vec<String> {
+        self.verdicts
+            .iter()
+            .filter(|verdict| !verdict.holds)
+            .map(|verdict| verdict.text.clone())
+            .collect()
+    }
+}
+
 fn run_to_the_end(scenario: Scenario) -> RunResult {
     let scenario = Arc::new(scenario);
+
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
     let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
     checker.observe(run.world());
     while run.next_event_by(scenario.until).is_some() {
         checker.observe(run.world());
     }
+
     let world = run.world();
     RunResult {
         violated: world
@@ -54,6 +66,7 @@ fn scenario_and_control(rule: Rule) -> (Scenario, Scenario) {
     let text = text_for(rule);
     let line = format!("rule {} off", rule.name());
     assert!(text.lines().any(|other| other == line), "{}", rule.name());
+
     let parse = |text: &str| {
         Scenario::parse(text).unwrap_or_else(|error| panic!("{}: {error}", rule.name()))
     };
@@ -70,22 +83,27 @@ struct RuleRow {
 /// Parses the tables in `docs/rules.md`.
 fn rows() -> Vec<RuleRow> {
     let document = include_str!("../../../docs/rules.md");
-    let rows = document.lines().filter(|line| line.starts_with("| `"));
-    let rows = rows.map(|line| {
-        let cells: Vec<&str> = line.split('|').map(str::trim).collect();
-        let name = cells[1].trim_matches('`');
-        let rule = Rule::find(name).unwrap_or_else(|| panic!("no rule is called {name}"));
-        assert!(
-            cells.len() == 8 && cells[1..7].iter().all(|cell| !cell.is_empty()),
-            "{line}"
-        );
-        RuleRow {
-            rule,
-            first: cells[4].to_owned(),
-            then: cells[5].to_owned(),
-        }
-    });
-    rows.collect()
+    document
+        .lines()
+        .filter(|line| line.starts_with("| `"))
+        .map(parse_row)
+        .collect()
+}
+
+fn parse_row(line: &str) -> RuleRow {
+    let cells: Vec<&str> = line.split('|').map(str::trim).collect();
+    let name = cells[1].trim_matches('`');
+    let rule = Rule::find(name).unwrap_or_else(|| panic!("no rule is called {name}"));
+    assert!(
+        cells.len() == 8 && cells[1..7].iter().all(|cell| !cell.is_empty()),
+        "{line}"
+    );
+
+    RuleRow {
+        rule,
+        first: cells[4].to_owned(),
+        then: cells[5].to_owned(),
+    }
 }
 
 #[test]
@@ -96,18 +114,17 @@ fn every_rule_is_documented_once_and_in_order() {
 
 /// Runs a rule's scenario and its control, and returns any differences from the documented outcome.
 fn discrepancies(row: &RuleRow) -> Vec<String> {
-    let (without, with) = scenario_and_control(row.rule);
-    let (without, with) = (run_to_the_end(without), run_to_the_end(with));
+    let (scenario, control) = scenario_and_control(row.rule);
+    let without = run_to_the_end(scenario);
+    let with = run_to_the_end(control);
+
     let mut errors = Vec::new();
     let mut require = |condition: bool, message: String| {
         if !condition {
             errors.push(format!("{}: {message}", row.rule.name()));
         }
     };
-    let failed = |verdicts: &[ExpectationResult]| -> Vec<String> {
-        let failed = verdicts.iter().filter(|verdict| !verdict.holds);
-        failed.map(|verdict| verdict.text.clone()).collect()
-    };
+
     require(
         with.violated.is_empty(),
         format!("with the rule: {:?}", with.violated),
@@ -116,17 +133,18 @@ fn discrepancies(row: &RuleRow) -> Vec<String> {
         with.abort_reason.is_none(),
         format!("with the rule: {:?}", with.abort_reason),
     );
-    let missed = failed(&with.verdicts);
+    let missed = with.failed_expectations();
     require(
         missed.is_empty(),
         format!("with the rule, these fail: {missed:?}"),
     );
+
     let violated = &without.violated;
     if row.first == "*liveness*" {
-        let missed = failed(&without.verdicts);
+        let missed = without.failed_expectations();
         require(
             !missed.is_empty(),
-            "without the rule, all comes out".to_owned(),
+            "without the rule, every expectation still holds".to_owned(),
         );
         require(
             violated.is_empty(),
@@ -152,20 +170,25 @@ fn disabling_each_rule_causes_the_documented_failure() {
 /// To try more seeds, run `RULES_SEEDS=500 cargo test -p raftworks-fuzz rules::disabled_rules`.
 #[test]
 fn disabled_rules_never_cause_a_panic() {
-    let given = std::env::var("RULES_SEEDS").ok();
-    let seeds = given.and_then(|n| n.parse().ok()).unwrap_or(2_u64);
+    let seeds = std::env::var("RULES_SEEDS")
+        .ok()
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(2_u64);
     let profile = SwarmProfile {
         chaos_us: 3_000_000,
         ..SwarmProfile::default()
     };
+
+    // Disable each rule alone, and then all of them at once.
     let all = Rule::all();
-    let each = all.iter().map(std::slice::from_ref).chain([&all[..]]);
-    for (disabled, index) in each.zip(0_u64..) {
+    let rule_sets = all.iter().map(std::slice::from_ref).chain([&all[..]]);
+    for (disabled, index) in rule_sets.zip(0_u64..) {
         for seed in (0..seeds).map(|seed| index + 100 * seed) {
             let mut scenario = swarm::scenario(seed, &profile);
             for &rule in disabled {
                 scenario.cluster.options.rules.set_enabled(rule, false);
             }
+
             let run = || {
                 let until = scenario.until;
                 let mut world = ScenarioWorld::new(Arc::new(scenario), seed);
@@ -174,7 +197,7 @@ fn disabled_rules_never_cause_a_panic() {
             };
             let events = std::panic::catch_unwind(run);
             assert!(
-                events.is_ok_and(|n| n > 0),
+                events.is_ok_and(|count| count > 0),
                 "seed {seed}, without {disabled:?}"
             );
         }
@@ -196,12 +219,14 @@ fn one_double_voter_breaks_election_safety_with_three_servers_but_not_four() {
         let scenario = Scenario::parse(&text(servers)).expect("a scenario");
         run_to_the_end(scenario).violated
     };
+
     assert!(
         violated(3).contains(&"Election Safety"),
         "{:?}",
         violated(3)
     );
     assert!(!violated(4).contains(&"Election Safety"));
+
     let honest = text(3).replace("server 3 rule one-vote off\n", "");
     let honest = Scenario::parse(&honest).expect("a scenario");
     assert!(run_to_the_end(honest).violated.is_empty());

@@ -88,6 +88,7 @@ fn result_parses_reproduces_and_is_smaller() {
         let (before, target) = failing_scenario(text);
         let shrinker = shrink_fully(text);
         let best = shrinker.best();
+
         let printed = best.to_string();
         let read = Scenario::parse(&printed).expect("what is printed is read");
         assert!(reproduces(&read, target), "{printed}");
@@ -97,6 +98,7 @@ fn result_parses_reproduces_and_is_smaller() {
             ShrinkTarget::first_failure(&Arc::new(read), best.seed).is_some(),
             "{printed}"
         );
+
         assert!(best.steps.len() <= max_steps, "{printed}");
         assert!(best.cluster.servers < before.cluster.servers, "{printed}");
         assert!(
@@ -122,7 +124,9 @@ fn result_parses_reproduces_and_is_smaller() {
 fn result_has_no_removable_step_server_or_client() {
     for text in [WIPED, LOGS] {
         let shrinker = shrink_fully(text);
-        let (best, target) = (shrinker.best(), shrinker.target());
+        let best = shrinker.best();
+        let target = shrinker.target();
+
         for index in 0..best.steps.len() {
             let mut without = Scenario::clone(best);
             without.steps.remove(index);
@@ -131,6 +135,7 @@ fn result_has_no_removable_step_server_or_client() {
                 "step {index} is not needed:\n{best}"
             );
         }
+
         for index in 0..best.cluster.clients.len() {
             let mut without = Scenario::clone(best);
             without.cluster.clients.remove(index);
@@ -139,6 +144,7 @@ fn result_has_no_removable_step_server_or_client() {
                 "client {index} is not needed:\n{best}"
             );
         }
+
         for index in 0..best.cluster.logs.len() {
             let mut without = Scenario::clone(best);
             without.cluster.logs.remove(index);
@@ -147,6 +153,7 @@ fn result_has_no_removable_step_server_or_client() {
                 "log {index} is not needed:\n{best}"
             );
         }
+
         let mut fewer = Scenario::clone(best);
         fewer.cluster.servers -= 1;
         assert!(
@@ -167,6 +174,7 @@ fn times_are_rounded_where_possible() {
         if time.0.is_multiple_of(1_000_000) {
             continue;
         }
+
         let mut rounder = Scenario::clone(best);
         rounder.until = Time(best.until.0 + 1_000_000);
         rounder.steps[index].when = Schedule::At(Time((time.0 + 500_000) / 1_000_000 * 1_000_000));
@@ -184,12 +192,14 @@ fn generated_test_expects_the_violation() {
         let text = shrink_fully(text).as_test().to_string();
         let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
         assert_eq!(scenario.expectations.len(), 1, "{text}");
+
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), scenario.seed);
         let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
         checker.observe(&world);
         while world.next_event_by(scenario.until).is_some() {
             checker.observe(&world);
         }
+
         assert!(
             checker.finish(&world).iter().all(|verdict| verdict.holds),
             "{text}"
@@ -220,6 +230,7 @@ fn result_is_independent_of_the_step_budget() {
             );
         }
     }
+
     let at_once = shrink_fully(WIPED);
     assert!(stepwise.is_done() && kept > 5, "{kept}");
     assert_eq!(stepwise.best(), at_once.best());
@@ -234,6 +245,7 @@ fn random_message_faults_become_explicit_steps() {
                 at 0s partition 1 2 | 3 4 5\nat 10ms timeout 1\nat 10ms timeout 5\n";
     let shrinker = shrink_fully(text);
     let best = shrinker.best();
+
     assert_eq!(
         (best.cluster.link.loss_ppm, best.cluster.link.duplicate_ppm),
         (0, 0),
@@ -252,8 +264,10 @@ fn random_message_faults_become_explicit_steps() {
 fn shrinker_rejects_a_scenario_that_does_not_reproduce() {
     let good = Arc::new(Scenario::parse("servers 3\nuntil 2s\n").expect("a scenario"));
     assert_eq!(ShrinkTarget::first_failure(&good, 1), None);
+
     let (failing, target) = failing_scenario(LOGS);
     assert!(Shrinker::new(&good, 1, target).is_none());
+
     let other = ShrinkTarget::TimeStalled;
     assert!(
         Shrinker::new(&failing, failing.seed, other).is_none(),
@@ -269,11 +283,13 @@ fn fuzzed_run_and_its_scenario_have_the_same_target() {
         ..SwarmProfile::default()
     };
     let one_vote = Rule::find("one-vote").expect("a rule");
+
     let mut found = Vec::new();
     for seed in 0..12 {
         let mut scenario = swarm::scenario(seed, &profile);
         scenario.cluster.options.rules.set_enabled(one_vote, false);
         let scenario = Arc::new(scenario);
+
         let played =
             ShrinkTarget::from_swarm_result(&swarm::run_scenario(Arc::clone(&scenario), seed));
         assert_eq!(
@@ -283,6 +299,7 @@ fn fuzzed_run_and_its_scenario_have_the_same_target() {
         );
         found.extend(played.map(ShrinkTarget::name));
     }
+
     assert!(found.contains(&"One Vote per Term"), "{found:?}");
 }
 
@@ -313,6 +330,7 @@ fn shrinking_preserves_the_failed_liveness_requirement() {
         shrinker.failure().missed,
         Some(LivenessRequirement::Convergence)
     );
+
     while !shrinker.step(100) {}
     let best = shrinker.best();
     assert_eq!(
@@ -327,6 +345,7 @@ fn shrinking_preserves_the_failed_liveness_requirement() {
 fn unfinished_search_can_drop_the_steps_after_the_failure() {
     let (scenario, target) = failing_scenario(&format!("{LOGS}at 2900ms heal\n"));
     let mut shrinker = Shrinker::new(&scenario, scenario.seed, target).expect("it reproduces");
+
     shrinker.truncate();
     let best = shrinker.best();
     assert!(!best.to_string().contains("heal"), "{best}");

@@ -17,10 +17,11 @@ use raftworks_sim::{
 
 /// Returns the seed range from `SWARM_SEEDS`, or `0..120` by default.
 fn seeds() -> std::ops::Range<u64> {
-    let given = std::env::var("SWARM_SEEDS").ok();
-    let given = given.as_deref().and_then(|range| range.split_once(".."));
-    let both = given.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
-    let (from, to) = both.unwrap_or((0, 120));
+    let text = std::env::var("SWARM_SEEDS").unwrap_or_default();
+    let (from, to) = text
+        .split_once("..")
+        .and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)))
+        .unwrap_or((0, 120));
     from..to
 }
 
@@ -41,8 +42,11 @@ fn describe_failure(outcome: &SwarmResult) -> String {
         Some(verdict) => verdict.to_string(),
         None => "the recovery phase was not reached".to_owned(),
     };
-    let all = violations.chain(finding).chain([liveness]);
-    all.collect::<Vec<_>>().join("; ")
+    violations
+        .chain(finding)
+        .chain([liveness])
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 #[test]
@@ -69,35 +73,8 @@ fn seeds_of_former_false_alarms_pass() {
     }
 }
 
-#[test]
-fn no_seed_fails() {
-    let profile = SwarmProfile::default();
-    let mut coverage = Coverage::default();
-    let (mut events, mut not_guaranteed) = (0, 0);
-    let mut failures = Vec::new();
-    for seed in seeds() {
-        let run = || swarm::run(seed, &profile);
-        let Ok(outcome) = std::panic::catch_unwind(run) else {
-            failures.push(format!("seed {seed}: a panic"));
-            continue;
-        };
-        events += outcome.events;
-        coverage.merge(&outcome.coverage);
-        not_guaranteed += u64::from(outcome.liveness.as_ref().is_none_or(|v| !v.guaranteed));
-        if !is_clean(&outcome) {
-            failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
-        }
-    }
-    println!("{events} events, {not_guaranteed} seeds without a promise");
-    for (what, times) in coverage.counts() {
-        println!("{times:>9} {what}");
-    }
-    assert!(
-        failures.is_empty(),
-        "{} failed:\n{}",
-        failures.len(),
-        failures.join("\n")
-    );
+/// Asserts that the main faults occurred, and that few membership changes were skipped.
+fn assert_faults_were_exercised(coverage: &Coverage) {
     let exercised = |word| coverage.counts().any(|(what, _)| what == word);
     for word in [
         "decision leader-elected",
@@ -112,14 +89,62 @@ fn no_seed_fails() {
     ] {
         assert!(exercised(word), "no seed exercised {word}");
     }
+
     let changes = |outcome: &str| -> u64 {
         let verbs = ["add", "remove", "reconfigure", "leave", "quorums"];
         let names = verbs.map(|verb| format!("action {verb} {outcome}"));
-        let counts = coverage.counts().filter(|(what, _)| names.contains(what));
-        counts.map(|(_, times)| times).sum()
+        coverage
+            .counts()
+            .filter(|(what, _)| names.contains(what))
+            .map(|(_, times)| times)
+            .sum()
     };
-    let (done, skipped) = (changes("done"), changes("skipped"));
+    let done = changes("done");
+    let skipped = changes("skipped");
     assert!(5 * skipped < done, "{skipped} changes skipped, {done} done");
+}
+
+#[test]
+fn no_seed_fails() {
+    let profile = SwarmProfile::default();
+    let mut coverage = Coverage::default();
+    let mut events = 0;
+    let mut not_guaranteed = 0;
+    let mut failures = Vec::new();
+
+    for seed in seeds() {
+        let run = || swarm::run(seed, &profile);
+        let Ok(outcome) = std::panic::catch_unwind(run) else {
+            failures.push(format!("seed {seed}: a panic"));
+            continue;
+        };
+        events += outcome.events;
+        coverage.merge(&outcome.coverage);
+        not_guaranteed += u64::from(
+            outcome
+                .liveness
+                .as_ref()
+                .is_none_or(|verdict| !verdict.guaranteed),
+        );
+        if !is_clean(&outcome) {
+            failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
+        }
+    }
+
+    println!("{events} events, {not_guaranteed} seeds without a promise");
+    for (what, times) in coverage.counts() {
+        println!("{times:>9} {what}");
+    }
+
+    assert!(
+        failures.is_empty(),
+        "{} failed:\n{}",
+        failures.len(),
+        failures.join("\n")
+    );
+
+    assert_faults_were_exercised(&coverage);
+
     // After membership changes, a lasting fault can leave too few healthy voters.
     let max_not_guaranteed = (seeds().end - seeds().start) / 5;
     assert!(
@@ -134,11 +159,14 @@ fn former_failures_pass() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fuzzed");
     let files: Vec<_> = std::fs::read_dir(folder).expect("the folder").collect();
     assert!(!files.is_empty());
+
     for file in files {
         let path = file.expect("a file").path();
         let text = std::fs::read_to_string(&path).expect("a scenario");
         let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}"));
-        let (seed, heals) = (scenario.seed, text.contains(" settle"));
+        let seed = scenario.seed;
+        let heals = text.contains(" settle");
+
         let mut outcome = swarm::run_scenario(Arc::new(scenario), seed);
         outcome.recovery_skipped = !heals;
         let failure = describe_failure(&outcome);
@@ -172,6 +200,7 @@ fn diversify(cluster: &mut ClusterSettings, seed: u64) {
         Setting::Override(one, ServerOverride::Apply(5_000)),
         Setting::Override(other, ServerOverride::CheckQuorum(seed.is_multiple_of(5))),
     ];
+
     if cluster.servers > 2 {
         all.push(Setting::Override(one, ServerOverride::Campaign(false)));
     }
@@ -187,6 +216,7 @@ fn diversify(cluster: &mut ClusterSettings, seed: u64) {
             ServerOverride::PreVote(seed.is_multiple_of(3)),
         ));
     }
+
     for setting in all {
         cluster.set(setting);
     }
@@ -194,18 +224,25 @@ fn diversify(cluster: &mut ClusterSettings, seed: u64) {
 
 #[test]
 fn heterogeneous_clusters_are_safe_and_live() {
-    let (mut failures, mut guaranteed) = (Vec::new(), 0);
+    let mut failures = Vec::new();
+    let mut guaranteed = 0;
     for seed in seeds() {
         let mut scenario = swarm::scenario(seed, &SwarmProfile::default());
         diversify(&mut scenario.cluster, seed);
         let outcome = swarm::run_scenario(Arc::new(scenario), seed);
-        guaranteed += u64::from(outcome.liveness.as_ref().is_some_and(|v| v.guaranteed));
+        guaranteed += u64::from(
+            outcome
+                .liveness
+                .as_ref()
+                .is_some_and(|verdict| verdict.guaranteed),
+        );
         // There is no liveness verdict if too few of the remaining servers may start elections.
         let recovered = outcome.liveness.as_ref().is_none_or(LivenessVerdict::holds);
         if !recovered || !outcome.violations.is_empty() || outcome.abort_reason.is_some() {
             failures.push(format!("seed {seed}: {}", describe_failure(&outcome)));
         }
     }
+
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     let half = (seeds().end - seeds().start) / 2;
     assert!(guaranteed >= half, "{guaranteed} seeds with a promise");
@@ -217,6 +254,7 @@ fn run_is_reproducible_from_its_seed_or_scenario_text() {
     for seed in 0..40 {
         let outcome = swarm::run(seed, &profile);
         assert_eq!(swarm::run(seed, &profile), outcome);
+
         let text = swarm::scenario(seed, &profile).to_string();
         let read = Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
         let again = swarm::run_scenario(Arc::new(read), seed);

@@ -46,8 +46,10 @@ fn is_timeout(event: &Event) -> bool {
 /// Returns the event of the cause that has this `link`.
 #[track_caller]
 fn linked(run: &Run, causes: &[Cause], link: CausalLink) -> Event {
-    let cause = causes.iter().find(|cause| cause.link == link);
-    let cause = cause.unwrap_or_else(|| panic!("no {link:?} in {causes:?}"));
+    let cause = causes
+        .iter()
+        .find(|cause| cause.link == link)
+        .unwrap_or_else(|| panic!("no {link:?} in {causes:?}"));
     run.event_at(cause.event).unwrap()
 }
 
@@ -64,6 +66,7 @@ fn election_leads_back_to_the_crash_of_the_leader() {
     let mut run = run_of(text, 500_000);
     let is_elected = |note: &Note| matches!(note, Note::LeaderElected { .. });
     let causes = explain_next(&mut run, |event| has_note(event, is_elected));
+
     let winner = run.world().leader().unwrap();
     assert!(linked(&run, &causes, CausalLink::TimerReset(winner)).time < Time(520_000));
     let stop = linked(&run, &causes, CausalLink::LeaderStopped(ServerId(1)));
@@ -76,6 +79,7 @@ fn timeout_leads_back_to_the_cut_and_not_to_an_unrelated_fault() {
                 at 520ms crash 5\n";
     let mut run = run_of(text, 520_000);
     let causes = explain_next(&mut run, is_timeout);
+
     let links: Vec<CausalLink> = causes.iter().map(|cause| cause.link).collect();
     let cut = CausalLink::LinkCut(ServerId(1), ServerId(2));
     let expected = [
@@ -92,8 +96,9 @@ fn timeout_leads_back_to_the_cut_that_dropped_a_heartbeat_in_flight() {
     let text = "servers 5\nlatency 20ms\nat 0s timeout 1\n";
     let mut run = run_of(text, 500_000);
     let has_heartbeat = |run: &Run| {
-        let mut messages = run.world().in_flight_messages();
-        messages.any(|message| message.id.kind == MessageKind::AppendEntries)
+        run.world()
+            .in_flight_messages()
+            .any(|message| message.id.kind == MessageKind::AppendEntries)
     };
     while has_heartbeat(&run) {
         run.step_forward();
@@ -101,8 +106,10 @@ fn timeout_leads_back_to_the_cut_that_dropped_a_heartbeat_in_flight() {
     while !has_heartbeat(&run) {
         run.step_forward();
     }
+
     let now = run.world().now();
     run.act(now, parse_action("cut 1 -> 2 drop-in-flight").unwrap());
+
     let causes = explain_next(&mut run, is_timeout);
     let cut = CausalLink::LinkCut(ServerId(1), ServerId(2));
     assert_eq!(linked(&run, &causes, cut).time, now);
@@ -138,6 +145,7 @@ fn refused_vote_leads_back_to_the_earlier_vote() {
         )
     };
     let causes = explain_next(&mut run, |event| has_note(event, is_refusal));
+
     let voter = run.world().last_event().unwrap().notes[0].0;
     let vote = linked(&run, &causes, CausalLink::EarlierVote(voter));
     assert!(has_note(&vote, |note| matches!(
@@ -159,6 +167,7 @@ fn message_to_a_crashed_server_leads_back_to_the_crash() {
             }
         )
     });
+
     let crash = linked(&run, &causes, CausalLink::ReceiverCrashed(ServerId(2)));
     assert_eq!(crash.time, Time(500_000));
 }
@@ -177,6 +186,7 @@ fn deposed_leader_leads_back_to_the_message_of_the_higher_term() {
         )
     };
     let causes = explain_next(&mut run, |event| has_note(event, is_deposed));
+
     let sent = linked(&run, &causes, CausalLink::Trigger);
     assert!(sent.sent.iter().any(|message| message.term > Term(1)));
 }
@@ -186,12 +196,14 @@ fn causes_precede_their_effects_and_omit_plain_disk_writes() {
     let text = "servers 5\nclient pause 5ms\nloss 5%\noption pre-vote on\nat 400ms crash leader\n\
                 at 900ms restart down\nat 1200ms partition 1 2 | rest\nat 1700ms heal\n";
     let run = run_of(text, 2_500_000);
+
     for number in (0..run.frontier()).step_by(41) {
         let mut explained = vec![number];
         for cause in causes(&run, number) {
             assert!(cause.event < cause.effect, "{cause:?}");
             assert!(explained.contains(&cause.effect), "{cause:?}");
             explained.push(cause.event);
+
             let event = run.event_at(cause.event).unwrap();
             let is_write = matches!(event.kind, EventKind::Written { .. });
             assert!(!is_write || !event.notes.is_empty(), "{event:?}");

@@ -57,13 +57,16 @@ const TERMS: [&[&str]; 11] = [
 
 /// Returns the chapters in order, each with its file name.
 fn chapters() -> Vec<(String, Arc<Scenario>)> {
-    let files = crate::files::scenario_files().into_iter();
-    let chapters = files.filter(|(name, _)| name.starts_with("chapters/"));
     let read = |(name, text): (String, String)| {
         let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
         (name, Arc::new(scenario))
     };
-    let mut chapters: Vec<_> = chapters.map(read).collect();
+    let mut chapters: Vec<_> = crate::files::scenario_files()
+        .into_iter()
+        .filter(|(name, _)| name.starts_with("chapters/"))
+        .map(read)
+        .collect();
+    // A longer number has a later dash, so chapter 10 sorts after chapter 9.
     chapters.sort_by_key(|(name, _)| (name.find('-'), name.clone()));
     chapters
 }
@@ -78,8 +81,12 @@ fn headline(text: &str) -> &str {
 fn every_chapter_has_the_required_elements() {
     let chapters = chapters();
     assert_eq!(chapters.len(), 11);
+
     for (name, chapter) in chapters {
-        let (mut texts, mut bets, mut questions, mut invitations) = (0, 0, 0, 0);
+        let mut texts = 0;
+        let mut bets = 0;
+        let mut questions = 0;
+        let mut invitations = 0;
         for step in &chapter.steps {
             match &step.directive {
                 Directive::Say { about, bet, .. } => {
@@ -95,6 +102,7 @@ fn every_chapter_has_the_required_elements() {
                 Directive::Invite(_) => invitations += 1,
                 _ => {}
             }
+
             let Some(text) = step.directive.texts().first().copied() else {
                 continue;
             };
@@ -104,6 +112,7 @@ fn every_chapter_has_the_required_elements() {
             let length = headline(text).replace("**", "").chars().count();
             assert!(length <= MAX_HEADLINE_CHARS, "{name}: {length}: {text}");
         }
+
         assert!((6..=16).contains(&texts), "{name} has {texts} texts");
         assert!(
             bets > 0 && bets + questions > 1,
@@ -118,16 +127,25 @@ fn every_chapter_has_the_required_elements() {
 #[test]
 fn every_term_is_bold_where_the_course_first_uses_it() {
     let chapters = chapters();
-    let texts = chapters.iter().zip(1..).flat_map(|((_, chapter), number)| {
-        let texts = chapter.steps.iter().flat_map(|step| step.directive.texts());
-        texts.map(move |text| (number, text.to_lowercase()))
-    });
-    let texts: Vec<(usize, String)> = texts.collect();
+    let texts: Vec<(usize, String)> = chapters
+        .iter()
+        .zip(1..)
+        .flat_map(|((_, chapter), number)| {
+            chapter
+                .steps
+                .iter()
+                .flat_map(|step| step.directive.texts())
+                .map(move |text| (number, text.to_lowercase()))
+        })
+        .collect();
+
     for (terms, chapter) in TERMS.into_iter().zip(1..) {
         for term in terms.iter().map(|term| term.to_lowercase()) {
             let first_use = texts.iter().find_map(|(number, text)| {
-                let mut uses = text.match_indices(&term).map(|(at, _)| &text[..at]);
-                let before = uses.find(|before| !before.ends_with(char::is_alphabetic))?;
+                let before = text
+                    .match_indices(&term)
+                    .map(|(at, _)| &text[..at])
+                    .find(|before| !before.ends_with(char::is_alphabetic))?;
                 let is_bold = text[before.len() + term.len()..].starts_with("**");
                 Some((*number, before.ends_with("**") && is_bold))
             });
@@ -138,7 +156,8 @@ fn every_term_is_bold_where_the_course_first_uses_it() {
 
 /// Describes a server as its role, its term, the terms of its entries and its commit index.
 fn server_state(host: &Host) -> String {
-    let (node, log) = (host.node(), host.node().log());
+    let node = host.node();
+    let log = node.log();
     let role = if host.is_up() {
         format!("{:?}", node.role())
     } else {
@@ -154,8 +173,11 @@ fn server_state(host: &Host) -> String {
 
 /// Describes the leader's `nextIndex` and `matchIndex` for each follower.
 fn progress(world: &ScenarioWorld) -> String {
-    let leader = world.leader().and_then(|id| world.host(id));
-    let leader = leader.expect("a leader").node();
+    let leader = world
+        .leader()
+        .and_then(|id| world.host(id))
+        .expect("a leader")
+        .node();
     let followers = world.hosts().iter().filter_map(|host| {
         let progress = leader.follower(host.id())?;
         let (next, matched) = (progress.next_index, progress.match_index);
@@ -172,13 +194,15 @@ fn captions_appear_in_the_recorded_states() {
     let mut lines = Vec::new();
     for (name, chapter) in chapters() {
         lines.push(format!("# {name}"));
-        let (mut run, mut shown) = (Run::new(Arc::clone(&chapter), chapter.seed), 0);
+        let mut run = Run::new(Arc::clone(&chapter), chapter.seed);
+        let mut shown = 0;
         while run.next_event_by(chapter.until).is_some() {
             let world = run.world();
             let Some(caption) = world.caption().filter(|caption| caption.number > shown) else {
                 continue;
             };
             shown = caption.number;
+
             let servers: Vec<String> = world.hosts().iter().map(server_state).collect();
             lines.push(format!(
                 "{}\n    {}",
@@ -190,6 +214,7 @@ fn captions_appear_in_the_recorded_states() {
             }
         }
     }
+
     let actual = lines.join("\n") + "\n";
     expect_test::expect_file!["chapters.txt"].assert_eq(&actual);
 }
@@ -200,7 +225,10 @@ fn captions_appear_in_the_recorded_states() {
 /// Returns the captions shown and the number of options at the first unanswered invitation.
 fn play_with_choices(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption>, Option<usize>) {
     let mut run = Run::new(Arc::clone(chapter), chapter.seed);
-    let (mut captions, mut choices, mut next) = (Vec::new(), choices.iter(), None);
+    let mut choices = choices.iter();
+    let mut captions = Vec::new();
+    let mut next = None;
+
     while let Some(time) = run.next_time().filter(|time| *time <= chapter.until) {
         let choice = run
             .world()
@@ -214,6 +242,7 @@ fn play_with_choices(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption
             run.act(time, action);
             continue;
         }
+
         if let Some((invitation, None)) = choice {
             next.get_or_insert(invitation.servers.len().max(1));
         }
@@ -230,21 +259,25 @@ fn play_with_choices(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption
 #[test]
 fn every_chapter_completes_for_all_user_choices() {
     for (name, chapter) in chapters() {
-        let all = chapter
+        let all: Vec<&str> = chapter
             .steps
             .iter()
-            .flat_map(|step| step.directive.texts().into_iter().take(1));
-        let all: Vec<&str> = all.collect();
-        let (mut open, mut played) = (vec![Vec::new()], 0);
+            .flat_map(|step| step.directive.texts().into_iter().take(1))
+            .collect();
+
+        let mut open = vec![Vec::new()];
+        let mut played = 0;
         while let Some(choices) = open.pop() {
             let (captions, next) = play_with_choices(&chapter, &choices);
             let texts: Vec<&str> = captions.iter().map(|caption| &*caption.text).collect();
             assert_eq!(texts, all, "{name}, with the choices {choices:?}");
+
             for pair in captions.windows(2).filter(|pair| pair[0].bet.is_some()) {
                 let winners = pair[1].winners.len();
                 let choices = pair[0].bet_choices.len();
                 assert!((1..choices).contains(&winners), "{name}: {}", pair[0].text);
             }
+
             played += 1;
             for choice in 0..next.unwrap_or_default() {
                 open.push([&choices[..], &[choice]].concat());
@@ -273,13 +306,15 @@ fn bets_on_election_timers_have_a_clear_winner() {
             if caption.about != Some(CaptionTopic::ElectionTimer) || caption.bet.is_none() {
                 continue;
             }
-            let hosts = world
+
+            let mut deadlines: Vec<u64> = world
                 .hosts()
                 .iter()
-                .filter(|host| host.is_up() && !host.is_leader());
-            let mut deadlines: Vec<u64> =
-                hosts.filter_map(|host| Some(host.deadline()?.0)).collect();
+                .filter(|host| host.is_up() && !host.is_leader())
+                .filter_map(|host| Some(host.deadline()?.0))
+                .collect();
             deadlines.sort_unstable();
+
             let ahead_us = deadlines[1] - deadlines[0];
             assert!(ahead_us >= 100_000, "{name}: {ahead_us} \u{b5}s");
             bets += 1;

@@ -19,9 +19,9 @@ const GOLDEN: &str = include_str!("../../../web/tests/digests.txt");
 /// Returns the key of a scenario file in URLs and digests. Chapters lose their directory and
 /// number.
 fn key_of(name: &str) -> &str {
-    let chapter = name.strip_prefix("chapters/");
-    let key = chapter.and_then(|chapter| chapter.split_once('-'));
-    key.map_or(name, |(_, key)| key)
+    name.strip_prefix("chapters/")
+        .and_then(|chapter| chapter.split_once('-'))
+        .map_or(name, |(_, key)| key)
 }
 
 /// Runs the scenario `key` with `seed` and returns its event count and digest.
@@ -30,9 +30,11 @@ fn run_and_digest(key: &str, seed: u64) -> (u64, String) {
         let outcome = swarm::run(seed, &swarm::SwarmProfile::default());
         return (outcome.events, outcome.digest.to_string());
     }
-    let mut files = files::scenario_files().into_iter();
-    let file = files.find(|(name, _)| key_of(name) == key);
-    let (_, text) = file.expect("a scenario of the project");
+
+    let (_, text) = files::scenario_files()
+        .into_iter()
+        .find(|(name, _)| key_of(name) == key)
+        .expect("a scenario of the project");
     let scenario = Arc::new(Scenario::parse(&text).expect("a scenario"));
     let mut run = Run::new(Arc::clone(&scenario), seed);
     run.seek_time(scenario.until);
@@ -57,6 +59,7 @@ fn runs_match_the_golden_digests() {
         );
         keys.insert(key);
     }
+
     assert!(GOLDEN.lines().count() >= 100, "that is what is promised");
     for (name, _) in files::scenario_files() {
         assert!(keys.contains(key_of(&name)), "{name} has no golden digest");
@@ -80,6 +83,7 @@ fn omitting_packets_does_not_change_the_run() {
         let mut full = ScenarioWorld::new(Arc::clone(&scenario), seed);
         let mut stripped = full.clone();
         stripped.omit_packets();
+
         for _ in 0..3_000 {
             let (Some(full), Some(stripped)) = (full.step(), stripped.step()) else {
                 break;
@@ -92,6 +96,7 @@ fn omitting_packets_does_not_change_the_run() {
             assert_eq!(has_packet(full), arrives.then_some(true));
             assert_eq!(has_packet(stripped), arrives.then_some(false));
         }
+
         assert_eq!(stripped.digest(), full.digest());
         assert!(full.events() > 100, "seed {seed} hardly begins");
     }

@@ -18,8 +18,9 @@ const KEYWORD_TABLES: &str = concat!(
 
 /// Returns the contents of every `raft` code block.
 fn examples(document: &str) -> Vec<&str> {
-    let blocks = document.split("```raft").skip(1);
-    blocks
+    document
+        .split("```raft")
+        .skip(1)
         .filter_map(|block| block.split_once('\n'))
         .map(|(_, rest)| rest.split("```").next().unwrap_or_default())
         .collect()
@@ -35,10 +36,9 @@ fn section(heading: &str) -> &'static str {
 
 /// Returns the code spans in the first column of a section's tables.
 fn first_column(heading: &str) -> Vec<String> {
-    let rows = section(heading)
+    let spans: Vec<String> = section(heading)
         .lines()
-        .filter_map(|line| line.strip_prefix("| "));
-    let spans: Vec<String> = rows
+        .filter_map(|line| line.strip_prefix("| "))
         .filter_map(|row| row.split(" | ").next())
         .flat_map(|cell| cell.split('`').skip(1).step_by(2))
         .map(|span| span.replace("\\|", "|"))
@@ -49,8 +49,10 @@ fn first_column(heading: &str) -> Vec<String> {
 
 /// Returns the string literals in `source` that look like keywords.
 fn keywords(source: &str) -> Vec<&str> {
-    let literals = source.split('"').skip(1).step_by(2);
-    literals
+    source
+        .split('"')
+        .skip(1)
+        .step_by(2)
         .filter(|word| word.chars().all(|c| c.is_ascii_lowercase() || c == '-'))
         .collect()
 }
@@ -67,9 +69,13 @@ fn assert_rows_parse(heading: &str, template: &str) {
 
 /// Asserts that the sections have a row for every keyword that the parser accepts after `prefix`.
 fn assert_rows_cover(headings: &[&str], prefix: &str) {
-    let rows: Vec<String> = headings.iter().flat_map(|h| first_column(h)).collect();
+    let rows: Vec<String> = headings
+        .iter()
+        .flat_map(|heading| first_column(heading))
+        .collect();
     let keywords = complete(prefix).words;
     assert!(!keywords.is_empty(), "no completions for {prefix:?}");
+
     for keyword in keywords {
         let has_keyword = |row: &String| {
             let row = row.strip_prefix(prefix).unwrap_or(row);
@@ -87,10 +93,12 @@ fn assert_passes(scenario: &Arc<Scenario>, seed: u64) {
     while run.next_event_by(scenario.until).is_some() {
         checker.observe(run.world());
     }
+
     let mut violations = scenario.unexpected_violations(run.world().violations());
     assert_eq!(violations.next(), None, "{title}, seed {seed}");
     for verdict in checker.finish(run.world()) {
-        let (text, detail) = (&verdict.text, verdict.detail());
+        let text = &verdict.text;
+        let detail = verdict.detail();
         assert!(verdict.holds, "{title}, seed {seed}: {text}: {detail}");
     }
 }
@@ -98,10 +106,12 @@ fn assert_passes(scenario: &Arc<Scenario>, seed: u64) {
 #[test]
 fn examples_are_formatted_and_pass_with_many_seeds() {
     assert!(examples(REFERENCE).len() >= 4 && examples(TUTORIAL).len() >= 7);
+
     let documents = [REFERENCE, TUTORIAL, FAULTS, INTRODUCTION];
     for text in documents.into_iter().flat_map(examples) {
         let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
         assert_eq!(format(text).as_deref(), Ok(text));
+
         let scenario = Arc::new(scenario);
         for seed in std::iter::once(scenario.seed).chain(100..120) {
             assert_passes(&scenario, seed);
@@ -119,9 +129,12 @@ fn documented_settings_parse_and_are_complete() {
     ];
     let lines: Vec<String> = sections.into_iter().flat_map(first_column).collect();
     assert_eq!(Scenario::check(&lines.join("\n")), []);
+
     assert_rows_cover(&["Raft options"], "option ");
+
     assert_rows_parse("Resource limits", "option limit {} 10");
     assert_rows_cover(&["Resource limits"], "option limit ");
+
     assert_rows_parse("Link parameters", "link 1 -> 3 {}");
     assert_rows_cover(&["Link parameters"], "link 1 -> 3 latency 1ms ");
 }
@@ -130,9 +143,12 @@ fn documented_settings_parse_and_are_complete() {
 fn documented_steps_parse_and_are_complete() {
     assert_rows_parse("Steps", "{} heal");
     assert_rows_parse("Triggers", "when {} by 3 heal");
+
     assert_rows_cover(&["Triggers"], "when ");
+
     assert_rows_parse("Selectors", "at 1s crash {}");
     assert_rows_cover(&["Selectors"], "at 1s restart ");
+
     assert_rows_parse("Captions and interaction", "at 1s {}");
     assert_rows_parse("Captions", "at 1s say \"Hello\" about {}");
     assert_rows_cover(&["Captions"], "at 1s say \"Hello\" about ");
@@ -173,6 +189,7 @@ fn grammar_contains_every_keyword() {
     let grammar = section("Grammar");
     let mut keywords = keywords(KEYWORD_TABLES);
     assert!(keywords.len() > 200, "{keywords:?}");
+
     keywords.extend(PROTECTIONS.map(raftworks_sim::Protection::name));
     for keyword in keywords {
         let quoted = format!("\"{keyword}\"");
@@ -188,6 +205,7 @@ fn reserved_words_are_listed() {
     let (table, _) = rest.split_once("];").expect("the end of the table");
     let reserved = keywords(table);
     assert!(!reserved.is_empty());
+
     for word in reserved {
         let listed = section("Naming servers").contains(&format!("`{word}`"));
         assert!(listed, "{word} is not listed");

@@ -79,6 +79,7 @@ fn formatting_normalizes_layout_and_preserves_content() {
         assert_eq!(format(input).as_deref(), Ok(formatted));
         assert_eq!(format(formatted).as_deref(), Ok(formatted));
     }
+
     let error = format("at 1s\nat 1s crsh 3").expect_err("nothing to do");
     assert_eq!((error.line, error.column), (1, 6));
 }
@@ -100,6 +101,7 @@ fn completion_offers_valid_next_words() {
     for word in ["by", "after", "say", "crash"] {
         assert!(words("when leader ").contains(&word.to_owned()), "{word}");
     }
+
     assert_eq!(
         words("at 1s name leader as old\nthen crash ol"),
         ["old", "oldest"]
@@ -118,6 +120,7 @@ fn completion_offers_valid_next_words() {
         ]
     );
     assert_eq!(words("expect leader b"), ["by"]);
+
     assert_eq!(
         words("then say \"a\" "),
         ["about", "show", "outline", "bet"]
@@ -126,10 +129,12 @@ fn completion_offers_valid_next_words() {
     assert_eq!(words("then ask \"a\" right \"b\" "), ["wrong"]);
     let answered = "then ask \"a\" right \"b\" wrong \"c\" ";
     assert_eq!(words(answered), ["because", "wrong"]);
+
     assert_eq!(words("then invite cr"), ["crash"]);
     assert_eq!(words("option pre-vote o"), ["on", "off"]);
     assert_eq!(words("at 1s drop snapshot-c"), ["snapshot-chunk"]);
     assert_eq!(complete("at 1s cr").prefix, "cr");
+
     for text in [
         "at ",
         "seed ",

@@ -8,6 +8,7 @@ fn error_includes_position_and_suggestion() {
     let expected =
         "line 2, column 7: expected an action or a caption, found “crsh”; did you mean “crash”?";
     assert_eq!(message("servers 3\nat 1s crsh leader\n"), expected);
+
     for (text, expected) in [
         ("seed", "expected a number, found the end of the line"),
         (

@@ -29,8 +29,8 @@ fn verdict_in(text: &str, until: Option<Time>) -> ExpectationResult {
     while run.next_event_by(until).is_some() {
         checker.observe(run.world());
     }
-    let mut verdicts = checker.finish(run.world());
-    verdicts.pop().expect("one verdict")
+
+    checker.finish(run.world()).pop().expect("one verdict")
 }
 
 #[test]
@@ -124,6 +124,7 @@ fn other_violated_properties_are_each_listed_once() {
                 at 0s cut 1 -> 3\nat 0s cut 3 -> 1\nat 10ms timeout 1\nat 10ms timeout 3\n\n\
                 expect violates state-machine-safety by 300ms\n";
     let verdict = verdict_in(text, None);
+
     assert!(!verdict.holds);
     let message = verdict.failure.expect("what was seen").to_string();
     for property in ["One Vote per Term: ", "Election Safety: S1 and S3"] {
@@ -155,6 +156,7 @@ fn expectations_beyond_the_end_of_the_run_fail() {
         assert!(message.starts_with("the run ended at"), "{message}");
         assert_eq!(verdict.decided_at, None);
     }
+
     assert!(verdict("expect leader by 3s", half).holds);
 }
 
@@ -194,10 +196,12 @@ fn only_unexpected_violations_fail_a_run() {
         while run.next_event_by(scenario.until).is_some() {
             checker.observe(run.world());
         }
+
         let violations = run.world().violations();
         assert!(!violations.is_empty(), "the logs are unsound");
         let unexpected = scenario.unexpected_violations(violations).count();
         assert_eq!(unexpected > 0, is_unexpected, "{expectation}");
+
         let verdict = checker.finish(run.world()).pop().expect("one verdict");
         assert_eq!(verdict.holds, holds, "{expectation}");
     }

@@ -39,7 +39,8 @@ fn run() -> Run {
 /// Runs the scenario `text` to its end and returns the digest.
 fn digest_of(text: &str) -> String {
     let scenario = Arc::new(Scenario::parse(text).expect("what is saved is read"));
-    let (seed, until) = (scenario.seed, scenario.until);
+    let seed = scenario.seed;
+    let until = scenario.until;
     let mut run = Run::new(scenario, seed);
     run.seek_time(until);
     run.world().digest().to_string()
@@ -50,6 +51,7 @@ fn exported_scenario_reproduces_the_run() {
     let mut run = run();
     let saved = export::as_scenario(&run);
     assert_eq!(saved.diverges_at, None, "{}", saved.text);
+
     run.seek_time(Time(3_000_000));
     assert_eq!(
         digest_of(&saved.text),
@@ -57,6 +59,7 @@ fn exported_scenario_reproduces_the_run() {
         "{}",
         saved.text
     );
+
     for line in [
         "seed 12\n",
         "reorder on\n",
@@ -80,11 +83,13 @@ fn exported_scenario_reproduces_the_run() {
 fn export_reports_where_it_diverges() {
     let scenario = Arc::new(Scenario::parse(TEXT).expect("a scenario"));
     let mut run = Run::new(scenario, 12);
+
     // Act just after an event, at the same instant. A scenario step at that time would run before
     // the event.
     run.seek(300);
     let now = run.world().now();
     run.act(now, parse_action("crash 2").expect("an action"));
+
     let saved = export::as_scenario(&run);
     let event = saved.diverges_at.expect("it is another run");
     assert!(event <= 300 && event > 280, "{event}");

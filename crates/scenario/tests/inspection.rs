@@ -20,6 +20,40 @@ fn run_of(text: &str) -> Run {
     Run::new(Arc::new(scenario), seed).with_event_index()
 }
 
+/// The kinds of upcoming event, each of which must occur.
+#[derive(Clone, Copy)]
+enum Source {
+    Step,
+    Disk,
+    Server,
+    Message,
+    Client,
+}
+
+/// Returns the source of `event` if it is the one that `upcoming` announced.
+fn matching_source(upcoming: &UpcomingKind, event: &EventKind) -> Option<Source> {
+    match (upcoming, event) {
+        (
+            UpcomingKind::Write(id, pending),
+            EventKind::Written { server, write } | EventKind::WriteFailed { server, write },
+        ) if id == server && pending == write => Some(Source::Disk),
+        (UpcomingKind::Deadline(id), EventKind::DeadlinePassed { server })
+        | (UpcomingKind::Applied(id), EventKind::Applied { server })
+            if id == server =>
+        {
+            Some(Source::Server)
+        }
+        (
+            UpcomingKind::Message(id),
+            EventKind::Delivered { message, .. } | EventKind::Lost { message, .. },
+        ) if id == message => Some(Source::Message),
+        (UpcomingKind::Client(id), EventKind::ClientActed { client }) if id == client => {
+            Some(Source::Client)
+        }
+        _ => None,
+    }
+}
+
 /// The first upcoming event must match the next actual event in both kind and time.
 #[test]
 fn first_upcoming_event_is_the_next_to_happen() {
@@ -31,6 +65,7 @@ fn first_upcoming_event_is_the_next_to_happen() {
             let first = run.world().upcoming().remove(0);
             let step = run.world().upcoming_steps().into_iter().next();
             let event = run.step_forward().expect("there is a next event").clone();
+
             // A step runs before the events that are due at the same time.
             if let Some(next) = step
                 && next
@@ -44,33 +79,19 @@ fn first_upcoming_event_is_the_next_to_happen() {
                     }
                     kind => assert!(matches!(kind, EventKind::Narrated), "{kind:?}"),
                 }
-                seen[0] += 1;
+                seen[Source::Step as usize] += 1;
                 continue;
             }
+
             assert_eq!(first.at, Some(event.time), "{event:?} {first:?} {text}");
-            let (same, slot) = match (&first.kind, &event.kind) {
-                (
-                    UpcomingKind::Write(server, write),
-                    EventKind::Written {
-                        server: s,
-                        write: w,
-                    }
-                    | EventKind::WriteFailed {
-                        server: s,
-                        write: w,
-                    },
-                ) => (server == s && write == w, 1),
-                (UpcomingKind::Deadline(id), EventKind::DeadlinePassed { server })
-                | (UpcomingKind::Applied(id), EventKind::Applied { server }) => (id == server, 2),
-                (
-                    UpcomingKind::Message(id),
-                    EventKind::Delivered { message, .. } | EventKind::Lost { message, .. },
-                ) => (id == message, 3),
-                (UpcomingKind::Client(id), EventKind::ClientActed { client }) => (id == client, 4),
-                _ => (false, 0),
-            };
-            assert!(same, "{:?} came, not {:?}", event.kind, first.kind);
-            seen[slot] += 1;
+            let source = matching_source(&first.kind, &event.kind);
+            assert!(
+                source.is_some(),
+                "{:?} came, not {:?}",
+                event.kind,
+                first.kind
+            );
+            seen[source.unwrap() as usize] += 1;
         }
         assert!(seen.iter().all(|&count| count > 0), "{seen:?} {text}");
     }
@@ -82,6 +103,7 @@ fn cursor_replays_the_run_without_moving_the_playhead() {
     run.seek(3_000);
     run.act(Time(0), parse_action("crash 2").unwrap());
     run.seek(5_500);
+
     let mut digests = Vec::new();
     let mut again = Run::replay(
         Arc::clone(run.scenario()),
@@ -91,6 +113,7 @@ fn cursor_replays_the_run_without_moving_the_playhead() {
     while again.moment() < run.frontier() && again.step_forward().is_some() {
         digests.push(again.world().digest());
     }
+
     for from in [0, 1_999, 2_000, 2_990, 5_400] {
         let mut walk = run.cursor_at(from);
         assert_eq!(walk.moment(), from);
@@ -99,6 +122,7 @@ fn cursor_replays_the_run_without_moving_the_playhead() {
         }
         assert_eq!(walk.moment(), run.frontier());
     }
+
     let mut walk = run.cursor_at(10);
     walk.skip_to_checkpoint(&run, 4_100);
     assert_eq!(walk.moment(), 4_000);
@@ -111,13 +135,19 @@ fn cursor_replays_the_run_without_moving_the_playhead() {
 fn latest_state_is_kept_while_seeking() {
     let mut run = run_of(SCENARIOS[2]);
     run.seek_time(Time(1_800_000));
-    let end = (run.frontier(), run.world().digest());
-    for moment in [3, end.0 - 1, 100, end.0] {
+    let frontier = run.frontier();
+    let digest = run.world().digest();
+
+    for moment in [3, frontier - 1, 100, frontier] {
         run.seek(moment);
-        assert_eq!((run.latest().events(), run.latest().digest()), end);
+        assert_eq!(
+            (run.latest().events(), run.latest().digest()),
+            (frontier, digest)
+        );
     }
     run.seek_time(Time(500_000));
-    assert_eq!(run.latest().digest(), end.1);
+    assert_eq!(run.latest().digest(), digest);
+
     run.act(Time(500_000), parse_action("crash leader").unwrap());
     assert_eq!(
         run.latest().events(),
@@ -134,6 +164,7 @@ fn commit_records_name_the_event_that_committed() {
     run.seek_time(Time(3_000_000));
     let commits = run.event_index().unwrap().commits();
     assert!(commits.len() > 50);
+
     for commit in commits.iter().step_by(7) {
         let leader = run.world_at(commit.number + 1).leader().unwrap();
         let commit_index = |moment| {
@@ -150,6 +181,7 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     let text = "servers 3\nclient pause 20ms\nat 1s partition leader | rest\nat 2s heal\nat 3s crash all\nuntil 4s\n";
     let mut run = run_of(text);
     run.seek_time(Time(4_000_000));
+
     let state = |us| {
         let moment = run.event_index().unwrap().moment_at(Time(us));
         (
@@ -166,6 +198,7 @@ fn cluster_is_available_while_a_leader_can_reach_a_quorum() {
     );
     assert_eq!(state(2_500_000), (true, true));
     assert_eq!(state(3_500_000), (false, false));
+
     // Acting in the past discards what was recorded after that point.
     run.seek_time(Time(990_000));
     run.act(Time(990_000), parse_action("heal").unwrap());

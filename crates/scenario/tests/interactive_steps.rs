@@ -55,11 +55,14 @@ fn every_caption_is_a_separate_event() {
          then say \"C\"\nthen crash old\nthen say \"D\"\nat 1s say \"E\"\n",
     );
     assert_eq!(texts(&captions_until(&mut run, Time(999_999))), ["A", "B"]);
+
     run.step_forward();
     let said = run.world().caption().map(|caption| &*caption.text);
     assert_eq!((said, up(&run).len()), (Some("C"), 3));
+
     let event = run.step_forward().expect("the crash");
     assert!(matches!(event.kind, EventKind::Acted { .. }), "{event:?}");
+
     assert_eq!(
         texts(&captions_until(&mut run, Time(1_000_000))),
         ["D", "E"]
@@ -74,6 +77,7 @@ fn captions_carry_their_topic_bet_and_winners() {
     );
     let captions = captions_until(&mut run, Time(1_000_000));
     assert_eq!(texts(&captions), ["A", "B", "C", "D"]);
+
     let about: Vec<_> = captions.iter().map(|caption| caption.about).collect();
     assert_eq!(
         about,
@@ -84,11 +88,13 @@ fn captions_carry_their_topic_bet_and_winners() {
             None
         ]
     );
+
     assert_eq!(captions[0].bet.as_ref().unwrap().winners, Selector::Leader);
     assert_eq!(captions[0].bet_choices.len(), 5);
     let leader: Vec<_> = run.world().leader().into_iter().collect();
     let winners: Vec<_> = captions.iter().map(|caption| &*caption.winners).collect();
     assert_eq!(winners, [&[], &*leader, &[], &[]]);
+
     assert!(captions[2].question.is_some() && captions[3].is_takeaway && !captions[2].is_takeaway);
 }
 
@@ -99,6 +105,7 @@ fn a_bet_offers_only_the_running_servers_that_it_lists() {
          then say \"B\" bet 2 among down\n",
     );
     let captions = captions_until(&mut run, Time(1_000));
+
     let ids =
         |servers: &[raftworks_sim::ServerId]| servers.iter().map(|id| id.0).collect::<Vec<_>>();
     let outlines: Vec<_> = captions[0]
@@ -107,6 +114,7 @@ fn a_bet_offers_only_the_running_servers_that_it_lists() {
         .map(|outline| ids(outline))
         .collect();
     assert_eq!(outlines, [vec![1, 2], vec![2]]);
+
     assert_eq!(ids(&captions[0].bet_choices), [3, 4]);
     assert_eq!(ids(&captions[1].winners), [3]);
     let decided = captions[1].decided_bet.as_ref().unwrap();
@@ -124,11 +132,13 @@ const WITH_INVITATIONS: &str = "servers 5\nseed 3\nuntil 2s\nwhen leader name le
 fn ignored_invitation_runs_the_scripted_action() {
     let mut run = run_of(WITH_INVITATIONS);
     run_to_invitation(&mut run);
+
     let leader = run.world().leader().expect("a leader");
     let invitation = run.world().invitation().expect("an invitation");
     assert_eq!(invitation.action, parse_action("crash followers").unwrap());
     let others: Vec<_> = up(&run).into_iter().filter(|id| *id != leader).collect();
     assert_eq!(invitation.servers, others);
+
     let event = run.step_forward().expect("its own line");
     let EventKind::Acted { action, author, .. } = &event.kind else {
         panic!("{event:?}");
@@ -136,6 +146,7 @@ fn ignored_invitation_runs_the_scripted_action() {
     assert_eq!(*author, Author::Scenario);
     assert_eq!(*action, Action::Crash(Selector::Server(others[0])));
     assert_eq!(up(&run).len(), 4);
+
     assert_eq!(
         texts(&captions_until(&mut run, Time(2_000_000))),
         ["Gone.", "Done."]
@@ -147,15 +158,19 @@ fn ignored_invitation_runs_the_scripted_action() {
 fn accepted_invitation_replaces_the_scripted_action() {
     let mut run = run_of(WITH_INVITATIONS);
     run_to_invitation(&mut run);
-    let (moment, invitation) = (run.moment(), run.world().invitation().unwrap());
+    let moment = run.moment();
+    let invitation = run.world().invitation().unwrap();
+
     for &server in &invitation.servers {
         run.seek(moment);
         let now = run.world().now();
         run.act(now, invitation.action.clone().with_target(server));
         assert_eq!(run.world().invitation(), None);
         assert!(!up(&run).contains(&server));
+
         run_to_invitation(&mut run);
         assert_eq!(up(&run).len(), 4, "the script left its own line out");
+
         // The client already considers `old` the leader, so the write needs no explicit target.
         assert!(
             run.world()
@@ -163,6 +178,7 @@ fn accepted_invitation_replaces_the_scripted_action() {
         );
         act(&mut run, "write y=7");
         assert_eq!(texts(&captions_until(&mut run, Time(2_000_000))), ["Done."]);
+
         let mut again = Run::replay(
             Arc::clone(run.scenario()),
             run.seed(),
@@ -170,6 +186,7 @@ fn accepted_invitation_replaces_the_scripted_action() {
         );
         again.seek(run.moment());
         assert_eq!(again.world().digest(), run.world().digest());
+
         let saved = export::as_scenario(&run);
         assert_eq!(saved.diverges_at, None, "{}", saved.text);
     }
@@ -183,6 +200,7 @@ fn unrelated_action_does_not_accept_the_invitation() {
     let moment = run.moment();
     let leader = run.world().leader().expect("a leader");
     let first = run.world().invitation().unwrap().servers[0];
+
     for action in [
         format!("crash {leader}"),
         format!("pause {first}"),
@@ -201,6 +219,7 @@ fn unrelated_action_does_not_accept_the_invitation() {
             "{action}"
         );
     }
+
     let nothing_to_ask = run_of("servers 3\nat 0s invite restart down\nthen say \"A\"\n");
     assert_eq!(nothing_to_ask.world().invitation(), None);
 }
@@ -221,6 +240,7 @@ fn multi_server_invitation_accepts_only_matching_actions() {
             "servers 3\nat 0s cut 2 -> 3\nthen invite {invited}\nthen say \"A\"\n"
         ));
         run.step_forward();
+
         let invites = |action: &str| {
             run.world()
                 .fulfills_invitation(&parse_action(action).unwrap())
@@ -237,10 +257,13 @@ fn take_over_stops_the_script() {
                 then say \"B\"\nwhen step-down say \"C\"\nat 1500ms restart all\n";
     let mut run = run_of(text);
     assert_eq!(texts(&captions_until(&mut run, Time(250_000))), ["A"]);
+
     let mut alone = run.fork();
     assert_eq!(texts(&captions_until(&mut alone, Time(2_000_000)))[0], "B");
+
     act(&mut run, "take-over");
     assert!(run.world().caption().is_none());
+
     act(&mut run, "crash 1");
     assert!(captions_until(&mut run, Time(2_000_000)).is_empty());
     assert_eq!(up(&run), [2, 3].map(ServerId));
@@ -250,6 +273,7 @@ fn take_over_stops_the_script() {
         1,
         "a text that is taken back is none that was said"
     );
+
     let mut again = Run::replay(
         Arc::clone(run.scenario()),
         run.seed(),
@@ -257,6 +281,7 @@ fn take_over_stops_the_script() {
     );
     again.seek(run.moment());
     assert_eq!(again.world().digest(), run.world().digest());
+
     let saved = export::as_scenario(&run);
     assert_eq!(saved.diverges_at, None, "{}", saved.text);
 }

@@ -213,6 +213,7 @@ fn size_limits_are_enforced() {
     assert!(many.starts_with("line 2001, column 1: expected at most 2000 steps"));
     let many = error(&"expect leader by 1s\n".repeat(201));
     assert!(many.starts_with("line 201, column 1: expected at most 200 expectations"));
+
     assert!(error(&format!("title \"{}\"", "y".repeat(501))).contains("at most 500 characters"));
     assert!(parse_action(&" ".repeat(70_000)).is_err());
     assert!(error("at 1s drop append 5000000000 from 1 to 2 in term 1").contains("column 19"));
@@ -225,11 +226,13 @@ fn size_limits_are_enforced() {
 
 #[test]
 fn times_parse_exactly() {
-    let read = |word: &str| Scenario::parse(&format!("until {word}")).map(|s| s.until.0);
+    let read =
+        |word: &str| Scenario::parse(&format!("until {word}")).map(|scenario| scenario.until.0);
     assert_eq!(read("1.5s"), Ok(1_500_000));
     assert_eq!(read("0.25ms"), Ok(250));
     assert_eq!(read("1.204511s"), Ok(1_204_511));
     assert_eq!(read("2min"), Ok(120_000_000));
+
     for wrong in ["1.", ".5s", "5", "0.0001ms", "-1s", "1.5us", "s"] {
         assert!(read(wrong).is_err(), "{wrong}");
     }
@@ -241,6 +244,7 @@ fn actions_parse_to_the_expected_values() {
     let server = |id| Selector::Server(ServerId(id));
     assert_eq!(action("crash server 3"), Action::Crash(server(3)));
     assert_eq!(action("isolate leader").to_string(), "isolate leader");
+
     let id = MessageId {
         from: Address::Server(ServerId(2)),
         to: Address::Server(ServerId(5)),
@@ -252,6 +256,7 @@ fn actions_parse_to_the_expected_values() {
         action("drop append 3 from 2 to 5 in term 4"),
         Action::Drop(id)
     );
+
     assert!(parse_run_action("812 at 1204511us crash 3").is_ok());
     assert!(parse_run_action("812 crash 3").is_err());
 }
@@ -260,15 +265,18 @@ fn actions_parse_to_the_expected_values() {
 fn settings_can_appear_in_any_order() {
     let slow = Scenario::parse("heartbeat 200ms\nelection-timeout 500ms..1s\n");
     assert_eq!(slow.expect("a scenario").cluster.heartbeat_us, 200_000);
+
     let used_above = "when commit by first crash first\nat 1s name leader as first\n";
     assert!(Scenario::parse(used_above).is_ok());
+
     let text = "\u{feff}servers 3\r\nseed 4\r\n";
     assert_eq!(Scenario::parse(text).expect("a scenario").seed, 4);
 }
 
 #[test]
 fn percentages_parse_exactly() {
-    let read = |word: &str| Scenario::parse(&format!("loss {word}")).map(|s| s.cluster.link);
+    let read =
+        |word: &str| Scenario::parse(&format!("loss {word}")).map(|scenario| scenario.cluster.link);
     for (word, ppm) in [
         ("2%", 20_000),
         ("0.5%", 5_000),
@@ -277,6 +285,7 @@ fn percentages_parse_exactly() {
     ] {
         assert_eq!(read(word).map(|link| link.loss_ppm), Ok(ppm), "{word}");
     }
+
     for wrong in ["100.1%", "-1%", "2", "%", "0.00001%", "nan%", "1.%"] {
         assert!(read(wrong).is_err(), "{wrong}");
     }

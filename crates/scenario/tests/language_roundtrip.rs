@@ -12,8 +12,12 @@ use crate::generate::{action, scenario, time};
 
 /// Clears the source line numbers, which are not part of a scenario's meaning.
 fn without_lines(mut scenario: Scenario) -> Scenario {
-    scenario.steps.iter_mut().for_each(|step| step.line = 0);
-    scenario.expectations.iter_mut().for_each(|e| e.line = 0);
+    for step in &mut scenario.steps {
+        step.line = 0;
+    }
+    for expectation in &mut scenario.expectations {
+        expectation.line = 0;
+    }
     scenario
 }
 
@@ -21,7 +25,10 @@ fn without_lines(mut scenario: Scenario) -> Scenario {
 fn scramble_layout(text: &str, spaces: &[&str]) -> String {
     let mut spaces = spaces.iter().cycle();
     let mut space = || spaces.next().copied().unwrap_or(" ");
-    let (mut out, mut quoted, mut escaped) = (String::new(), false, false);
+
+    let mut out = String::new();
+    let mut quoted = false;
+    let mut escaped = false;
     for c in text.chars() {
         quoted ^= c == '"' && !escaped;
         escaped = c == '\\' && !escaped;
@@ -69,6 +76,7 @@ fn has_unsafe_leases(scenario: &Scenario, actions: &[Action]) -> bool {
         .overrides
         .iter()
         .any(|(_, value)| affects_leases(value));
+
     for action in actions {
         match action {
             Action::Switch(Setting::Lease(Some(_))) => has_leases = true,
@@ -87,6 +95,7 @@ fn unexcused_violations<'a>(scenario: &Scenario, run: &'a Run) -> Vec<&'a Violat
     if violations.is_empty() || !run.world().ever_disabled_rules().is_empty() {
         return Vec::new();
     }
+
     let actions: Vec<Action> = (0..run.moment())
         .filter_map(|number| match run.event_at(number)?.kind {
             EventKind::Acted {
@@ -100,6 +109,7 @@ fn unexcused_violations<'a>(scenario: &Scenario, run: &'a Run) -> Vec<&'a Violat
     if actions.iter().any(breaks_fault_model) {
         return Vec::new();
     }
+
     let allows_stale_reads = has_unsafe_leases(scenario, &actions);
     violations
         .iter()
@@ -119,6 +129,7 @@ proptest! {
         let tidy = format(&text).map_err(|e| TestCaseError::fail(format!("{e}\n{text}")))?;
         let read = Scenario::parse(&tidy).map(without_lines);
         prop_assert_eq!(read, Ok(scenario), "{}", tidy);
+
         let comments = |text: &str| text.matches('#').count();
         prop_assert_eq!(comments(&tidy), comments(&text));
         prop_assert_eq!(format(&tidy), Ok(tidy));
@@ -135,6 +146,7 @@ proptest! {
     fn actions_read_back(number in any::<u32>(), time in time(), action in action()) {
         let read = parse_action(&action.to_string());
         prop_assert_eq!(read, Ok(action.clone()));
+
         let run_action = RunAction { number: u64::from(number), time, action };
         prop_assert_eq!(parse_run_action(&run_action.to_string()), Ok(run_action));
     }

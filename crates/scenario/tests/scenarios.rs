@@ -35,16 +35,20 @@ fn failures_of(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
     while run.next_event_by(scenario.until).is_some() {
         watch(run.world());
     }
+
     let mut failures: Vec<String> = Vec::new();
     for verdict in checker.finish(run.world()) {
         if !verdict.holds {
-            let (line, detail, text) = (verdict.line, verdict.detail(), verdict.text);
+            let line = verdict.line;
+            let text = &verdict.text;
+            let detail = verdict.detail();
             failures.push(format!("line {line}: {text} (seen: {detail})"));
         }
     }
     let violations = scenario.unexpected_violations(run.world().violations());
     failures.extend(violations.map(ToString::to_string));
     failures.extend(run.world().abort_reason().map(ToString::to_string));
+
     for step in &scenario.steps {
         // For a quiz step, the first text is the question itself.
         if step
@@ -63,6 +67,7 @@ fn failures_of(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
 fn every_scenario_passes_with_many_seeds() {
     let scenarios = scenarios();
     assert!(scenarios.len() >= 5, "only {} scenarios", scenarios.len());
+
     let mut failed = Vec::new();
     for (name, scenario) in &scenarios {
         for seed in std::iter::once(scenario.seed).chain(1000..1000 + OTHER_SEEDS) {
@@ -119,6 +124,7 @@ fn user_actions_never_violate_a_property() {
         |step: &ScenarioStep| matches!(step.directive, Directive::Act(Action::ForceMembers { .. }));
     let mut all = scenarios();
     all.retain(|(_, scenario)| !scenario.steps.iter().any(is_forced));
+
     for (name, scenario) in all {
         for seed in 0..40_u64 {
             let mut run = Run::new(Arc::clone(&scenario), seed);
@@ -129,6 +135,7 @@ fn user_actions_never_violate_a_property() {
                 let action = parse_action(USER_ACTIONS[choice as usize]).expect("an action");
                 run.act(time, action);
             }
+
             let violation = scenario
                 .unexpected_violations(run.world().violations())
                 .next();
@@ -144,6 +151,7 @@ fn scenarios_in_the_known_bug_table_exist() {
     let named = table
         .split('`')
         .filter_map(|name| name.strip_suffix(".raft"));
+
     let files = scenario_files();
     let mut count = 0;
     for name in named {

@@ -16,8 +16,11 @@ use crate::support::{act, run, run_to, step_until};
 const NEW: ServerId = ServerId(4);
 
 fn select(run: &Run, selector: &Selector) -> Vec<u64> {
-    let servers = run.world().resolve(selector);
-    servers.iter().map(|id| id.0).collect()
+    run.world()
+        .resolve(selector)
+        .iter()
+        .map(|id| id.0)
+        .collect()
 }
 
 /// Runs for three more seconds and returns the operator's requests. Asserts that none is refused.
@@ -52,8 +55,10 @@ fn with_new_learner(settings: &str) -> Run {
 
 fn wait_for_commit(run: &mut Run) {
     step_until(run, "the commit", |run| {
-        let mut hosts = run.world().hosts().iter();
-        hosts.any(|host| host.node().accepts_membership_change())
+        run.world()
+            .hosts()
+            .iter()
+            .any(|host| host.node().accepts_membership_change())
     });
 }
 
@@ -89,9 +94,11 @@ fn change_that_is_lost_with_its_leader_is_repeated() {
         let upcoming = run.world().upcoming();
         matches!(upcoming[0].kind, UpcomingKind::Operator(_))
     });
+
     act(&mut run, "set leader -> all latency 1min");
     run.step_forward();
     assert_eq!(select(&run, &Selector::Learners), [4]);
+
     act(&mut run, "crash leader");
     assert_eq!(finish(&mut run), ["add learner 4", "add voter 4"]);
 }
@@ -100,11 +107,15 @@ fn change_that_is_lost_with_its_leader_is_repeated() {
 fn crashed_learner_is_promoted_only_after_it_has_caught_up_again() {
     let mut run = with_new_learner("client pause 10ms\noption batch 1");
     step_until(&mut run, "catching up", |run| {
-        let mut hosts = run.world().hosts().iter();
-        hosts.any(|host| host.node().has_caught_up(NEW))
+        run.world()
+            .hosts()
+            .iter()
+            .any(|host| host.node().has_caught_up(NEW))
     });
+
     act(&mut run, "crash 4");
     assert_eq!(finish(&mut run), [""; 0]);
+
     let committed = run.world().hosts()[0].committed();
     act(&mut run, "restart 4");
     step_until(&mut run, "the promotion", |run| {
@@ -122,6 +133,7 @@ fn removed_server_is_not_added_again() {
         assert_eq!(finish(&mut run), [""; 0], "{removal}");
         assert_eq!(select(&run, &Selector::Learners), [0; 0], "{removal}");
     }
+
     let mut run = run_to("servers 3\nat 1s add server", 1_000_000);
     assert_eq!(act(&mut run, "remove 4"), None);
     assert_eq!(finish(&mut run), [""; 0]);
@@ -131,6 +143,7 @@ fn removed_server_is_not_added_again() {
 fn operator_waits_for_joint_consensus_to_end() {
     let mut run = run("servers 3\nat 1s reconfigure 1 2 stay\nthen add server");
     assert_eq!(finish(&mut run), [""; 0]);
+
     act(&mut run, "leave");
     finish(&mut run);
     assert_eq!(select(&run, &Selector::Voters), [1, 2, 4]);
@@ -175,11 +188,14 @@ fn only_steps_and_expectations_may_name_an_added_server() {
 fn undo_restores_the_event_index_and_export_replays() {
     let mut plain = run("servers 3\nclient pause 20ms\nuntil 2s").with_event_index();
     plain.seek_time(Time(1_000_000));
-    let (mut grown, moment) = (plain.fork(), plain.moment());
+
+    let mut grown = plain.fork();
+    let moment = plain.moment();
     grown.act(Time(plain.world().now().0 + 1), Action::AddServer);
     for run in [&mut plain, &mut grown] {
         run.seek_time(Time(2_000_000));
     }
+
     let index = plain.event_index().unwrap();
     let earlier = || grown.event_index().unwrap().summaries().iter();
     assert_eq!(
@@ -276,6 +292,7 @@ proptest! {
         if !text.contains("remove") && !text.contains("learner") {
             prop_assert_eq!(select(&run, &Selector::Voters), select(&run, &Selector::All));
         }
+
         run.seek(world.events() / 4);
         run.seek(world.events());
         prop_assert_eq!(run.world().digest(), world.digest());

@@ -36,13 +36,15 @@ fn poll_delay_batches_several_proposals_into_one_write() {
         let mut largest = 0;
         run(options, 1, |world| {
             let leader = world.leader().and_then(|id| world.host(id));
-            let writes = leader.into_iter().flat_map(|host| host.disk().pending());
-            let sizes =
-                writes.filter_map(|write| write.log.map(|log| log.last.0 + 1 - log.first.0));
+            let sizes = leader
+                .into_iter()
+                .flat_map(|host| host.disk().pending())
+                .filter_map(|write| write.log.map(|log| log.last.0 + 1 - log.first.0));
             largest = largest.max(sizes.max().unwrap_or(0));
         });
         largest
     };
+
     assert_eq!(largest_write(""), 1);
     assert!(largest_write("option poll-delay 20ms\n") > 2);
 }
@@ -55,6 +57,7 @@ fn polls_are_not_delayed_in_the_recovery_phase() {
             last_poll = world.now();
         }
     });
+
     assert!(
         (900_000..=1_005_000).contains(&last_poll.0),
         "{last_poll:?}"
@@ -82,6 +85,7 @@ fn api_fuzzing_varies_restarts_and_snapshots() {
         }
         seen.len()
     };
+
     assert_eq!(variations(""), 0);
     assert_eq!(
         variations("option api-fuzzing on\noption poll-delay 2ms\n"),
@@ -97,6 +101,7 @@ fn server_recovers_from_a_crash_at_any_step_of_installing_a_snapshot() {
     let act = |world: &mut ScenarioWorld, text: &str| {
         world.act(world.now(), parse_action(text).expect("an action"));
     };
+
     let mut outcomes = BTreeSet::new();
     for seed in 0..30 {
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
@@ -107,6 +112,7 @@ fn server_recovers_from_a_crash_at_any_step_of_installing_a_snapshot() {
         while !installs(&world) {
             world.next_event_by(Time(2_000_000)).expect("a snapshot");
         }
+
         let before = world.hosts()[2].disk().snapshot().cloned();
         act(&mut world, "crash 3 torn");
         let disk = world.hosts()[2].disk();
@@ -114,12 +120,14 @@ fn server_recovers_from_a_crash_at_any_step_of_installing_a_snapshot() {
             disk.snapshot() != before.as_ref(),
             disk.entries().count() > 0,
         ));
+
         let committed = world.hosts()[0].committed();
         act(&mut world, "restart 3");
         while world.next_event_by(Time(2_000_000)).is_some() {}
         assert!(world.hosts()[2].node().last_applied() > committed);
         assert_eq!(world.violations(), [], "seed {seed}");
     }
+
     // The snapshot was installed, with and without deleting the old log, or was not installed.
     for outcome in [(true, true), (true, false), (false, true)] {
         assert!(outcomes.contains(&outcome), "{outcomes:?}");

@@ -37,7 +37,8 @@ fn fault(servers: u64) -> impl Strategy<Value = Action> {
         2 => selector().prop_map(Action::Pause),
         2 => selector().prop_map(Action::Resume),
         2 => selector().prop_map(Action::TimeOut),
-        2 => (selector(), selector(), in_flight.clone()).prop_map(|(from, to, in_flight)| Action::Cut { from, to, in_flight }),
+        2 => (selector(), selector(), in_flight.clone())
+            .prop_map(|(from, to, in_flight)| Action::Cut { from, to, in_flight }),
         2 => (selector(), selector()).prop_map(|(from, to)| Action::Restore { from, to }),
         3 => (group, in_flight).prop_map(|(ids, in_flight)| {
             let one = ids.into_iter().map(|id| Selector::Server(ServerId(id)));
@@ -66,15 +67,19 @@ fn members(servers: u64) -> impl Strategy<Value = Option<MemberSettings>> {
     let roles = prop::collection::vec(0..8_u8, servers as usize);
     let sizes = (1..=servers as usize, 1..=servers as usize);
     let explicit = (roles, prop::option::weighted(0.3, sizes)).prop_map(|(roles, sizes)| {
-        let all = || roles.iter().zip((1..).map(ServerId));
-        let those = |wanted: std::ops::RangeInclusive<u8>| -> Vec<ServerId> {
-            let those = all().filter(|(part, _)| wanted.contains(part));
-            those.map(|(_, id)| id).collect()
+        let with_role = |wanted: std::ops::RangeInclusive<u8>| -> Vec<ServerId> {
+            roles
+                .iter()
+                .zip((1..).map(ServerId))
+                .filter(|(role, _)| wanted.contains(role))
+                .map(|(_, id)| id)
+                .collect()
         };
+
         // 0 to 5: voter, 6: learner, 7: not a member.
         let mut settings = MemberSettings {
-            voters: those(0..=5),
-            learners: those(6..=6),
+            voters: with_role(0..=5),
+            learners: with_role(6..=6),
             quorums: sizes.map(|(election, commit)| Quorums { election, commit }),
         };
         if settings.build().is_err() {
@@ -96,6 +101,7 @@ fn change(servers: u64) -> impl Strategy<Value = MemberChange> {
     });
     let quorums = (1..=servers as usize, 1..=servers as usize)
         .prop_map(|(election, commit)| MemberChange::Quorums(Quorums { election, commit }));
+
     prop_oneof![
         3 => id().prop_map(|id| MemberChange::AddVoter(id.into())),
         3 => id().prop_map(|id| MemberChange::AddLearner(id.into())),
@@ -154,6 +160,7 @@ fn setting() -> impl Strategy<Value = Setting> {
         (ResourceLimit::Reads, 1),
         (ResourceLimit::Snapshots, 1),
     ]);
+
     prop_oneof![
         1 => any::<bool>().prop_map(Setting::PreVote),
         1 => any::<bool>().prop_map(Setting::CheckQuorum),
@@ -181,6 +188,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
     let disk = prop::sample::select(vec![0_u64, 2_000, 20_000, 100_000]);
     let pause = prop::sample::select(vec![1_000_u64, 20_000, 200_000]);
     let servers = prop::sample::select(vec![1_u64, 2, 3, 3, 4, 5, 5, 5, 7]);
+
     let conditions = (loss, duplicate, latency, disk, pause);
     (servers, conditions, any::<bool>()).prop_flat_map(|(servers, conditions, plain)| {
         let max = if plain { 0 } else { 16 };
@@ -213,6 +221,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
                 ],
                 ..ClusterSettings::default()
             };
+
             cluster.options.stickiness = !plain;
             for setting in settings {
                 cluster.set(setting);
@@ -232,6 +241,25 @@ fn step(time_us: u64, action: Action) -> ScenarioStep {
     }
 }
 
+/// Returns the actions that end the fault phase.
+fn repairs() -> [Action; 4] {
+    [
+        Action::Heal,
+        Action::Resume(Selector::All),
+        Action::Restart(Selector::Down),
+        Action::SetLink {
+            from: Selector::All,
+            to: Selector::All,
+            change: LinkChange {
+                latency: Some(DelayDistribution::between(1_000, 10_000)),
+                loss_ppm: Some(0),
+                duplicate_ppm: Some(0),
+                ..LinkChange::default()
+            },
+        },
+    ]
+}
+
 fn chaos() -> impl Strategy<Value = Scenario> {
     (cluster(), any::<u64>()).prop_flat_map(|(cluster, seed)| {
         // Without stickiness, a removed server could disrupt the others indefinitely.
@@ -241,31 +269,14 @@ fn chaos() -> impl Strategy<Value = Scenario> {
         let faults = prop::collection::vec((0..CHAOS_US, any_fault), 0..40);
         let maintenance =
             prop::collection::vec((0..CHAOS_US, maintenance_action(servers)), 0..=maintenance);
-        let faults = (faults, maintenance).prop_map(|(mut faults, maintenance)| {
-            faults.extend(maintenance);
-            faults
-        });
-        faults.prop_map(move |faults| {
-            let mut steps: Vec<ScenarioStep> = faults
+
+        (faults, maintenance).prop_map(move |(faults, maintenance)| {
+            let steps = faults
                 .into_iter()
+                .chain(maintenance)
                 .map(|(time, action)| step(time, action))
+                .chain(repairs().map(|action| step(CHAOS_US, action)))
                 .collect();
-            steps.push(step(CHAOS_US, Action::Heal));
-            steps.push(step(CHAOS_US, Action::Resume(Selector::All)));
-            steps.push(step(CHAOS_US, Action::Restart(Selector::Down)));
-            steps.push(step(
-                CHAOS_US,
-                Action::SetLink {
-                    from: Selector::All,
-                    to: Selector::All,
-                    change: LinkChange {
-                        latency: Some(DelayDistribution::between(1_000, 10_000)),
-                        loss_ppm: Some(0),
-                        duplicate_ppm: Some(0),
-                        ..LinkChange::default()
-                    },
-                },
-            ));
             Scenario {
                 seed,
                 cluster: cluster.clone(),
@@ -308,6 +319,7 @@ proptest! {
                 "{:?} {:?} in\n{scenario}", world.violations(), world.abort_reason()
             );
         }
+
         let world = run.world();
         if can_make_progress(&scenario.cluster) {
             prop_assert!(world.leader().is_some(), "no leader at the end of\n{scenario}");
@@ -335,11 +347,13 @@ proptest! {
             }
             digests[moment as usize]
         };
+
         let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
         for moment in moments {
             run.seek(moment);
             let at = run.moment();
             prop_assert_eq!(run.world().digest(), digest_at(at));
+
             let time = run.world().now();
             run.seek_time(time);
             prop_assert!(run.moment() >= at && run.world().now() == time);

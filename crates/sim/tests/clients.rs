@@ -4,17 +4,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raftworks_scenario::{Run, Scenario, parse_action};
+use raftworks_scenario::{Run, Scenario};
 use raftworks_sim::{
-    Address, CommandResult, Effect, EventKind, FailedPrecondition, Invocation, Payload,
+    Address, CommandKind, CommandResult, Effect, FailedPrecondition, Invocation, Payload,
     ResponseBody, ServerId, SkipReason, SplitMix64, Time,
 };
 
-fn run(text: &str) -> Run {
-    let scenario = Arc::new(Scenario::parse(text).expect(text));
-    let seed = scenario.seed;
-    Run::new(scenario, seed)
-}
+use crate::support::{act, run};
 
 /// Runs until `until_us`, passing each effect and its time to `on_effect`. Asserts that no property
 /// was violated.
@@ -27,15 +23,6 @@ fn run_with_effects(run: &mut Run, until_us: u64, mut on_effect: impl FnMut(u64,
         }
     }
     assert_eq!(run.world().violations(), []);
-}
-
-fn act(run: &mut Run, command: &str) -> Option<SkipReason> {
-    let at = run.world().now();
-    let event = run.act(at, parse_action(command).expect(command));
-    match &event.expect("an event").kind {
-        EventKind::Acted { skipped, .. } => skipped.clone(),
-        other => panic!("{command} became {other:?}"),
-    }
 }
 
 /// Submits a request from the user's client and runs until the response arrives.
@@ -67,12 +54,14 @@ fn outcome(response: &ResponseBody) -> &CommandResult {
 fn user_client_supports_cas_and_all_read_modes() {
     let mut run = run("servers 3\noption lease drift 1%\n");
     run.seek_time(Time(1_000_000));
+
     let nothing = CommandResult::Mismatch { current: None };
     assert_eq!(outcome(&request(&mut run, "cas x 1 2")), &nothing);
     assert_eq!(
         outcome(&request(&mut run, "cas x nothing 1")),
         &CommandResult::Done
     );
+
     let one = CommandResult::Mismatch {
         current: Some("1".into()),
     };
@@ -81,6 +70,7 @@ fn user_client_supports_cas_and_all_read_modes() {
         outcome(&request(&mut run, "cas x 1 2")),
         &CommandResult::Done
     );
+
     for mode in ["index", "lease", "stale", "log"] {
         let response = request(&mut run, &format!("read x {mode}"));
         assert_eq!(value(&response), Some("2"), "{mode}");
@@ -88,13 +78,15 @@ fn user_client_supports_cas_and_all_read_modes() {
         assert_eq!(value(&missing), None, "{mode}");
     }
     assert_eq!(run.world().violations(), []);
+
     let leader = run.world().leader().expect("a leader");
     let log = run.world().host(leader).expect("a host").node().log();
-    let reads = log.range(raftworks_sim::Index(1), log.last().index);
-    let reads = reads.filter(|entry| match &entry.payload {
-        Payload::Command(command) => command.to_string().ends_with('?'),
-        _ => false,
-    });
+    let reads = log
+        .range(raftworks_sim::Index(1), log.last().index)
+        .filter(|entry| match &entry.payload {
+            Payload::Command(command) => command.to_string().ends_with('?'),
+            _ => false,
+        });
     assert_eq!(reads.count(), 2, "only reads through the log are entries");
 }
 
@@ -106,6 +98,7 @@ fn duplicate_request_gets_the_cached_response() {
         act(&mut run, "duplicate request"),
         Some(SkipReason::NotPossible(FailedPrecondition::NoRequest))
     );
+
     request(&mut run, "write x=1");
     request(&mut run, "cas x 1 2");
     let last = |run: &Run| {
@@ -117,12 +110,14 @@ fn duplicate_request_gets_the_cached_response() {
         )
     };
     let (end, _) = last(&run);
+
     assert_eq!(act(&mut run, "duplicate request"), None);
     let later = run.world().now().after_us(300_000);
     run.seek_time(later);
     let (again, now) = last(&run);
     assert_eq!(again, end.next(), "the request is an entry once more");
     assert_eq!(now.as_deref(), Some("2"), "and has no second effect");
+
     let answers: Vec<&CommandResult> = run.world().hosts()[0]
         .store()
         .cached_results(raftworks_sim::ClientId::USER)
@@ -136,8 +131,10 @@ fn duplicate_request_gets_the_cached_response() {
 fn abandoning_a_request_starts_the_next_one() {
     let mut run = run("servers 3\n");
     run.seek_time(Time(1_000_000));
+
     let nothing = SkipReason::NotPossible(FailedPrecondition::NoRequest);
     assert_eq!(act(&mut run, "abandon"), Some(nothing));
+
     act(&mut run, "write x=1");
     act(&mut run, "write x=2");
     assert_eq!(act(&mut run, "abandon"), None);
@@ -146,10 +143,11 @@ fn abandoning_a_request_starts_the_next_one() {
     assert_eq!(
         client
             .current()
-            .map(|o| o.invocation.to_string())
+            .map(|operation| operation.invocation.to_string())
             .as_deref(),
         Some("x=2")
     );
+
     let later = run.world().now().after_us(500_000);
     run.seek_time(later);
     let client = &run.world().clients()[0];
@@ -168,24 +166,24 @@ fn open_loop_client_respects_its_outstanding_limit() {
         let client = &run.world().clients()[1];
         max_outstanding = max_outstanding.max(client.in_flight().len());
         if let Some(event) = run.world().last_event() {
-            let asks = |effect: &Effect| matches!(effect, Effect::Invoked { .. });
-            request_times.extend(
-                event
-                    .effects
-                    .iter()
-                    .filter(|e| asks(e))
-                    .map(|_| event.time.0),
-            );
+            let invocations = event
+                .effects
+                .iter()
+                .filter(|effect| matches!(effect, Effect::Invoked { .. }));
+            request_times.extend(invocations.map(|_| event.time.0));
         }
     }
+
     assert_eq!(max_outstanding, 5);
     // The client sends one request per millisecond while it has capacity. With the followers down,
     // no responses arrive and it stops sending.
     assert!(request_times.len() > 100, "{}", request_times.len());
     assert!(request_times.iter().all(|&at| at < 2_000_000));
+
     let answers = run.world().hosts().iter().map(|host| {
-        let kept = host.store().cached_results(raftworks_sim::ClientId(1));
-        kept.count()
+        host.store()
+            .cached_results(raftworks_sim::ClientId(1))
+            .count()
     });
     assert!(answers.max() <= Some(6), "sessions stay small");
     assert_eq!(run.world().violations(), []);
@@ -196,7 +194,10 @@ fn operation_mix_matches_the_configured_ratios() {
     let text = "servers 3\nclient pause 0ms timeout 1s keys 20 hot reads 40% log cas 20%\n\
                 client pause 0ms timeout 1s reads 100% index\n";
     let mut run = run(text);
-    let (mut kinds, mut keys) = ([0_u32; 3], BTreeSet::new());
+
+    // The numbers of writes, reads and compare-and-set operations.
+    let mut kinds = [0_u32; 3];
+    let mut keys = BTreeSet::new();
     while run.next_event_by(Time(30_000_000)).is_some() {
         let Some(event) = run.world().last_event() else {
             continue;
@@ -206,17 +207,20 @@ fn operation_mix_matches_the_configured_ratios() {
                 continue;
             }
             let client = &run.world().clients()[1];
-            let Some(Invocation::Command(command)) = client.current().map(|o| &o.invocation) else {
+            let Some(Invocation::Command(command)) =
+                client.current().map(|operation| &operation.invocation)
+            else {
                 panic!("everything goes through the log");
             };
             keys.insert(command.key().to_owned());
             kinds[match command.kind() {
-                raftworks_sim::CommandKind::Set { .. } => 0,
-                raftworks_sim::CommandKind::Get => 1,
-                raftworks_sim::CommandKind::CompareAndSet { .. } => 2,
+                CommandKind::Set { .. } => 0,
+                CommandKind::Get => 1,
+                CommandKind::CompareAndSet { .. } => 2,
             }] += 1;
         }
     }
+
     let all: u32 = kinds.iter().sum();
     assert!(all > 400, "{kinds:?}");
     for (count, percent) in kinds.iter().zip([40, 40, 20]) {
@@ -227,16 +231,23 @@ fn operation_mix_matches_the_configured_ratios() {
         keys.len() > 5 && keys.contains("x") && keys.contains("k20"),
         "{keys:?}"
     );
+
     // The second client only reads, so it never creates a session.
-    let mut sessions = run.world().hosts()[0].store().sessions();
-    assert!(sessions.all(|(id, _)| id.0 == 1));
+    assert!(
+        run.world().hosts()[0]
+            .store()
+            .sessions()
+            .all(|(id, _)| id.0 == 1)
+    );
 }
 
 #[test]
 fn timeout_abandons_the_request_when_retry_is_off() {
     let text = "servers 3\nclient pause 5ms timeout 100ms retry off\nat 1s crash leader\n";
     let mut run = run(text);
-    let (mut abandoned, mut retried) = (0, 0);
+
+    let mut abandoned = 0;
+    let mut retried = 0;
     run_with_effects(&mut run, 4_000_000, |at, effect| match effect {
         Effect::Abandoned { .. } => {
             abandoned += 1;
@@ -246,6 +257,7 @@ fn timeout_abandons_the_request_when_retry_is_off() {
         Effect::Retried { .. } if at > 1_000_000 => retried += 1,
         _ => {}
     });
+
     let client = &run.world().clients()[1];
     assert!(abandoned >= 1);
     assert_eq!(client.abandoned(), abandoned);
@@ -267,12 +279,15 @@ fn duplicated_and_abandoned_requests_apply_at_most_once() {
     for seed in 0..10 {
         let scenario = Arc::new(Scenario::parse(text).expect(text));
         let mut run = Run::new(scenario, seed);
-        let (mut again, mut abandoned) = (0, 0);
+
+        let mut again = 0;
+        let mut abandoned = 0;
         run_with_effects(&mut run, 8_000_000, |_, effect| match effect {
             Effect::Resent { .. } => again += 1,
             Effect::Abandoned { .. } => abandoned += 1,
             _ => {}
         });
+
         assert!(again > 30 && abandoned > 10, "{again} {abandoned}");
         let clients = run.world().clients();
         assert!(clients.iter().skip(1).all(|client| client.completed() > 50));
@@ -288,11 +303,12 @@ fn colocated_client_is_partitioned_with_its_server() {
     let mut run = Run::new(Arc::new(Scenario::parse(text).unwrap()), 1);
     let mut completed = |at| {
         run.seek_time(Time(at));
-        let clients = run.world().clients()[1..].iter();
-        clients
+        run.world().clients()[1..]
+            .iter()
             .map(raftworks_sim::Client::completed)
             .collect::<Vec<_>>()
     };
+
     let [before, cut, after] = [1_100_000, 2_900_000, 5_000_000].map(&mut completed);
     assert_eq!(before[0], cut[0], "the minority confirms nothing");
     assert!(cut[1] > before[1] + 5, "the majority goes on");

@@ -17,8 +17,8 @@ fn leader(run: &Run) -> ServerId {
 
 /// Returns an in-flight message of the given kind, if there is one.
 fn find_in_flight(run: &Run, kind: MessageKind) -> Option<MessageId> {
-    let mut flights = run.world().in_flight_messages();
-    flights
+    run.world()
+        .in_flight_messages()
         .find(|flight| flight.id.kind == kind)
         .map(|flight| flight.id)
 }
@@ -31,10 +31,11 @@ fn vote_is_sent_only_after_its_write_completes() {
     step_until(&mut run, "a vote", |run| {
         find_in_flight(run, MessageKind::RequestVoteReply).is_some()
     });
+
     let flight = run
         .world()
         .in_flight_messages()
-        .find(|f| f.id.kind == MessageKind::RequestVoteReply);
+        .find(|flight| flight.id.kind == MessageKind::RequestVoteReply);
     // The candidate's request also waited 50 ms for the candidate's own write.
     assert_eq!(
         flight.expect("a vote").sent_at,
@@ -56,10 +57,12 @@ fn crash_loses_pending_writes() {
             .index
     };
     let before = last(&run);
+
     assert_eq!(act(&mut run, &format!("write x=1 to {id}")), None);
     step_until(&mut run, "the entry", |run| last(run) > before);
     act(&mut run, &format!("crash {id}"));
     assert_eq!(last(&run), before, "the entry was not on the disk yet");
+
     act(&mut run, &format!("restart {id}"));
     assert_eq!(last(&run), before);
     assert_eq!(run.world().host(id).expect("a host").incarnation(), 1);
@@ -79,6 +82,7 @@ fn impossible_actions_are_recorded_as_skipped() {
             other => panic!("{other:?}"),
         }))
     };
+
     assert_eq!(
         act(&mut run, "crash 9"),
         Some(SkipReason::NoSuchServer(ServerId(9)))
@@ -91,16 +95,19 @@ fn impossible_actions_are_recorded_as_skipped() {
         let unknown = Some(SkipReason::NoSuchServer(ServerId(4)));
         assert_eq!(act(&mut run, command), unknown, "{command}");
     }
+
     assert_eq!(act(&mut run, "restart 2"), Some(SkipReason::NothingToDo));
     assert_eq!(act(&mut run, "restart down"), nobody("restart down"));
     assert_eq!(act(&mut run, "heal"), Some(SkipReason::NothingToDo));
     assert_eq!(act(&mut run, "resume 1"), Some(SkipReason::NothingToDo));
+
     let command = "drop append 77 from 1 to 2 in term 9";
     assert!(matches!(
         act(&mut run, command),
         Some(SkipReason::NoSuchMessage(_))
     ));
     assert_eq!(run.actions().len(), 9);
+
     let leader = leader(&run);
     assert_eq!(
         act(&mut run, &format!("timeout {leader}")),
@@ -114,6 +121,7 @@ fn impossible_actions_are_recorded_as_skipped() {
 fn paused_leader_is_frozen_and_steps_down_after_resuming() {
     let mut run = run_to("servers 3\n", 1_000_000);
     let id = leader(&run);
+
     act(&mut run, &format!("pause {id}"));
     let paused_at = run.moment();
     step_until(&mut run, "another leader", |run| {
@@ -128,6 +136,7 @@ fn paused_leader_is_frozen_and_steps_down_after_resuming() {
         (Role::Leader, 1),
         "it noticed nothing"
     );
+
     act(&mut run, &format!("resume {id}"));
     step_until(&mut run, "the old one follows", |run| {
         run.world()
@@ -144,26 +153,35 @@ fn paused_leader_is_frozen_and_steps_down_after_resuming() {
 fn next_time_is_accurate_while_a_server_is_paused() {
     let text = "seed 3\nduplicate 40%\nclient\nat 1s pause 5\nat 3s resume 5";
     let mut run = run(text);
+
     let mut waited = 0;
     while run.world().now() < Time(4_000_000) {
         let announced = run.next_time();
         run.step_forward();
         assert_eq!(announced, Some(run.world().now()), "event {}", run.moment());
-        let mut hosts = run.world().hosts().iter();
-        waited += u64::from(hosts.any(raftworks_sim::Host::is_paused));
+        let is_paused = run
+            .world()
+            .hosts()
+            .iter()
+            .any(raftworks_sim::Host::is_paused);
+        waited += u64::from(is_paused);
     }
+
     assert!(waited > 100, "the pause was {waited} events long");
 }
 
 #[test]
 fn cutting_one_direction_leaves_the_other_intact() {
     let mut run = run_to("servers 2\nlatency 5ms\n", 1_000_000);
-    let (id, other) = (leader(&run), ServerId(3 - leader(&run).0));
+    let id = leader(&run);
+    let other = ServerId(3 - id.0);
+
     act(&mut run, &format!("cut {other} -> {id}"));
     let world = run.world();
     assert!(
         world.link(other, id).expect("a link").cut && !world.link(id, other).expect("a link").cut
     );
+
     // The follower still receives heartbeats and starts no election, although its replies are lost.
     let before = run.world().host(other).expect("a host").node().term();
     run.seek_time(Time(2_000_000));
@@ -173,6 +191,7 @@ fn cutting_one_direction_leaves_the_other_intact() {
     );
     let follower = run.world().host(other).expect("a host").node();
     assert_eq!(follower.leader(), Some(id));
+
     act(&mut run, &format!("restore {other} -> {id}"));
     assert!(!run.world().link(other, id).expect("a link").cut);
 }
@@ -184,6 +203,7 @@ fn a_message_is_held_released_duplicated_and_dropped() {
         find_in_flight(run, MessageKind::RequestVote).is_some()
     });
     let id = find_in_flight(&run, MessageKind::RequestVote).expect("a request");
+
     assert_eq!(act(&mut run, &format!("hold {id}")), None);
     let now = run.world().now();
     run.seek_time(Time(now.0 + 50_000));
@@ -198,14 +218,16 @@ fn a_message_is_held_released_duplicated_and_dropped() {
         act(&mut run, &format!("hold {id}")),
         Some(SkipReason::NothingToDo)
     );
+
     assert_eq!(act(&mut run, &format!("duplicate {id}")), None);
     let copy = run
         .world()
         .in_flight_messages()
-        .find(|f| f.original() == Some(id))
+        .find(|flight| flight.original() == Some(id))
         .expect("a copy")
         .id;
     assert_ne!(copy, id);
+
     assert_eq!(act(&mut run, &format!("release {id}")), None);
     assert_eq!(act(&mut run, &format!("drop {copy}")), None);
     assert!(run.world().in_flight_message(copy).is_none());
@@ -224,9 +246,11 @@ fn held_message_is_lost_if_released_on_a_cut_link() {
     let (Address::Server(from), Address::Server(to)) = (id.from, id.to) else {
         panic!("between servers");
     };
+
     act(&mut run, &format!("hold {id}"));
     act(&mut run, &format!("cut {from} -> {to}"));
     act(&mut run, &format!("release {id}"));
+
     for _ in 0..200 {
         let event = run.step_forward().expect("an event");
         if let EventKind::Lost {
@@ -248,10 +272,12 @@ fn requests_lost_to(action: &str, after_us: u64) -> Vec<u64> {
     step_until(&mut run, "the requests", |run| {
         find_in_flight(run, MessageKind::RequestVote).is_some()
     });
+
     let sent_at = run.world().now();
     let acted_at = sent_at.after_us(after_us);
     run.seek_time(acted_at);
     run.act(acted_at, parse_action(action).expect(action));
+
     let mut lost = Vec::new();
     while let Some(event) = run.next_event_by(sent_at.after_us(10_000)) {
         if let EventKind::Lost {
@@ -306,6 +332,7 @@ fn write_to_a_follower_is_redirected_and_applied_once() {
         .map(ServerId)
         .find(|other| *other != id)
         .expect("a follower");
+
     act(&mut run, &format!("write color=blue to {follower}"));
     let mut redirected = false;
     for _ in 0..200 {
@@ -315,6 +342,7 @@ fn write_to_a_follower_is_redirected_and_applied_once() {
         });
     }
     assert!(redirected);
+
     run.seek_time(Time(2_000_000));
     for host in run.world().hosts() {
         assert_eq!(host.store().get("color"), Some("blue"));
@@ -334,6 +362,7 @@ fn client_session_survives_a_leader_crash() {
     let world = run.world();
     let client = &world.clients()[1];
     assert!(client.completed() > 50);
+
     for host in world.hosts() {
         let log = host.node().log();
         let mut latest = 0;
@@ -359,13 +388,17 @@ fn reply_burst_after_a_pause_is_not_a_message_storm() {
     );
     let scenario = Scenario::parse(&text).expect("a scenario");
     let mut run = Run::new(Arc::new(scenario), 1);
+
     let mut max_in_flight = 0;
     while run.next_time().is_some_and(|time| time.0 <= 10_000_000) {
         run.step_forward().expect("nothing stops it");
-        let links = run.world().in_flight_messages();
-        let replies = links.filter(|message| message.id.kind == MessageKind::AppendEntriesReply);
+        let replies = run
+            .world()
+            .in_flight_messages()
+            .filter(|message| message.id.kind == MessageKind::AppendEntriesReply);
         max_in_flight = max_in_flight.max(replies.count());
     }
+
     assert!(max_in_flight > 1_000, "only {max_in_flight} at once");
     assert!(run.world().violations().is_empty());
 }
@@ -379,6 +412,7 @@ fn flooded_link_aborts_the_run() {
         Some(AbortReason::LinkFlooded { .. })
     ));
     assert!(run.world().next_time().is_none());
+
     let moment = run.moment();
     run.seek(moment + 100);
     assert_eq!(run.moment(), moment, "it stays stopped");
@@ -407,12 +441,17 @@ fn acting_in_the_past_discards_the_future_and_replays_identically() {
         (201, 201),
         "the future is forgotten"
     );
+
     run.seek(500);
     act(&mut run, "restart down");
     run.seek(900);
     let digest = run.world().digest();
-    let (scenario, seed) = (Arc::clone(run.scenario()), run.seed());
-    let mut again = Run::replay(scenario, seed, run.actions().to_vec());
+
+    let mut again = Run::replay(
+        Arc::clone(run.scenario()),
+        run.seed(),
+        run.actions().to_vec(),
+    );
     again.seek(900);
     assert_eq!(again.world().digest(), digest);
     assert!(again.marks().eq(run.marks()));
@@ -422,26 +461,37 @@ fn acting_in_the_past_discards_the_future_and_replays_identically() {
 /// point would have no members, so it is refused.
 #[test]
 fn server_without_a_configuration_takes_no_snapshot() {
+    struct Joiner {
+        has_configuration: bool,
+        applied: Index,
+        has_snapshot: bool,
+    }
+
     let text = "servers 4\nuntil 3s\nmembers 1 2 3\noption batch 1\noption catch-up off\n\
                 client pause 1ms..2ms timeout 300ms\nat 1s add learner 4\n";
     let mut run = run(text);
-    let fourth = |run: &Run| {
-        let host = run.world().host(ServerId(4)).expect("server 4");
-        let server = host.node();
-        let knows = server.configuration().members().is_some();
-        (knows, server.last_applied(), server.snapshot().is_some())
+    let joiner = |run: &Run| {
+        let server = run.world().host(ServerId(4)).expect("server 4").node();
+        Joiner {
+            has_configuration: server.configuration().members().is_some(),
+            applied: server.last_applied(),
+            has_snapshot: server.snapshot().is_some(),
+        }
     };
-    step_until(&mut run, "it applies", |run| fourth(run).1 > Index(3));
+
+    step_until(&mut run, "it applies", |run| joiner(run).applied > Index(3));
     assert!(
-        !fourth(&run).0,
+        !joiner(&run).has_configuration,
         "its configuration is far behind in the log"
     );
+
     let why = act(&mut run, "snapshot 4").expect("it is skipped");
     assert!(why.to_string().contains("no configuration yet"), "{why}");
-    step_until(&mut run, "it is told", |run| fourth(run).0);
+
+    step_until(&mut run, "it is told", |run| joiner(run).has_configuration);
     run.seek_time(Time(2_900_000));
     assert_eq!(act(&mut run, "snapshot 4"), None);
-    assert!(fourth(&run).2);
+    assert!(joiner(&run).has_snapshot);
     assert!(run.world().violations().is_empty());
 }
 

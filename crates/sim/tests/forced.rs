@@ -32,8 +32,11 @@ fn run_to_end(extra_lines: &str, seed: u64) -> Run {
 }
 
 fn violated(world: &ScenarioWorld) -> Vec<Property> {
-    let found = world.violations().iter();
-    found.map(|violation| violation.property).collect()
+    world
+        .violations()
+        .iter()
+        .map(|violation| violation.property)
+        .collect()
 }
 
 #[test]
@@ -41,18 +44,21 @@ fn lost_commits_are_reported_once_and_may_break_linearizability() {
     let mut noticed = 0;
     for seed in 0..40 {
         let run = run_to_end("at 1s partition 1 2 | 3 4 5\n", seed);
-        let (world, violated) = (run.world(), violated(run.world()));
+        let world = run.world();
+        let violated = violated(world);
         assert_eq!(
             violated.first(),
             Some(&Property::LeaderCompleteness),
             "seed {seed}"
         );
+
         let rest = &violated[1..];
         let only_clients = rest
             .iter()
             .all(|&property| property == Property::Linearizability);
         assert!(only_clients, "seed {seed}: {:?}", world.violations());
         noticed += u32::from(!rest.is_empty());
+
         assert!(
             world.leader().is_some_and(|id| id.0 <= 2 || id.0 == 6),
             "seed {seed}"
@@ -104,6 +110,7 @@ fn force_on_unequal_survivors(steps: &str, seed: u64) -> (Vec<String>, [Option<S
     let scenario = Scenario::parse(&format!("{UNEQUAL_SURVIVORS}{steps}")).expect("a scenario");
     let mut run = Run::new(Arc::new(scenario), seed);
     run.seek_time(raftworks_sim::Time(6_000_000));
+
     let world = run.world();
     let value = |index: usize| world.hosts()[index].store().get("x").map(str::to_owned);
     let violations = world.violations().iter().map(ToString::to_string);

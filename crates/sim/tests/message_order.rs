@@ -97,15 +97,23 @@ fn repaired_link_does_not_wait_for_slow_messages() {
 fn held_or_delayed_message_does_not_block_its_link() {
     for fault in ["hold MESSAGE", "delay MESSAGE by 5s"] {
         let mut run = run_to(BUSY, 1_000_000);
-        let ids = run.world().in_flight_messages().map(|message| message.id);
-        let appends = ids.filter(|id| id.kind == MessageKind::AppendEntries);
-        let late = appends.max().expect("an append in flight");
+        let late = run
+            .world()
+            .in_flight_messages()
+            .map(|message| message.id)
+            .filter(|id| id.kind == MessageKind::AppendEntries)
+            .max()
+            .expect("an append in flight");
         let action = fault.replace("MESSAGE", &late.to_string());
         assert_eq!(act(&mut run, &action), None);
 
         run.seek_time(Time(1_100_000));
-        let messages = run.world().in_flight_messages();
-        let old = messages.filter(|message| message.sent_at < Time(1_080_000));
-        assert_eq!(old.map(|message| message.id).collect::<Vec<_>>(), [late]);
+        let old: Vec<_> = run
+            .world()
+            .in_flight_messages()
+            .filter(|message| message.sent_at < Time(1_080_000))
+            .map(|message| message.id)
+            .collect();
+        assert_eq!(old, [late]);
     }
 }

@@ -12,6 +12,7 @@ fn arrivals(text: &str, from_us: u64) -> BTreeMap<(ServerId, ServerId), Vec<Mess
     let scenario = Scenario::parse(text).unwrap();
     let until = scenario.until;
     let mut world = ScenarioWorld::new(Arc::new(scenario), 3);
+
     let mut arrivals = BTreeMap::<_, Vec<MessageKind>>::new();
     while let Some(event) = world.next_event_by(until) {
         if let EventKind::Delivered { message, .. } = &event.kind
@@ -59,6 +60,7 @@ fn copy_of_a_message_from_an_earlier_term_gets_its_own_id() {
         at 50ms duplicate vote-request 1 from 1 to 2 in term 1\n";
     let mut world = ScenarioWorld::new(Arc::new(Scenario::parse(text).unwrap()), 1);
     while world.next_event_by(Time(60_000)).is_some() {}
+
     let ids: BTreeSet<_> = world
         .in_flight_messages()
         .map(|message| message.id)

@@ -43,14 +43,18 @@ fn last_index(run: &Run, id: ServerId) -> Index {
 }
 
 fn max_term(run: &Run) -> Term {
-    let terms = run.world().hosts().iter().map(|h| h.node().term());
-    terms.max().expect("servers")
+    run.world()
+        .hosts()
+        .iter()
+        .map(|host| host.node().term())
+        .max()
+        .expect("servers")
 }
 
 fn in_flight_on_link(run: &Run, from: ServerId, to: ServerId) -> Vec<InFlightMessage> {
     let ends = (Address::Server(from), Address::Server(to));
-    let flights = run.world().in_flight_messages();
-    flights
+    run.world()
+        .in_flight_messages()
         .filter(|flight| (flight.id.from, flight.id.to) == ends)
         .cloned()
         .collect()

@@ -8,12 +8,19 @@ use raftworks_fuzz::swarm;
 use raftworks_scenario::{ExpectationChecker, ExpectationResult, Run, Scenario};
 use raftworks_sim::EventKind;
 
-/// Runs a scenario to its end. Returns the results of its expectations, the reasons for any skipped
-/// actions, and the run.
-fn play(text: &str) -> (Vec<ExpectationResult>, Vec<String>, Run) {
+/// The result of running a scenario to its end.
+struct Outcome {
+    expectations: Vec<ExpectationResult>,
+    /// The reason for each skipped action.
+    skipped: Vec<String>,
+    run: Run,
+}
+
+fn play(text: &str) -> Outcome {
     let scenario = Arc::new(Scenario::parse(text).unwrap_or_else(|error| panic!("{error}")));
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
     let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
+
     let mut skipped = Vec::new();
     checker.observe(run.world());
     while run.next_event_by(scenario.until).is_some() {
@@ -25,20 +32,24 @@ fn play(text: &str) -> (Vec<ExpectationResult>, Vec<String>, Run) {
             skipped.push(why.to_string());
         }
     }
-    let verdicts = checker.finish(run.world());
-    (verdicts, skipped, run)
+
+    Outcome {
+        expectations: checker.finish(run.world()),
+        skipped,
+        run,
+    }
 }
 
 macro_rules! scenario_tests {
     ($($name:ident: $file:literal,)*) => {$(
         #[test]
         fn $name() {
-            let (verdicts, skipped, run) = play(include_str!(concat!("reported/", $file, ".raft")));
-            for verdict in verdicts {
+            let outcome = play(include_str!(concat!("reported/", $file, ".raft")));
+            for verdict in outcome.expectations {
                 assert!(verdict.holds, "{}: {}", verdict.text, verdict.detail());
             }
-            assert_eq!(skipped, [""; 0]);
-            assert_eq!(run.world().violations(), []);
+            assert_eq!(outcome.skipped, [""; 0]);
+            assert_eq!(outcome.run.world().violations(), []);
         }
     )*};
 }
@@ -60,7 +71,7 @@ scenario_tests! {
 fn campaign_action_skips_pre_vote() {
     let text = "servers 3\noption pre-vote on\nuntil 1s\nat 10ms timeout 1\nat 500ms campaign 2\n\
                 expect leader 2 by 700ms\n";
-    assert!(play(text).0[0].holds);
+    assert!(play(text).expectations[0].holds);
 }
 
 #[test]
@@ -76,14 +87,14 @@ fn failure_details_explain_the_mismatch() {
         ),
     ];
     for (text, expected) in cases {
-        let detail = play(text).0[0].detail();
+        let detail = play(text).expectations[0].detail();
         assert!(detail.starts_with(expected), "{detail}");
     }
 }
 
 #[test]
 fn skipped_actions_report_the_correct_reason() {
-    let (_, skipped, _) = play(include_str!("reported/skipped-without-a-true-reason.raft"));
+    let skipped = play(include_str!("reported/skipped-without-a-true-reason.raft")).skipped;
     assert_eq!(
         skipped,
         [
@@ -147,7 +158,7 @@ fn healed_majority_recovers_despite_remaining_faults() {
 fn digest_covers_every_link_parameter() {
     let digest = |change: &str| {
         let text = format!("servers 3\nuntil 1ms\nat 0s set 1 -> 2 {change}\n");
-        play(&text).2.world().digest()
+        play(&text).run.world().digest()
     };
     let changes = [
         "corrupt 1%",
@@ -177,6 +188,7 @@ fn counted_events_accept_plural_forms() {
                 expect at-least 0 retries from 0s to 1s\nexpect violates any by 1s\n";
     let scenario = Scenario::parse(text).expect("both");
     assert!(scenario.to_string().contains("at-least 0 reply"));
+
     let again = Scenario::parse(&scenario.to_string()).expect("what is written is read");
     assert_eq!(again.to_string(), scenario.to_string());
 }
@@ -185,10 +197,12 @@ fn counted_events_accept_plural_forms() {
 fn acks_to_a_second_leader_in_a_term_are_not_flagged() {
     let text = "servers 5\nuntil 1s\n\nat 20ms campaign 1\nthen campaign 2\n\
                 then forge vote-reply from all to candidates\n";
-    let (_, _, run) = play(text);
+    let run = play(text).run;
     let violated = |property| {
-        let mut all = run.world().violations().iter();
-        all.any(|violation| violation.property == property)
+        run.world()
+            .violations()
+            .iter()
+            .any(|violation| violation.property == property)
     };
     assert!(violated(Property::ElectionSafety));
     assert!(!violated(Property::AckTruthful));
@@ -212,7 +226,9 @@ fn ineffective_actions_report_a_reason() {
             "not eligible to be leader",
         ),
     ] {
-        let skipped = play(&format!("servers 3\nuntil 3s\n{text}\n")).1.concat();
+        let skipped = play(&format!("servers 3\nuntil 3s\n{text}\n"))
+            .skipped
+            .concat();
         assert!(skipped.contains(why), "{text}: {skipped}");
     }
 }
@@ -237,14 +253,18 @@ fn recovery_allows_time_to_load_several_snapshots() {
 /// A power cut erases votes that were already sent, so two leaders are elected in one term.
 #[test]
 fn fuzzer_finds_the_power_cut_that_erases_votes() {
-    let violates_election_safety = |seed: &u64| {
-        let rule = raftworks_sim::Rule::find("vote-after-write").expect("a rule");
-        let settings = [raftworks_sim::Setting::Rule(rule, false)];
-        let (profile, wanted) = (swarm::SwarmProfile::default(), Property::ElectionSafety);
-        let (_, result) = swarm::generate(*seed, &profile, &settings, Some(wanted));
-        let found = result.violations;
-        found.iter().any(|violation| violation.property == wanted)
+    let rule = raftworks_sim::Rule::find("vote-after-write").expect("a rule");
+    let settings = [raftworks_sim::Setting::Rule(rule, false)];
+    let profile = swarm::SwarmProfile::default();
+    let wanted = Property::ElectionSafety;
+    let violates_election_safety = |seed: u64| {
+        let (_, result) = swarm::generate(seed, &profile, &settings, Some(wanted));
+        result
+            .violations
+            .iter()
+            .any(|violation| violation.property == wanted)
     };
+
     // Vote Durable fails at once, but only about one seed in 400 goes on to elect two leaders.
-    assert!((0..2_500).any(|seed| violates_election_safety(&seed)));
+    assert!((0..2_500).any(violates_election_safety));
 }

@@ -9,9 +9,11 @@ use raftworks_scenario::{Directive, Run, Scenario, ScenarioStep};
 /// servers.
 fn selected(lines: &str, selector: &str) -> Vec<u64> {
     let text = format!("servers 7\nuntil 2s\n{lines}\nat 1s name {selector} as them\n");
-    let scenario = Arc::new(Scenario::parse(&text).unwrap_or_else(|e| panic!("{e}\n{text}")));
+    let scenario =
+        Arc::new(Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}")));
     let mut run = Run::new(Arc::clone(&scenario), 7);
     run.seek_time(Time(1_000_000));
+
     let Some(ScenarioStep {
         directive: Directive::Name { target, .. },
         ..
@@ -31,6 +33,7 @@ fn membership_selectors_use_the_leaders_configuration() {
     assert_eq!(selected(MEMBERS, "leader"), [3]);
     assert_eq!(selected(MEMBERS, "voters"), [1, 2, 3, 4, 5]);
     assert_eq!(selected(MEMBERS, "learners"), [6]);
+
     let changed = format!("{MEMBERS}\nat 300ms remove 2\nat 400ms partition 3 | rest");
     assert_eq!(selected(&changed, "voters"), [1, 3, 4, 5]);
 }
@@ -39,11 +42,13 @@ fn membership_selectors_use_the_leaders_configuration() {
 fn majority_prefers_the_leader_and_running_servers() {
     assert_eq!(selected(MEMBERS, "majority"), [1, 2, 3]);
     assert_eq!(selected(MEMBERS, "minority"), [4, 5]);
+
     let crashed = format!("{MEMBERS}\nat 900ms crash 1");
     assert_eq!(selected(&crashed, "majority"), [2, 3, 4]);
     assert_eq!(selected(&crashed, "minority"), [1, 5]);
     assert_eq!(selected(&crashed, "down"), [1]);
     assert_eq!(selected(&crashed, "up"), [2, 3, 4, 5, 6, 7]);
+
     // Without a leader, the servers with the lowest IDs form the majority.
     let leaderless = "election-timeout 2s..3s";
     assert_eq!(selected(leaderless, "majority"), [1, 2, 3, 4]);
@@ -63,6 +68,7 @@ fn log_selectors_match_log_contents() {
         "the last term counts before the length"
     );
     assert_eq!(selected(logs, "oldest"), [5]);
+
     // Entries that a snapshot covers still count as present.
     let compacted = format!("{MEMBERS}\nat 300ms write x=1\nat 600ms snapshot all");
     assert_eq!(selected(&compacted, "with 2"), [1, 2, 3, 4, 5, 6]);
@@ -81,6 +87,7 @@ fn role_selectors_match_server_states() {
 fn selector_lists_match_the_union() {
     assert_eq!(selected(MEMBERS, "5 1 leader"), [1, 3, 5]);
     assert_eq!(selected(MEMBERS, "server 2 learners 2"), [2, 6]);
+
     let crashed = format!("{MEMBERS}\nat 900ms crash leader 1");
     assert_eq!(selected(&crashed, "down"), [1, 3]);
 }
@@ -89,6 +96,7 @@ fn selector_lists_match_the_union() {
 fn membership_changes_accept_selectors() {
     let changed = format!("{MEMBERS}\nat 300ms remove leader");
     assert_eq!(selected(&changed, "voters"), [1, 2, 4, 5]);
+
     let changed = format!("{MEMBERS}\nat 300ms name learners as ours\nat 400ms add voter ours");
     assert_eq!(selected(&changed, "voters"), [1, 2, 3, 4, 5, 6]);
 }

@@ -115,12 +115,14 @@ fn every_core_setting_is_configurable() {
         .into_iter()
         .filter(|limit| *limit != ResourceLimit::MessagesPerSecond);
     all.extend(core_limits.map(|limit| Setting::Limit(limit, 7)));
+
     let mut untouched = fields(&defaults);
     for setting in all {
         let mut cluster = defaults.clone();
         cluster.set(setting);
         let checked = cluster.server_config(ServerId(2)).check();
         checked.unwrap_or_else(|error| panic!("{setting:?}: {error}"));
+
         let changed = fields(&cluster);
         let same = |field: &(&str, String)| changed.contains(field);
         let still = fields(&defaults).iter().filter(|field| same(field)).count();

@@ -18,18 +18,23 @@ const SHORTEST_TIMEOUT: &str = "server 2 election-timeout 900ms..1200ms\n\
 /// Runs `steps` on three servers led by server 1, with each subset of [`OPTIONS`].
 fn check(steps: &str) {
     for subset in 0..1_u64 << OPTIONS.len() {
-        let options = OPTIONS.iter().zip(0..);
-        let options = options.filter(|(_, bit)| subset >> bit & 1 == 1);
-        let options: String = options.map(|(option, _)| *option).collect();
+        let options: String = OPTIONS
+            .iter()
+            .zip(0..)
+            .filter(|(_, bit)| subset >> bit & 1 == 1)
+            .map(|(option, _)| *option)
+            .collect();
         let text =
             format!("servers 3\nuntil 20s\nclient pause 50ms\n{options}at 10ms timeout 1\n{steps}");
         let scenario = Arc::new(Scenario::parse(&text).unwrap_or_else(|error| panic!("{error}")));
+
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), subset);
         let mut checker = ExpectationChecker::new(Arc::clone(&scenario));
         checker.observe(&world);
         while world.next_event_by(scenario.until).is_some() {
             checker.observe(&world);
         }
+
         assert_eq!(world.violations(), [], "{text}");
         for result in checker.finish(&world) {
             assert!(result.holds, "seed {subset}\n{text}{}", result.detail());

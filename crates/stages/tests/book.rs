@@ -14,15 +14,17 @@ fn the_tutorial_has_each_task_under_the_heading_that_it_links_to() {
     for stage in Stage::ALL {
         let task = Task::of(stage);
         let heading = format!("Stage {stage}: {}", task.title);
-        let mut sections = tutorial.split("\n## ");
-        let section = sections
+        let section = tutorial
+            .split("\n## ")
             .find(|section| section.starts_with(&heading))
             .unwrap();
+
         assert!(section.contains(task.goal), "{}", task.goal);
         for rule in task.rules {
             let row = format!("| {} | {} | {} |", rule.function, rule.text, rule.section);
             assert!(section.contains(&row), "{row}");
         }
+
         let anchor = heading.to_lowercase().replace(':', "").replace(' ', "-");
         let url = task.book_url;
         assert_eq!(url, format!("book/write-your-own-raft.html#{anchor}"));
@@ -33,15 +35,18 @@ fn the_tutorial_has_each_task_under_the_heading_that_it_links_to() {
 fn the_reference_lists_every_name_handler_and_scenario() {
     let code: Vec<&str> = REFERENCE.split('`').skip(1).step_by(2).collect();
     for item in api_items() {
-        let mut words = code
+        let is_listed = code
             .iter()
-            .flat_map(|snippet| snippet.split(|character: char| !character.is_alphanumeric()));
-        assert!(words.any(|word| word == item.name), "{}", item.name);
+            .flat_map(|snippet| snippet.split(|character: char| !character.is_alphanumeric()))
+            .any(|word| word == item.name);
+        assert!(is_listed, "{}", item.name);
     }
+
     for (item, (_, stage)) in api_items().iter().zip(HANDLERS) {
         let row = format!("| `{}` | {stage} |", item.signature);
         assert!(REFERENCE.contains(&row), "{row}");
     }
+
     for scenario in SCENARIOS {
         let row = format!("| `{}` | {} |", scenario.key, scenario.first_stage);
         assert!(REFERENCE.contains(&row), "{row}");

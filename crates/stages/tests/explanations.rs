@@ -56,32 +56,32 @@ const TICK_BUGS: [(&str, Stage, &str, &str); 3] = [
 /// All starting files, bugs and slips. Other tests require that bugs are caught.
 static CASES: LazyLock<Vec<LazyCase>> = LazyLock::new(|| {
     let starts = Stage::ALL.map(|stage| {
-        (
-            format!("{stage}-start"),
+        LazyCase::new(
+            &format!("{stage}-start"),
             stage,
             stage.starting_file().to_owned(),
         )
     });
-    let variants = bugs().into_iter().chain(slips());
-    let variants = variants.map(|variant| (variant.name.to_owned(), variant.stage, variant.source));
+    let variants = bugs()
+        .into_iter()
+        .chain(slips())
+        .map(|variant| LazyCase::new(variant.name, variant.stage, variant.source));
     let ticks = TICK_BUGS.map(|(name, stage, old, new)| {
-        (
-            name.to_owned(),
-            stage,
-            named("ticks").source.replace(old, new),
-        )
+        LazyCase::new(name, stage, named("ticks").source.replace(old, new))
     });
-    let files = starts.into_iter().chain(variants).chain(ticks);
-    let cases = files.map(|(name, stage, source)| LazyCase {
-        name,
-        stage,
-        source,
-        case: OnceLock::new(),
-    });
-    cases.collect()
+    starts.into_iter().chain(variants).chain(ticks).collect()
 });
 
 impl LazyCase {
+    fn new(name: &str, stage: Stage, source: String) -> LazyCase {
+        LazyCase {
+            name: name.to_owned(),
+            stage,
+            source,
+            case: OnceLock::new(),
+        }
+    }
+
     /// Returns `None` if the file does not fail.
     fn get(&self) -> Option<&Case> {
         self.case.get_or_init(|| self.run()).as_ref()
@@ -105,8 +105,11 @@ impl Case {
     }
 
     fn named(name: &str) -> &'static Case {
-        let case = CASES.iter().find(|case| case.name == name);
-        case.and_then(LazyCase::get).expect(name)
+        CASES
+            .iter()
+            .find(|case| case.name == name)
+            .and_then(LazyCase::get)
+            .expect(name)
     }
 
     fn explain(&self) -> Explanation {
@@ -116,35 +119,38 @@ impl Case {
 
 /// Returns `text` with its code in backticks.
 fn marked(text: &Text) -> String {
-    let spans = text.spans().iter().map(|span| match span {
-        Span::Code(code) => format!("`{code}`"),
-        other => other.as_str().to_owned(),
-    });
-    spans.collect()
+    text.spans()
+        .iter()
+        .map(|span| match span {
+            Span::Code(code) => format!("`{code}`"),
+            other => other.as_str().to_owned(),
+        })
+        .collect()
 }
 
 fn texts(explanation: &Explanation) -> Vec<&Text> {
-    let (hint, steps) = (&explanation.hint, explanation.steps.iter());
     let fixed = [
         &explanation.headline,
         &explanation.details,
-        &hint.question,
-        &hint.rule,
+        &explanation.hint.question,
+        &explanation.hint.rule,
     ];
     fixed
         .into_iter()
-        .chain(steps.map(|step| &step.text))
+        .chain(explanation.steps.iter().map(|step| &step.text))
         .collect()
 }
 
 /// Collects the problems of all cases, so that one run of the test reports them all.
 fn check_all(check: impl Fn(&Case) -> Vec<String>) {
-    let problems = Case::all().flat_map(|case| {
-        let problems = check(case).into_iter();
-        problems.map(|problem| format!("{}: {problem}", case.name))
-    });
-    let problems: Vec<_> = problems.collect();
+    let mut problems = Vec::new();
+    for case in Case::all() {
+        for problem in check(case) {
+            problems.push(format!("{}: {problem}", case.name));
+        }
+    }
     assert!(problems.is_empty(), "\n{}", problems.join("\n"));
+
     let count = Case::all().count();
     assert!(count > 150, "{count}");
 }
@@ -155,7 +161,8 @@ fn steps_moved_to_another_call_are_found_to_be_false() {
     let mut explanation = case.explain();
     let count = explanation.steps.len();
     for step in &mut explanation.steps {
-        (step.call, step.moment) = (Some(0), 1);
+        step.call = Some(0);
+        step.moment = 1;
     }
     assert!(false_claims(&case.replay, &explanation).len() >= count);
 }
@@ -163,16 +170,21 @@ fn steps_moved_to_another_call_are_found_to_be_false() {
 /// Returns the parts of a message's value and details that are outside all placeables.
 fn literal_parts(message: &str) -> Vec<String> {
     let (_, text) = message.split_once(" =").unwrap();
-    let attributes = text.split("\n    .").enumerate();
-    let texts = attributes.filter_map(|(index, attribute)| match index {
-        0 => Some(attribute),
-        _ => attribute.strip_prefix("details ="),
-    });
+    let texts = text
+        .split("\n    .")
+        .enumerate()
+        .filter_map(|(index, attribute)| match index {
+            0 => Some(attribute),
+            _ => attribute.strip_prefix("details ="),
+        });
+
     let mut parts = Vec::new();
     for text in texts {
         let mut depth = 0;
         for part in text.split_inclusive(['{', '}']) {
-            parts.extend((depth == 0).then(|| part.trim_end_matches('{').trim().to_owned()));
+            if depth == 0 {
+                parts.push(part.trim_end_matches('{').trim().to_owned());
+            }
             depth += i32::from(part.ends_with('{')) - i32::from(part.ends_with('}'));
         }
     }
@@ -186,15 +198,19 @@ fn simulated() -> [Explanation; 3] {
     let Problem::Violation(mut violation) = failure("votes-twice").problem else {
         panic!("a second vote is a violation");
     };
-    let (server, index) = (ServerId(1), Index(1));
+    let server = ServerId(1);
+    let index = Index(1);
     violation.property = Property::StateMachineSafety;
     violation.detail = ViolationDetail::StatesDiffer { server, index };
-    let (servers, unmet) = (vec![server], Unmet::Append { leader: server });
+
+    let servers = vec![server];
+    let unmet = Unmet::Append { leader: server };
     let problems = [
         (Problem::Violation(violation), None),
         (Problem::Stuck { servers, unmet }, None),
         (Problem::Error(CallError::Crash(Crash::Aborted)), Some(0)),
     ];
+
     let name = "follower-does-not-apply";
     problems.map(|(problem, call)| {
         let mut replay = Case::named(name).replay.clone();
@@ -225,6 +241,7 @@ fn a_failure_without_a_diagnosis_reports_what_was_observed() {
         "The check fails."
     );
     assert_eq!(violation.mark, None);
+
     assert_eq!(
         stuck.headline.to_string(),
         "The cluster did not recover within 6 seconds."
@@ -256,7 +273,7 @@ fn the_marked_line_has_the_wrong_value() {
         let text = line.map(|line| case.source.lines().nth(line as usize - 1).unwrap().trim());
         let is_expected = text
             .zip(expected)
-            .map_or(text == expected, |(a, b)| a.starts_with(b));
+            .map_or(text == expected, |(text, start)| text.starts_with(start));
         assert!(is_expected, "{name}: {text:?}");
     }
 }
@@ -282,6 +299,7 @@ fn the_state_table_shows_the_votes_of_a_candidate() {
     };
     let replay = Replay::new(failure.trial, failure.transcript, "raft.js").unwrap();
     let explanation = Explanation::new(&replay, None, SourceLanguage::JavaScript).unwrap();
+
     let panel = explanation
         .call_panel(&replay, explanation.moment())
         .unwrap();
@@ -317,13 +335,13 @@ fn other_languages_get_their_own_names() {
 #[test]
 fn the_panel_shows_the_request_the_state_and_the_console() {
     let truncate = "log.length = prevLogIndex + 1;";
-    let source = named("always-truncate").source;
-    let source = source.replace(
+    let source = named("always-truncate").source.replace(
         truncate,
         &format!("console.log('keep', prevLogIndex); {truncate}"),
     );
     let replay = failure(Stage::Replication, &source);
     let explanation = Explanation::new(&replay, Some(&source), SourceLanguage::JavaScript).unwrap();
+
     let panel = explanation
         .call_panel(&replay, explanation.moment())
         .unwrap();
@@ -331,6 +349,7 @@ fn the_panel_shows_the_request_the_state_and_the_console() {
         pattern(&panel.title.to_string()).0,
         "S# ran onAppendEntries at # ms"
     );
+
     let rows: Vec<_> = panel
         .rows
         .iter()
@@ -348,15 +367,20 @@ fn the_panel_shows_the_request_the_state_and_the_console() {
             "Effects election timer # ms"
         ]
     );
-    let changed = panel.state.iter().filter(|row| row.has_changed());
-    let changed: Vec<_> = changed
+
+    let changed: Vec<_> = panel
+        .state
+        .iter()
+        .filter(|row| row.has_changed())
         .map(|row| (row.name.as_str(), row.is_wrong))
         .collect();
     assert_eq!(changed, [("log", true)]);
+
     let [.., earlier, last] = &panel.console[..] else {
         panic!("{:?}", panel.console);
     };
     assert!(last.text.starts_with("keep ") && last.is_current && !earlier.is_current);
+
     let sought = call_panel(&replay, earlier.moment, SourceLanguage::JavaScript).unwrap();
     assert_eq!(sought.console.last().unwrap().text, earlier.text);
 }
@@ -380,6 +404,7 @@ fn an_event_has_either_a_call_or_a_caption() {
     let replay = &Case::named("heartbeats-always-empty").replay;
     let mut world = ScenarioWorld::new(replay.recording.scenario(), replay.recording.seed());
     let mut captions = Vec::new();
+
     while let Some(event) = world.step() {
         let moment = event.number + 1;
         let panel = call_panel(replay, moment, SourceLanguage::JavaScript);
@@ -389,6 +414,7 @@ fn an_event_has_either_a_call_or_a_caption() {
         );
         captions.extend(panel.is_none().then(|| event_caption(event)));
     }
+
     assert!(
         captions
             .iter()
@@ -423,6 +449,7 @@ fn a_pass_has_counts_and_explains_a_risky_design() {
         };
         (PassSummary::new(&pass, SourceLanguage::JavaScript), pass)
     };
+
     let (plain, pass) = summary(Stage::Restriction.solution());
     assert_eq!(plain.headline, "Stage 6 passed.");
     assert_eq!(
@@ -434,6 +461,7 @@ fn a_pass_has_counts_and_explains_a_risky_design() {
         format!("{},{:03}", pass.calls / 1_000, pass.calls % 1_000)
     );
     assert_eq!(plain.notes, []);
+
     let reset = "observeTerm(request.term);";
     let solution = Stage::Restriction.solution();
     let (risky, pass) =
@@ -474,11 +502,10 @@ fn progress_counts_only_the_seeds() {
 
 #[test]
 fn a_syntax_error_quotes_the_parser() {
-    let (line, column, message) = (42, 1, "unexpected `}`".to_owned());
     let notice = Notice::load_error(&LoadError::Syntax {
-        line,
-        column,
-        message,
+        line: 42,
+        column: 1,
+        message: "unexpected `}`".to_owned(),
     });
     assert_eq!(notice.headline.to_string(), "Line 42 has a syntax error.");
     assert_eq!(notice.quote.as_deref(), Some("unexpected `}`"));
@@ -500,16 +527,20 @@ mod slow {
                 panic!("{paragraph}");
             };
             let (name, handler) = title.split_once(' ').unwrap();
+
             let explanation = Case::named(name).explain();
             let shown = |text: &Text| pattern(&marked(text)).0;
-            let mut visible = explanation.steps[explanation.folded_steps()..].iter();
+            let visible = &explanation.steps[explanation.folded_steps()..];
             let reasons = [&explanation.details, &explanation.hint.question];
             let is_expected = explanation.mark.as_ref().unwrap().handler == handler
                 && shown(&explanation.headline) == headline
-                && visible.any(|shown_step| shown(&shown_step.text).contains(step))
+                && visible
+                    .iter()
+                    .any(|shown_step| shown(&shown_step.text).contains(step))
                 && reasons
                     .iter()
                     .any(|reason| shown(reason).contains(evidence));
+
             if !is_expected {
                 let found: Vec<_> = texts(&explanation).into_iter().map(marked).collect();
                 wrong.push(format!("{name}: {found:#?}"));
@@ -536,49 +567,52 @@ mod slow {
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn every_known_bug_has_a_specific_diagnosis() {
         check_all(|case| {
-            let text = |explanation: Explanation| {
-                format!("{} {}", explanation.headline, explanation.details)
-            };
-            let text = text(case.explain());
+            let explanation = case.explain();
+            let text = format!("{} {}", explanation.headline, explanation.details);
             let fallbacks = ["no single cause", "a safety property"];
-            Vec::from_iter(
-                fallbacks
-                    .iter()
-                    .any(|fallback| text.contains(fallback))
-                    .then_some(text),
-            )
+            if fallbacks.iter().any(|fallback| text.contains(fallback)) {
+                vec![text]
+            } else {
+                Vec::new()
+            }
         });
     }
 
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn every_diagnosis_and_cause_has_an_example() {
-        let examples = Case::all().map(Case::explain).chain(simulated());
-        let examples = examples
-            .map(|example| format!("{} {}", marked(&example.headline), marked(&example.details)));
-        let examples: Vec<_> = examples.collect();
-        let catalog = include_str!("../locales/en/explain.ftl").split("\n\n");
-        let messages = catalog.filter(|message| message.contains(".question ="));
-        let missing = messages.filter(|message| {
+        let examples: Vec<_> = Case::all()
+            .map(Case::explain)
+            .chain(simulated())
+            .map(|example| format!("{} {}", marked(&example.headline), marked(&example.details)))
+            .collect();
+        let has_example = |message: &str| {
             let parts = literal_parts(message);
-            !examples
+            examples
                 .iter()
                 .any(|example| parts.iter().all(|part| example.contains(part)))
-        });
-        assert_eq!(missing.collect::<Vec<_>>(), [""; 0]);
+        };
+
+        let missing: Vec<_> = include_str!("../locales/en/explain.ftl")
+            .split("\n\n")
+            .filter(|message| message.contains(".question =") && !has_example(message))
+            .collect();
+        assert_eq!(missing, [""; 0]);
     }
 
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn steps_are_in_order_and_end_at_the_marked_handler() {
         check_all(|case| {
-            let (explanation, replay) = (case.explain(), &case.replay);
+            let explanation = case.explain();
+            let replay = &case.replay;
             let steps = &explanation.steps;
             let failure = replay.failure.as_ref().unwrap();
             let mark = explanation.mark.as_ref().unwrap();
             let panel = explanation
                 .call_panel(replay, explanation.moment())
                 .unwrap();
+
             let first_line = mark
                 .handler_lines
                 .as_ref()
@@ -590,6 +624,7 @@ mod slow {
                         == (step.moment, step.time)
                 })
             };
+
             let checks = [
                 ("order", steps.is_sorted_by(|a, b| a.moment < b.moment)),
                 ("moments", steps.iter().all(is_at_call)),
@@ -620,8 +655,11 @@ mod slow {
                     explanation.hint.question.to_string().contains('?'),
                 ),
             ];
-            let failed = checks.into_iter().filter(|(_, is_ok)| !is_ok);
-            failed.map(|(name, _)| name.to_owned()).collect()
+            checks
+                .into_iter()
+                .filter(|(_, is_ok)| !is_ok)
+                .map(|(name, _)| name.to_owned())
+                .collect()
         });
     }
 
@@ -633,8 +671,11 @@ mod slow {
         };
         check_all(|case| {
             let explanation = case.explain();
-            let sentences = texts(&explanation).into_iter().map(ToString::to_string);
-            sentences.filter(|text| !is_whole(text)).collect()
+            texts(&explanation)
+                .into_iter()
+                .map(ToString::to_string)
+                .filter(|text| !is_whole(text))
+                .collect()
         });
     }
 }

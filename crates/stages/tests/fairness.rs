@@ -35,11 +35,13 @@ fn a_missed_premise_is_named_and_does_not_count_as_a_pass() {
     let Report::Passed(pass) = test(Stage::Heartbeats, SEED_COUNT / 5, &source) else {
         panic!("the stage is not passed");
     };
+
     let missed = pass.inconclusive_scenarios.len() as u64;
     assert_eq!(
         pass.scenarios + missed,
         trials(Stage::Heartbeats, 0).count() as u64
     );
+
     let notes = PassSummary::new(&pass, SourceLanguage::JavaScript).notes;
     assert!(
         notes[0].to_string().contains("“Deposed leader”"),
@@ -55,15 +57,12 @@ fn designs_pass_their_hardest_seeds() {
         ("sticky-until-timeout", Stage::Reads, 47),
         ("empty-heartbeats", Stage::Repair, 523),
     ] {
-        let (origin, shrunk) = (Origin::Seed(seed), None);
-        for (_, outcome) in outcomes(
-            &named(name).source,
-            [Trial {
-                stage,
-                origin,
-                shrunk,
-            }],
-        ) {
+        let trial = Trial {
+            stage,
+            origin: Origin::Seed(seed),
+            shrunk: None,
+        };
+        for (_, outcome) in outcomes(&named(name).source, [trial]) {
             assert_eq!(outcome.failure, None, "{name}");
         }
     }
@@ -79,6 +78,7 @@ fn a_run_that_is_unfair_to_a_design_is_inconclusive() {
             Some(format!("servers 3\nlatency 10ms\n{text}")),
         )
     };
+
     for (name, stage, (origin, shrunk)) in [
         (
             "sticky-until-timeout",
@@ -125,6 +125,7 @@ fn every_design_passes_every_stage_with_more_seeds() {
             Report::Inconclusive(totals) => Some(format!("{:?}", totals.verdicts)),
             other => Some(format!("{other:?}")),
         };
+
     let mut failures = Vec::new();
     let collect = |(name, _, stage), origin| {
         if let Some(origin) = origin {
@@ -135,6 +136,7 @@ fn every_design_passes_every_stage_with_more_seeds() {
         ControlFlow::Continue(())
     };
     Pool::default().run(jobs, find_failure, collect).unwrap();
+
     // This design is safe, but here two servers draw the same timeout and keep splitting the vote.
     failures.sort();
     assert_eq!(
@@ -166,7 +168,7 @@ mod slow {
         let mut problems = Vec::new();
         for design in designs() {
             // These wait for a timer that the script holds back, or keep time in a way that it cannot.
-            let may_miss = [
+            let known_to_miss = [
                 "sticky-until-timeout",
                 "ticks",
                 "check-quorum",
@@ -174,7 +176,8 @@ mod slow {
                 "free-running",
                 "slowest",
             ];
-            let may_miss = may_miss.iter().any(|part| design.name.contains(part));
+            let may_miss = known_to_miss.iter().any(|part| design.name.contains(part));
+
             for (trial, outcome) in outcomes(&design.source, trials(Stage::Reads, 3)) {
                 let is_scenario = matches!(trial.origin, Origin::Scenario(_));
                 match outcome.verdict {
@@ -191,6 +194,7 @@ mod slow {
                 }
             }
         }
+
         assert_eq!(problems, [""; 0]);
     }
 

@@ -92,6 +92,7 @@ fn a_crash_of_the_engine_is_not_blamed_on_the_code() {
             }
         }
     }
+
     let session = Session::new(Stage::Election, 0..0, None);
     let report = session.run(|_| Ok(Rc::new(Script::load(Crashing, "").unwrap())));
     assert!(matches!(report, Report::Error(_)), "{report:?}");
@@ -150,10 +151,12 @@ fn a_missing_brace_is_traced_to_its_function() {
     let lines: Vec<&str> = Stage::Reads.solution().lines().collect();
     let ends = (0..lines.len()).filter(|&index| lines[index] == "}");
     assert!(ends.clone().count() > 10);
+
     for end in ends {
         let start = lines[..end]
             .iter()
             .rposition(|line| line.starts_with("function"));
+
         let error = load_error(&[&lines[..end], &lines[end + 1..]].concat().join("\n"));
         let Some(LoadError::Syntax { message, .. }) = error else {
             panic!("{error:?}");
@@ -167,6 +170,7 @@ fn a_missing_brace_is_traced_to_its_function() {
 fn a_file_may_not_exceed_the_size_limit() {
     let spaces = " ".repeat(MAX_SOURCE_BYTES);
     assert_eq!(load_error(&spaces), None);
+
     let exporting = "export let a;\n".to_owned() + &"a = 1;\n".repeat(MAX_SOURCE_BYTES / 8);
     assert_eq!(load_error(&exporting), None);
     assert_eq!(load_error(&(spaces + " ")), Some(LoadError::TooLarge));
@@ -176,8 +180,10 @@ fn a_file_may_not_exceed_the_size_limit() {
 fn console_output_survives_an_endless_loop_and_is_bounded() {
     let code = "console.log('a'.repeat(1e4)); for (let i = 0; ; i++) console.log(i, [{ i }]);";
     let replay = failure(Stage::Election, &cases::source(code));
-    let effects = replay.calls[0].effects.iter();
-    let lines: Vec<&str> = effects
+
+    let lines: Vec<&str> = replay.calls[0]
+        .effects
+        .iter()
         .map(|effect| match &effect.kind {
             EffectKind::Print(text) => text.as_str(),
             other => panic!("{other:?}"),

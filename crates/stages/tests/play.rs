@@ -20,26 +20,34 @@ use raftworks_view::selection::Selection;
 use raftworks_view::timeline::Playhead;
 
 /// A file that counts its calls, and whose random numbers can be changed by a mask.
-struct Counted(Script<QuickJs>, Cell<u64>, Cell<u32>);
+struct Counted {
+    script: Script<QuickJs>,
+    calls: Cell<u64>,
+    random_mask: Cell<u32>,
+}
 
 impl Program for Counted {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
-        self.1.set(self.1.get() + 1);
-        let random = invocation.random ^ self.2.get();
-        self.0.call(&Invocation {
+        self.calls.set(self.calls.get() + 1);
+        let random = invocation.random ^ self.random_mask.get();
+        self.script.call(&Invocation {
             random,
             ..*invocation
         })
     }
 
     fn drop_node(&self, node: u64) {
-        self.0.drop_node(node);
+        self.script.drop_node(node);
     }
 }
 
 fn load(source: &str) -> Rc<Counted> {
     let script = Script::load(QuickJs::new().unwrap(), source).unwrap();
-    Rc::new(Counted(script, Cell::new(0), Cell::new(0)))
+    Rc::new(Counted {
+        script,
+        calls: Cell::new(0),
+        random_mask: Cell::new(0),
+    })
 }
 
 /// A player with its worker.
@@ -128,6 +136,13 @@ impl Page {
 /// Returns the actions of every command and control for `run`, and of some typed lines.
 fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
     let world = run.world();
+    let mut offered = Vec::new();
+    for item in all_commands(run, Selection::Nothing, Vec::new) {
+        if let UiCommand::Act(actions) = item.command {
+            offered.push(actions);
+        }
+    }
+
     let servers = world
         .hosts()
         .iter()
@@ -135,20 +150,18 @@ fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
     let message = world.in_flight_messages().map(|message| message.id).min();
     let link = Selection::Link(ServerId(1), ServerId(2));
     let others = [link, Selection::Client(0), Selection::Cluster];
-    let mut offered = Vec::new();
-    for item in all_commands(run, Selection::Nothing, Vec::new) {
-        if let UiCommand::Act(actions) = item.command {
-            offered.push(actions);
-        }
-    }
     for selection in servers.chain(others).chain(message.map(Selection::Message)) {
-        let buttons = selection_buttons(world, selection).into_iter();
-        offered.extend(buttons.map(|button| button.actions));
+        offered.extend(
+            selection_buttons(world, selection)
+                .into_iter()
+                .map(|button| button.actions),
+        );
         for picker in pickers(world, selection) {
             offered.extend(picker.choices.into_iter().map(|choice| choice.actions));
         }
         offered.extend(example_line(world, selection).map(|line| parse_line(&line).unwrap()));
     }
+
     for line in [
         "partition majority | rest",
         "ring",
@@ -161,6 +174,7 @@ fn offered_actions(run: &Run) -> Vec<Vec<Action>> {
             offered.push(actions);
         }
     }
+
     offered.retain(|actions| !actions.is_empty());
     offered
 }
@@ -180,16 +194,25 @@ fn direct_run(run: &Run, stage: Stage, source: &str) -> Run {
 #[test]
 fn a_run_waits_at_the_last_event_that_has_arrived() {
     let mut page = Page::open(Stage::Heartbeats, Stage::Heartbeats.solution());
-    let calls = page.program.1.get();
+    let calls = page.program.calls.get();
     page.sync();
-    assert_eq!(page.program.1.get(), calls, "a paused run needs no work");
+    assert_eq!(
+        page.program.calls.get(),
+        calls,
+        "a paused run needs no work"
+    );
+
     page.run().seek(u64::MAX);
     let moment = page.run().moment();
     assert!((128..=256).contains(&moment) && page.run().is_waiting());
     assert_eq!(page.ending(), None);
+
     page.play(1_000);
     assert_eq!(page.run().moment(), moment + 1_000);
-    assert!(page.program.1.get() < moment + 1_300, "no call is repeated");
+    assert!(
+        page.program.calls.get() < moment + 1_300,
+        "no call is repeated"
+    );
 }
 
 #[test]
@@ -197,6 +220,7 @@ fn only_actions_that_run_a_handler_wait_for_the_worker() {
     let mut page = Page::open(Stage::Persistence, Stage::Persistence.solution());
     page.play(100);
     page.act("crash 1");
+
     for (action, waits) in [("crash 2", false), ("restart 1", true)] {
         let run = page.run.as_ref().unwrap();
         page.stream
@@ -214,6 +238,7 @@ fn each_stage_offers_only_its_own_actions() {
         page.play(60);
         page.act("crash 5");
         assert!(refusal(page.run().world(), &parse_line("pause 5").unwrap()).is_some());
+
         let offered = offered_actions(page.run()).concat();
         let verb = |action: &Action| action.to_string().split(' ').next().unwrap().to_owned();
         let verbs: Vec<String> = offered.iter().map(verb).collect();
@@ -227,6 +252,7 @@ fn each_stage_offers_only_its_own_actions() {
         for absent in "add remove snapshot transfer wipe disk clock backup option rule".split(' ') {
             assert!(!has(absent), "{absent}");
         }
+
         let supports = |text| {
             page.run
                 .as_ref()
@@ -247,6 +273,7 @@ fn stage_3_accepts_a_write_although_the_last_has_no_response() {
         page.act(write);
         page.play(25);
     }
+
     let last_index = |host: &Host| host.node().log().last().index.0;
     assert!(
         page.run()
@@ -265,6 +292,7 @@ fn a_failing_handler_ends_only_its_branch() {
             .solution()
             .replace(start, &format!("{start} {body}"));
         let mut page = Page::open(Stage::Commit, &source);
+
         page.play(60);
         page.act("write x=1 to leader");
         page.play(100);
@@ -274,6 +302,7 @@ fn a_failing_handler_ends_only_its_branch() {
 
         page.act("crash 1");
         assert!(matches!(page.refused[..], [Ending::FailedCall(..)]));
+
         page.run().undo_action();
         page.play(600);
         assert_eq!((page.ending(), page.run().moment()), (None, 660));
@@ -291,7 +320,8 @@ fn a_file_that_fails_at_the_start_still_opens() {
 fn a_program_that_behaves_differently_in_a_replay_is_reported() {
     let mut page = Page::open(Stage::Heartbeats, Stage::Heartbeats.solution());
     page.play(50);
-    page.program.2.set(u32::MAX);
+
+    page.program.random_mask.set(u32::MAX);
     page.act("crash 1");
     assert_eq!(
         page.ending(),
@@ -307,6 +337,7 @@ fn a_lost_worker_leaves_the_known_events_playable() {
     let unresponsive = Ending::Error(StreamError::Unresponsive);
     assert_eq!(page.refused, std::slice::from_ref(&unresponsive));
     assert_eq!(page.ending(), None);
+
     page.play(1_000);
     assert!(page.run().moment() >= 128);
     assert_eq!(page.ending(), Some(unresponsive));
@@ -340,12 +371,14 @@ fn a_violation_mentions_the_later_stages_only_if_they_could_explain_it() {
     page.play(60);
     let leader = page.run().world().leader().unwrap().0;
     let outdated = leader % 5 + 1;
+
     page.act(&format!("partition {outdated} | rest"));
     page.act("write x=1 to leader");
     page.play(25);
     page.act("heal");
     page.act(&format!("campaign {outdated}"));
     page.play(30);
+
     let details = counterexample(page.run(), stage).unwrap().details;
     assert!(details.contains("safe only from stage 6"), "{details}");
     let details = counterexample(page.run(), Stage::Restriction)
@@ -371,6 +404,7 @@ fn a_property_counts_as_checked_only_once_it_was_evaluated() {
     page.play(60);
     assert!(is_checked(&mut page, "Election Safety"));
     assert!(!is_checked(&mut page, "State Machine Safety"));
+
     page.act("write x=1 to leader");
     let last = page
         .run()
@@ -378,6 +412,7 @@ fn a_property_counts_as_checked_only_once_it_was_evaluated() {
         .last_event()
         .map(|event| event.kind.clone());
     assert!(matches!(last, Some(EventKind::Acted { skipped: None, .. })));
+
     page.play(40);
     assert!(is_checked(&mut page, "State Machine Safety"));
 
@@ -404,11 +439,14 @@ fn the_caption_mentions_what_a_stage_lacks_once_that_shows() {
         for (stage, is_lacking) in [(stage, true), (stage.next().unwrap(), false)] {
             let mut page = Page::open(stage, stage.solution());
             let has_note = |page: &mut Page| {
-                let (time_us, playing) = (0, true);
-                let playhead = Playhead { time_us, playing };
+                let playhead = Playhead {
+                    time_us: 0,
+                    playing: true,
+                };
                 status(page.run().world(), playhead, stage).1.contains(note)
             };
             assert!(!has_note(&mut page));
+
             page.act(action);
             page.play(200);
             assert_eq!(has_note(&mut page), is_lacking, "{stage}");
@@ -432,6 +470,7 @@ fn next_index_is_shown_without_changing_the_run() {
             world.digest(),
         )
     };
+
     let solution = Stage::Commit.solution();
     let (shown, digest) = play(solution);
     assert_eq!(shown, [1; 4]);
@@ -447,7 +486,8 @@ mod slow {
     #[test]
     #[ignore = "slow; run by `cargo xtask test --full`"]
     fn a_streamed_run_equals_a_direct_run() {
-        let (stage, source) = (Stage::Reads, Stage::Reads.solution());
+        let stage = Stage::Reads;
+        let source = stage.solution();
         for seed in 1..=4_u64 {
             let mut state = seed;
             let mut below = |limit: u64| {
@@ -456,6 +496,7 @@ mod slow {
                     .wrapping_add(1);
                 (state >> 33) % limit
             };
+
             let mut page = Page::open(stage, source);
             page.submit(Command::Start(seed));
             let mut branch = page.run().fork();
@@ -477,6 +518,7 @@ mod slow {
                     // A view simulates ahead as far as it can.
                     _ => page.run().fork().seek(u64::MAX),
                 }
+
                 page.play(below(40));
                 assert_eq!((page.ending(), &page.refused[..]), (None, &[][..]));
                 if step % 30 == 0 {

@@ -142,7 +142,11 @@ fn describe(call: &Call) -> Vec<String> {
     let is_restart = call.trigger == Trigger::Start && call.moment > 0;
     let is_timeout = matches!(call.trigger, Trigger::ElectionTimeout { .. });
     let is_read = matches!(call.trigger, Trigger::ClientRead(_));
-    let mut effects = call.effects.iter();
+    let answers = call
+        .effects
+        .iter()
+        .any(|effect| matches!(effect.kind, EffectKind::Answer(_)));
+
     let events = [
         (is_restart, format!("restarts {log:?}")),
         (
@@ -163,17 +167,16 @@ fn describe(call: &Call) -> Vec<String> {
             format!("commits {}", after.commit_index),
         ),
         (is_read && call.result == true, "accepts read".into()),
-        (
-            effects.any(|effect| matches!(effect.kind, EffectKind::Answer(_))),
-            "answers".into(),
-        ),
+        (answers, "answers".into()),
     ];
-    let events = events
+
+    let happened = events
         .into_iter()
         .filter(|&(has_happened, _)| has_happened)
         .map(|(_, event)| event);
-    let events = describe_message(call).into_iter().chain(events);
-    events
+    describe_message(call)
+        .into_iter()
+        .chain(happened)
         .map(|event| format!(" S{} {event} ", call.server))
         .collect()
 }
@@ -211,6 +214,7 @@ fn every_scenario_tells_its_story() {
         for (trial, outcome) in outcomes(stage.solution(), trials(stage, 0)) {
             assert_eq!(outcome.failure, None, "{trial:?}");
             assert_eq!(outcome.verdict, Verdict::Passed, "{trial:?}");
+
             let key = trial.plan().unwrap().scenario.unwrap().key;
             let (_, story) = STORIES.iter().find(|(name, _)| *name == key).expect(key);
             let events: Vec<String> = outcome.calls.iter().flat_map(describe).collect();
@@ -240,8 +244,10 @@ mod slow {
             // The first stage shows just one election.
             let may_be_short = stage == Stage::Election;
             assert!(may_be_short || outcome.calls.len() >= 30, "stage {stage}");
-            let calls = outcome.calls.iter();
-            let states: BTreeMap<_, _> = calls
+
+            let states: BTreeMap<_, _> = outcome
+                .calls
+                .iter()
                 .map(|call| (call.server, call.after.as_ref().unwrap()))
                 .collect();
             let (leaders, others): (Vec<_>, Vec<_>) = states
@@ -250,6 +256,7 @@ mod slow {
             let [leader] = leaders[..] else {
                 panic!("stage {stage} ends with {} leaders", leaders.len());
             };
+
             for follower in others {
                 assert_eq!(
                     (

@@ -54,6 +54,7 @@ fn the_order_of_results_does_not_change_the_replacements() {
     let source = resigning_leader();
     let backward = run_backward(Session::new(Stage::Commit, SEEDS, None), &source);
     assert_eq!(backward, test(Stage::Commit, SEED_COUNT, &source));
+
     let (Report::Passed(totals) | Report::Inconclusive(totals)) = backward else {
         panic!("{backward:?}");
     };
@@ -65,12 +66,14 @@ fn a_failure_stops_new_jobs_but_waits_for_earlier_trials() {
     let mut session = Session::new(STAGE, SEEDS, None);
     let [first, second] = [(); 2].map(|()| session.next_job().unwrap());
     let (earlier, later) = (first.trial().clone(), second.trial().clone());
+
     session.finish_job(second.perform(&load(STAGE.starting_file())));
     assert_eq!(session.next_job(), None);
     let progress = session.progress();
     assert!(
         matches!(progress, Progress::Testing { origin, done: 0, .. } if origin == earlier.origin)
     );
+
     session.finish_job(first.perform(&load(STAGE.solution())));
     assert_eq!(session.progress(), Progress::Shrinking);
     assert_eq!(session.next_job().unwrap().trial(), &later);
@@ -78,39 +81,48 @@ fn a_failure_stops_new_jobs_but_waits_for_earlier_trials() {
 
 #[test]
 fn a_late_error_does_not_replace_an_earlier_failure() {
-    let (mut session, source) = (Session::new(STAGE, 0..0, None), STAGE.starting_file());
+    let source = STAGE.starting_file();
+    let mut session = Session::new(STAGE, 0..0, None);
     let mut jobs = take_jobs(&mut session).into_iter();
     session.finish_job(jobs.next().unwrap().perform(&load(source)));
     for job in jobs {
         session.finish_job(job.fail(ProgramError::Failed("stopped".to_owned())));
     }
+
     assert_eq!(run_backward(session, source), test(STAGE, 0, source));
 }
 
 /// A program that stops working at the first call of a handler.
-struct StopsAt(&'static str, Rc<dyn Program>);
+struct StopsAt {
+    handler: &'static str,
+    program: Rc<dyn Program>,
+}
 
 impl Program for StopsAt {
     fn call(&self, invocation: &Invocation<'_>) -> Result<String, ProgramError> {
-        if invocation.handler == self.0 {
+        if invocation.handler == self.handler {
             return Err(ProgramError::Failed("stopped".to_owned()));
         }
-        self.1.call(invocation)
+        self.program.call(invocation)
     }
 
     fn drop_node(&self, node: u64) {
-        self.1.drop_node(node);
+        self.program.drop_node(node);
     }
 }
 
 #[test]
 fn the_first_aborted_run_is_kept_up_to_its_last_call() {
     for handler in ["onStart", "onRequestVote"] {
-        let program: Rc<dyn Program> = Rc::new(StopsAt(handler, load(STAGE.solution())));
+        let program: Rc<dyn Program> = Rc::new(StopsAt {
+            handler,
+            program: load(STAGE.solution()),
+        });
         let mut session = Session::new(STAGE, 0..0, None);
         for job in take_jobs(&mut session).into_iter().rev() {
             session.finish_job(job.perform(&program));
         }
+
         assert!(matches!(session.report(), Some(Report::Error(_))));
         let replay = session.aborted_run("raft.py").unwrap();
         assert_eq!(replay.trial, trials(STAGE, 0).next().unwrap());
@@ -124,10 +136,12 @@ fn the_last_failure_is_tried_first() {
     let (source, failure) = seed_failure();
     let session = || Session::new(STAGE, 0..0, Some(failure.trial.clone()));
     assert_eq!(session().next_job().unwrap().trial(), &failure.trial);
+
     let report = run_backward(session(), &source);
     assert!(
         matches!(report, Report::Failed(repeated) if repeated.trial.origin == failure.trial.origin)
     );
+
     // Once it is fixed, it does not count toward the totals or the digest.
     let fixed = STAGE.solution();
     assert_eq!(run_backward(session(), fixed), test(STAGE, 0, fixed));
@@ -136,16 +150,13 @@ fn the_last_failure_is_tried_first() {
 #[test]
 fn a_last_failure_of_another_stage_or_without_a_plan_is_ignored() {
     for (stage, shrunk) in [(Stage::Commit, None), (STAGE, Some("crash".to_owned()))] {
-        let origin = Origin::Seed(3);
-        let mut session = Session::new(
-            STAGE,
-            0..0,
-            Some(Trial {
-                stage,
-                origin,
-                shrunk,
-            }),
-        );
+        let last_failure = Trial {
+            stage,
+            origin: Origin::Seed(3),
+            shrunk,
+        };
+        let mut session = Session::new(STAGE, 0..0, Some(last_failure));
+
         let taken = take_jobs(&mut session)
             .into_iter()
             .map(|job| job.trial().clone());
@@ -170,6 +181,7 @@ fn the_scenarios_are_listed_up_to_the_first_failure() {
     while let Some(job) = session.next_job() {
         session.finish_job(job.perform(&program));
     }
+
     let scenarios = session.scenarios();
     let verdicts: Vec<_> = scenarios.iter().map(|scenario| scenario.verdict).collect();
     assert_eq!(verdicts, [Some(Passed), Some(Failed), None, None, None]);

@@ -24,8 +24,11 @@ function double(x) {
 ";
 
 fn example_file(name: &str) -> String {
-    let mut files = generate(EXAMPLE).unwrap().into_iter();
-    let (_, text) = files.find(|(other, _)| other == name).unwrap();
+    let (_, text) = generate(EXAMPLE)
+        .unwrap()
+        .into_iter()
+        .find(|(other, _)| other == name)
+        .unwrap();
     text
 }
 
@@ -96,6 +99,7 @@ fn a_bad_annotation_is_reported_with_its_line() {
             "this line is in no file, because the block on line 1 appears later",
         ),
     ];
+
     for (source, line, message) in cases {
         let message = message.to_owned();
         assert_eq!(generate(source), Err(AnnotationError { line, message }));

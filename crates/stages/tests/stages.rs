@@ -37,11 +37,12 @@ fn every_starting_file_is_the_previous_solution_with_todos() {
 /// Returns the lines of `file`, except for each comment that starts with `TODO`.
 fn without_todos(file: &str) -> Vec<&str> {
     let mut is_todo = false;
-    let lines = file.lines().filter(|line| {
-        is_todo = line.contains("// TODO") || (is_todo && line.trim().starts_with("//"));
-        !is_todo
-    });
-    lines.collect()
+    file.lines()
+        .filter(|line| {
+            is_todo = line.contains("// TODO") || (is_todo && line.trim().starts_with("//"));
+            !is_todo
+        })
+        .collect()
 }
 
 #[test]

@@ -20,9 +20,8 @@ fn has_failed((_, outcome): (Trial, Outcome)) -> bool {
 const TIMERS: [&str; 5] = ["", "deadline", "heard-flag", "counted-ticks", "pre-vote"];
 const REPLICATIONS: [&str; 4] = ["", "pipelining", "empty-heartbeats", "free-running-ticker"];
 
-/// Returns the combinations of a bug and two designs that pass the stage of the bug, although the
-/// last stage shows that they are harmful. Of every `stride` combinations, one is tried.
-fn late_failures(stride: usize) -> Vec<String> {
+/// Returns the name, stage and source of every bug in every pair of designs that it fits.
+fn bugs_in_designs() -> Vec<(String, Stage, String)> {
     let mut combinations = Vec::new();
     for bug in bugs() {
         for (timer, replication) in TIMERS
@@ -38,7 +37,15 @@ fn late_failures(stride: usize) -> Vec<String> {
             combinations.extend(source.map(|source| (name, bug.stage, source)));
         }
     }
+    combinations
+}
+
+/// Returns the combinations of a bug and two designs that pass the stage of the bug, although the
+/// last stage shows that they are harmful. Of every `stride` combinations, one is tried.
+fn late_failures(stride: usize) -> Vec<String> {
+    let combinations = bugs_in_designs();
     assert!(combinations.len() > 1_500, "{}", combinations.len());
+
     let is_late = |(_, stage, source): (String, Stage, String)| {
         let fails = |stage| outcomes(&source, trials(stage, SEED_COUNT)).any(has_failed);
         !fails(stage) && stage != Stage::Reads && fails(Stage::Reads)
@@ -51,6 +58,7 @@ fn late_failures(stride: usize) -> Vec<String> {
         }
         ControlFlow::Continue(())
     };
+
     let sample = combinations.into_iter().step_by(stride);
     Pool::default().run(sample, is_late, collect).unwrap();
     late
@@ -88,8 +96,9 @@ fn a_former_leader_with_only_a_heartbeat_timer_fails_in_its_stage() {
 
 #[test]
 fn figure_8_fails_and_replays_in_a_design_that_refuses_early_votes() {
-    let source = named("figure-8").in_designs(&["waits-after-every-start"]);
-    let source = source.unwrap();
+    let source = named("figure-8")
+        .in_designs(&["waits-after-every-start"])
+        .unwrap();
     let origin = Origin::Scenario("figure-8".to_owned());
     let figure_8 = trials(Stage::Restriction, 0).find(|trial| trial.origin == origin);
     assert!(outcomes(&source, figure_8).any(has_failed));
@@ -127,7 +136,9 @@ fn the_seeds_of_stage_5_repair_logs() {
             .first_difference(&call.before.log);
         changed.is_some_and(|index| index <= call.before.log.last_index())
     };
-    let (mut passed, mut repaired) = (0, 0);
+
+    let mut passed = 0;
+    let mut repaired = 0;
     for (_, outcome) in outcomes(stage.solution(), seeds) {
         passed += usize::from(outcome.verdict == Verdict::Passed);
         repaired += usize::from(outcome.calls.iter().any(truncates));
@@ -144,8 +155,7 @@ mod slow {
     fn every_bug_is_caught_by_a_scenario_or_an_early_seed() {
         let mut missed = bugs();
         missed.retain(|bug| {
-            let mut outcomes = outcomes(&bug.source, trials(bug.stage, SEED_COUNT / 5));
-            !outcomes.any(has_failed)
+            !outcomes(&bug.source, trials(bug.stage, SEED_COUNT / 5)).any(has_failed)
         });
         let names: Vec<_> = missed.iter().map(|bug| bug.name).collect();
         assert!(names.is_empty(), "not caught: {names:?}");
@@ -179,6 +189,7 @@ mod slow {
                 }
             }
         }
+
         assert_eq!(missed, []);
     }
 
@@ -217,6 +228,7 @@ mod slow {
                 }
             }
         }
+
         assert_eq!(missed, []);
     }
 }

@@ -79,6 +79,7 @@ fn stubs_are_appended_once_and_keep_the_earlier_stage_passing() {
             let declaration = format!("\nfunction {handler}(");
             assert_eq!(extended.matches(&declaration).count(), 1, "{handler}");
         }
+
         assert_eq!(with_missing_stubs(&extended, Stage::Reads), extended);
         let report = test(stage, 1, &extended);
         assert!(matches!(report, Report::Passed(_)), "stage {stage}");
@@ -93,6 +94,7 @@ fn a_handler_gets_no_stub_however_it_is_declared() {
             design.source
         );
     }
+
     let has_stub = |code: &str| {
         let source = format!("{}{code}", Stage::Persistence.solution());
         with_missing_stubs(&source, Stage::Reads) != source
@@ -105,6 +107,7 @@ fn a_handler_gets_no_stub_however_it_is_declared() {
     ] {
         assert!(!has_stub(code), "{code}");
     }
+
     for code in [
         "/* function onClientRead() {}\n*/",
         "console.log(\"onClientRead\", `\nonClientRead`);",
@@ -119,6 +122,7 @@ fn a_handler_gets_no_stub_however_it_is_declared() {
 fn a_file_without_handlers_gets_stubs_that_run() {
     let stage = Stage::Commit;
     assert_eq!(with_missing_stubs(" \n", stage), stage.starting_file());
+
     let (state, _) = stage.solution().split_once("function").unwrap();
     let source = with_missing_stubs(state, stage);
     let (_, outcome) = outcomes(&source, trials(stage, 0)).next().unwrap();
@@ -131,6 +135,7 @@ fn every_handler_and_field_is_documented_once() {
     let items = api_items();
     let names: BTreeSet<&str> = items.iter().map(|item| item.name).collect();
     assert_eq!(names.len(), items.len());
+
     let handlers = items.iter().filter(|item| item.kind == ApiKind::Handler);
     assert!(
         handlers
@@ -141,14 +146,17 @@ fn every_handler_and_field_is_documented_once() {
     for handler in handlers {
         assert!(Stage::Reads.solution().contains(handler.signature));
     }
+
     let stage = Stage::Persistence;
     let (_, outcome) = outcomes(stage.solution(), trials(stage, 0)).next().unwrap();
     for call in &outcome.calls {
-        let requests = call.sent().map(|(_, request, _)| &request.json);
-        let objects = requests
+        let fields = call
+            .sent()
+            .map(|(_, request, _)| &request.json)
             .chain([&call.result])
-            .filter_map(|value| value.as_object());
-        for field in objects.flat_map(|object| object.keys()) {
+            .filter_map(|value| value.as_object())
+            .flat_map(|object| object.keys());
+        for field in fields {
             assert!(names.contains(field.as_str()), "{field}");
         }
     }

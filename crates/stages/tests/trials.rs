@@ -88,7 +88,7 @@ fn unknown_or_edited_hand_written_scenarios_have_no_plan() {
 
 #[test]
 fn the_solution_passes_the_harshest_scenarios_that_have_a_plan() {
-    let trials = [
+    let texts = [
         "servers 3; until 1s",
         "loss 100%; at 1s settle all",
         "latency 10s; at 200ms write x=1; at 1s settle all",
@@ -96,7 +96,8 @@ fn the_solution_passes_the_harshest_scenarios_that_have_a_plan() {
         "at 400ms write x=1; at 410ms crash all; at 5s settle all",
         "at 1ms cut all -> all; at 1ms read x; at 1s settle all; at 1s partition 5 | rest",
     ];
-    let trials = trials.map(|text| shrunk(8, text));
+
+    let trials = texts.map(|text| shrunk(8, text));
     for (trial, outcome) in outcomes(Stage::Reads.solution(), trials) {
         assert_eq!(outcome.failure, None, "{trial:?}");
         assert_eq!(outcome.verdict, Verdict::Passed, "{trial:?}");

@@ -26,9 +26,10 @@ fn folder(name: &str) -> PathBuf {
 /// Returns the text of all files under `path` that have `extension`.
 fn read_all(path: &Path, extension: &str) -> String {
     if path.is_dir() {
-        let entries = fs::read_dir(path).unwrap();
-        let texts = entries.map(|entry| read_all(&entry.unwrap().path(), extension));
-        texts.collect()
+        fs::read_dir(path)
+            .unwrap()
+            .map(|entry| read_all(&entry.unwrap().path(), extension))
+            .collect()
     } else if path.extension().is_some_and(|actual| actual == extension) {
         fs::read_to_string(path).unwrap()
     } else {
@@ -41,14 +42,18 @@ fn every_message_is_used() {
     for (owner, users) in CATALOGS {
         let read_sources = |user: &&str| read_all(&folder(user).join("src"), "rs");
         let sources: String = users.iter().map(read_sources).collect();
-        let literals = sources.split('"').filter_map(|key| key.split('.').next());
-        let literals: BTreeSet<&str> = literals.collect();
+        let literals: BTreeSet<&str> = sources
+            .split('"')
+            .filter_map(|key| key.split('.').next())
+            .collect();
+
         let catalog = read_all(&folder(owner).join("locales/en"), "ftl");
-        let messages = catalog
+        let unused: Vec<&str> = catalog
             .lines()
-            .filter(|line| line.starts_with(char::is_alphabetic));
-        let ids = messages.filter_map(|line| line.split([' ', '=']).next());
-        let unused: Vec<&str> = ids.filter(|id| !literals.contains(id)).collect();
+            .filter(|line| line.starts_with(char::is_alphabetic))
+            .filter_map(|line| line.split([' ', '=']).next())
+            .filter(|id| !literals.contains(id))
+            .collect();
         assert!(unused.is_empty(), "unused messages in {owner}: {unused:?}");
     }
 }
@@ -118,6 +123,7 @@ fn format_with_fluent(pattern: &Pattern<&str>, names: &[&str], values: &[&str]) 
 
     let mut bundle = FluentBundle::<FluentResource>::new(vec!["en".parse().unwrap()]);
     bundle.set_use_isolating(false);
+
     let mut errors = Vec::new();
     let text = bundle.format_pattern(pattern, Some(&arguments), &mut errors);
     assert_eq!(errors, []);

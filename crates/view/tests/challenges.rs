@@ -25,6 +25,11 @@ const METHODS: [&str; 6] = [
     "1-2 Cut link; 1-3 Cut link; 1-4 Cut link; 2-3 Cut link; 2-4 Cut link; 3-4 Cut link",
 ];
 
+// Indexes into `LIST` and `METHODS`.
+const SPLIT_VOTE: usize = 0;
+const FIGURE_8: usize = 4;
+const FEWEST_CUTS: usize = 5;
+
 struct Attempt {
     run: Run,
     now: Time,
@@ -55,8 +60,12 @@ impl Attempt {
             (_, Some((a, b))) => Selection::Link(server(a).unwrap(), server(b).unwrap()),
             _ => return vec![parse_action(step).unwrap()],
         };
-        let mut menu = context_commands(self.run.world(), selection).into_iter();
-        match menu.find(|item| item.name == name).map(|item| item.command) {
+
+        let command = context_commands(self.run.world(), selection)
+            .into_iter()
+            .find(|item| item.name == name)
+            .map(|item| item.command);
+        match command {
             Some(UiCommand::Act(actions)) => actions,
             other => panic!("{step} is {other:?}"),
         }
@@ -97,6 +106,7 @@ fn every_challenge_is_solved_at_par_with_many_seeds() {
             let run = Attempt::new(challenge, seed).run;
             let par = run.scenario().challenge.par;
             assert_eq!(challenges::check_solution(&run), Ok(par), "{}", file.key);
+
             let shown = challenges::demonstration(&run).unwrap();
             assert_eq!(Outcome::of(shown.latest()), Some(Outcome::Watched));
             // Only the stale read is a violation, as the texts after solving say.
@@ -141,17 +151,18 @@ fn no_challenge_is_solved_without_its_last_move() {
 fn other_solutions_count_too() {
     let hinted = "5 Start election; run; 5 Isolate; run; 1 Start election; run; run; run; 1 Crash; \
                   heal; run; 5 Start election";
-    let view = Attempt::new(4, 1).play(hinted.split("; ")).view();
+    let view = Attempt::new(FIGURE_8, 1).play(hinted.split("; ")).view();
     assert_eq!(view.headline, "Solved in 6 moves. Par is 5.");
+
     let steps =
         "partition 2 3 | rest drop-in-flight; 2 Start election; 4 Start election".split("; ");
-    assert!(Attempt::new(0, 1).play(steps).is_solved());
+    assert!(Attempt::new(SPLIT_VOTE, 1).play(steps).is_solved());
 }
 
 #[test]
 fn a_move_that_is_not_permitted_voids_the_attempt() {
     for cheat in ["crash 1 2 3", "isolate 1", "cut all -> all"] {
-        let attempt = Attempt::new(5, 1).play([cheat]);
+        let attempt = Attempt::new(FEWEST_CUTS, 1).play([cheat]);
         assert!(
             attempt.run.world().challenge_progress().unwrap().is_void,
             "{cheat}"
@@ -162,17 +173,20 @@ fn a_move_that_is_not_permitted_voids_the_attempt() {
 
 #[test]
 fn no_five_cuts_stop_the_cluster() {
-    let pairs = (1..=5).flat_map(|a| (a + 1..=5).map(move |b| format!("{a}-{b} Cut link")));
-    let links: Vec<String> = pairs.collect();
+    let links: Vec<String> = (1..=5)
+        .flat_map(|a| (a + 1..=5).map(move |b| format!("{a}-{b} Cut link")))
+        .collect();
+
     for set in (0..1_u32 << links.len()).filter(|set| set.count_ones() == 5) {
         let cuts = links
             .iter()
             .enumerate()
             .filter(|(link, _)| set & (1 << link) != 0);
-        let mut attempt = Attempt::new(5, 1);
+        let mut attempt = Attempt::new(FEWEST_CUTS, 1);
         for step in cuts.map(|(_, step)| step.as_str()).chain(["run"]) {
             attempt.perform(step);
         }
+
         assert!(attempt.run.world().leader().is_some(), "{set:#b}");
     }
 }
@@ -184,8 +198,12 @@ fn failed_attempts_are_explained() {
         let Some((number, steps)) = line.split_once(": ").filter(|_| !line.starts_with(' ')) else {
             continue;
         };
+
         let mut attempt = Attempt::new(number.parse::<usize>().unwrap() - 1, 1);
-        steps.split("; ").for_each(|step| attempt.perform(step));
+        for step in steps.split("; ") {
+            attempt.perform(step);
+        }
+
         let view = attempt.view();
         let setback = view.setback.as_deref().unwrap_or("(no setback)");
         report += &[line, "\n  ", setback, "\n  ", &view.status, "\n"].concat();
@@ -196,13 +214,15 @@ fn failed_attempts_are_explained() {
 /// Plays a part of the chapter's method, which leads to the close positions, and then at random.
 #[test]
 fn no_lost_game_is_won() {
-    const FIGURE_8: usize = 4;
-    let (mut losses, mut wins) = (BTreeSet::new(), 0);
+    let mut losses = BTreeSet::new();
+    let mut wins = 0;
     for seed in 0..1_000 {
         let mut rng = Rng::new(seed);
         let mut attempt = Attempt::new(FIGURE_8, 1);
-        let opening = method(FIGURE_8).take(rng.between(0, 11) as usize);
-        opening.for_each(|step| attempt.perform(step));
+        for step in method(FIGURE_8).take(rng.between(0, 11) as usize) {
+            attempt.perform(step);
+        }
+
         for _ in 0..60 {
             let (a, b) = (rng.between(1, 5), rng.between(1, 5));
             match rng.between(0, 11) {
@@ -217,11 +237,13 @@ fn no_lost_game_is_won() {
                     attempt.now = attempt.run.world().now();
                 }
             }
+
             let loss = attempt.run.world().challenge_progress().unwrap().loss;
             losses.extend(loss.map(|(line, _)| line));
             assert!(loss.is_none() || !attempt.is_solved(), "seed {seed}");
         }
         wins += usize::from(attempt.is_solved());
     }
+
     assert!(losses.len() == 6 && wins > 20, "{losses:?}, {wins} wins");
 }

@@ -36,8 +36,12 @@ fn a_step_says_what_to_watch_exactly_if_time_passes_after_it() {
 
 #[test]
 fn the_position_of_the_right_answer_varies() {
-    let questions = captions().into_iter().filter_map(|step| step.question);
-    let answers: Vec<usize> = questions.map(|question| question.correct_index).collect();
+    let answers: Vec<usize> = captions()
+        .into_iter()
+        .filter_map(|step| step.question)
+        .map(|question| question.correct_index)
+        .collect();
+
     for position in 0..3 {
         let count = answers.iter().filter(|&&right| right == position).count();
         assert!(count * 4 >= answers.len(), "{answers:?}");

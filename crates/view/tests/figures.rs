@@ -42,6 +42,7 @@ fn check_expectations(mut run: Run, file: &str) {
         checker.observe(run.world());
     }
     let results = checker.finish(run.world());
+
     assert!(!results.is_empty(), "{file} expects nothing");
     for result in &results {
         assert!(result.holds, "{file}: {} {}", result.text, result.detail());
@@ -62,6 +63,7 @@ fn markup(mut run: Run, file: &str) -> String {
         let picture = record(run.fork(), &options((width, height as f64), now, now)).unwrap().markup;
         format!(r#"<svg class="cluster {class}" viewBox="0 0 {width} {height}" height="{height}" aria-hidden="true">{picture}</svg>"#)
     });
+
     let captions: Vec<String> = steps
         .iter()
         .map(|step| emphasis::plain(&step.caption))

@@ -77,11 +77,10 @@ fn introduction_text() -> String {
 }
 
 fn readme_svg() -> String {
-    let (mut run, from) = (
-        run_of(&[introduction::TEXT, README_STEPS].concat()),
-        Time(224_000),
-    );
+    let mut run = run_of(&[introduction::TEXT, README_STEPS].concat());
+    let from = Time(224_000);
     run.seek_time(from);
+
     let options = RecordOptions {
         has_captions: true,
         ..options((800.0, 440.0), from, Time(600_000))
@@ -104,6 +103,7 @@ fn placeholder() -> (String, String) {
         t!("player-start-course"),
         t!("player-contents"),
     );
+
     let mut style = "@layer drawing {\n".to_owned();
     for (name, (width, height)) in SIZE_CLASSES.into_iter().zip(introduction::PICTURE_SIZES) {
         let mut options = options((width, height), from, from.after_us(PLACEHOLDER_US));
@@ -117,6 +117,7 @@ fn placeholder() -> (String, String) {
         .unwrap();
         style += &animation.css;
     }
+
     writeln!(html, "<p class=\"tap-hint\">{}</p>", t!("figure-hint")).unwrap();
     (html + "</section>\n", style + "}\n")
 }

@@ -67,6 +67,7 @@ fn heartbeats_load_and_the_setup_stay_out() {
     let mut run = new_cluster(5).run;
     act(&mut run, "load on");
     run.seek_time(Time(3_000_000));
+
     assert_eq!(
         history(&run),
         [
@@ -149,6 +150,7 @@ fn a_dropped_request_is_sent_again() {
     act(&mut run, "submit write x=1");
     run.act(run.world().now(), Action::Drop(run.world().event().sent[0]));
     run.seek_time(Time(2_000_000));
+
     assert!(
         history(&run)
             .concat()
@@ -246,6 +248,7 @@ fn a_removed_server_is_announced_and_not_called_a_follower() {
     for server in [1, 5] {
         let run = cluster(&format!("at 1010ms remove {server}"), 3_000);
         assert_story(&run, &[&format!("S{server} is removed from the cluster")]);
+
         let selection = Selection::Server(ServerId(server));
         let (headline, _) = selection_caption(run.world(), run.world().now(), selection);
         assert_eq!(headline, format!("S{server} is not a member."));
@@ -264,6 +267,7 @@ fn a_rejoining_follower_deposes_the_leader_unless_pre_vote_is_on() {
         let run = cluster(&format!("option pre-vote on; {faults}"), 4_000);
         assert_story(&run, &["S5 wins no pre-vote: S1 keeps term 1"]);
     }
+
     assert_never(
         &cluster("option pre-vote on; at 1s crash 1", 3_000),
         "pre-vote",
@@ -277,16 +281,20 @@ fn pre_vote_is_not_credited_for_a_round_that_a_crash_ended() {
         "option pre-vote on; option stickiness on; at 1s cut 1 -> 5",
         1_000,
     );
+
     let wait_for_round = |run: &mut Run| {
         while run.world().hosts()[4].node().role() != Role::PreCandidate {
             run.step_forward();
         }
     };
+
     wait_for_round(&mut run);
     run.seek_time(run.world().now().after_us(50_000));
+
     act(&mut run, "crash 5");
     act(&mut run, "restart 5");
     wait_for_round(&mut run);
+
     assert_never(&run, "pre-vote");
 }
 
@@ -310,6 +318,7 @@ fn each_stage_of_adding_a_server_is_reported() {
             "S6 becomes a voter",
         ],
     );
+
     let run = cluster("members 1 2 3 4 5 quorums 4 2; at 1s add server", 2_000);
     assert_story(&run, &["S6 cannot be added: "]);
 }

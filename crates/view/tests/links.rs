@@ -12,6 +12,7 @@ fn golden_links_decode_and_round_trip() {
         let link = decode(line).unwrap_or_else(|error| panic!("{line}: {error}"));
         assert_eq!(link.actions.len(), line.matches("&do=").count(), "{line}");
         actions += link.actions.len();
+
         let seed = format!("&seed={}&", link.seed);
         let time = format!("&time={}", link.time_us);
         assert!(line.contains(&seed) && line.contains(&time), "{line}");
@@ -20,7 +21,9 @@ fn golden_links_decode_and_round_trip() {
             ScenarioSource::BuiltIn(key) => assert!(line.contains(&format!("&scenario={key}&"))),
             ScenarioSource::Text(text) => assert!(text.contains("at 1s crash leader"), "{line}"),
         }
+
         assert_eq!(decode(&encode(&link)).as_ref(), Ok(&link), "{line}");
     }
+
     assert_eq!((GOLDEN.lines().count(), actions), (10, 34));
 }

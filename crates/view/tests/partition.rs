@@ -1,7 +1,7 @@
 //! Tests the clients on the two sides of a partition, and what the history says about their writes.
 
 use raftworks_scenario::significant::{SingleWrite, WriteFate};
-use raftworks_scenario::{Run, parse_action};
+use raftworks_scenario::{Run, ScenarioWorld, parse_action};
 use raftworks_sim::{Action, ClientId, Command, Host, Index, Time};
 use raftworks_view::app::commands::{UiCommand, client_buttons, confine_user, next_write, search};
 use raftworks_view::app::sandbox::new_cluster;
@@ -38,6 +38,7 @@ fn the_minority_write_waits_and_is_retried_after_healing() {
     press(&mut run, 1);
     // Far longer than the client's timeout.
     wait(&mut run, 5_000);
+
     assert_story(
         &run,
         &[
@@ -82,8 +83,13 @@ fn a_typed_write_does_not_wait_behind_an_unanswered_one() {
         run.act(run.world().now(), action);
     }
     wait(&mut run, 3_000);
-    let mut hosts = run.world().hosts().iter();
-    assert!(hosts.any(|host| host.store().get("y") == Some("7")));
+
+    assert!(
+        run.world()
+            .hosts()
+            .iter()
+            .any(|host| host.store().get("y") == Some("7"))
+    );
 }
 
 #[test]
@@ -91,6 +97,7 @@ fn a_busy_or_unknown_client_sends_nothing() {
     let mut run = new_cluster(3).run;
     act(&mut run, "crash 1");
     act(&mut run, "write x=4 to 1 from client 1");
+
     for refused in [
         "write x=5 to 2 from client 1",
         "write x=5 to 2 from client 3",
@@ -107,12 +114,43 @@ fn a_busy_or_unknown_client_sends_nothing() {
 /// Returns the index of the entry that contains `write`, searching the whole log.
 fn index_of(host: &Host, write: &SingleWrite) -> Option<Index> {
     let log = host.node().log();
-    let mut entries = log.range(Index(1), log.last().index);
     let is_write = |command: &Command| {
         (command.client(), command.sequence()) == (write.client, write.sequence)
     };
-    let found = entries.find(|entry| entry.command().is_some_and(is_write));
-    found.map(|entry| entry.index)
+
+    log.range(Index(1), log.last().index)
+        .find(|entry| entry.command().is_some_and(is_write))
+        .map(|entry| entry.index)
+}
+
+fn has_true_fate(world: &ScenarioWorld, write: &SingleWrite) -> bool {
+    let hosts = world.hosts();
+    let copies = hosts
+        .iter()
+        .filter_map(|host| index_of(host, write))
+        .count();
+    let is_committed = hosts
+        .iter()
+        .any(|host| index_of(host, write).is_some_and(|index| index <= host.committed()));
+
+    match write.fate {
+        WriteFate::Sent => copies == 0,
+        WriteFate::Refused => copies == 0 && !write.is_pending,
+        WriteFate::Uncommitted(_, count) => copies == count && !is_committed,
+        WriteFate::Committed(_) => copies >= 3,
+        WriteFate::Lost(_) => copies == 0 && !write.is_acknowledged,
+    }
+}
+
+/// Numbers the kinds of fate, so that a test can count each.
+fn position_of(write: &SingleWrite) -> usize {
+    match write.fate {
+        WriteFate::Sent => 0,
+        WriteFate::Refused => 1,
+        WriteFate::Uncommitted(..) => 2,
+        WriteFate::Committed(_) => 3,
+        WriteFate::Lost(_) => 4,
+    }
 }
 
 /// Compares each write's fate with a search of the logs, after every event of random experiments.
@@ -128,15 +166,18 @@ fn reported_fates_are_true() {
         "restart down",
         "timeout follower",
     ];
+
     let mut seen = [0; 5];
     for seed in 1..=60_u64 {
-        let (mut run, mut state) = (new_cluster(5).run, seed);
+        let mut run = new_cluster(5).run;
+        let mut state = seed;
         let mut random = move |end: usize| {
             state = state
                 .wrapping_mul(6_364_136_223_846_793_005)
                 .wrapping_add(1);
             (state >> 33) as usize % end
         };
+
         let mut lost: Vec<(ClientId, u64)> = Vec::new();
         for _ in 0..30 {
             if random(2) == 0 {
@@ -149,30 +190,20 @@ fn reported_fates_are_true() {
                     &format!("write x=1 to {} {sender}", 1 + random(5)),
                 );
             }
+
             let until = Time(run.world().now().0 + [3_000, 30_000, 400_000][random(3)]);
             while run.next_event_by(until).is_some() {
                 let world = run.world();
                 for write in &world.side_clients().unwrap().writes {
-                    let hosts = || world.hosts().iter();
-                    let copies = hosts().filter_map(|host| index_of(host, write)).count();
-                    let is_committed = hosts().any(|host| {
-                        index_of(host, write).is_some_and(|index| index <= host.committed())
-                    });
-                    let (kind, is_true) = match write.fate {
-                        WriteFate::Sent => (0, copies == 0),
-                        WriteFate::Refused => (1, copies == 0 && !write.is_pending),
-                        WriteFate::Uncommitted(_, count) => (2, copies == count && !is_committed),
-                        WriteFate::Committed(_) => (3, copies >= 3),
-                        WriteFate::Lost(_) => {
-                            lost.push((write.client, write.sequence));
-                            (4, copies == 0 && !write.is_acknowledged)
-                        }
-                    };
-                    assert!(is_true, "seed {seed}: {write:?}");
-                    seen[kind] += 1;
+                    assert!(has_true_fate(world, write), "seed {seed}: {write:?}");
+                    seen[position_of(write)] += 1;
+                    if matches!(write.fate, WriteFate::Lost(_)) {
+                        lost.push((write.client, write.sequence));
+                    }
                 }
             }
         }
+
         assert_eq!(run.world().violations(), [], "seed {seed}");
         for (client, sequence) in lost {
             let record = run
@@ -186,6 +217,7 @@ fn reported_fates_are_true() {
             );
         }
     }
+
     assert!(seen.iter().all(|count| *count > 0), "{seen:?}");
 }
 

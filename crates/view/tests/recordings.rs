@@ -59,12 +59,12 @@ fn opening_caption(recorded: &RecordedRun) -> RecordingCaption {
 }
 
 fn verdict(recorded: &RecordedRun, check: Check) -> &Verdict {
-    &recorded
+    let (_, verdict) = recorded
         .checks
         .iter()
-        .find(|entry| entry.0 == check)
-        .unwrap()
-        .1
+        .find(|(other, _)| *other == check)
+        .unwrap();
+    verdict
 }
 
 fn svg(recorded: &RecordedRun, subject: ImageSubject) -> String {
@@ -89,27 +89,41 @@ fn drawing(run: &Run) -> String {
     let mut painter = Painter::default();
     let parts = painter.paint(run.world(), &pacer, viewport, &DisplayOptions::default());
     assert_eq!(painter.poses(run.world(), &pacer).len(), parts.len());
-    let texts = parts
+
+    parts
         .iter()
-        .flat_map(|part| [&*part.markup, &*part.accessible_name]);
-    texts.collect()
+        .flat_map(|part| [&*part.markup, &*part.accessible_name])
+        .collect()
 }
 
 /// Servers that only keep a timer running. If there is an error, server 2 fails with it after 100 ms.
 #[derive(Clone)]
-struct Idle(&'static str, Capabilities, Option<NodeError>);
+struct Idle {
+    name: &'static str,
+    capabilities: Capabilities,
+    error: Option<NodeError>,
+}
+
+const IDLE: Idle = Idle {
+    name: "idle",
+    capabilities: STATUS,
+    error: None,
+};
 
 impl Implementation for Idle {
     fn name(&self) -> &str {
-        self.0
+        self.name
     }
 
     fn capabilities(&self) -> Capabilities {
-        self.1
+        self.capabilities
     }
 
     fn start(&self, setup: &Setup, _: &[Opaque]) -> Result<(Box<dyn Node>, StepResult), NodeError> {
-        let mut node = Idle(self.0, self.1, self.2.clone().filter(|_| setup.id == 2));
+        let mut node = Idle {
+            error: self.error.clone().filter(|_| setup.id == 2),
+            ..*self
+        };
         let result = node.step(0, &Input::Timer)?;
         Ok((Box::new(node), result))
     }
@@ -117,7 +131,7 @@ impl Implementation for Idle {
 
 impl Node for Idle {
     fn step(&mut self, now_us: u64, _: &Input<Opaque>) -> Result<StepResult, NodeError> {
-        match &self.2 {
+        match &self.error {
             Some(error) if now_us >= 100_000 => Err(error.clone()),
             _ => Ok(StepResult {
                 outputs: vec![Output::WakeAt(now_us + 100_000)],
@@ -149,6 +163,7 @@ fn the_examples_replay_and_show_their_bugs() {
         let recorded = play(&text).unwrap_or_else(|error| {
             panic!("{error}; docs/recordings.md shows how to record the examples again")
         });
+
         assert_eq!(recorded.name, example.name);
         assert_eq!(
             recorded.failure.as_ref().unwrap().property(),
@@ -157,6 +172,7 @@ fn the_examples_replay_and_show_their_bugs() {
         assert!(opening_caption(&recorded).is_failure);
         let steps = &recorded.counterexample().unwrap().steps;
         assert!(steps.len() >= 3 && steps.last().unwrap().objection.is_some());
+
         let again = Recording::from_world(recorded.run.world())
             .unwrap()
             .to_json();
@@ -168,7 +184,9 @@ fn the_examples_replay_and_show_their_bugs() {
 fn seeking_in_a_recording_reaches_the_same_states() {
     for text in example_texts() {
         let mut run = play(&text).unwrap().run;
-        let (end, digest) = (run.moment(), run.world().digest());
+        let end = run.moment();
+        let digest = run.world().digest();
+
         for moment in [0, end / 2, end / 3, end + 10] {
             run.seek(moment);
         }
@@ -179,17 +197,15 @@ fn seeking_in_a_recording_reaches_the_same_states() {
 
 #[test]
 fn an_input_that_was_not_recorded_is_detected() {
-    let recording = Recording::parse(&record("servers 3\nuntil 1s", Idle("idle", STATUS, None)));
+    let recording = Recording::parse(&record("servers 3\nuntil 1s", IDLE));
     let mut run = Run::new(recording.unwrap().scenario(), 1);
-    let (key, value) = ("x".to_owned(), "1".to_owned());
-    run.act(
-        Time(0),
-        Action::Write {
-            key,
-            value,
-            to: None,
-        },
-    );
+    let write = Action::Write {
+        key: "x".to_owned(),
+        value: "1".to_owned(),
+        to: None,
+    };
+    run.act(Time(0), write);
+
     run.seek(u64::MAX);
     let error = run.world().node_error().unwrap();
     assert_eq!(error.kind, NodeErrorKind::NotRecorded);
@@ -199,7 +215,12 @@ fn an_input_that_was_not_recorded_is_detected() {
 #[test]
 fn a_panic_is_reproduced_with_its_message() {
     let error = NodeError::new(NodeErrorKind::Panic, "index out of bounds");
-    let recorded = play(&record("servers 3", Idle("idle", STATUS, Some(error)))).unwrap();
+    let idle = Idle {
+        error: Some(error),
+        ..IDLE
+    };
+    let recorded = play(&record("servers 3", idle)).unwrap();
+
     let caption = opening_caption(&recorded);
     assert_eq!(caption.headline, "S2 panicked.");
     assert_eq!(caption.details, "index out of bounds");
@@ -211,13 +232,15 @@ fn a_panic_is_reproduced_with_its_message() {
 
 #[test]
 fn a_liveness_failure_is_reproduced() {
-    let text = record("servers 3\nat 1ms settle all", Idle("idle", STATUS, None));
+    let text = record("servers 3\nat 1ms settle all", IDLE);
     let recorded = play(&text).unwrap();
+
     assert!(matches!(
         verdict(&recorded, Check::Liveness),
         Verdict::Violated(_)
     ));
     assert_eq!(recorded.opening_moment(), recorded.run.frontier());
+
     let caption = opening_caption(&recorded);
     assert_eq!(caption.headline, "The cluster did not recover in time.");
     assert!(
@@ -242,7 +265,8 @@ fn adapter_errors_and_unmet_expectations_are_not_violations() {
         ),
         ("until 1s", None, "No violation was found."),
     ] {
-        let recorded = play(&record(scenario, Idle("idle", STATUS, error))).unwrap();
+        let recorded = play(&record(scenario, Idle { error, ..IDLE })).unwrap();
+
         let caption = opening_caption(&recorded);
         assert_eq!(
             (caption.headline.as_str(), caption.is_failure),
@@ -261,7 +285,7 @@ fn play_reported(text: &str, events: u64, headline: &str) -> RecordedRun {
 
 #[test]
 fn a_reported_failure_is_shown_as_the_claim_of_a_test() {
-    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let text = record("servers 3\nuntil 1s", IDLE);
     let end = play(&text).unwrap().run.frontier();
     for (events, moment) in [(0, 0), (5, 5), (u64::MAX, end)] {
         let recorded = play_reported(&text, events, "S2 slept.");
@@ -272,11 +296,13 @@ fn a_reported_failure_is_shown_as_the_claim_of_a_test() {
             is_failure: true,
         };
         assert_eq!(opening_caption(&recorded), expected);
+
         let last_step = recorded.counterexample().unwrap().steps.last();
         assert_eq!(last_step.map_or(0, |step| step.event + 1), moment);
         let view = recorded.properties();
         assert_eq!(view.violated, []);
         assert_eq!(view.reported.unwrap().moment, moment);
+
         assert!(svg(&recorded, ImageSubject::Cluster).contains("The test reported"));
         show(&recorded);
     }
@@ -303,19 +329,21 @@ fn a_reported_failure_is_bounded_and_escaped() {
     let field = format!(
         r#""reported_failure":{{"events":1,"headline":"{hostile}","details":"{hostile}"}},"seed":"#
     );
-    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let text = record("servers 3\nuntil 1s", IDLE);
     let recorded = play(&text.replacen("\"seed\":", &field, 1)).unwrap();
+
     let caption = opening_caption(&recorded);
     for text in [caption.headline, caption.details] {
         assert!(text.chars().count() <= 600 && text.ends_with('…') && !text.contains('\u{1b}'));
     }
+
     let svg = svg(&recorded, ImageSubject::Cluster);
     assert!(svg.contains("&lt;script") && !svg.contains("<script"));
 }
 
 #[test]
 fn a_property_that_was_not_evaluated_never_counts_as_checked() {
-    let idle = play(&record("until 1s", Idle("idle", STATUS, None))).unwrap();
+    let idle = play(&record("until 1s", IDLE)).unwrap();
     for (check, reason) in [
         (
             Check::Safety(Property::ElectionSafety),
@@ -325,14 +353,17 @@ fn a_property_that_was_not_evaluated_never_counts_as_checked() {
     ] {
         assert_eq!(*verdict(&idle, check), Verdict::NotChecked(reason));
     }
+
     let examples = example_texts().into_iter().map(|text| play(&text).unwrap());
     for recorded in examples.chain([idle]) {
-        let (view, world) = (recorded.properties(), recorded.run.world());
+        let view = recorded.properties();
+        let world = recorded.run.world();
         let unchecked: usize = view.unchecked.iter().map(|group| group.names.len()).sum();
         assert_eq!(
             view.violated.len() + view.checked.len() + unchecked,
             PROPERTIES.len() + 1
         );
+
         for property in PROPERTIES
             .into_iter()
             .filter(|property| view.checked.contains(&property.name()))
@@ -361,21 +392,30 @@ fn state_that_is_not_reported_is_not_shown() {
             .map(|field| field.name.into_owned())
             .collect::<Vec<_>>()
     };
-    let world = |capabilities| {
-        let text = record("until 1s", Idle("idle", capabilities, None));
+    let run_with = |capabilities| {
+        let idle = Idle {
+            capabilities,
+            ..IDLE
+        };
+        let text = record("until 1s", idle);
         play(&text).unwrap().run
     };
-    let (silent, with_status) = (world(Capabilities::NONE), world(STATUS));
+
+    let silent = run_with(Capabilities::NONE);
+    let with_status = run_with(STATUS);
+
     for part in ["term", "follower", "election-timer", "cell", "last index"] {
         assert!(!drawing(&silent).contains(part), "{part}");
         let is_status = matches!(part, "term" | "follower");
         assert_eq!(drawing(&with_status).contains(part), is_status, "{part}");
     }
+
     let (silent, with_status) = (silent.world(), with_status.world());
     assert!(!field_names(silent).contains(&"Term".to_owned()));
     let first = Selection::Server(silent.hosts()[0].id());
     let (headline, _) = selection_caption(silent, silent.now(), first);
     assert_eq!(headline, "S1 does not report its role.");
+
     let names = field_names(with_status);
     assert!(names.contains(&"Term".to_owned()) && !names.contains(&"Voted for".to_owned()));
     assert_eq!(
@@ -387,8 +427,12 @@ fn state_that_is_not_reported_is_not_shown() {
 /// Returns each sentence about a change of state that is true of a server, given its states before
 /// and after an event.
 fn true_sentences(before: &Host, after: &Host) -> Vec<String> {
-    let (id, old, new) = (after.id(), before.node(), after.node());
-    let (term, commit, snapshot) = (new.term(), new.commit_index(), new.log().base().index);
+    let id = after.id();
+    let (old, new) = (before.node(), after.node());
+    let term = new.term();
+    let commit = new.commit_index();
+    let snapshot = new.log().base().index;
+
     let claims = [
         (
             new.is_leader() && !old.is_leader(),
@@ -407,8 +451,11 @@ fn true_sentences(before: &Host, after: &Host) -> Vec<String> {
             format!("installs the snapshot up to index {snapshot}"),
         ),
     ];
-    let claims = claims.into_iter().filter(|(holds, _)| *holds);
-    claims.map(|(_, text)| format!("S{id} {text}.")).collect()
+    claims
+        .into_iter()
+        .filter(|(holds, _)| *holds)
+        .map(|(_, text)| format!("S{id} {text}."))
+        .collect()
 }
 
 #[test]
@@ -427,27 +474,36 @@ fn sentences_state_only_what_was_observed() {
         "heartbeats",
     ];
     let mut seen = [false; 4];
+
     for text in example_texts() {
         let mut run = play(&text).unwrap().run;
         run.seek(0);
         let mut before = run.world().clone();
         while run.step_forward().is_some() {
-            let (world, sentence) = (run.world(), last_event_text(run.world()));
+            let world = run.world();
+            let sentence = last_event_text(world);
             assert!(
                 reasons.iter().all(|reason| !sentence.contains(reason)),
                 "{sentence}"
             );
+
             if let Some(change) = changes.iter().position(|change| sentence.contains(change)) {
-                let hosts = before.hosts().iter().zip(world.hosts());
-                let mut truths = hosts.flat_map(|(before, after)| true_sentences(before, after));
-                assert!(truths.any(|truth| truth == sentence), "{sentence}");
+                let is_true = before
+                    .hosts()
+                    .iter()
+                    .zip(world.hosts())
+                    .flat_map(|(before, after)| true_sentences(before, after))
+                    .any(|truth| truth == sentence);
+                assert!(is_true, "{sentence}");
                 seen[change] = true;
             }
+
             let has_leader = world.hosts().iter().any(Host::is_leader);
             assert_eq!(
                 observed_status(world).0 != "There is no leader.",
                 has_leader
             );
+
             before = world.clone();
         }
     }
@@ -463,6 +519,7 @@ fn the_number_of_the_last_step_stays_within_the_timeline() {
         breaks_rule: false,
     };
     let svg = track_svg::draw(&view, 800.0, &[step(view.end_us - 1), step(view.end_us)]);
+
     let (label, _) = svg.split_once(">1 2<").unwrap();
     let x = label
         .rsplit(" x=\"")
@@ -479,6 +536,7 @@ fn no_command_changes_a_recording() {
     let run = play(&example_texts()[0]).unwrap().run;
     let server = Selection::Server(run.world().hosts()[0].id());
     assert_eq!(context_commands(run.world(), server), []);
+
     let commands = all_commands(&run, server, Vec::new);
     let has = |test: fn(&UiCommand) -> bool| commands.iter().any(|item| test(&item.command));
     assert!(!has(|command| matches!(
@@ -490,27 +548,30 @@ fn no_command_changes_a_recording() {
 
 #[test]
 fn snapshots_count_toward_the_cost_of_a_recording() {
-    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let text = record("servers 3\nuntil 1s", IDLE);
     let parse = |statuses: &[String]| {
         let step = |status| format!("{{\"at\":0,\"in\":\"timer\",\"status\":{{{status}}}}},");
         let steps: String = statuses.iter().map(step).collect();
         let text = text.replacen("\"steps\":[", &format!("\"steps\":[{steps}"), 1);
         Recording::parse(&text).err()
     };
+
     let index = |index: u64| format!("\"snapshot_index\":{index}");
     let rising: Vec<String> = (100_000..101_000).map(index).collect();
     assert_eq!(parse(&rising[..100]), None);
     assert_eq!(parse(&rising), Some(RecordingError::TooLong));
+
     let terms = (1..1_000).map(|term| format!("\"snapshot_term\":{term}"));
     let same_index: Vec<String> = [index(100_000)].into_iter().chain(terms).collect();
     assert_eq!(parse(&same_index), Some(RecordingError::TooLong));
+
     // A single absurd index is an adapter error, which a recording must be able to show.
     assert_eq!(parse(&[index(u64::MAX)]), None);
 }
 
 #[test]
 fn invalid_files_get_an_error_with_their_position() {
-    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let text = record("servers 3\nuntil 1s", IDLE);
     let huge = format!("\"out\":[{{\"apply\":[{},null]}},", u64::MAX);
     for (from, to, expected) in [
         (
@@ -546,10 +607,12 @@ fn invalid_files_get_an_error_with_their_position() {
         let error = error_text(&play(&text.replacen(from, to, 1)).err().unwrap());
         assert!(error.contains(expected), "{error}");
     }
+
     let older = text.replace(env!("CARGO_PKG_VERSION"), "0.0.1");
     assert!(play(&older).is_ok(), "the digest still matches");
     let error = play(&older.replacen("100000", "100001", 1)).err().unwrap();
     assert!(error_text(&error).contains("made with Raftworks 0.0.1"));
+
     let padded = text + &" ".repeat(Recording::MAX_BYTES);
     assert_eq!(play(&padded).err(), Some(RecordingError::TooLarge));
 }
@@ -558,10 +621,17 @@ fn invalid_files_get_an_error_with_their_position() {
 fn text_in_a_recording_is_bounded_and_escaped() {
     let hostile = "<script>\u{1b}[2J</script>";
     let error = NodeError::new(NodeErrorKind::Panic, hostile.repeat(1_000));
-    let recorded = play(&record("servers 3", Idle(hostile, STATUS, Some(error)))).unwrap();
+    let idle = Idle {
+        name: hostile,
+        error: Some(error),
+        ..IDLE
+    };
+    let recorded = play(&record("servers 3", idle)).unwrap();
+
     let details = opening_caption(&recorded).details;
     assert!(details.chars().count() <= 600 && details.ends_with('…'));
     assert!(!details.contains('\u{1b}') && !recorded.name.contains('\u{1b}'));
+
     let svg = svg(&recorded, ImageSubject::Cluster);
     assert!(svg.contains("&lt;script") && !svg.contains("<script"));
 }
@@ -578,6 +648,7 @@ fn show(recorded: &RecordedRun) {
         &mut CaptionCache::default(),
         0,
     );
+
     run.seek(run.frontier().saturating_sub(2));
     loop {
         let world = run.world();
@@ -595,6 +666,7 @@ fn show(recorded: &RecordedRun) {
             break;
         }
     }
+
     let from = Time(run.frontier_time().0.saturating_sub(1_000));
     for subject in [ImageSubject::Cluster, ImageSubject::Sequence] {
         let options = RecordOptions {
@@ -609,31 +681,55 @@ fn show(recorded: &RecordedRun) {
     }
 }
 
-/// Returns `text` with one of its numbers, Booleans or lines replaced, or with a line removed.
-fn corrupt(text: &str, position: prop::sample::Index, replacement: u64, kind: u8) -> String {
+#[derive(Clone, Copy, Debug)]
+enum Corruption {
+    FlipBoolean,
+    RemoveLine,
+    RepeatLine,
+    ReplaceNumber,
+}
+
+/// Returns a kind of corruption. Three out of four replace a number.
+fn corruption() -> impl Strategy<Value = Corruption> {
+    (0..12_u8).prop_map(|roll| match roll {
+        0 => Corruption::FlipBoolean,
+        1 => Corruption::RemoveLine,
+        2 => Corruption::RepeatLine,
+        _ => Corruption::ReplaceNumber,
+    })
+}
+
+/// Returns `text` with one of its Booleans, lines or numbers corrupted.
+fn corrupt(
+    text: &str,
+    position: prop::sample::Index,
+    replacement: u64,
+    kind: Corruption,
+) -> String {
     let is_digit = |at: usize| text.as_bytes()[at].is_ascii_digit();
     let starts: Vec<usize> = match kind {
-        0 => text
+        Corruption::FlipBoolean => text
             .match_indices("true")
             .chain(text.match_indices("false"))
             .map(|found| found.0)
             .collect(),
-        1 | 2 => text
+        Corruption::RemoveLine | Corruption::RepeatLine => text
             .match_indices("\n{\"at\"")
             .map(|found| found.0)
             .collect(),
-        _ => (1..text.len())
+        Corruption::ReplaceNumber => (1..text.len())
             .filter(|&at| is_digit(at) && !is_digit(at - 1))
             .collect(),
     };
+
     let (before, rest) = text.split_at(*position.get(&starts));
     let line_end = || rest[1..].find('\n').map_or(rest.len(), |end| end + 1);
     match kind {
-        0 if rest.starts_with('t') => [before, "false", &rest[4..]].concat(),
-        0 => [before, "true", &rest[5..]].concat(),
-        1 => [before, &rest[line_end()..]].concat(),
-        2 => [before, &rest[..line_end()], rest].concat(),
-        _ => {
+        Corruption::FlipBoolean if rest.starts_with('t') => [before, "false", &rest[4..]].concat(),
+        Corruption::FlipBoolean => [before, "true", &rest[5..]].concat(),
+        Corruption::RemoveLine => [before, &rest[line_end()..]].concat(),
+        Corruption::RepeatLine => [before, &rest[..line_end()], rest].concat(),
+        Corruption::ReplaceNumber => {
             let rest = rest.trim_start_matches(|c: char| c.is_ascii_digit());
             format!("{before}{replacement}{rest}")
         }
@@ -649,12 +745,13 @@ proptest! {
     #[test]
     fn corrupted_recordings_never_panic(
         example in 0..EXAMPLES.len(),
-        edits in prop::collection::vec((any::<prop::sample::Index>(), number(), 0..12_u8), 1..4),
+        edits in prop::collection::vec((any::<prop::sample::Index>(), number(), corruption()), 1..4),
     ) {
         let mut text = example_texts().swap_remove(example);
         for (position, replacement, kind) in edits {
             text = corrupt(&text, position, replacement, kind);
         }
+
         match play_unverified(&text) {
             Ok(recorded) => show(&recorded),
             Err(error) => drop(error_text(&error)),
@@ -664,9 +761,10 @@ proptest! {
 
 #[test]
 fn the_order_of_keys_does_not_matter() {
-    let text = record("servers 3\nuntil 1s", Idle("idle", STATUS, None));
+    let text = record("servers 3\nuntil 1s", IDLE);
     let rest = text.replacen("\"format\":\"raftworks-recording\",", "", 1);
     assert_eq!(play(&rest).err(), Some(RecordingError::NotARecording));
+
     let open = rest.trim_end().strip_suffix('}').unwrap();
     let reordered = format!("{open},\n \"format\" : \"raftworks-recording\"\n}}");
     assert_eq!(play(&reordered).err(), None);

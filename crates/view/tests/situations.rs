@@ -428,6 +428,7 @@ fn health_note_counts_the_voters_that_the_status_counts() {
     );
     let count = "Three of five voters are available to S2. A commit needs three.";
     assert!(details(&cluster_status(&run)).ends_with(count));
+
     let note = health_note(run.world(), &[parse_action("crash 5").unwrap()]);
     assert_eq!(note.unwrap(), "Leaves S2 without a quorum");
 }
@@ -454,6 +455,7 @@ fn the_repairs_undo_every_fault() {
             &format!("servers 5\nat 1s {}", faults.replace("; ", "\nthen ")),
             1_500_000,
         );
+
         for label in expected {
             let (offered, actions) = first_repair(&run).expect(label);
             assert_eq!(offered, *label);
@@ -462,6 +464,7 @@ fn the_repairs_undo_every_fault() {
             }
             run.seek_time(run.world().now().after_us(1_000_000));
         }
+
         assert_eq!(first_repair(&run), None);
         assert!(
             cluster_status(&run)
@@ -484,11 +487,13 @@ fn cluster_without_faults_is_never_reported_as_stalled() {
         while run.downtime().outage_start().is_some() {
             assert!(run.next_event_by(Time(2_500_000)).is_some(), "{load}");
         }
+
         let first = cluster_status(&run);
         assert!(
             matches!(first.claims[..], [Claim::Leads(_), Claim::Available { .. }]),
             "{load}: {first:?}"
         );
+
         for _ in 0..200 {
             run.seek_time(run.world().now().after_us(5_000));
             assert_eq!(cluster_status(&run), first, "{load}");

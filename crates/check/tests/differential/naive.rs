@@ -12,7 +12,9 @@ use raftworks_sim::{
     Body, Configuration, Event, EventKind, Message, Note, Packet, Payload, ServerId,
 };
 
-use crate::differential::plain::{affects, has_prefix, has_quorum, is_valid_change};
+use crate::differential::plain::{
+    QuorumKind, affects, common_prefix_length, has_prefix, has_quorum, is_valid_change,
+};
 use crate::differential::view::{LogPrefixes, PlainEntry, ServerView};
 
 type RaftMessage = Message<raftworks_sim::Command>;
@@ -22,6 +24,14 @@ struct Election {
     term: u64,
     leader: ServerId,
     log: Vec<PlainEntry>,
+}
+
+/// A follower's acknowledgment of the log up to `index`.
+struct Ack {
+    term: u64,
+    leader: ServerId,
+    follower: ServerId,
+    index: u64,
 }
 
 /// The full history of a run and the properties violated so far.
@@ -35,7 +45,8 @@ pub(crate) struct NaiveChecker {
     delivered_votes: BTreeSet<(ServerId, u64, ServerId)>,
     holders: BTreeMap<(u64, u64), BTreeSet<ServerId>>,
     directly_committed: BTreeSet<(u64, u64)>,
-    acked: Vec<(u64, ServerId, ServerId, u64)>,
+    /// Every truthful acknowledgment so far.
+    acked: Vec<Ack>,
     applied: BTreeMap<u64, PlainEntry>,
     states: BTreeMap<u64, BTreeMap<String, String>>,
     last_applied: BTreeMap<ServerId, u64>,
@@ -63,11 +74,12 @@ impl NaiveChecker {
             matched: BTreeMap::new(),
             violated: BTreeSet::new(),
         };
-        let members = |host: &&raftworks_sim::Host| {
-            let configuration = host.node().configuration();
-            configuration.members().is_some()
-        };
-        if let Some(host) = world.hosts().iter().find(members) {
+
+        if let Some(host) = world
+            .hosts()
+            .iter()
+            .find(|host| host.node().configuration().members().is_some())
+        {
             naive.initial_configuration = host.node().configuration().clone();
         }
         for host in world.hosts() {
@@ -95,6 +107,7 @@ impl NaiveChecker {
         let before = self.servers.clone();
         self.learn_configurations(world);
         let seen = (self.elections.len(), self.directly_committed.len());
+
         for (slot, host) in world.hosts().iter().enumerate() {
             if affects(&event, host.id()) {
                 self.servers[slot] = ServerView::of(host, &self.prefixes, Some(&before[slot]));
@@ -104,28 +117,23 @@ impl NaiveChecker {
         for slot in 0..before.len() {
             self.record_durable_entries(slot, &before);
         }
-        let was: Vec<(u64, u64)> = self.directly_committed.iter().copied().collect();
+
+        let committed: Vec<(u64, u64)> = self.directly_committed.iter().copied().collect();
         self.check_delivery(&event, &before);
         for (slot, old) in before.iter().enumerate() {
             let new = self.servers[slot].clone();
             self.check_election(old, &new);
-            self.check_transition(old, &new, &was);
+            self.check_transition(old, &new, &committed);
             self.check_configuration(old, &new);
         }
+
         // A configuration takes effect as soon as it is appended, even for earlier entries.
         self.commit_under_latest_configuration();
-        let sent = event
-            .sent
-            .iter()
-            .filter_map(|&id| world.in_flight_message(id));
-        let sent = sent.filter(|flight| flight.copy_of.is_none());
-        let sent = sent.filter_map(|flight| match &flight.packet {
-            Packet::Raft(message) => Some(message.clone()),
-            _ => None,
-        });
-        for message in sent.collect::<Vec<_>>() {
+
+        for message in sent_messages(world, &event) {
             self.check_sent_message(&message);
         }
+
         for (slot, old) in before.iter().enumerate() {
             let new = self.servers[slot].clone();
             self.check_match_indexes(&new);
@@ -133,6 +141,7 @@ impl NaiveChecker {
             self.check_snapshot(&event, old, &new);
         }
         self.check_state_machines(&event, &before);
+
         if seen != (self.elections.len(), self.directly_committed.len()) {
             self.check_history();
         }
@@ -143,9 +152,9 @@ impl NaiveChecker {
             let log = host.node().log();
             for entry in log.range(log.base().index.next(), log.last().index) {
                 if let Payload::Configuration(configuration) = &entry.payload {
-                    let payload = format!("{:?}", entry.payload);
-                    let known = self.configurations.entry(payload);
-                    known.or_insert_with(|| (**configuration).clone());
+                    self.configurations
+                        .entry(format!("{:?}", entry.payload))
+                        .or_insert_with(|| (**configuration).clone());
                 }
             }
         }
@@ -153,16 +162,19 @@ impl NaiveChecker {
 
     /// Checks I8 (Log Matching).
     fn check_log_matching(&mut self, slot: usize, before: &ServerView) {
-        let mut same = true;
         let view = &self.servers[slot];
         if view.log == before.log {
             return;
         }
+
+        let mut same = true;
         for index in 1..=view.log.len() {
             let key = (index as u64, view.log[index - 1].0);
             let prefix = &view.log[..index];
-            let known = self.prefixes.entry(key);
-            let known = known.or_insert_with(|| Rc::new(prefix.to_vec()));
+            let known = self
+                .prefixes
+                .entry(key)
+                .or_insert_with(|| Rc::new(prefix.to_vec()));
             same &= known.as_slice() == prefix;
         }
         self.check(Property::LogMatching, same);
@@ -174,6 +186,7 @@ impl NaiveChecker {
         if self.servers[slot].disk == before[slot].disk {
             return;
         }
+
         let view = self.servers[slot].clone();
         for (index, (term, _)) in (1..).zip(view.disk.iter()) {
             if *term != view.disk_term {
@@ -182,10 +195,11 @@ impl NaiveChecker {
             let key = (index, *term);
             self.holders.entry(key).or_default().insert(view.id);
             let decided = self.latest_configuration(&view.disk[..index as usize]);
-            if has_quorum(&decided, &self.holders[&key], false) {
+            if has_quorum(&decided, &self.holders[&key], QuorumKind::Commit) {
                 self.directly_committed.insert(key);
             }
         }
+
         // Also count against the configuration that the leader had before this event.
         let now = std::mem::replace(&mut self.servers, before.to_vec());
         self.commit_under_latest_configuration();
@@ -194,9 +208,11 @@ impl NaiveChecker {
 
     /// Returns the latest configuration in `log`, or the initial one if it has none.
     fn latest_configuration(&self, log: &[PlainEntry]) -> Configuration {
-        let latest = log.iter().rev();
-        let mut latest = latest.filter_map(|(_, payload)| self.configurations.get(payload));
-        latest.next().unwrap_or(&self.initial_configuration).clone()
+        log.iter()
+            .rev()
+            .find_map(|(_, payload)| self.configurations.get(payload))
+            .unwrap_or(&self.initial_configuration)
+            .clone()
     }
 
     /// Marks as committed each entry of a leader's current term that is durable on a quorum of its
@@ -205,9 +221,10 @@ impl NaiveChecker {
         for view in self.servers.iter().filter(|view| view.up && view.leads) {
             let latest = self.latest_configuration(&view.log);
             for (&(index, term), holders) in &self.holders {
-                let has = view.log.get(index as usize - 1);
-                let own = term == view.term && has.is_some_and(|(t, _)| *t == term);
-                if own && has_quorum(&latest, holders, false) {
+                let entry = view.log.get(index as usize - 1);
+                let own =
+                    term == view.term && entry.is_some_and(|(entry_term, _)| *entry_term == term);
+                if own && has_quorum(&latest, holders, QuorumKind::Commit) {
                     self.directly_committed.insert((index, term));
                 }
             }
@@ -231,6 +248,7 @@ impl NaiveChecker {
         let Some(Packet::Raft(message)) = packet else {
             return;
         };
+
         let slot = message.to.0 as usize - 1;
         let (old, new) = (&before[slot], &self.servers[slot]);
         match &message.body {
@@ -255,23 +273,34 @@ impl NaiveChecker {
         if !new.up || !new.leads || led {
             return;
         }
+
         let mut log = new.log.to_vec();
         while log.last().is_some_and(|(term, _)| *term == new.term) {
             log.pop();
         }
+
         if (new.disk_term, new.disk_vote) == (new.term, Some(new.id)) {
             self.record_vote(new.id, new.term, new.id);
             self.delivered_votes.insert((new.id, new.term, new.id));
         }
-        let arrived = self.delivered_votes.iter();
-        let arrived = arrived.filter(|(to, term, _)| (*to, *term) == (new.id, new.term));
-        let voted = arrived.map(|(_, _, voter)| *voter).filter(|&voter| {
-            let votes = self.votes.get(&(voter, new.term));
-            votes.and_then(|votes| votes.first()) == Some(&new.id)
-        });
-        let voted: BTreeSet<ServerId> = voted.collect();
-        let elected = has_quorum(&self.latest_configuration(&log), &voted, true);
+
+        let voted: BTreeSet<ServerId> = self
+            .delivered_votes
+            .iter()
+            .filter(|(to, term, _)| (*to, *term) == (new.id, new.term))
+            .map(|(_, _, voter)| *voter)
+            .filter(|&voter| {
+                let votes = self.votes.get(&(voter, new.term));
+                votes.and_then(|votes| votes.first()) == Some(&new.id)
+            })
+            .collect();
+        let elected = has_quorum(
+            &self.latest_configuration(&log),
+            &voted,
+            QuorumKind::Election,
+        );
         self.check(Property::LeadershipQuorum, elected);
+
         self.elections.push(Election {
             term: new.term,
             leader: new.id,
@@ -288,21 +317,26 @@ impl NaiveChecker {
             }
             return;
         }
+
         self.check(Property::TermMonotonicity, new.term >= old.term);
         let leads = old.leads && new.leads && old.term == new.term;
         self.check(
             Property::LeaderAppendOnly,
             !leads || has_prefix(&new.log, &old.log),
         );
-        let both = old.log.iter().zip(new.log.iter());
-        let common = both.take_while(|(a, b)| a == b).count();
+
+        let common = common_prefix_length(&old.log, &new.log);
         if common < old.log.len() {
             let first = common + 1;
-            let until = direct.iter().copied().filter(|(_, term)| *term <= new.term);
-            let until: Vec<(u64, u64)> = until.collect();
+            let until: Vec<(u64, u64)> = direct
+                .iter()
+                .copied()
+                .filter(|(_, term)| *term <= new.term)
+                .collect();
             let kept = first as u64 > old.commit && !self.is_committed(&old.log[..first], &until);
             self.check(Property::NoCommittedTruncation, kept);
         }
+
         let order = new.applied <= new.commit && new.commit <= new.last;
         let grows = new.applied >= old.applied && new.commit >= old.commit;
         self.check(Property::IndexOrder, order && grows);
@@ -310,12 +344,14 @@ impl NaiveChecker {
 
     /// Checks I18 (Configuration Preconditions).
     fn check_configuration(&mut self, old: &ServerView, new: &ServerView) {
-        let mine = self.elections.iter();
-        let mut mine = mine.filter(|e| (e.term, e.leader) == (new.term, new.id));
-        let own_first = mine.next().map(|election| election.log.len() + 1);
+        let own_first = self
+            .elections
+            .iter()
+            .find(|election| (election.term, election.leader) == (new.term, new.id))
+            .map(|election| election.log.len() + 1);
         let direct: Vec<(u64, u64)> = self.directly_committed.iter().copied().collect();
-        let both = old.log.iter().zip(new.log.iter());
-        let common = both.take_while(|(a, b)| a == b).count();
+        let common = common_prefix_length(&old.log, &new.log);
+
         for index in common + 1..=new.log.len() {
             let (term, payload) = &new.log[index - 1];
             let Some(next) = self.configurations.get(payload).cloned() else {
@@ -324,22 +360,24 @@ impl NaiveChecker {
             let Some(own_first) = own_first.filter(|_| *term == new.term && new.up) else {
                 continue;
             };
+
             let earlier = &new.log[..index - 1];
             let previous = self.latest_configuration(earlier);
             let slot = earlier
                 .iter()
-                .rposition(|(_, w)| self.configurations.contains_key(w));
-            let certain = self.is_committed(&earlier[..slot.map_or(0, |p| p + 1)], &direct);
+                .rposition(|(_, payload)| self.configurations.contains_key(payload));
+            let certain = self.is_committed(&earlier[..slot.map_or(0, |slot| slot + 1)], &direct);
             let own = self.is_committed(&new.log[..own_first.min(index)], &direct);
             self.check(
                 Property::ConfigurationRules,
                 certain && own && is_valid_change(&previous, &next),
             );
         }
+
         let waits = new
             .log
             .iter()
-            .all(|(_, w)| !self.configurations.contains_key(w));
+            .all(|(_, payload)| !self.configurations.contains_key(payload));
         let joining = waits && new.snapshot.is_none();
         let expected = format!("{:?}", self.latest_configuration(&new.log));
         let alone = format!("{:?}", Configuration::joining());
@@ -356,9 +394,11 @@ impl NaiveChecker {
 
     /// Checks I2, I3, I6, I15 and I17, which apply to outgoing messages.
     fn check_sent_message(&mut self, message: &RaftMessage) {
-        let (from, to, term) = (message.from, message.to, message.term.0);
+        let (from, to) = (message.from, message.to);
+        let term = message.term.0;
         let view = self.servers[from.0 as usize - 1].clone();
         self.check(Property::TermMonotonicity, term <= view.disk_term);
+
         let vote = match &message.body {
             Body::RequestVote { .. } => Some(from),
             Body::RequestVoteReply { granted: true } => Some(to),
@@ -369,6 +409,7 @@ impl NaiveChecker {
             self.check(Property::VoteDurable, durable);
             self.record_vote(from, term, candidate);
         }
+
         let claimed = match &message.body {
             Body::AppendEntriesAccepted { match_index, .. } => Some(match_index.0),
             Body::InstallSnapshotReply {
@@ -381,21 +422,25 @@ impl NaiveChecker {
         if let Some(claimed) = claimed.filter(|&claimed| claimed > 0) {
             self.check_ack(&view, to, term, claimed);
         }
+
         if let Body::AppendEntries {
             previous, entries, ..
         } = &message.body
         {
-            let mut elected = self.elections.iter().filter(|e| e.term == term);
-            let leads = elected.next().is_some_and(|e| e.leader == from);
+            let leads = self
+                .elections
+                .iter()
+                .find(|election| election.term == term)
+                .is_some_and(|election| election.leader == from);
             let at = |index: u64| view.log.get((index as usize).wrapping_sub(1));
             let before = match previous.index.0 {
                 0 => previous.term.0 == 0,
-                index => at(index).is_some_and(|(t, _)| *t == previous.term.0),
+                index => at(index).is_some_and(|(logged_term, _)| *logged_term == previous.term.0),
             };
             let all = entries.iter().all(|entry| {
-                at(entry.index.0).is_some_and(|(t, payload)| {
+                at(entry.index.0).is_some_and(|(logged_term, payload)| {
                     let same = *payload == format!("{:?}", entry.payload);
-                    *t == entry.term.0 && same
+                    *logged_term == entry.term.0 && same
                 })
             });
             let is_own = view.term > term || (before && all);
@@ -406,19 +451,30 @@ impl NaiveChecker {
     fn check_ack(&mut self, view: &ServerView, leader: ServerId, term: u64, claimed: u64) {
         // If a disabled rule gave this term several leaders, compare with the one being
         // acknowledged.
-        let elected = self.elections.iter().rev().filter(|e| e.term == term);
-        let own = elected.clone().find(|e| e.leader == leader);
+        let elected = self
+            .elections
+            .iter()
+            .rev()
+            .filter(|election| election.term == term);
+        let own = elected.clone().find(|election| election.leader == leader);
         let Some(election) = own.or(elected.clone().next()) else {
             return;
         };
+
         let holds = view.disk.get(..claimed as usize).is_some_and(|disk| {
             let (inherited, own) = disk.split_at(election.log.len().min(disk.len()));
-            has_prefix(&election.log, inherited) && own.iter().all(|(t, _)| *t == term)
+            has_prefix(&election.log, inherited)
+                && own.iter().all(|(entry_term, _)| *entry_term == term)
         });
         let truthful = holds && election.leader == leader;
         self.check(Property::AckTruthful, truthful);
         if truthful {
-            self.acked.push((term, leader, view.id, claimed));
+            self.acked.push(Ack {
+                term,
+                leader,
+                follower: view.id,
+                index: claimed,
+            });
         }
     }
 
@@ -427,11 +483,17 @@ impl NaiveChecker {
         if !view.up || !view.leads {
             return;
         }
+
         for progress in &view.followers {
-            let acked = self.acked.iter().filter(|(term, leader, follower, _)| {
-                (*term, *leader, *follower) == (view.term, view.id, progress.id)
-            });
-            let acked = acked.map(|(.., index)| *index).max().unwrap_or(0);
+            let acked = self
+                .acked
+                .iter()
+                .filter(|ack| {
+                    (ack.term, ack.leader, ack.follower) == (view.term, view.id, progress.id)
+                })
+                .map(|ack| ack.index)
+                .max()
+                .unwrap_or(0);
             let key = (view.id, view.term, progress.id);
             let before = self.matched.insert(key, progress.matched).unwrap_or(0);
             let grows = progress.regressed || progress.matched >= before;
@@ -441,7 +503,8 @@ impl NaiveChecker {
                 progress.matched <= acked && grows && next,
             );
         }
-        let follows = |id: ServerId| view.followers.iter().any(|f| f.id == id);
+
+        let follows = |id: ServerId| view.followers.iter().any(|follower| follower.id == id);
         self.matched
             .retain(|(leader, _, follower), _| *leader != view.id || follows(*follower));
     }
@@ -465,12 +528,14 @@ impl NaiveChecker {
                 self.check(Property::SnapshotConsistency, old.commit <= last.index.0);
             }
         }
+
         let Some((index, term, configuration)) = new.snapshot.clone() else {
             return;
         };
         if new.snapshot == old.snapshot {
             return;
         }
+
         let direct: Vec<(u64, u64)> = self.directly_committed.iter().copied().collect();
         let sound = self.prefixes.get(&(index, term)).is_some_and(|log| {
             let same = format!("{:?}", self.latest_configuration(log)) == configuration;
@@ -478,4 +543,18 @@ impl NaiveChecker {
         });
         self.check(Property::SnapshotConsistency, sound);
     }
+}
+
+/// Returns the Raft messages that `event` sent, without the network's duplicates.
+fn sent_messages(world: &ScenarioWorld, event: &Event) -> Vec<RaftMessage> {
+    event
+        .sent
+        .iter()
+        .filter_map(|&id| world.in_flight_message(id))
+        .filter(|flight| flight.copy_of.is_none())
+        .filter_map(|flight| match &flight.packet {
+            Packet::Raft(message) => Some(message.clone()),
+            _ => None,
+        })
+        .collect()
 }

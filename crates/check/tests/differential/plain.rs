@@ -26,27 +26,41 @@ pub(crate) fn has_prefix(log: &[PlainEntry], prefix: &[PlainEntry]) -> bool {
     log.len() >= prefix.len() && log[..prefix.len()] == *prefix
 }
 
-fn quorum(set: &Members, servers: &BTreeSet<ServerId>, election: bool) -> bool {
-    let has = set.voters().iter().filter(|id| servers.contains(id));
+pub(crate) fn common_prefix_length(one: &[PlainEntry], other: &[PlainEntry]) -> usize {
+    one.iter().zip(other).take_while(|(a, b)| a == b).count()
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum QuorumKind {
+    Election,
+    Commit,
+}
+
+/// Returns whether `servers` are a quorum of `set`. Quorum sizes that need not intersect are
+/// replaced by a majority.
+fn quorum(set: &Members, servers: &BTreeSet<ServerId>, kind: QuorumKind) -> bool {
     let voters = set.voters().len();
     let (elect, commit) = (set.quorums().election, set.quorums().commit);
     let sound = 2 * elect > voters && elect + commit > voters;
-    let needed = match (sound, election) {
-        (false, _) => voters / 2 + 1,
-        (true, true) => elect,
-        (true, false) => commit,
+    let needed = match kind {
+        _ if !sound => voters / 2 + 1,
+        QuorumKind::Election => elect,
+        QuorumKind::Commit => commit,
     };
-    has.count() >= needed
+    set.voters()
+        .iter()
+        .filter(|id| servers.contains(id))
+        .count()
+        >= needed
 }
 
 pub(crate) fn has_quorum(
     configuration: &Configuration,
     servers: &BTreeSet<ServerId>,
-    election: bool,
+    kind: QuorumKind,
 ) -> bool {
-    let sets = configuration.members().into_iter();
-    let sets = sets.chain(configuration.outgoing());
-    configuration.members().is_some() && { sets }.all(|set| quorum(set, servers, election))
+    let is_quorum = |set: &Members| quorum(set, servers, kind);
+    configuration.members().is_some_and(is_quorum) && configuration.outgoing().is_none_or(is_quorum)
 }
 
 /// Returns whether `after` may directly follow `before`: a single-server change, or entering or
@@ -61,7 +75,7 @@ pub(crate) fn is_valid_change(before: &Configuration, after: &Configuration) -> 
         }
         (None, Some(outgoing)) => before
             .members()
-            .is_some_and(|m| m.voters() == outgoing.voters()),
+            .is_some_and(|members| members.voters() == outgoing.voters()),
         (Some(_), None) => before.voters() == after.voters(),
         (Some(_), Some(_)) => false,
     }

@@ -52,8 +52,9 @@ fn prefix_up_to(prefixes: &LogPrefixes, position: Position) -> Option<Vec<PlainE
     if position.index.0 == 0 {
         return Some(Vec::new());
     }
-    let log = prefixes.get(&(position.index.0, position.term.0));
-    log.map(|log| log.to_vec())
+    prefixes
+        .get(&(position.index.0, position.term.0))
+        .map(|log| log.to_vec())
 }
 
 impl ServerView {
@@ -69,6 +70,7 @@ impl ServerView {
         for entry in log.range(log.base().index.next(), log.last().index) {
             full.push(plain_entry(entry));
         }
+
         let disk = host.disk();
         let snapshot = server.snapshot().map(|snapshot| {
             let configuration = format!("{:?}", snapshot.configuration);
@@ -99,7 +101,9 @@ impl ServerView {
             configuration: format!("{:?}", server.configuration()),
             snapshot,
             followers: followers.collect(),
-            values: values.map(|(k, v)| (k.to_owned(), v.to_owned())).collect(),
+            values: values
+                .map(|(key, value)| (key.to_owned(), value.to_owned()))
+                .collect(),
         }
     }
 
@@ -124,11 +128,16 @@ fn unseen_prefix(host: &Host, before: Option<&ServerView>) -> Vec<PlainEntry> {
 fn disk_log(host: &Host, prefixes: &LogPrefixes, before: Option<&ServerView>) -> Vec<PlainEntry> {
     let disk = host.disk();
     let entries: Vec<_> = disk.entries().collect();
-    let covered = disk.snapshot().map(|snapshot| snapshot.last);
-    let covered = covered.unwrap_or_default();
-    let first = entries.first().map_or(covered.index.0 + 1, |e| e.index.0);
+    let covered = disk
+        .snapshot()
+        .map(|snapshot| snapshot.last)
+        .unwrap_or_default();
+    let first = entries
+        .first()
+        .map_or(covered.index.0 + 1, |entry| entry.index.0);
     let before = before.map_or(&[][..], |view| view.disk.as_slice());
     let start = (first - 1) as usize;
+
     let mut full = match prefix_up_to(prefixes, covered) {
         Some(log) if log.len() >= start => log,
         _ => before.to_vec(),

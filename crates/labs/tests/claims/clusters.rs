@@ -28,6 +28,7 @@ pub(crate) fn random_cluster_text(seed: u64) -> String {
     let rng = &mut Rng::new(seed);
     let servers = rng.pick(&[1, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7, 9]);
     let timeout_us = 1_000 * rng.pick(&[10, 50, 150, 150, 150, 150, 300, 1_000, 1_000, 5_000]);
+
     let mut lines = vec![
         format!("servers {servers}"),
         format!("seed {}", rng.between(1, 1_000)),
@@ -44,10 +45,12 @@ pub(crate) fn random_cluster_text(seed: u64) -> String {
 
 /// Chooses per-server heartbeats, poll delays and bandwidths for some clusters.
 fn delays(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
-    let (server, heartbeat_us) = (rng.between(1, servers), timeout_us / rng.pick(&[2, 8]));
+    let server = rng.between(1, servers);
+    let heartbeat_us = timeout_us / rng.pick(&[2, 8]);
     let poll_us = timeout_us / rng.pick(&[20, 100]);
     // A heartbeat takes 1% of the election timeout to transmit.
     let bandwidth = 4_000_000_000 / timeout_us;
+
     rng.some_of([
         (20, format!("server {server} heartbeat {heartbeat_us}us")),
         (10, format!("option poll-delay {poll_us}us")),
@@ -95,8 +98,11 @@ impl Rng {
 
     /// Keeps each line with its probability, in percent.
     fn some_of<const N: usize>(&mut self, lines: [(u64, String); N]) -> Vec<String> {
-        let kept = lines.into_iter().filter(|line| self.chance(line.0));
-        kept.map(|(_, line)| line).collect()
+        lines
+            .into_iter()
+            .filter(|&(percent, _)| self.chance(percent))
+            .map(|(_, line)| line)
+            .collect()
     }
 }
 
@@ -106,6 +112,7 @@ fn timing(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
     let latency = rng.pick(&[0, 1, 1, 5, 5, 10, 20, 50, 50, 50, 100, 200, 600]);
     let disk = rng.pick(&[0, 1, 1, 3, 3, 3, 10, 10, 30, 100, 400]);
     let heartbeat_us = timeout_us / rng.pick(&[2, 3, 3, 5, 10]);
+
     let mut lines = vec![
         format!("until {}us", timeout_us * rng.pick(&[20, 40, 60])),
         format!("election-timeout {timeout_us}us..{max_us}us"),
@@ -113,7 +120,9 @@ fn timing(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
         format!("latency {}", rng.delay(timeout_us * latency / 1_000)),
         format!("disk {}", rng.delay(timeout_us * disk / 1_000)),
     ];
-    let (far, far_latency) = (rng.between(2, servers.max(2)), rng.delay(timeout_us / 8));
+
+    let far = rng.between(2, servers.max(2));
+    let far_latency = rng.delay(timeout_us / 8);
     let optional = [
         (20, format!("loss {}%", rng.pick(&[1, 2, 5, 20]))),
         (10, format!("duplicate {}%", rng.pick(&[1, 10]))),
@@ -128,14 +137,18 @@ fn timing(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
 
 /// Chooses learners, idle servers or flexible quorums for some clusters.
 fn members(rng: &mut Rng, servers: u64) -> Option<String> {
-    let up_to = |last: u64| {
-        let ids = (1..=last).map(|id| id.to_string());
-        ids.collect::<Vec<_>>().join(" ")
-    };
     if servers < 3 {
         return None;
     }
-    let (all, all_but_last) = (up_to(servers), up_to(servers - 1));
+
+    let up_to = |last: u64| {
+        (1..=last)
+            .map(|id| id.to_string())
+            .collect::<Vec<_>>()
+            .join(" ")
+    };
+    let all = up_to(servers);
+    let all_but_last = up_to(servers - 1);
     match rng.between(0, 11) {
         0 => Some(format!("members {all_but_last} learners {servers}")),
         1 => Some(format!("members {all_but_last}")),
@@ -156,6 +169,7 @@ fn options(rng: &mut Rng, servers: u64, timeout_us: u64) -> Vec<String> {
     let limit = rng.pick(&["uncommitted-entries 4", "reads 2", "message-bytes 64"]);
     let slow_timeout = format!("{}us..{}us", timeout_us * 2, timeout_us * 3);
     let custom = rng.pick(&["campaign off", "pre-vote on", "stickiness on"]);
+
     let lines = [
         (35, "option pre-vote on".into()),
         (35, "option check-quorum on".into()),

@@ -31,33 +31,46 @@ fn model(app: ExampleApp, log: &[&OperationRecord]) -> (Vec<bool>, i64) {
 
 /// Returns the number of requests that were checked.
 fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
-    let (seed, until) = (scenario.seed, scenario.until);
+    let seed = scenario.seed;
+    let until = scenario.until;
     let scenario = Arc::new(scenario);
     let comparison = compare(app, Run::new(Arc::clone(&scenario), seed));
-    let (requests, report) = (&comparison.histories[0].requests, &comparison.reports[0]);
+    let requests = &comparison.histories[0].requests;
     let case = format!("{case}, {app:?}:\n{scenario}");
 
     // The comparison continues for a while after the scenario has ended.
     let executed = requests
         .iter()
         .filter_map(|request| request.execution.as_ref());
-    let times = requests.iter().filter_map(|request| request.responded_at);
-    let end = times
+    let end = requests
+        .iter()
+        .filter_map(|request| request.responded_at)
         .chain(executed.map(|execution| execution.at))
         .fold(until, Time::max);
     let mut world = ScenarioWorld::new(scenario, seed);
     while world.next_event_by(end).is_some() {}
+
     let is_write = |record: &&OperationRecord| {
         matches!(&record.invocation, Invocation::Command(command)
             if *command.kind() != CommandKind::Get)
     };
-    let writes = world.history().records().filter(is_write);
-    let writes: Vec<_> = writes
+    let writes: Vec<_> = world
+        .history()
+        .records()
+        .filter(is_write)
         .filter(|record| record.invoked.time <= until)
         .collect();
 
+    check_requests(requests, &writes, &case);
+    check_results(&comparison, app, &writes, &case);
+    check_counts(&comparison, &writes, &case);
+    check_convergence(&comparison, &world, &case);
+    requests.len()
+}
+
+fn check_requests(requests: &[RequestRecord], writes: &[&OperationRecord], case: &str) {
     assert_eq!(requests.len(), writes.len(), "{case}");
-    for (request, write) in requests.iter().zip(&writes) {
+    for (request, write) in requests.iter().zip(writes) {
         let index = request.execution.as_ref().map(|execution| execution.order);
         assert_eq!(
             (request.client, request.sent_at, request.responded_at),
@@ -70,27 +83,42 @@ fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
             "{case}"
         );
     }
-    let mut log = writes.clone();
+}
+
+fn check_results(
+    comparison: &CrdtComparison,
+    app: ExampleApp,
+    writes: &[&OperationRecord],
+    case: &str,
+) {
+    let mut log = writes.to_vec();
     log.retain(|record| record.effect.is_some());
     log.sort_by_key(|record| record.effect.as_ref().map(|effect| effect.index));
     let (accepted, final_value) = model(app, &log);
-    let executions = requests
+
+    let mut responses: Vec<_> = comparison.histories[0]
+        .requests
         .iter()
-        .filter_map(|request| request.execution.as_ref());
-    let mut responses: Vec<_> = executions
+        .filter_map(|request| request.execution.as_ref())
         .map(|execution| (execution.order, execution.response.accepted))
         .collect();
     responses.sort_unstable();
     assert!(
-        responses.iter().map(|response| response.1).eq(accepted),
+        responses
+            .iter()
+            .map(|&(_, is_accepted)| is_accepted)
+            .eq(accepted),
         "{case}"
     );
+
+    let report = &comparison.reports[0];
     assert_eq!(report.final_value, final_value, "{case}");
     assert!(
         report.invariant_holds && report.conflicts.is_empty(),
         "{case}"
     );
     assert_ne!(report.is_linearizable, Some(false), "{case}");
+
     let latency_us =
         |record: &&OperationRecord| Some(completed_at(record)?.0 - record.invoked.time.0);
     assert_eq!(
@@ -98,22 +126,22 @@ fn check(scenario: Scenario, app: ExampleApp, case: &str) -> usize {
         writes.iter().filter_map(latency_us).max(),
         "{case}"
     );
-    check_counts(&comparison, &writes, &case);
-    check_convergence(&comparison, &world, &case);
-    requests.len()
 }
 
 fn check_counts(comparison: &CrdtComparison, writes: &[&OperationRecord], case: &str) {
     let Some(partition) = &comparison.partition else {
         return;
     };
+
     let during = partition.from..partition.until.unwrap_or(Time(u64::MAX));
     for (side, [raft, _]) in comparison.counts() {
         let is_counted = |request: &RequestRecord| {
             side.contains(&request.server) && during.contains(&request.sent_at)
         };
-        let sent = comparison.histories[0].requests.iter().zip(writes);
-        let (answered, pending): (Vec<_>, Vec<_>) = sent
+        let (answered, pending): (Vec<_>, Vec<_>) = comparison.histories[0]
+            .requests
+            .iter()
+            .zip(writes)
             .filter(|(request, _)| is_counted(request))
             .partition(|(_, write)| completed_at(write).is_some());
         let reported = (raft.accepted + raft.rejected, raft.pending);
@@ -123,22 +151,26 @@ fn check_counts(comparison: &CrdtComparison, writes: &[&OperationRecord], case: 
 
 /// Servers that have applied every write of the comparison must be reported as equal.
 fn check_convergence(comparison: &CrdtComparison, world: &ScenarioWorld, case: &str) {
-    let (requests, report) = (&comparison.histories[0].requests, &comparison.reports[0]);
-    let executions = requests
+    let report = &comparison.reports[0];
+    let last = comparison.histories[0]
+        .requests
         .iter()
-        .filter_map(|request| request.execution.as_ref());
-    let last = executions
+        .filter_map(|request| request.execution.as_ref())
         .map(|execution| execution.order)
         .max()
         .unwrap_or(0);
-    let mut hosts = report.servers.iter().filter_map(|id| world.host(*id));
-    let have_all = hosts.all(|host| host.node().last_applied().0 >= last);
+    let have_all = report
+        .servers
+        .iter()
+        .filter_map(|id| world.host(*id))
+        .all(|host| host.node().last_applied().0 >= last);
     assert!(report.converged || !have_all, "{case}");
 }
 
 #[test]
 fn the_raft_side_equals_the_client_history() {
-    let (mut runs, mut requests) = (0, 0);
+    let mut runs = 0;
+    let mut requests = 0;
     for seed in cluster_seeds(12) {
         let cluster = random_cluster(seed);
         let app = APPS[usize::try_from(seed).unwrap() % APPS.len()];
@@ -154,10 +186,12 @@ fn the_raft_side_equals_the_client_history() {
             5 * step_us,
             6 * step_us,
         );
+
         let scenario = Scenario::parse(&format!("{cluster}{faults}")).unwrap();
         requests += check(scenario, app, &case);
         runs += 1;
     }
+
     println!("{requests} requests in {runs} runs");
     assert!(requests > runs);
 }

@@ -91,8 +91,8 @@ impl Receivers {
     /// Returns the reason for rejecting a message, if there is one.
     fn receive(&mut self, header: Seal, bytes: &[u8], now: Time) -> Option<LossReason> {
         let has_old_keys = now < self.rotated_at.after_us(GRACE_PERIOD_US);
-        let mut generations = self.generation.saturating_sub(has_old_keys.into())..=self.generation;
-        if !generations.any(|key_generation| {
+        let oldest = self.generation.saturating_sub(has_old_keys.into());
+        let is_sealed_with = |key_generation| {
             is_authentic(
                 &Seal {
                     key_generation,
@@ -100,7 +100,8 @@ impl Receivers {
                 },
                 bytes,
             )
-        }) {
+        };
+        if !(oldest..=self.generation).any(is_sealed_with) {
             return Some(LossReason::Forged);
         }
 
@@ -190,6 +191,7 @@ fn every_level_detects_tampering_and_only_encryption_hides_the_message() {
             altered[index] ^= 1;
             assert!(!is_authentic(&header, &altered), "{protection} {index}");
         }
+
         header.sequence += 1;
         assert!(!is_authentic(&header, &sealed));
     }

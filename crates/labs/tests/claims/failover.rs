@@ -40,12 +40,15 @@ impl Oracle<'_> {
             let delay_us = longest_timeout_us(&world) + Rng::new(seed).between(0, heartbeat_us);
             let crash = world.now().after_us(delay_us);
             while world.next_event_by(crash).is_some() {}
+
             let term = world.host(world.leader()?)?.node().term().0;
             world.act(crash, Action::Crash(Selector::Leader));
             Some((await_new_leader(&mut world, term)?.0 - crash.0) as f64 / 1e3)
         };
-        let times_ms = (0..CRASHES).map(|seed| failover_ms(seed).unwrap_or(f64::INFINITY));
-        let mut times_ms: Vec<f64> = times_ms.collect();
+
+        let mut times_ms: Vec<f64> = (0..CRASHES)
+            .map(|seed| failover_ms(seed).unwrap_or(f64::INFINITY))
+            .collect();
         times_ms.sort_by(f64::total_cmp);
         times_ms
     }
@@ -53,13 +56,16 @@ impl Oracle<'_> {
     /// Watches ten leaders until a server campaigns. Returns how many were challenged, and for how
     /// many years they were watched.
     fn spurious_timeouts(&self) -> (f64, f64) {
-        let (mut count, mut total_us) = (0.0, 0);
+        let mut count = 0.0;
+        let mut total_us = 0;
         for mut world in (0..10).filter_map(|seed| self.settled(seed)) {
             let start = world.now().after_us(2 * longest_timeout_us(&world));
             while world.next_event_by(start).is_some() {}
+
             // Until all members follow one leader, a timeout is still part of the election.
             let limit = start.after_us(20 * longest_timeout_us(&world));
             while !all_follow_leader(&world) && world.next_event_by(limit).is_some() {}
+
             let start = start.max(world.now());
             let end = start.after_us(300 * world.settings().heartbeat_us);
             while let Some(event) = world.next_event_by(end) {
@@ -82,7 +88,8 @@ impl Oracle<'_> {
     /// Checks the numbers that the lab reports. Returns the median failover time and the number of
     /// spurious timeouts that the oracle saw.
     fn check(&self, claimed: &TimeoutAssessment) -> Result<(f64, f64), String> {
-        let (times_ms, median_ms) = (self.failovers_ms(), claimed.failover_ms.quantile(0.5));
+        let times_ms = self.failovers_ms();
+        let median_ms = claimed.failover_ms.quantile(0.5);
         let share = |count: usize| count as f64 / CRASHES as f64;
         let below = share(times_ms.partition_point(|ms| *ms < median_ms));
         let up_to = share(times_ms.partition_point(|ms| *ms <= median_ms));
@@ -93,6 +100,7 @@ impl Oracle<'_> {
                 "{up_to} of the failovers take at most {median_ms} ms"
             ));
         }
+
         let (count, years) = self.spurious_timeouts();
         let expected = claimed.spurious_per_year * years;
         let limit = if expected < 1e-4 {
@@ -112,16 +120,19 @@ impl Oracle<'_> {
 fn all_follow_leader(world: &ScenarioWorld) -> bool {
     let leader = world.leader().and_then(|id| world.host(id));
     leader.is_some_and(|leader| {
-        let hosts = world.hosts().iter();
-        let mut members = hosts.filter(|host| leader.node().configuration().contains(host.id()));
-        members.all(|host| host.node().leader() == Some(leader.id()))
+        world
+            .hosts()
+            .iter()
+            .filter(|host| leader.node().configuration().contains(host.id()))
+            .all(|host| host.node().leader() == Some(leader.id()))
     })
 }
 
 fn longest_timeout_us(world: &ScenarioWorld) -> u64 {
-    let configs = world.hosts().iter().map(|host| host.node().config());
-    configs
-        .map(|config| config.election_timeout_max_us)
+    world
+        .hosts()
+        .iter()
+        .map(|host| host.node().config().election_timeout_max_us)
         .max()
         .unwrap()
 }
@@ -130,7 +141,8 @@ fn longest_timeout_us(world: &ScenarioWorld) -> u64 {
 fn await_new_leader(world: &mut ScenarioWorld, term: u64) -> Option<Time> {
     let limit = world.now().after_us(60 * longest_timeout_us(world));
     let serves = |host: &Host| {
-        let (node, last) = (host.node(), host.node().log().last());
+        let node = host.node();
+        let last = node.log().last();
         host.is_leader()
             && last.term == node.term()
             && last.term.0 > term
@@ -142,6 +154,16 @@ fn await_new_leader(world: &mut ScenarioWorld, term: u64) -> Option<Time> {
     Some(world.now())
 }
 
+/// Checks that etcd accepts the election timeout of `assessment`, with ticks of `tick_us`.
+fn check_etcd_accepts(assessment: &TimeoutAssessment, tick_us: u64) -> Result<(), String> {
+    let (min_us, max_us) = assessment.cluster.election_timeout();
+    let is_accepted = (5 * tick_us..=50_000_000).contains(&min_us);
+    if !is_accepted || min_us % tick_us != 0 || max_us != 2 * min_us {
+        return Err(format!("etcd cannot use {min_us}us..{max_us}us"));
+    }
+    Ok(())
+}
+
 /// Checks the advice for one cluster, and returns a label for the summary.
 fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
     let mut scenario = Scenario::parse(text).unwrap();
@@ -150,6 +172,7 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
         scenario.cluster.heartbeat_us -= scenario.cluster.heartbeat_us % 1_000;
     }
     let scenario = &Arc::new(scenario);
+
     let cluster = Cluster::at_start(Arc::clone(scenario));
     let search = TimeoutSearch {
         cluster: cluster.clone(),
@@ -158,34 +181,35 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
         crashes: CRASHES,
     };
     let report = search.report(|series| Ok(run_all(series)))?;
+
     let unchanged = Oracle { scenario };
     let before = report
         .current
         .as_ref()
         .map(|assessment| unchanged.check(assessment))
         .transpose()?;
-    let after = report.recommended().map(|assessment| {
-        let mut edited = Scenario::clone(scenario);
-        let (min_us, max_us) = assessment.cluster.election_timeout();
-        edited.cluster.election_timeout = DelayDistribution::between(min_us, max_us);
-        let obsolete = report.obsolete_overrides(&cluster);
-        edited
-            .cluster
-            .options
-            .overrides
-            .retain(|&(id, own)| !obsolete.contains(&Setting::Override(id, own)));
-        Oracle {
-            scenario: &Arc::new(edited),
-        }
-        .check(assessment)
-    });
-    let after = after.transpose()?;
-    if let Some(best) = report.recommended().filter(|_| for_etcd) {
-        let ((min_us, max_us), tick_us) = (best.cluster.election_timeout(), cluster.heartbeat_us());
-        let is_accepted = (5 * tick_us..=50_000_000).contains(&min_us);
-        if !is_accepted || min_us % tick_us != 0 || max_us != 2 * min_us {
-            return Err(format!("etcd cannot use {min_us}us..{max_us}us"));
-        }
+
+    let after = report
+        .recommended()
+        .map(|assessment| {
+            let mut edited = Scenario::clone(scenario);
+            let (min_us, max_us) = assessment.cluster.election_timeout();
+            edited.cluster.election_timeout = DelayDistribution::between(min_us, max_us);
+            let obsolete = report.obsolete_overrides(&cluster);
+            edited
+                .cluster
+                .options
+                .overrides
+                .retain(|&(id, own)| !obsolete.contains(&Setting::Override(id, own)));
+            Oracle {
+                scenario: &Arc::new(edited),
+            }
+            .check(assessment)
+        })
+        .transpose()?;
+
+    if for_etcd && let Some(best) = report.recommended() {
+        check_etcd_accepts(best, cluster.heartbeat_us())?;
     }
     let changes_heartbeats = |assessment: &TimeoutAssessment| {
         assessment.cluster.heartbeat_range_us() != cluster.heartbeat_range_us()
@@ -193,9 +217,12 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
     if !for_etcd && report.recommended().is_some_and(changes_heartbeats) {
         return Err("the advice assumes other heartbeat intervals".to_owned());
     }
+
     let is_quiet = |(median_ms, spurious): (f64, f64)| median_ms.is_finite() && spurious < 1.0;
     let holds = match (report.advice, before, after) {
-        (TimeoutAdvice::FasterFailover, Some(old), Some(new)) => is_quiet(new) && new.0 < old.0,
+        (TimeoutAdvice::FasterFailover, Some((old_ms, _)), Some(new @ (new_ms, _))) => {
+            is_quiet(new) && new_ms < old_ms
+        }
         // Timeouts that are rarer than one in some thousand heartbeats are too rare to observe.
         (TimeoutAdvice::FewerSpuriousTimeouts, Some(_), Some(new)) => is_quiet(new),
         (TimeoutAdvice::Keep, Some(old), None) => is_quiet(old),
@@ -215,6 +242,7 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
             report.advice
         ));
     }
+
     let observed = before.is_some_and(|(_, spurious)| spurious > 0.0);
     Ok(format!(
         "{:?}{}",
@@ -225,7 +253,8 @@ fn check_advice(text: &str, for_etcd: bool) -> Result<String, String> {
 
 #[test]
 fn timeout_advice_holds_when_it_is_followed() {
-    let (mut outcomes, mut failures) = (BTreeMap::new(), Vec::new());
+    let mut outcomes = BTreeMap::new();
+    let mut failures = Vec::new();
     // In these clusters, the effects of the first election last unusually long.
     for seed in cluster_seeds(4).chain([92, 126, 153]) {
         let text = random_cluster_text(seed);
@@ -234,6 +263,7 @@ fn timeout_advice_holds_when_it_is_followed() {
             Err(problem) => failures.push(format!("cluster {seed}: {problem}\n{text}")),
         }
     }
+
     println!("{outcomes:?}");
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
@@ -249,6 +279,7 @@ fn the_oracle_rejects_numbers_from_a_different_cluster() {
     };
     let report = search.report(|series| Ok(run_all(series))).unwrap();
     let lossless = report.current.as_ref().unwrap();
+
     for text in ["servers 3\nloss 20%", "servers 5\nlatency 40ms"] {
         let scenario = &parse(text);
         assert!(Oracle { scenario }.check(lossless).is_err(), "{text}");

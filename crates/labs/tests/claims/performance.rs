@@ -38,10 +38,13 @@ fn observe(scenario: &Scenario, seeds: Range<u64>) -> Observed {
         let scenario = trial_scenario(scenario, seed);
         let mut world = ScenarioWorld::new(Arc::clone(&scenario), seed);
         while let Some(event) = world.next_event_by(scenario.until) {
-            let mut notes = event.notes.iter();
-            seen.committed |= notes.any(|(_, note)| matches!(note, Note::CommitAdvanced { .. }));
+            seen.committed |= event
+                .notes
+                .iter()
+                .any(|(_, note)| matches!(note, Note::CommitAdvanced { .. }));
             seen.had_leader = seen.had_leader || world.leader().is_some();
         }
+
         seen.workload_us += scenario.until.0 - workload_start_us(&scenario);
         seen.crashed |= world.hosts().iter().any(|host| !host.is_up());
         for record in world.history().records() {
@@ -51,6 +54,7 @@ fn observe(scenario: &Scenario, seeds: Range<u64>) -> Observed {
             }
         }
     }
+
     seen.latencies_us.sort_unstable();
     seen
 }
@@ -58,7 +62,8 @@ fn observe(scenario: &Scenario, seeds: Range<u64>) -> Observed {
 /// Calls `check` with each cluster's seed, its text and its shortest election timeout. The runs
 /// last 15 of those timeouts.
 fn check_clusters(check: impl Fn(u64, &str, u64) -> Result<String, String>) {
-    let (mut outcomes, mut failures) = (BTreeMap::new(), Vec::new());
+    let mut outcomes = BTreeMap::new();
+    let mut failures = Vec::new();
     for seed in cluster_seeds(6) {
         let timeout_us = random_cluster(seed).cluster.election_timeout.min_us;
         let until = format!("until {}us", 15 * timeout_us);
@@ -69,6 +74,7 @@ fn check_clusters(check: impl Fn(u64, &str, u64) -> Result<String, String>) {
             Err(problem) => failures.push(format!("cluster {seed}: {problem}\n{text}")),
         }
     }
+
     println!("{outcomes:?}");
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
@@ -76,10 +82,15 @@ fn check_clusters(check: impl Fn(u64, &str, u64) -> Result<String, String>) {
 #[test]
 fn a_benchmark_reports_what_happened_or_why_nothing_did() {
     check_clusters(|seed, text, timeout_us| {
-        let metric = [Metric::Failover, Metric::Latency][usize::from(seed % 2 == 1)];
+        let metric = if seed % 2 == 1 {
+            Metric::Latency
+        } else {
+            Metric::Failover
+        };
         let crash = format!("at {}us crash leader", 6 * timeout_us);
         let variant = ScenarioVariant::new(text, &crash).unwrap();
         let seen = observe(&variant.scenario, SEEDS);
+
         let benchmark = Benchmark {
             metric,
             variants: vec![variant],
@@ -88,6 +99,7 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
         };
         let report = benchmark.report(&run_all(&benchmark.series()));
         let median_ms = report.samples[0].quantile(0.5);
+
         let holds = match report.failures[0] {
             Some(NoMeasurement::NoLeader { .. }) => !seen.had_leader,
             Some(NoMeasurement::NoCommit) => seen.had_leader && !seen.committed,
@@ -105,10 +117,12 @@ fn a_benchmark_reports_what_happened_or_why_nothing_did() {
             None if metric == Metric::Latency => 2 * seen.latencies_us.len() < seen.requests,
             Some(NoMeasurement::NoOutage | NoMeasurement::NoRecovery) | None => seen.committed,
         };
+
         let label = format!("{metric:?} {:?}", report.failures[0]);
-        holds
-            .then_some(label.clone())
-            .ok_or(format!("{label}, median {median_ms} ms"))
+        if !holds {
+            return Err(format!("{label}, median {median_ms} ms"));
+        }
+        Ok(label)
     });
 }
 
@@ -117,7 +131,8 @@ fn a_rate_below_the_knee_is_served_on_fresh_seeds() {
     check_clusters(|_, text, timeout_us| {
         let mut scenario = Scenario::parse(text).unwrap();
         // A slow state machine keeps the rates, and with them the runs, small.
-        scenario.cluster.options.apply_latency.apply_us = timeout_us / 15;
+        let apply_us = timeout_us / 15;
+        scenario.cluster.options.apply_latency.apply_us = apply_us;
         scenario.cluster.clients.clear();
         let test = LoadTest {
             scenario: Arc::new(scenario),
@@ -125,7 +140,6 @@ fn a_rate_below_the_knee_is_served_on_fresh_seeds() {
         };
 
         // Rates far beyond the limit of the state machine only take time.
-        let apply_us = timeout_us / 15;
         let mut series = test.series();
         let useful = series
             .iter()
@@ -139,6 +153,7 @@ fn a_rate_below_the_knee_is_served_on_fresh_seeds() {
         let Some(rate) = report.last_below_knee().map(|level| level.rate) else {
             return Ok(format!("overloaded: {:?}", report.failure));
         };
+
         let seen = observe(&test.series_at(rate).scenario, 1_000..1_050);
         let offered = rate as f64 * seen.workload_us as f64 / 1e6;
         let served = seen.latencies_us.len() as f64;

@@ -32,6 +32,7 @@ impl Evidence {
         let mut seen = Evidence::default();
         let mut hostile = BTreeSet::new();
         let mut latest = BTreeMap::new();
+
         while let Some(event) = world.next_event_by(scenario.until).cloned() {
             match event.kind {
                 EventKind::Delivered { message, .. } => {
@@ -48,14 +49,12 @@ impl Evidence {
                 _ => {}
             }
 
-            let sent = event
+            let tampered = event
                 .sent
                 .iter()
-                .filter_map(|id| world.in_flight_message(*id));
-            hostile.extend(
-                sent.filter(|sent| sent.tampering.is_some())
-                    .map(|sent| sent.id),
-            );
+                .filter_map(|id| world.in_flight_message(*id))
+                .filter(|sent| sent.tampering.is_some());
+            hostile.extend(tampered.map(|sent| sent.id));
         }
 
         seen.commands_read = world.commands_read();

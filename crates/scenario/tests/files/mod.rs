@@ -22,6 +22,7 @@ pub(crate) fn scenario_files() -> Vec<(String, String)> {
             files.push((format!("{folder}{name}"), text));
         }
     }
+
     files.sort();
     files
 }

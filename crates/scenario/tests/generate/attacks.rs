@@ -12,8 +12,9 @@ pub(super) fn attack() -> impl Strategy<Value = Attack> {
     let of = |kind| (Just(kind), selector(), selector());
     let kind = || prop::sample::select(FORGEABLE_KINDS.to_vec());
     let filter = move || {
-        let parts = kind().prop_flat_map(of);
-        parts.prop_map(|(kind, from, to)| MessageFilter { kind, from, to })
+        kind()
+            .prop_flat_map(of)
+            .prop_map(|(kind, from, to)| MessageFilter { kind, from, to })
     };
     let forgery = move || {
         let entry = prop::option::of(("(?s).{0,12}", "(?s).{0,12}"));
@@ -28,6 +29,7 @@ pub(super) fn attack() -> impl Strategy<Value = Attack> {
             (message, forgery)
         })
     };
+
     prop_oneof![
         (selector(), selector()).prop_map(|(from, to)| Attack::Tap { from, to }),
         filter().prop_map(Attack::Replay),

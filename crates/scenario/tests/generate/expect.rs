@@ -17,6 +17,7 @@ pub(super) fn expectation() -> impl Strategy<Value = Expectation> {
     let counted = (how_often, 0..99_u32, trigger(), time(), time());
     let property = || prop::sample::select(&PROPERTIES[..]);
     let violated = (property(), prop::collection::vec(property(), 0..3), time());
+
     prop_oneof![
         4 => state_expectation(),
         1 => counted.prop_map(|(how_often, times, what, a, b)| Expectation {
@@ -47,6 +48,7 @@ fn state_expectation() -> impl Strategy<Value = Expectation> {
         };
         steps.into_iter().map(sum).collect::<Vec<_>>()
     });
+
     let condition = prop_oneof![
         selector().prop_map(Condition::Leader),
         (0..99_u64, scope.clone()).prop_map(|(index, at)| Condition::Committed {
@@ -68,6 +70,7 @@ fn state_expectation() -> impl Strategy<Value = Expectation> {
         Just(Condition::Joint),
         ("[a-z ]{0,9}", "[a-z ]{0,9}").prop_map(|(key, value)| Condition::Response { key, value }),
     ];
+
     let timing = (0..4, time(), time()).prop_map(|(kind, a, b)| match kind {
         0 => TimeConstraint::By(a),
         1 => TimeConstraint::At(a),
@@ -80,6 +83,7 @@ fn state_expectation() -> impl Strategy<Value = Expectation> {
             to: a.max(b),
         },
     });
+
     (condition, timing).prop_map(|(condition, timing)| Expectation {
         line: 0,
         condition,

@@ -93,15 +93,19 @@ fn change() -> impl Strategy<Value = LinkChange> {
         prop::option::of(0..2_000_u32),
     );
     ((spread(), ppm(), ppm(), ppm()), stragglers, sizes).prop_map(
-        |((latency, loss_ppm, duplicate_ppm, corrupt_ppm), stragglers, sizes)| LinkChange {
+        |(
+            (latency, loss_ppm, duplicate_ppm, corrupt_ppm),
+            stragglers,
+            (jitter_us, bandwidth, capacity),
+        )| LinkChange {
             latency: Some(latency),
             loss_ppm,
             duplicate_ppm,
             corrupt_ppm,
-            jitter_us: sizes.0,
+            jitter_us,
             stragglers,
-            bandwidth: sizes.1,
-            capacity: sizes.2,
+            bandwidth,
+            capacity,
         },
     )
 }
@@ -117,10 +121,8 @@ fn message() -> impl Strategy<Value = MessageId> {
     )
         .prop_map(|(kind, a, b, client, number, term)| {
             let kind = MESSAGE_KINDS[kind];
-            let (server, client) = (
-                Address::Server(ServerId(a)),
-                Address::Client(ClientId(client)),
-            );
+            let server = Address::Server(ServerId(a));
+            let client = Address::Client(ClientId(client));
             let (from, to, term) = match kind {
                 MessageKind::Request => (client, server, 0),
                 MessageKind::Response => (server, client, 0),
@@ -137,23 +139,30 @@ fn message() -> impl Strategy<Value = MessageId> {
 }
 
 fn members() -> impl Strategy<Value = MemberSettings> {
-    // Server 1 is a voter. Each other server is a non-member, voter or learner.
+    const VOTER: u8 = 1;
+    const LEARNER: u8 = 2;
+
+    // Server 1 is a voter. Each other server is a non-member (0), voter or learner.
     let roles = prop::collection::vec(0..3_u8, MIN_SERVERS as usize - 1);
     (roles, any::<bool>()).prop_map(|(roles, all_elect)| {
-        let of = |wanted: u8| {
-            let ids = roles.iter().zip(2_u64..);
-            let ids = ids.filter(|(part, _)| **part == wanted);
-            ids.map(|(_, id)| ServerId(id)).collect::<Vec<_>>()
+        let with_role = |wanted: u8| {
+            roles
+                .iter()
+                .zip(2_u64..)
+                .filter(|(role, _)| **role == wanted)
+                .map(|(_, id)| ServerId(id))
+                .collect::<Vec<_>>()
         };
         let mut voters = vec![ServerId(1)];
-        voters.extend(of(1));
+        voters.extend(with_role(VOTER));
+
         let quorums = Quorums {
             election: voters.len(),
             commit: 1,
         };
         MemberSettings {
             voters,
-            learners: of(2),
+            learners: with_role(LEARNER),
             quorums: all_elect.then_some(quorums),
         }
     })
@@ -369,14 +378,10 @@ fn trigger_kind() -> impl Strategy<Value = TriggerKind> {
 
 /// Generates a trigger. Client events may be restricted to the user's client.
 fn trigger() -> impl Strategy<Value = Trigger> {
-    (trigger_kind(), prop::option::of(selector()), any::<bool>()).prop_map(|(what, at, is_user)| {
-        let to_clients = matches!(what, TriggerKind::GiveUp | TriggerKind::Reply(_));
+    (trigger_kind(), prop::option::of(selector()), any::<bool>()).prop_map(|(kind, at, is_user)| {
+        let to_clients = matches!(kind, TriggerKind::GiveUp | TriggerKind::Reply(_));
         let client = (is_user && to_clients).then_some(ClientId::USER);
-        Trigger {
-            kind: what,
-            at,
-            client,
-        }
+        Trigger { kind, at, client }
     })
 }
 
@@ -387,7 +392,7 @@ fn step() -> impl Strategy<Value = ScenarioStep> {
         trigger().prop_map(Schedule::On),
         Just(Schedule::Now),
     ];
-    let order = prop_oneof![
+    let directive = prop_oneof![
         action().prop_map(Directive::Act),
         action().prop_map(Directive::Invite),
         caption(),
@@ -396,20 +401,23 @@ fn step() -> impl Strategy<Value = ScenarioStep> {
         (selector(), "[a-z][a-z0-9-]{3,8}x")
             .prop_map(|(target, name)| Directive::Name { target, name }),
     ];
-    (any::<bool>(), when, 0..9_000_000_u64, order).prop_map(|(then, mut when, delay_us, order)| {
-        if let (Schedule::Every { every_us, .. }, Some(Action::Attack(_))) =
-            (&mut when, order.action())
-        {
-            *every_us = MIN_ATTACK_INTERVAL_US.max(*every_us);
-        }
-        ScenarioStep {
-            line: 0,
-            then: then || when == Schedule::Now,
-            when,
-            delay_us,
-            directive: order,
-        }
-    })
+
+    (any::<bool>(), when, 0..9_000_000_u64, directive).prop_map(
+        |(then, mut when, delay_us, directive)| {
+            if let (Schedule::Every { every_us, .. }, Some(Action::Attack(_))) =
+                (&mut when, directive.action())
+            {
+                *every_us = MIN_ATTACK_INTERVAL_US.max(*every_us);
+            }
+            ScenarioStep {
+                line: 0,
+                then: then || when == Schedule::Now,
+                when,
+                delay_us,
+                directive,
+            }
+        },
+    )
 }
 
 fn caption() -> impl Strategy<Value = Directive> {
@@ -417,22 +425,22 @@ fn caption() -> impl Strategy<Value = Directive> {
         selector(),
         prop::option::of(selector()),
         prop::option::of("(?s).{0,12}"),
-    );
-    let bet = bet.prop_map(|(winners, among, explanation)| {
-        Arc::new(Bet {
-            winners,
-            among,
-            explanation,
-        })
-    });
+    )
+        .prop_map(|(winners, among, explanation)| {
+            Arc::new(Bet {
+                winners,
+                among,
+                explanation,
+            })
+        });
     let outlines = prop::collection::vec(selector(), 0..=2);
-    let bet = prop::option::of(bet);
+
     (
         "(?s).{0,40}",
         topic(),
         presentation::details(),
         outlines,
-        bet,
+        prop::option::of(bet),
     )
         .prop_map(|(text, about, reveals, outlines, bet)| Directive::Say {
             text: text.into(),
@@ -457,36 +465,45 @@ fn question() -> impl Strategy<Value = QuizQuestion> {
     let text = || "(?s).{0,12}";
     let choices = prop::collection::vec(text(), 2..=5);
     (text(), topic(), choices, 0..5_usize, text()).prop_map(
-        |(asked, about, choices, right, because)| QuizQuestion {
-            text: asked.into(),
-            topic: about,
+        |(text, topic, choices, right, explanation)| QuizQuestion {
+            text: text.into(),
+            topic,
             correct_index: right % choices.len(),
             choices,
-            explanation: because,
+            explanation,
         },
     )
 }
 
-fn cluster() -> impl Strategy<Value = ClusterSettings> {
-    let logs = prop::collection::btree_map(1..9_u64, 0..5_u64, 0..4);
-    // Initial logs must be reachable in Raft: every server's term is at least that of the newest
-    // entry.
-    let logs = (logs, 0..99_u64).prop_map(|(lengths, more)| {
+/// Generates initial logs for the largest cluster, or none.
+///
+/// They must be reachable in Raft: every server's term is at least that of the newest entry.
+fn initial_logs() -> impl Strategy<Value = Vec<InitialLog>> {
+    let lengths = prop::collection::btree_map(1..9_u64, 0..5_u64, 0..4);
+    (lengths, 0..99_u64).prop_map(|(lengths, later_terms)| {
         let newest = lengths.values().copied().max().unwrap_or(0);
-        let log = |(id, length): (u64, u64)| InitialLog {
-            server: ServerId(id),
-            terms: (1..=length).map(Term).collect(),
-            term: (newest > 0).then_some(Term(newest + more)),
+        if newest == 0 {
+            return Vec::new();
+        }
+
+        let log = |id: u64| {
+            let length = lengths.get(&id).copied().unwrap_or(0);
+            InitialLog {
+                server: ServerId(id),
+                terms: (1..=length).map(Term).collect(),
+                term: Some(Term(newest + later_terms)),
+            }
         };
-        let length = |id: u64| lengths.get(&id).copied().unwrap_or(0);
-        let all = (1..=100).filter(|_| newest > 0);
-        all.map(|id| log((id, length(id)))).collect::<Vec<_>>()
-    });
+        (1..=100).map(log).collect::<Vec<_>>()
+    })
+}
+
+fn cluster() -> impl Strategy<Value = ClusterSettings> {
     let clients = prop::collection::vec(client(), 0..4);
     (
         (MIN_SERVERS..=100, 1..900_000_u64, span(), change(), span()),
         clients,
-        logs,
+        initial_logs(),
         (
             prop::option::of(members()),
             prop::collection::vec(setting(), 0..6),
@@ -520,6 +537,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
                         .filter(|log| log.server.0 <= servers)
                         .collect(),
                 };
+
                 for setting in settings {
                     cluster.set(setting);
                 }
@@ -554,7 +572,9 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
                 (details, challenge),
                 server_labels,
             )| {
-                let ends = expectations.iter().map(|e| e.timing.end());
+                let ends = expectations
+                    .iter()
+                    .map(|expectation| expectation.timing.end());
                 Scenario {
                     title,
                     description: about,

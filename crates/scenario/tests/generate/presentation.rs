@@ -79,6 +79,7 @@ pub(super) fn challenge() -> impl Strategy<Value = Challenge> {
         MoveKind::Write,
         MoveKind::Read,
     ];
+
     (
         prop::collection::vec(goal, 0..3),
         prop::sample::subsequence(moves, 0..=8),

@@ -39,6 +39,7 @@ pub(super) fn rare_fault() -> impl Strategy<Value = Fault> {
         time().prop_map(ClockFault::Back),
         Just(ClockFault::Reset),
     ];
+
     prop_oneof![
         (selector(), selector()).prop_map(|(from, to)| Fault::Clog { from, to }),
         (selector(), selector()).prop_map(|(from, to)| Fault::Unclog { from, to }),

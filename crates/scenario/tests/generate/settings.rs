@@ -16,6 +16,7 @@ pub(super) fn setting() -> impl Strategy<Value = Setting> {
             .prop_map(|(min_us, max_us)| Backoff::CandidateRange { min_us, max_us }),
         (1..99_u64, 99..999_u64).prop_map(|(min_us, max_us)| Backoff::Both { min_us, max_us }),
     ];
+
     prop_oneof![
         any::<bool>().prop_map(Setting::PreVote),
         any::<bool>().prop_map(Setting::CheckQuorum),

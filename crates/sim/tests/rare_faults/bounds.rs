@@ -29,14 +29,17 @@ fn lying_truncated_and_rolled_back_disks_violate_safety() {
     let lie = "at 1s isolate follower\nat 1s disk all lying\nat 1600ms crash all\n\
                at 1700ms heal\nat 1800ms restart all\n";
     assert!(violates_with_some_seed(&format!("{BASE_SCENARIO}{lie}")));
+
     let back = "at 500ms backup all\nat 1s isolate follower\nat 1600ms rollback all\n\
                 at 1700ms heal\nat 1800ms restart all\n";
     assert!(violates_with_some_seed(&format!("{BASE_SCENARIO}{back}")));
+
     let truncated = "at 1s isolate follower\nat 1600ms disk all truncate 3\n\
                      at 1700ms heal\nat 1800ms restart all\n";
     assert!(violates_with_some_seed(&format!(
         "{BASE_SCENARIO}{truncated}"
     )));
+
     // The same crashes are harmless with reliable disks.
     let honest = "at 1s isolate follower\nat 1600ms crash all\n\
                   at 1700ms heal\nat 1800ms restart all\n";
@@ -56,6 +59,7 @@ fn snapshot_survives_log_loss() {
         );
         let run = run_to(&text, 10_000_000);
         assert_no_violations(&run);
+
         let applied = |id| {
             let host = run.world().host(ServerId(id)).expect("a host");
             host.node().last_applied().0
@@ -66,6 +70,7 @@ fn snapshot_survives_log_loss() {
             "{trailing} behind, from {first}"
         );
     };
+
     for trailing in [0, 10] {
         for first in [1, 3, 30, 36, 40, 44, 45, 46, 47] {
             run_with(trailing, first);
@@ -83,8 +88,10 @@ fn rollback_requires_a_backup() {
             ServerId(2)
         )))
     );
+
     assert_applied(&mut run, "backup 2");
     assert!(run.world().host(ServerId(2)).expect("a host").has_backup());
+
     assert_applied(&mut run, "rollback 2");
     assert!(!run.world().host(ServerId(2)).expect("a host").is_up());
 }
@@ -94,6 +101,7 @@ fn clock_faults_apply_per_server() {
     let mut run = run_to("servers 3\nlatency 1ms\n", 1_000_000);
     let (leader, follower) = leader_and_follower(&run);
     let before = max_term(&run);
+
     // At twice the speed, the election timeout is still longer than the heartbeat interval.
     assert_applied(&mut run, &format!("clock {follower} rate 200%"));
     assert_no_effect(&mut run, &format!("clock {follower} rate 200%"));
@@ -104,12 +112,15 @@ fn clock_faults_apply_per_server() {
     };
     assert!((1_900_000..2_100_000).contains(&offset_us(&run)));
     assert_eq!(max_term(&run), before, "nobody times out");
+
     // At ten times the speed, the election timeout expires between heartbeats.
     assert_applied(&mut run, &format!("clock {follower} rate 1000%"));
     run.seek_time(Time(3_500_000));
     assert!(max_term(&run) > before);
+
     assert_applied(&mut run, &format!("clock {follower} reset"));
     assert_no_effect(&mut run, &format!("clock {follower} reset"));
+
     assert_applied(&mut run, &format!("clock {leader} back 10s"));
     assert_applied(&mut run, &format!("clock {follower} ahead 5s"));
     run.seek_time(Time(6_000_000));
@@ -120,10 +131,12 @@ fn clock_faults_apply_per_server() {
 fn leader_with_a_stopped_clock_is_replaced() {
     let mut run = run_to("servers 3\n", 1_000_000);
     let (leader, _) = leader_and_follower(&run);
+
     assert_applied(&mut run, &format!("clock {leader} rate 0%"));
     step_until(&mut run, "another leader", |run| {
         run.world().leader() != Some(leader)
     });
+
     assert_applied(&mut run, &format!("clock {leader} reset"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 1_000_000));

@@ -17,6 +17,7 @@ fn a_clogged_link_holds_everything_and_bursts_in_order() {
     );
     let (leader, follower) = leader_and_follower(&run);
     let link = format!("{leader} -> {follower}");
+
     assert_applied(&mut run, &format!("clog {link}"));
     assert_no_effect(&mut run, &format!("clog {link}"));
     let now = run.world().now().0;
@@ -24,6 +25,7 @@ fn a_clogged_link_holds_everything_and_bursts_in_order() {
     let waiting = in_flight_on_link(&run, leader, follower);
     assert!(waiting.len() >= 3, "they queue up: {}", waiting.len());
     assert!(waiting.iter().all(|flight| flight.clogged));
+
     assert_applied(&mut run, &format!("unclog {link}"));
     assert_no_effect(&mut run, &format!("unclog {link}"));
     let released = run.world().now();
@@ -32,8 +34,10 @@ fn a_clogged_link_holds_everything_and_bursts_in_order() {
     let arrivals: Vec<Time> = burst.iter().map(|flight| flight.arrives_at).collect();
     assert!(arrivals.is_sorted(), "nothing overtakes: {arrivals:?}");
     assert!(arrivals.iter().all(|at| at.0 <= released.0 + 20_000));
+
     run.seek_time(Time(now + 2_000_000));
     assert_no_violations(&run);
+
     assert_applied(&mut run, &format!("clog {link}"));
     assert_applied(&mut run, "heal");
     assert!(!run.world().link(leader, follower).expect("a link").clogged);
@@ -44,6 +48,7 @@ fn flapping_link_follows_its_duty_cycle() {
     let mut run = run_to("servers 2\nlatency 1ms\nheartbeat 10ms\n", 1_000_000);
     let (leader, follower) = leader_and_follower(&run);
     let link = format!("{leader} -> {follower}");
+
     assert_applied(&mut run, &format!("flap {link} every 100ms up 70%"));
     assert_no_effect(&mut run, &format!("flap {link} every 100ms up 70%"));
     let now = run.world().now().0;
@@ -54,8 +59,10 @@ fn flapping_link_follows_its_duty_cycle() {
             .is_cut(Time(now + us))
     };
     assert!(up(0) && up(69_999) && !up(70_000) && !up(99_999) && up(100_000));
+
     let cut = count_lost(&mut run, LossReason::Cut, now + 1_000_000);
     assert!((15..45).contains(&cut), "three heartbeats in ten: {cut}");
+
     assert_applied(&mut run, &format!("restore {link}"));
     assert_no_effect(&mut run, "heal");
     assert_no_violations(&run);
@@ -68,6 +75,7 @@ fn corrupt_messages_are_dropped() {
     let damaged = count_lost(&mut run, LossReason::Corrupt, 3_000_000);
     assert!(damaged > 30, "{damaged}");
     assert_no_violations(&run);
+
     assert_applied(&mut run, "set all -> all corrupt 0%");
     let before = run.world().now().0;
     run.seek_time(Time(before + 1_000_000));
@@ -83,6 +91,7 @@ fn full_link_drops_messages_and_keeps_working() {
         "servers 2\nlatency 20ms\nlink all -> all capacity 3\nclient every 1ms outstanding 8\n";
     let mut run = run_to(text, 1_000_000);
     let (leader, follower) = leader_and_follower(&run);
+
     let dropped = count_lost(&mut run, LossReason::LinkFull, 3_000_000);
     assert!(dropped > 20, "{dropped}");
     assert!(in_flight_on_link(&run, leader, follower).len() <= 4);
@@ -94,6 +103,7 @@ fn full_link_drops_messages_and_keeps_working() {
 fn limited_bandwidth_queues_messages() {
     let mut run = run_to("servers 2\nlatency 1ms\nheartbeat 10ms\n", 1_000_000);
     let (leader, follower) = leader_and_follower(&run);
+
     assert_applied(
         &mut run,
         &format!("set {leader} -> {follower} bandwidth 1000"),
@@ -101,11 +111,13 @@ fn limited_bandwidth_queues_messages() {
     step_until(&mut run, "two messages", |run| {
         in_flight_on_link(run, leader, follower).len() >= 2
     });
+
     let flights = in_flight_on_link(&run, leader, follower);
     for flight in &flights {
         // An empty message is 40 bytes, which takes 40 ms at this bandwidth.
         assert!(flight.arrives_at.0 - flight.sent_at.0 >= 41_000);
     }
+
     let mut arrivals: Vec<u64> = flights.iter().map(|flight| flight.arrives_at.0).collect();
     arrivals.sort_unstable();
     assert!(arrivals[1] - arrivals[0] >= 40_000, "{arrivals:?}");
@@ -116,6 +128,7 @@ fn stragglers_jitter_and_long_tails_shape_the_latency() {
     let text = "servers 3\nlatency 10ms\nlink 1 -> all stragglers 10% 500ms\n\
                 link 2 -> all jitter 5ms\nlink 3 -> all latency 5ms~20ms\nclient pause 5ms\n";
     let mut run = run_to(text, 0);
+
     let mut times: Vec<Vec<u64>> = vec![Vec::new(); 3];
     while let Some(event) = run.next_event_by(Time(5_000_000)) {
         let sent = event.sent.clone();
@@ -126,6 +139,7 @@ fn stragglers_jitter_and_long_tails_shape_the_latency() {
             }
         }
     }
+
     let percent = |us: &[u64], predicate: &dyn Fn(u64) -> bool| {
         us.iter().filter(|us| predicate(**us)).count() * 100 / us.len().max(1)
     };
@@ -149,12 +163,14 @@ fn bridge_ring_and_chain_cut_the_expected_links() {
             .filter(|&b| link(b).is_some_and(|link| !link.cut))
             .collect()
     };
+
     assert_applied(&mut run, "bridge 3");
     assert_eq!(reachable(&run, 3), [1, 2, 4, 5]);
     assert_eq!(
         (reachable(&run, 1), reachable(&run, 5)),
         (vec![2, 3], vec![3, 4])
     );
+
     assert_applied(&mut run, "ring");
     let rings: Vec<Vec<u64>> = (1..=5).map(|id| reachable(&run, id)).collect();
     assert_eq!(rings[0], [2, 5]);
@@ -162,12 +178,14 @@ fn bridge_ring_and_chain_cut_the_expected_links() {
         rings.iter().all(|ring| ring.len() == 2),
         "with itself, a majority"
     );
+
     assert_applied(&mut run, "chain");
     assert_eq!(
         (reachable(&run, 1), reachable(&run, 4)),
         (vec![2], vec![3, 5])
     );
     assert_no_effect(&mut run, "chain");
+
     assert_applied(&mut run, "heal");
     assert_eq!(reachable(&run, 1), [2, 3, 4, 5]);
 }
@@ -179,17 +197,20 @@ fn message_can_be_delayed_or_delivered_immediately() {
     let vote_request = |run: &Run| {
         run.world()
             .in_flight_messages()
-            .find(|f| f.id.kind == kind)
+            .find(|flight| flight.id.kind == kind)
             .cloned()
     };
+
     step_until(&mut run, "a request", |run| vote_request(run).is_some());
     let flight = vote_request(&run).expect("a request");
+
     assert_applied(&mut run, &format!("delay {} by 40ms", flight.id));
     let later = run
         .world()
         .in_flight_message(flight.id)
         .expect("still there");
     assert_eq!(later.arrives_at.0, flight.arrives_at.0 + 40_000);
+
     let now = run.world().now();
     assert_applied(&mut run, &format!("deliver {}", flight.id));
     let event = run.step_forward().expect("the delivery").clone();
@@ -198,6 +219,7 @@ fn message_can_be_delayed_or_delivered_immediately() {
         event.time, now,
         "at once, although the link would have lost it"
     );
+
     let gone = act(&mut run, &format!("deliver {}", flight.id));
     assert_eq!(gone, Some(SkipReason::NoSuchMessage(flight.id)));
 }

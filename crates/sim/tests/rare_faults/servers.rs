@@ -18,6 +18,7 @@ fn leader_with_three_pending_writes() -> (Run, ServerId, Index) {
     let (leader, _) = leader_and_follower(&run);
     assert_applied(&mut run, &format!("disk {leader} latency 300ms"));
     let before = last_index(&run, leader);
+
     for value in 1..=3 {
         // A client waits for each write before sending the next, so every write is abandoned once
         // the leader has appended it. The cut keeps the followers from committing it first.
@@ -42,9 +43,11 @@ fn crash_keeps_the_specified_number_of_unsynced_writes() {
         (" keeping all", 3),
     ] {
         let (mut run, leader, before) = leader_with_three_pending_writes();
+
         assert_applied(&mut run, &format!("crash {leader}{suffix}"));
         assert_no_effect(&mut run, &format!("crash {leader}{suffix}"));
         assert_eq!(last_index(&run, leader).0, before.0 + kept, "{suffix}");
+
         assert_applied(&mut run, "restart down");
         let now = run.world().now().0;
         run.seek_time(Time(now + 2_000_000));
@@ -69,6 +72,7 @@ fn torn_write_keeps_a_proper_prefix_of_its_entries() {
             write.map_or(0, |write| write.entries.len() as u64)
         };
         step_until(&mut run, "the write", |run| next_write_len(run) > 1);
+
         let written = next_write_len(&run);
         assert_applied(&mut run, "crash 2 keeping 0 torn");
         let kept = last_index(&run, follower).0;
@@ -88,6 +92,7 @@ fn slow_server_handles_messages_sequentially() {
     let (_, follower) = leader_and_follower(&run);
     assert_applied(&mut run, &format!("slow {follower} 3ms"));
     assert_no_effect(&mut run, &format!("slow {follower} 3ms"));
+
     let mut handled = Vec::new();
     let now = run.world().now().0;
     while let Some(event) = run.next_event_by(Time(now + 300_000)) {
@@ -97,6 +102,7 @@ fn slow_server_handles_messages_sequentially() {
             handled.push(event.time.0);
         }
     }
+
     assert!(handled.len() > 20);
     assert!(
         handled
@@ -115,11 +121,13 @@ fn stuck_disk_writes_nothing() {
     let (_, follower) = leader_and_follower(&run);
     assert_applied(&mut run, &format!("disk {follower} stuck"));
     assert_no_effect(&mut run, &format!("disk {follower} stuck"));
+
     let written = |run: &Run| host(run, follower).node().stable_index();
     let before = written(&run);
     let now = run.world().now().0;
     run.seek_time(Time(now + 500_000));
     assert_eq!(written(&run), before);
+
     assert_applied(&mut run, &format!("disk {follower} ok"));
     run.seek_time(Time(now + 1_000_000));
     assert!(written(&run) > before);
@@ -130,6 +138,7 @@ fn stuck_disk_writes_nothing() {
 fn full_disk_writes_only_hard_state() {
     let mut run = run_to("servers 3\nlatency 1ms\nclient pause 5ms\n", 1_000_000);
     let (leader, follower) = leader_and_follower(&run);
+
     assert_applied(&mut run, &format!("disk {leader} full"));
     assert_eq!(host(&run, leader).disk().state(), DiskState::Full);
     assert_applied(&mut run, &format!("write late=1 to {leader}"));
@@ -141,6 +150,7 @@ fn full_disk_writes_only_hard_state() {
         last_before,
         "the leader refuses new writes"
     );
+
     // Persisting a term needs no extra space, so a server with a full disk can still take part in
     // elections.
     let old = max_term(&run);
@@ -148,6 +158,7 @@ fn full_disk_writes_only_hard_state() {
     run.seek_time(Time(2_600_000));
     let saved_term = host(&run, leader).disk().hard_state().term;
     assert!(saved_term > old, "{saved_term} after {old}");
+
     assert_applied(&mut run, &format!("disk {leader} ok"));
     run.seek_time(Time(4_000_000));
     for host in run.world().hosts() {
@@ -160,12 +171,14 @@ fn full_disk_writes_only_hard_state() {
 fn failed_write_stops_the_server() {
     let mut run = run_to("servers 3\nclient pause 5ms\n", 1_000_000);
     let (leader, _) = leader_and_follower(&run);
+
     assert_applied(&mut run, &format!("disk {leader} failing"));
     step_until(&mut run, "the failure", |run| {
         let event = run.world().last_event().expect("an event");
         matches!(event.kind, EventKind::WriteFailed { server, .. } if server == leader)
     });
     assert!(!host(&run, leader).is_up());
+
     assert_applied(&mut run, &format!("disk {leader} ok"));
     assert_applied(&mut run, &format!("restart {leader}"));
     let now = run.world().now().0;
@@ -178,14 +191,17 @@ fn failed_write_stops_the_server() {
 fn server_cannot_restart_from_a_corrupt_disk() {
     let mut run = run_to("servers 3\nclient pause 20ms\n", 1_000_000);
     let (leader, _) = leader_and_follower(&run);
+
     assert_applied(&mut run, &format!("disk {leader} corrupt"));
     let now = run.world().now().0;
     run.seek_time(Time(now + 100_000));
     assert!(host(&run, leader).is_up(), "nobody has read it");
+
     assert_applied(&mut run, &format!("crash {leader}"));
     let refused = act(&mut run, &format!("restart {leader}"));
     assert_eq!(refused, Some(SkipReason::CorruptDisk(leader)));
     assert!(refused.expect("a reason").to_string().contains("checksum"));
+
     assert_applied(&mut run, &format!("disk {leader} ok"));
     assert_applied(&mut run, &format!("restart {leader}"));
     assert_no_violations(&run);

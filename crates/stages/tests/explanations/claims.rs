@@ -3,6 +3,8 @@
 //! This shares no code with the explanations. It reads each sentence as a learner would, and a
 //! sentence that it does not know is an error.
 
+use std::collections::BTreeSet;
+
 use raftworks_scenario::ScenarioWorld;
 use raftworks_sim::{Role, ServerId};
 use raftworks_stages::Replay;
@@ -17,21 +19,27 @@ pub(super) fn false_claims(replay: &Replay, explanation: &Explanation) -> Vec<St
         for sentence in text.trim_end_matches('.').split(". ") {
             let claim = Claim::new(replay, step, sentence);
             let verdict = claim.fault().or_else(|| claim.about_call());
-            wrong.extend((verdict != Some(true)).then(|| format!("{sentence} ({verdict:?})")));
+            if verdict != Some(true) {
+                wrong.push(format!("{sentence} ({verdict:?})"));
+            }
         }
     }
+
     let last = explanation.steps.last().unwrap();
     let text = format!("{} {}", explanation.headline, explanation.details);
     for sentence in text.trim_end_matches('.').split(". ") {
         let verdict = Claim::new(replay, last, sentence).about_run();
-        wrong.extend((verdict == Some(false)).then(|| sentence.to_owned()));
+        if verdict == Some(false) {
+            wrong.push(sentence.to_owned());
+        }
     }
     wrong
 }
 
 /// Replaces each number in `text` with `#`, and returns the numbers.
 pub(super) fn pattern(text: &str) -> (String, Vec<u64>) {
-    let (mut pattern, mut numbers) = (String::new(), Vec::<u64>::new());
+    let mut pattern = String::new();
+    let mut numbers = Vec::<u64>::new();
     for c in text.chars() {
         match (c.to_digit(10), numbers.last_mut()) {
             (None, _) => pattern.push(c),
@@ -68,6 +76,7 @@ impl<'a> Claim<'a> {
         let duration = split(" ms", 1.0)
             .or_else(|| split(" s", 1_000.0))
             .or_else(|| split(" µs", 0.001));
+
         let (pattern, numbers) = pattern(duration.as_ref().map_or(sentence, |(text, _)| text));
         Claim {
             replay,
@@ -88,40 +97,17 @@ impl<'a> Claim<'a> {
     }
 
     fn fault(&self) -> Option<bool> {
-        let ids: Vec<_> = self.numbers.iter().copied().map(ServerId).collect();
-        let is_cut = |world: &ScenarioWorld, from, to| world.link(from, to).unwrap().cut;
-        let holds = |world: &ScenarioWorld| {
-            if self.pattern.contains(" crash") {
-                Some(ids.iter().all(|&id| !world.host(id).unwrap().is_up()))
-            } else if self.pattern.contains(" isolated") || self.pattern.contains(" separated") {
-                let mut rest = world
-                    .hosts()
-                    .iter()
-                    .filter(|host| !ids.contains(&host.id()));
-                Some(rest.all(|a| {
-                    ids.iter()
-                        .all(|&b| is_cut(world, a.id(), b) && is_cut(world, b, a.id()))
-                }))
-            } else if self.pattern.starts_with("The link") {
-                let senders = self.pattern.split(" to ").next()?.matches('#').count();
-                let (from, to) = ids.split_at(senders);
-                Some(
-                    from.iter()
-                        .all(|&a| to.iter().all(|&b| is_cut(world, a, b))),
-                )
-            } else {
-                None
-            }
-        };
         let mut world = self.world();
-        let is_true = holds(&world)?;
+        let is_true = self.is_fault_active(&world)?;
         let Some(duration_ms) = self.duration_ms else {
             return Some(is_true);
         };
+
         // The fault must hold between any two instants until it ends, and then end.
         let elapsed_ms = |world: &ScenarioWorld| (world.now().0 - self.step.time.0) / 1_000;
-        while elapsed_ms(&world) < duration_ms || holds(&world)? {
-            let (has_held, now) = (holds(&world)?, world.now());
+        while elapsed_ms(&world) < duration_ms || self.is_fault_active(&world)? {
+            let has_held = self.is_fault_active(&world)?;
+            let now = world.now();
             if world.step().is_none() || (!has_held && world.now() > now) {
                 return Some(false);
             }
@@ -129,10 +115,36 @@ impl<'a> Claim<'a> {
         Some(is_true && elapsed_ms(&world) == duration_ms)
     }
 
+    /// Returns whether `world` has the fault that the sentence names, or `None` if it names none.
+    fn is_fault_active(&self, world: &ScenarioWorld) -> Option<bool> {
+        let ids: Vec<_> = self.numbers.iter().copied().map(ServerId).collect();
+        let is_cut = |from: ServerId, to: ServerId| world.link(from, to).unwrap().cut;
+
+        if self.pattern.contains(" crash") {
+            Some(ids.iter().all(|&id| !world.host(id).unwrap().is_up()))
+        } else if self.pattern.contains(" isolated") || self.pattern.contains(" separated") {
+            let is_separated =
+                |other: ServerId| ids.iter().all(|&id| is_cut(other, id) && is_cut(id, other));
+            Some(
+                world
+                    .hosts()
+                    .iter()
+                    .all(|host| ids.contains(&host.id()) || is_separated(host.id())),
+            )
+        } else if self.pattern.starts_with("The link") {
+            let senders = self.pattern.split(" to ").next()?.matches('#').count();
+            let (from, to) = ids.split_at(senders);
+            Some(from.iter().all(|&a| to.iter().all(|&b| is_cut(a, b))))
+        } else {
+            None
+        }
+    }
+
     fn about_call(&self) -> Option<bool> {
         if self.pattern == "The check fails" {
             return Some(self.replay.failure.as_ref()?.moment == self.step.moment);
         }
+
         let call = &self.replay.calls[self.step.call?];
         let after = call.after.as_ref().unwrap_or(&call.before);
         if let Some(message) = self.pattern.strip_prefix("The network delays ") {
@@ -148,6 +160,7 @@ impl<'a> Claim<'a> {
                 .or_else(|| self.outcome(call, after, predicate, &self.numbers[1..]));
             return Some(call.server.0 == self.numbers[0] && is_true?);
         }
+
         match self.pattern.strip_prefix("It ") {
             Some(predicate) => self.outcome(call, after, predicate, &self.numbers),
             None => (self.pattern == "A client writes")
@@ -157,9 +170,12 @@ impl<'a> Claim<'a> {
 
     fn holders(&self, index: u64, term: u64) -> Vec<u64> {
         let world = self.world();
+        let calls = &self.replay.calls;
         let hosts = world.hosts().iter().filter(|host| {
-            let mut calls = self.replay.calls[..=self.step.call.unwrap()].iter();
-            let last = calls.rfind(|call| call.server == host.id()).unwrap();
+            let last = calls[..=self.step.call.unwrap()]
+                .iter()
+                .rfind(|call| call.server == host.id())
+                .unwrap();
             last.after.as_ref().unwrap().log.term_at(index) == Some(term)
         });
         hosts.map(|host| host.id().0).collect()
@@ -170,15 +186,17 @@ impl<'a> Claim<'a> {
         let [.., from, to] = self.numbers[..] else {
             return false;
         };
-        let (mut world, mut is_overtaken) = (self.world(), false);
+
+        let mut world = self.world();
+        let mut is_overtaken = false;
         let sent_in = self.step.moment - 1;
         while let Some(event) = world.step() {
-            let mut calls = self.replay.calls.iter();
-            let Some(arrival) = calls.find(|call| {
+            let Some(arrival) = self.replay.calls.iter().find(|call| {
                 call.moment == event.number + 1 && call.server.0 == to && peer(call) == Some(from)
             }) else {
                 continue;
             };
+
             is_overtaken |= event.cause > Some(sent_in);
             let is_slow = event.time.0 >= call.time.0 + 100_000;
             if event.cause == Some(sent_in)
@@ -195,6 +213,7 @@ impl<'a> Claim<'a> {
         let mut earlier = self.replay.calls[..self.step.call?]
             .iter()
             .filter(|other| other.server == call.server);
+
         Some(match predicate {
             "starts" => call.trigger == Trigger::Start && earlier.next().is_none(),
             "restarts" => call.trigger == Trigger::Start && earlier.next().is_some(),
@@ -219,9 +238,11 @@ impl<'a> Claim<'a> {
         })
     }
 
+    /// Checks what `predicate` says that `call` did. `n` holds the numbers in the predicate.
     fn outcome(&self, call: &Call, after: &State, predicate: &str, n: &[u64]) -> Option<bool> {
         let before = &call.before;
         let verdict = call.reply.as_ref().map(|reply| reply.is_positive);
+
         let has = |kind: &dyn Fn(&EffectKind) -> bool| {
             call.effects.iter().any(|effect| kind(&effect.kind))
         };
@@ -234,6 +255,7 @@ impl<'a> Claim<'a> {
                 _ => None,
             })
         };
+
         let is_elected = before.role != Role::Leader && after.role == Role::Leader;
         let campaigns =
             |term| after.role == Role::Candidate && after.term == term && before.term < term;
@@ -242,6 +264,7 @@ impl<'a> Claim<'a> {
         let saves_all = after.saved.as_ref().is_some_and(|saved| {
             (saved.term, saved.voted_for, &saved.log) == (after.term, after.voted_for, &after.log)
         });
+
         Some(match predicate {
             "becomes leader" => is_elected,
             "becomes leader of term #" | "also becomes leader of term #" => {
@@ -419,43 +442,31 @@ impl<'a> Claim<'a> {
     /// Returns the first and last index of the requests that the server of `call` later gets
     /// through to that call's peer.
     fn later_requests(&self, call: &'a Call) -> impl Iterator<Item = (u64, u64)> {
-        let later = self
+        self.replay
+            .calls
+            .iter()
+            .filter(|other| other.moment > call.moment)
+            .filter(|other| {
+                Some(other.server.0) == peer(call) && peer(other) == Some(call.server.0)
+            })
+            .filter_map(|other| match &other.trigger {
+                Trigger::Request { request, .. } => match &request.rpc {
+                    Rpc::AppendEntries(other) => Some((other.prev_log_index, other.last_index())),
+                    _ => None,
+                },
+                _ => None,
+            })
+    }
+
+    /// Counts the server of `call`, and the peers that have so far accepted a request called `name`
+    /// in its term. An AppendEntries request counts only if it reaches the index `last`.
+    fn supporters(&self, call: &Call, name: &str, last: u64) -> u64 {
+        let peers: BTreeSet<_> = self
             .replay
             .calls
             .iter()
-            .filter(|other| other.moment > call.moment);
-        let received = later.filter(|other| {
-            Some(other.server.0) == peer(call) && peer(other) == Some(call.server.0)
-        });
-        received.filter_map(|other| match &other.trigger {
-            Trigger::Request { request, .. } => match &request.rpc {
-                Rpc::AppendEntries(other) => Some((other.prev_log_index, other.last_index())),
-                _ => None,
-            },
-            _ => None,
-        })
-    }
-
-    /// Checks the counts and conclusions in a headline or its details.
-    fn about_run(&self) -> Option<bool> {
-        let (calls, n) = (&self.replay.calls, &self.numbers[..]);
-        let call = &calls[self.step.call?];
-        let start = self.replay.plan.recovery_at();
-        let elections = calls.iter().filter(|other| {
-            other.before.role != Role::Leader
-                && other
-                    .after
-                    .as_ref()
-                    .is_ok_and(|state| state.role == Role::Leader)
-        });
-        let recent = elections
-            .clone()
-            .filter(|other| Some(other.time) >= start)
-            .count() as u64;
-        let own = || calls.iter().filter(|other| other.server == call.server);
-        let supporters = |name: &str, last: u64| {
-            let earlier = own().filter(|other| other.moment <= call.moment);
-            let replies = earlier.filter_map(|other| match &other.trigger {
+            .filter(|other| other.server == call.server && other.moment <= call.moment)
+            .filter_map(|other| match &other.trigger {
                 Trigger::Reply {
                     from,
                     request,
@@ -468,14 +479,37 @@ impl<'a> Claim<'a> {
                     (covers && request.json["term"] == call.before.term).then_some(*from)
                 }
                 _ => None,
-            });
-            1 + replies.collect::<std::collections::BTreeSet<_>>().len() as u64
-        };
+            })
+            .collect();
+        1 + peers.len() as u64
+    }
+
+    /// Checks the counts and conclusions in a headline or its details.
+    fn about_run(&self) -> Option<bool> {
+        let calls = &self.replay.calls;
+        let n = &self.numbers[..];
+        let call = &calls[self.step.call?];
+        let start = self.replay.plan.recovery_at();
+
+        let elections = calls.iter().filter(|other| {
+            other.before.role != Role::Leader
+                && other
+                    .after
+                    .as_ref()
+                    .is_ok_and(|state| state.role == Role::Leader)
+        });
+        let recent = elections
+            .clone()
+            .filter(|other| Some(other.time) >= start)
+            .count() as u64;
+        let own = || calls.iter().filter(|other| other.server == call.server);
+        let supporters = |name: &str, last: u64| self.supporters(call, name, last);
         let size = self.replay.plan.faults.cluster.servers;
         let mut delays_ms = calls
             .iter()
             .filter(|other| Some(other.time) >= start)
             .filter_map(|other| Some(other.timer_delay_us(Timer::Election)? / 1_000));
+
         Some(match self.pattern.as_str() {
             "No leader was elected within # seconds" => elections.count() == 0,
             "No new leader was elected within # seconds" => recent == 0,
@@ -487,10 +521,9 @@ impl<'a> Claim<'a> {
                 .after
                 .as_ref()
                 .is_ok_and(|state| state.voted_for == Some(call.server)),
-            "onStart did not call setTimer for it, so the server kept waiting instead of starting an election" =>
-            {
-                let later = own().filter(|other| other.moment > call.moment);
-                later
+            "onStart did not call setTimer for it, so the server kept waiting instead of starting an election" => {
+                own()
+                    .filter(|other| other.moment > call.moment)
                     .filter(|other| other.before.role == Role::Follower)
                     .all(|other| other.sent().count() == 0)
             }
@@ -502,9 +535,8 @@ impl<'a> Claim<'a> {
             }
             "Every election timeout was T" => {
                 // Code that polls a deadline has other delays, so also accept the time it took.
-                let campaigns = own()
-                    .filter(|other| other.sent().any(|(_, sent, _)| sent.name == "RequestVote"));
-                let times: Vec<_> = campaigns
+                let times: Vec<_> = own()
+                    .filter(|other| other.sent().any(|(_, sent, _)| sent.name == "RequestVote"))
                     .map(|other| other.time)
                     .filter(|&time| Some(time) >= start)
                     .collect();
@@ -562,6 +594,7 @@ fn is_message(call: &Call, words: &str, numbers: &[u64]) -> bool {
                 .trim_start_matches("a "),
         )
     };
+
     let (rpc, verdict) = match &call.trigger {
         Trigger::Request { request, .. } => (&request.rpc, None),
         Trigger::Reply { request, reply, .. } => (&request.rpc, Some(reply.is_positive)),

@@ -64,12 +64,20 @@ impl Variant {
     pub(crate) fn in_designs(&self, designs: &[&str]) -> Option<String> {
         let mut lines = Stage::Reads.solution().lines().collect();
         for &name in designs {
-            let design = sections(DESIGNS).find(|section| section.1 == name);
-            apply_all(&mut lines, design.expect(name).2).ok()?;
+            let design = sections(DESIGNS).find(|section| section.name == name);
+            apply_all(&mut lines, design.expect(name).edits).ok()?;
         }
         apply_all(&mut lines, self.edits).ok()?;
         Some(lines.join("\n") + "\n")
     }
+}
+
+/// A variant as its table lists it.
+#[derive(Clone, Copy)]
+struct Section {
+    stage: Stage,
+    name: &'static str,
+    edits: &'static str,
 }
 
 /// Returns the files with one bug each.
@@ -95,25 +103,33 @@ pub(crate) fn designs() -> Vec<Variant> {
 
 /// Returns a solution of stage 4 whose leader steps down whenever a single follower is silent.
 pub(crate) fn resigning_leader() -> String {
-    variant((Stage::Commit, "resigning-leader", RESIGNING_LEADER)).source
+    variant(Section {
+        stage: Stage::Commit,
+        name: "resigning-leader",
+        edits: RESIGNING_LEADER,
+    })
+    .source
 }
 
 /// Returns the bug or design called `name`.
 pub(crate) fn named(name: &str) -> Variant {
-    let mut all = bugs().into_iter().chain(designs());
-    all.find(|variant| variant.name == name).expect(name)
+    bugs()
+        .into_iter()
+        .chain(designs())
+        .find(|variant| variant.name == name)
+        .expect(name)
 }
 
-/// Returns the stage, name and edits of each variant in `table`.
-fn sections(table: &'static str) -> impl Iterator<Item = (Stage, &'static str, &'static str)> {
+fn sections(table: &'static str) -> impl Iterator<Item = Section> {
     table.split("\n== ").skip(1).map(|section| {
         let (header, edits) = section.split_once('\n').unwrap();
         let (number, name) = header.split_once(' ').unwrap();
-        (Stage::new(number.parse().unwrap()).unwrap(), name, edits)
+        let stage = Stage::new(number.parse().unwrap()).unwrap();
+        Section { stage, name, edits }
     })
 }
 
-fn variant((stage, name, edits): (Stage, &'static str, &'static str)) -> Variant {
+fn variant(Section { stage, name, edits }: Section) -> Variant {
     let source = edited(stage, edits);
     Variant {
         name,
@@ -132,11 +148,12 @@ fn edited(stage: Stage, edits: &'static str) -> Result<String, &'static str> {
 
 fn apply_all(lines: &mut Vec<&'static str>, edits: &'static str) -> Result<(), &'static str> {
     for base in edits.lines().filter_map(|line| line.strip_prefix("< ")) {
-        let (.., edits) = sections(DESIGNS)
-            .find(|section| section.1 == base)
+        let design = sections(DESIGNS)
+            .find(|section| section.name == base)
             .ok_or(base)?;
-        apply_all(lines, edits)?;
+        apply_all(lines, design.edits)?;
     }
+
     for edit in edits.split("\n@@").skip(1) {
         let (function, edit) = edit.split_once('\n').ok_or(edit)?;
         apply(lines, function.trim(), edit).ok_or(edit)?;
@@ -150,6 +167,7 @@ fn apply(lines: &mut Vec<&'static str>, function: &str, edit: &'static str) -> O
             .filter_map(move |line| line.strip_prefix([sign, ' ']))
     };
     let old: Vec<&str> = side('-').map(str::trim).collect();
+
     let declaration = format!("function {function}(");
     let scope = match lines.iter().position(|line| line.starts_with(&declaration)) {
         Some(first) => first..first + 1 + lines[first..].iter().position(|line| *line == "}")?,
@@ -157,6 +175,7 @@ fn apply(lines: &mut Vec<&'static str>, function: &str, edit: &'static str) -> O
         None if old.is_empty() => lines.len()..lines.len(),
         None => 0..lines.len(),
     };
+
     let replaced = if old.is_empty() {
         scope
     } else {
@@ -167,6 +186,7 @@ fn apply(lines: &mut Vec<&'static str>, function: &str, edit: &'static str) -> O
         };
         at..at + old.len()
     };
+
     lines.splice(replaced, side('+'));
     Some(())
 }

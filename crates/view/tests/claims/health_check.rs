@@ -15,6 +15,7 @@ pub(crate) fn check(world: &ScenarioWorld, actions: &[Action], tally: &mut Tally
     let Some(note) = health_check(world, actions) else {
         return check_silence(world, actions, tally);
     };
+
     let is_true = match note {
         HealthNote::LeavesNo(kind) => {
             // The note describes the action's effect, so it says nothing about a refused action.
@@ -76,10 +77,14 @@ fn has_no_quorum(before: &ScenarioWorld, after: &ScenarioWorld, kind: QuorumKind
     if let Some(leader) = leaders.max_by_key(|host| host.node().term()) {
         return !has_quorum(after, leader.node().configuration(), kind, &[]);
     }
+
     // Without a leader, the configuration is certain only if all servers agree on it, and no wiped
     // disk has brought back an earlier one.
-    let hosts = before.hosts().iter().chain(after.hosts());
-    let mut configurations = hosts.map(|host| host.node().configuration());
+    let mut configurations = before
+        .hosts()
+        .iter()
+        .chain(after.hosts())
+        .map(|host| host.node().configuration());
     let first = configurations.next().unwrap();
     let is_certain = configurations.all(|other| other == first);
     !is_certain || !has_quorum(after, first, kind, &[])
@@ -113,6 +118,7 @@ fn has_quorum(
         };
         members.voters().iter().filter(counts).count() >= needed
     };
+
     world.hosts().iter().any(|host| {
         let center = host.id();
         let may_lead = configuration.is_voter(center) || host.is_leader();
@@ -138,26 +144,33 @@ fn lacks_entries(world: &ScenarioWorld, server: ServerId, entries: u64) -> bool 
     if !world.violations().is_empty() {
         return true;
     }
+
     let known = |host: &Host| host.committed().max(host.node().log().base().index);
     let committed = world.hosts().iter().map(known).max().unwrap();
     let log = world.host(server).unwrap().node().log();
-    let mut references = world.hosts().iter().filter(|host| known(host) == committed);
-    references.any(|reference| {
-        let is_missing =
-            |index: &Index| match (log.term_at(*index), reference.node().log().term_at(*index)) {
+
+    world
+        .hosts()
+        .iter()
+        .filter(|host| known(host) == committed)
+        .any(|reference| {
+            let other = reference.node().log();
+            let is_missing = |index: &Index| match (log.term_at(*index), other.term_at(*index)) {
                 (Some(ours), Some(theirs)) => ours != theirs,
                 _ => *index > log.last().index,
             };
-        let first_missing = (1..=committed.0).map(Index).find(is_missing);
-        first_missing.is_some_and(|first| committed.0 - first.0 + 1 == entries)
-    })
+            let first_missing = (1..=committed.0).map(Index).find(is_missing);
+            first_missing.is_some_and(|first| committed.0 - first.0 + 1 == entries)
+        })
 }
 
 fn others_have_quorum(world: &ScenarioWorld, actions: &[Action]) -> bool {
     let [Action::ForceMembers { members, .. }] = actions else {
         return false;
     };
-    let mut configurations = world.hosts().iter().map(|host| host.node().configuration());
-    configurations
+    world
+        .hosts()
+        .iter()
+        .map(|host| host.node().configuration())
         .any(|configuration| has_quorum(world, configuration, QuorumKind::Commit, &members.voters))
 }

@@ -31,6 +31,7 @@ impl Recorder {
 
     pub(crate) fn observe(&mut self, world: &ScenarioWorld) {
         self.history.observe(world);
+
         for &(server, note) in &world.last_event().unwrap().notes {
             if matches!(
                 note,
@@ -42,6 +43,7 @@ impl Recorder {
                 self.notes.push((world.now(), server, note));
             }
         }
+
         for host in world.hosts().iter().filter(|host| !host.is_up()) {
             self.down.insert((world.now(), host.id()));
         }
@@ -52,6 +54,7 @@ impl Recorder {
         let report = ImpactReport::measure(world, ReportStart::default(), world.now());
         let downtime_us = world.downtime().unwrap().between(Time(0), world.now());
         tally.check(&report, report.downtime_us() == downtime_us);
+
         if let Some(&outage) = report.outages.last() {
             self.check_conditions(run, outage, tally);
         }
@@ -61,22 +64,26 @@ impl Recorder {
 
     /// Checks each statement at its time, and that the faults last until the next statement.
     fn check_conditions(&self, run: &Run, outage: Outage, tally: &mut Tally) {
-        let all = self.history.conditions_during(outage);
+        let statements = self.history.conditions_during(outage);
         tally.check(
             &format_args!("During {outage:?}"),
-            all[0].time == outage.start,
+            statements[0].time == outage.start,
         );
+
         // Seeking by time can overshoot while a slow server buffers messages.
         let index = run.event_index().unwrap();
         let mut replay = run.fork();
-        for (position, conditions) in all.iter().enumerate() {
+        for (position, conditions) in statements.iter().enumerate() {
             replay.seek(index.moment_at(conditions.time));
             for claim in conditions.faults.iter().chain(&conditions.obstacles) {
                 let is_true = status::holds(replay.world(), claim);
                 tally.check(&format_args!("During {outage:?}: {claim:?}"), is_true);
             }
 
-            let next = all.get(position + 1).map(|next| next.time).or(outage.end);
+            let next = statements
+                .get(position + 1)
+                .map(|next| next.time)
+                .or(outage.end);
             replay.seek(next.map_or(run.moment(), |next| index.moment_at(Time(next.0 - 1))));
             let world = replay.world();
             let is_unchanged = conditions.faults.len() == active_faults(world).len()

@@ -43,6 +43,7 @@ impl Reports {
             let mut cursor = run.cursor_at(line.number);
             let before = cursor.world().clone();
             let after = cursor.step(run).unwrap();
+
             let is_replayed =
                 after.now() == line.time && after.significant_events().contains(&line.event);
             tally.check(
@@ -62,6 +63,7 @@ impl Reports {
         let is_from =
             |id| delivered(after).is_some_and(|message| message.from == Address::Server(id));
         let covered = |node: &SimNode| node.snapshot().map(|snapshot| snapshot.last.index);
+
         match *report {
             SignificantEvent::Crashed(ref servers) => *servers == up_only_in(before, after),
             SignificantEvent::Restarted(ref servers) => *servers == up_only_in(after, before),
@@ -168,6 +170,7 @@ fn shows_effect(action: &Action, groups: &[Vec<ServerId>], world: &ScenarioWorld
                 .all(|link| link.cut)
         })
     };
+
     match action {
         Action::Pause(_) => !targets.any(Host::is_running),
         Action::Resume(_) => !targets.any(Host::is_paused),
@@ -193,8 +196,12 @@ fn has_reached(
     before: &ScenarioWorld,
     after: &ScenarioWorld,
 ) -> bool {
-    let mut leaders = after.hosts().iter().filter(|host| host.is_leader());
-    let mut any_leader = |holds: &dyn Fn(&SimNode) -> bool| leaders.any(|host| holds(host.node()));
+    let any_leader = |holds: &dyn Fn(&SimNode) -> bool| {
+        after
+            .hosts()
+            .iter()
+            .any(|host| host.is_leader() && holds(host.node()))
+    };
     match *stage {
         JoinStage::Started => {
             before.host(server).is_none() && node(after, server).log().last().index == Index(0)

@@ -82,11 +82,12 @@ impl Tally {
     /// Counts `statement` by the first word of its debug format, and records it if it is false.
     fn check(&mut self, statement: &dyn std::fmt::Debug, is_true: bool) {
         let text = format!("{statement:?}");
-        let mut words = text
+        let kind = text
             .split(|c: char| !c.is_alphabetic())
-            .filter(|word| !word.is_empty());
-        let kind = words.next().unwrap_or_default();
+            .find(|word| !word.is_empty())
+            .unwrap_or_default();
         *self.checked.entry(kind.to_owned()).or_default() += 1;
+
         if !is_true {
             self.failures.push(text);
         }
@@ -109,9 +110,10 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
         let rng = &mut runs::Rng::new(seed);
         let (scenario, until) = generate(seed, rng);
         let mut run = Run::new(Arc::new(scenario), seed).with_event_index();
-        let mut journal = journal::Reports::default();
         let mut times: Vec<u64> = (0..MOMENTS).map(|_| rng.between(0, until.0)).collect();
         times.sort_unstable();
+
+        let mut journal = journal::Reports::default();
         let mut waits = reports::Waits::default();
         let mut history = history::Recorder::new(run.world());
         for time in times {
@@ -124,9 +126,11 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
             if world.abort_reason().is_some() {
                 break;
             }
+
             let mut status = cluster_status(world);
             tamper(world, &mut status);
-            let known = tally.failures.len();
+
+            let earlier_failures = tally.failures.len();
             status::check(world, &status, &mut tally);
             reports::check(world, &waits, &mut tally);
             history.check(&run, &mut tally);
@@ -135,7 +139,8 @@ fn fuzz(seeds: impl Iterator<Item = u64>, tamper: fn(&ScenarioWorld, &mut Cluste
             requests::check(world, &mut runs::Rng::new(time), &mut tally);
             why::check(&run, &mut runs::Rng::new(time), &mut tally);
             violations::check(&run, &mut tally);
-            for failure in &mut tally.failures[known..] {
+
+            for failure in &mut tally.failures[earlier_failures..] {
                 let at = world.now().0;
                 let _ = write!(failure, "\n  seed {seed} at {at}us:");
                 *failure = failure.replace("ServerId", "");
@@ -158,11 +163,13 @@ fn seeds(default: Range<u64>) -> Range<u64> {
 fn every_statement_about_a_random_run_is_true() {
     let seeds = seeds(0..200);
     let tally = fuzz(seeds.clone(), |_, _| {});
+
     let statements: u64 = tally.checked.values().sum();
     println!(
         "seeds {seeds:?}: {statements} statements: {:?}",
         tally.checked
     );
+
     if seeds.end - seeds.start == 1 {
         println!(
             "{}",
@@ -171,6 +178,7 @@ fn every_statement_about_a_random_run_is_true() {
         return assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
     }
     assert!(tally.failures.is_empty(), "{}", tally.failures.join("\n"));
+
     for kind in [
         "Available",
         "Running",
@@ -243,8 +251,11 @@ fn detects_a_count_that_ignores_the_links() {
 fn detects_a_cut_link_that_is_called_isolation() {
     assert_detects("Isolated", |world, status| {
         let is_cut = |leader, id| world.link(leader, id).is_some_and(|link| link.cut);
-        let mut ids = world.hosts().iter().map(Host::id);
-        let found = ids.find(|&id| world.leader().is_some_and(|leader| is_cut(leader, id)));
+        let found = world
+            .hosts()
+            .iter()
+            .map(Host::id)
+            .find(|&id| world.leader().is_some_and(|leader| is_cut(leader, id)));
         status
             .claims
             .extend(found.map(|id| Claim::Isolated(vec![id])));

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use raftworks_scenario::ScenarioWorld;
 use raftworks_scenario::analysis::action_impact::{ImpactReport, ReportStart};
 use raftworks_scenario::analysis::replicas::ReplicaComparison;
-use raftworks_sim::{ClientId, Configuration, Host, Index, SimNode, Time};
+use raftworks_sim::{ClientId, Host, Index, Time};
 
 use super::Tally;
 use super::fork::leaders;
-use super::status::{available_voters, stores_writes};
+use super::status::{available_voters, current_configurations, stores_writes};
 
 /// The waits of a run, measured by watching the clients instead of reading the history.
 #[derive(Default)]
@@ -74,6 +74,7 @@ fn check_outage(world: &ScenarioWorld, tally: &mut Tally) {
             };
             available.extend(world.hosts().iter().filter(is_overstated).map(Host::id));
         }
+
         let missing = node.configuration().missing(|id| available.contains(&id));
         let has_committed = node.log().term_at(node.commit_index()) == Some(node.term());
         stores_writes(leader)
@@ -89,14 +90,19 @@ fn check_outage(world: &ScenarioWorld, tally: &mut Tally) {
 fn check_replicas(world: &ScenarioWorld, tally: &mut Tally) {
     let comparison = ReplicaComparison::new(world);
     let reference = world.host(comparison.reference).unwrap().node();
-    let members = reference.configuration().all();
-    let members: Vec<&Host> = members.iter().map(|&id| world.host(id).unwrap()).collect();
+    let members: Vec<&Host> = reference
+        .configuration()
+        .all()
+        .iter()
+        .map(|&id| world.host(id).unwrap())
+        .collect();
     let known = |host: &Host| host.committed().max(host.node().log().base().index);
     let committed = members
         .iter()
         .map(|host| known(host))
         .max()
         .unwrap_or_default();
+
     let conflict = |host: &Host| {
         (1..=reference.log().last().index.0)
             .map(Index)
@@ -108,35 +114,35 @@ fn check_replicas(world: &ScenarioWorld, tally: &mut Tally) {
                 matches!(terms, (Some(one), Some(other)) if one != other)
             })
     };
+
     let is_right = |host: &&Host| {
-        let lists = [
-            &comparison.stopped,
-            &comparison.conflicting,
-            &comparison.diverged,
-            &comparison.behind,
-            &comparison.unapplied,
-        ];
+        let id = host.id();
         let differs = |other: &&Host| {
             let are_comparable =
                 other.is_running() && other.node().last_applied() == host.node().last_applied();
             are_comparable && !other.store().values().eq(host.store().values())
         };
         let is_behind = host.node().log().last().index < committed;
-        match lists.iter().position(|list| list.contains(&host.id())) {
-            Some(0) => !host.is_running(),
-            Some(1) => conflict(host).is_some(),
-            Some(2) => members.iter().any(differs),
-            Some(3) => is_behind,
-            Some(_) => !is_behind && host.node().last_applied() < committed,
-            None => {
-                host.is_running()
-                    && conflict(host).is_none()
-                    && host.node().last_applied() >= committed
-                    && !members.iter().any(differs)
-            }
+
+        if comparison.stopped.contains(&id) {
+            !host.is_running()
+        } else if comparison.conflicting.contains(&id) {
+            conflict(host).is_some()
+        } else if comparison.diverged.contains(&id) {
+            members.iter().any(differs)
+        } else if comparison.behind.contains(&id) {
+            is_behind
+        } else if comparison.unapplied.contains(&id) {
+            !is_behind && host.node().last_applied() < committed
+        } else {
+            host.is_running()
+                && conflict(host).is_none()
+                && host.node().last_applied() >= committed
+                && !members.iter().any(differs)
         }
     };
-    let first = members
+
+    let first_conflict = members
         .iter()
         .filter(|host| host.is_running())
         .filter_map(|host| conflict(host))
@@ -144,14 +150,14 @@ fn check_replicas(world: &ScenarioWorld, tally: &mut Tally) {
     let is_current = current_configurations(world).contains(&reference.configuration());
     let is_true = members.iter().all(is_right)
         && comparison.compared + comparison.stopped.len() == members.len()
-        && first.unwrap_or_default() == comparison.first_conflict
+        && first_conflict.unwrap_or_default() == comparison.first_conflict
         && (is_current || members.is_empty());
     tally.check(&comparison, is_true);
+
     if comparison.all_agree() {
-        let has_values = |host: &&&Host| host.is_running();
         let stores: Vec<_> = members
             .iter()
-            .filter(has_values)
+            .filter(|host| host.is_running())
             .map(|host| host.store())
             .collect();
         let are_equal = stores
@@ -161,15 +167,4 @@ fn check_replicas(world: &ScenarioWorld, tally: &mut Tally) {
         let is_true = are_equal || !world.ever_disabled_rules().is_empty();
         tally.check(&format_args!("Agree {comparison:?}"), is_true);
     }
-}
-
-/// Returns the configurations of the leaders and of the servers with the most up-to-date log.
-fn current_configurations(world: &ScenarioWorld) -> Vec<&Configuration> {
-    let nodes = || {
-        let nodes = world.hosts().iter().map(Host::node);
-        nodes.filter(|node| node.configuration().members().is_some())
-    };
-    let newest = nodes().map(|node| node.log().last()).max();
-    let current = nodes().filter(|node| node.is_leader() || Some(node.log().last()) == newest);
-    current.map(SimNode::configuration).collect()
 }

@@ -12,6 +12,8 @@ use super::{Tally, status};
 
 /// Number of events for which the requests are followed.
 const MAX_EVENTS: usize = 150;
+/// Number of requests to send at the start, one per event.
+const SENT_REQUESTS: usize = 3;
 /// The requests, in which `A` stands for a server.
 const REQUESTS: &str = "write x=9 to A; read x stale to A; read x log; cas x 1 2; abandon; \
     read x to A from client 0; write x=9 to A from client 0; submit write x=7; submit read x; \
@@ -22,7 +24,7 @@ pub(crate) fn check(world: &ScenarioWorld, rng: &mut Rng, tally: &mut Tally) {
     let mut fork = world.clone();
     for event in 0..MAX_EVENTS {
         let pending = pending_sequences(&fork);
-        if event < 3 {
+        if event < SENT_REQUESTS {
             let server = rng.between(1, world.hosts().len() as u64).to_string();
             let request = parse_action(&rng.pick(REQUESTS).replace('A', &server)).unwrap();
             fork.act(world.now(), request);
@@ -42,6 +44,7 @@ pub(crate) fn check(world: &ScenarioWorld, rng: &mut Rng, tally: &mut Tally) {
                 reported.push((*client, request.sequence()));
             }
         }
+
         for sequence in pending {
             if !pending_sequences(&fork).contains(&sequence) {
                 tally.check(

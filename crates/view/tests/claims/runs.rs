@@ -70,11 +70,11 @@ fn actions(rng: &mut Rng, servers: u64) -> Vec<Action> {
     let rules = Rule::all();
     let rule = rules[rng.between(0, rules.len() as u64 - 1) as usize];
     let selector = rng.pick("A; A; A B; leader; followers; majority; minority; all");
+
     let text = rng
         .pick(ACTIONS)
         .replace('S', selector)
-        .replace('R', rule.name());
-    let text = text
+        .replace('R', rule.name())
         .replace('A', &a.to_string())
         .replace('B', &b.to_string());
     let parse =
@@ -104,12 +104,12 @@ pub(crate) fn generate(seed: u64, rng: &mut Rng) -> (Scenario, Time) {
         let until_us = 14 * scenario.cluster.election_timeout.max_us;
         (scenario, until_us, rng.between(1, 4))
     };
+
     for _ in 0..faults {
         let at = Time(rng.between(until_us / 8, until_us * 2 / 3));
-        let actions = actions(rng, scenario.cluster.servers).into_iter();
-        scenario
-            .steps
-            .extend(actions.map(|action| ScenarioStep::at(at, action)));
+        for action in actions(rng, scenario.cluster.servers) {
+            scenario.steps.push(ScenarioStep::at(at, action));
+        }
     }
     (scenario, Time(until_us))
 }
@@ -121,8 +121,9 @@ pub(crate) fn add_servers(scenario: &mut Scenario, until: Time, rng: &mut Rng) {
     for _ in 0..added {
         scenario.steps.push(ScenarioStep::at(at, Action::AddServer));
     }
+
     let later = at.after_us(rng.between(0, 4 * scenario.cluster.heartbeat_us));
-    let actions = actions(rng, scenario.cluster.servers + added).into_iter();
-    let steps = actions.map(|action| ScenarioStep::at(later, action));
-    scenario.steps.extend(steps);
+    for action in actions(rng, scenario.cluster.servers + added) {
+        scenario.steps.push(ScenarioStep::at(later, action));
+    }
 }

@@ -28,6 +28,7 @@ fn check_repair(world: &ScenarioWorld, fault: &ActiveFault, tally: &mut Tally) {
     else {
         return;
     };
+
     let fork = after(world, &actions);
     let is_undone = match fault {
         // Some of these servers may need another repair first, or a second press.
@@ -47,48 +48,18 @@ pub(crate) fn holds(world: &ScenarioWorld, claim: &Claim) -> bool {
     let for_members = |holds: &dyn Fn(&Configuration) -> bool| {
         current_configurations(world).into_iter().any(holds)
     };
-    let for_servers = |holds: &dyn Fn(&[ServerId]) -> bool| {
-        for_members(&|configuration| {
-            // A server that is being removed still takes part while it leads or campaigns.
-            let leaving = world.hosts().iter().filter(|host| {
-                let node = host.node();
-                (host.is_leader() || host.is_up() && node.may_campaign())
-                    && node.configuration() == configuration
-                    && !configuration.contains(host.id())
-            });
-            let leaving: Vec<ServerId> = leaving.map(Host::id).collect();
-            let with = |ids: &[ServerId]| holds(&[&configuration.all()[..], ids].concat());
-            with(&[]) || with(&leaving) || leaving.chunks(1).any(with)
-        })
-    };
     let is_cut = |from, to| world.link(from, to).unwrap().cut;
+
     match claim {
         Claim::Servers(fault, ids) => ids.iter().all(|&id| has_fault(world, id, *fault)),
-        Claim::Links(fault, route) => for_servers(&|servers| {
-            let is_faulty = |from, to| link_has_fault(world, world.link(from, to).unwrap(), *fault);
-            let pairs = pairs(servers);
-            let matches = |expected: &dyn Fn(ServerId, ServerId) -> bool| {
-                pairs
-                    .iter()
-                    .all(|&(from, to)| is_faulty(from, to) == expected(from, to))
-            };
-            match route {
-                Route::From(a, b) => matches(&|from, to| a.contains(&from) && b.contains(&to)),
-                Route::Between(hub, others) => matches(&|from, to| {
-                    (from == *hub && others.contains(&to)) || (to == *hub && others.contains(&from))
-                }),
-                Route::All => matches(&|_, _| true),
-                Route::Pairs(count) => {
-                    let is_affected = |&&(a, b): &&_| a < b && (is_faulty(a, b) || is_faulty(b, a));
-                    *count > 1 && pairs.iter().filter(is_affected).count() == *count
-                }
-            }
+        Claim::Links(fault, route) => for_any_servers(world, &|servers| {
+            is_exact_route(world, servers, *fault, route)
         }),
-        Claim::Isolated(ids) => for_servers(&|servers| {
+        Claim::Isolated(ids) => for_any_servers(world, &|servers| {
             let is_right = |&(a, b): &_| is_cut(a, b) == (ids.contains(&a) || ids.contains(&b));
             ids.iter().all(|&id| servers.contains(&id)) && pairs(servers).iter().all(is_right)
         }),
-        Claim::Partitioned(groups) => for_servers(&|servers| {
+        Claim::Partitioned(groups) => for_any_servers(world, &|servers| {
             let are_together = |a, b| {
                 groups
                     .iter()
@@ -192,6 +163,59 @@ pub(crate) fn holds(world: &ScenarioWorld, claim: &Claim) -> bool {
     }
 }
 
+/// Returns whether `holds` is true of the members of some current configuration, with or without
+/// the servers that are leaving it.
+fn for_any_servers(world: &ScenarioWorld, holds: &dyn Fn(&[ServerId]) -> bool) -> bool {
+    current_configurations(world)
+        .into_iter()
+        .any(|configuration| {
+            // A server that is being removed still takes part while it leads or campaigns.
+            let is_leaving = |host: &&Host| {
+                let node = host.node();
+                (host.is_leader() || host.is_up() && node.may_campaign())
+                    && node.configuration() == configuration
+                    && !configuration.contains(host.id())
+            };
+            let leaving: Vec<ServerId> = world
+                .hosts()
+                .iter()
+                .filter(is_leaving)
+                .map(Host::id)
+                .collect();
+
+            let with = |ids: &[ServerId]| holds(&[&configuration.all()[..], ids].concat());
+            with(&[]) || with(&leaving) || leaving.chunks(1).any(with)
+        })
+}
+
+/// Returns whether `route` describes exactly the links among `servers` that have `fault`.
+fn is_exact_route(
+    world: &ScenarioWorld,
+    servers: &[ServerId],
+    fault: LinkFault,
+    route: &Route,
+) -> bool {
+    let is_faulty = |from, to| link_has_fault(world, world.link(from, to).unwrap(), fault);
+    let pairs = pairs(servers);
+    let matches = |expected: &dyn Fn(ServerId, ServerId) -> bool| {
+        pairs
+            .iter()
+            .all(|&(from, to)| is_faulty(from, to) == expected(from, to))
+    };
+
+    match route {
+        Route::From(a, b) => matches(&|from, to| a.contains(&from) && b.contains(&to)),
+        Route::Between(hub, others) => matches(&|from, to| {
+            (from == *hub && others.contains(&to)) || (to == *hub && others.contains(&from))
+        }),
+        Route::All => matches(&|_, _| true),
+        Route::Pairs(count) => {
+            let is_affected = |&&(a, b): &&_| a < b && (is_faulty(a, b) || is_faulty(b, a));
+            *count > 1 && pairs.iter().filter(is_affected).count() == *count
+        }
+    }
+}
+
 /// Returns whether the disk and the limits of `leader` let it store a write.
 pub(crate) fn stores_writes(leader: &Host) -> bool {
     let node = leader.node();
@@ -211,22 +235,32 @@ fn host(world: &ScenarioWorld, id: ServerId) -> &Host {
 /// Returns the configurations of the leaders and of the servers with the most up-to-date log.
 pub(crate) fn current_configurations(world: &ScenarioWorld) -> Vec<&Configuration> {
     let nodes = || {
-        let nodes = world.hosts().iter().map(Host::node);
-        nodes.filter(|node| node.configuration().members().is_some())
+        world
+            .hosts()
+            .iter()
+            .map(Host::node)
+            .filter(|node| node.configuration().members().is_some())
     };
     let newest = nodes().map(|node| node.log().last()).max();
-    let current = nodes().filter(|node| node.is_leader() || Some(node.log().last()) == newest);
-    current.map(raftworks_sim::SimNode::configuration).collect()
+    nodes()
+        .filter(|node| node.is_leader() || Some(node.log().last()) == newest)
+        .map(raftworks_sim::SimNode::configuration)
+        .collect()
 }
 
 fn voters_of(configuration: &Configuration) -> Vec<ServerId> {
-    let members = configuration.all().into_iter();
-    members.filter(|&id| configuration.is_voter(id)).collect()
+    configuration
+        .all()
+        .into_iter()
+        .filter(|&id| configuration.is_voter(id))
+        .collect()
 }
 
 fn pairs(ids: &[ServerId]) -> Vec<(ServerId, ServerId)> {
-    let all = ids.iter().flat_map(|&a| ids.iter().map(move |&b| (a, b)));
-    all.filter(|(a, b)| a != b).collect()
+    ids.iter()
+        .flat_map(|&a| ids.iter().map(move |&b| (a, b)))
+        .filter(|(a, b)| a != b)
+        .collect()
 }
 
 /// Returns whether any message can get from one server to another.
@@ -272,17 +306,19 @@ pub(crate) fn available_voters(world: &ScenarioWorld, leader: ServerId) -> Vec<S
 }
 
 fn is_disabled(world: &ScenarioWorld, rule: Rule) -> bool {
-    let mut overrides = world.settings().options.overrides.iter();
-    world.disabled_rules().contains(&rule)
-        || overrides
-            .any(|(_, setting)| {
- matches!(setting, ServerOverride::Rule(other, false) if Rule::Raft(*other) == rule)
-})
+    let disables = |setting: &ServerOverride| match setting {
+        ServerOverride::Rule(other, is_on) => !is_on && Rule::Raft(*other) == rule,
+        _ => false,
+    };
+    let overrides = &world.settings().options.overrides;
+    world.disabled_rules().contains(&rule) || overrides.iter().any(|(_, setting)| disables(setting))
 }
 
 fn has_fault(world: &ScenarioWorld, id: ServerId, fault: ServerFault) -> bool {
-    let (host, settings) = (host(world, id), world.settings());
-    let (node, disk) = (host.node(), host.disk());
+    let host = host(world, id);
+    let node = host.node();
+    let disk = host.disk();
+
     match fault {
         ServerFault::Down => !host.is_up(),
         ServerFault::Paused => host.is_paused(),
@@ -291,7 +327,7 @@ fn has_fault(world: &ScenarioWorld, id: ServerId, fault: ServerFault) -> bool {
         ServerFault::DiskFailed => disk.is_corrupt() || disk.state() == DiskState::Failing,
         ServerFault::DiskSlow => disk
             .latency()
-            .is_some_and(|latency| latency.max_us > settings.disk.max_us),
+            .is_some_and(|latency| latency.max_us > world.settings().disk.max_us),
         ServerFault::Regressed => world.hosts().iter().any(|leader| {
             let is_member = leader.node().configuration().contains(id);
             is_member

@@ -27,6 +27,7 @@ pub(crate) fn check(run: &Run, tally: &mut Tally) {
 fn check_counterexample(run: &Run, counterexample: &Counterexample, tally: &mut Tally) {
     let mut run = run.fork();
     run.seek(0);
+
     let mut observed = Observed::default();
     let mut steps = counterexample.steps.iter().peekable();
     while let Some(next) = steps.peek() {
@@ -40,9 +41,13 @@ fn check_counterexample(run: &Run, counterexample: &Counterexample, tally: &mut 
         }
     }
 
-    let mut violations = run.world().violations().iter();
-    let fails_last = violations.any(|violation| violation.event == counterexample.failed_at());
+    let fails_last = run
+        .world()
+        .violations()
+        .iter()
+        .any(|violation| violation.event == counterexample.failed_at());
     tally.check(&("Failure", counterexample.failed_at()), fails_last);
+
     let assumptions = &counterexample.assumptions;
     for assumption in assumptions {
         tally.check(assumption, observed.confirms(assumption));
@@ -60,8 +65,10 @@ fn is_true(step: &CounterexampleStep, before: &ScenarioWorld, after: &ScenarioWo
         // Any other step may be legal, so the note may only say which property fails in it.
         Some(text) => {
             let new = &after.violations()[before.violations().len()..];
-            let mut properties = new.iter().map(|violation| violation.property.name());
-            text.contains("no longer holds") && properties.any(|name| text.starts_with(name))
+            text.contains("no longer holds")
+                && new
+                    .iter()
+                    .any(|violation| text.starts_with(violation.property.name()))
         }
     };
     is_justified
@@ -101,13 +108,16 @@ impl Observed {
                 self.forgetful.insert(host.id());
             }
         }
+
         if world.events() > 1 && action(world).is_none() {
             return;
         }
 
         let ids = |is_wanted: fn(&Host) -> bool| {
-            let wanted = hosts.iter().filter(move |host| is_wanted(host));
-            wanted.map(Host::id)
+            hosts
+                .iter()
+                .filter(move |host| is_wanted(host))
+                .map(Host::id)
         };
         self.lying.extend(ids(|host| host.disk().is_lying()));
         if world.settings().options.lease_drift_ppm.is_some() {
@@ -116,6 +126,7 @@ impl Observed {
             let stopped = ids(|host| host.clock().rate_permille() == 0).count();
             self.has_stopped_clock |= 0 < stopped && stopped < hosts.len();
         }
+
         self.is_attacked |= world.is_attacked();
         self.rules.extend(world.disabled_rules());
         match action(world) {
@@ -150,6 +161,7 @@ impl Observed {
         let mut clock = self.has_stopped_clock;
         let mut attack = self.is_attacked;
         let mut rules = !self.rules.is_empty();
+
         for assumption in assumptions {
             match assumption {
                 BrokenAssumption::DataErased(servers, _) => {
@@ -185,8 +197,10 @@ fn failures_after_a_wipe(tamper: fn(&mut Counterexample)) -> Vec<String> {
                 at 1100ms crash 1\nat 1200ms restart 2 3\n";
     let mut run = Run::new(Arc::new(Scenario::parse(text).unwrap()), 1).with_event_index();
     run.seek_time(Time(3_000_000));
+
     let mut counterexample = find_counterexample(&run).unwrap();
     tamper(&mut counterexample);
+
     let mut tally = Tally::default();
     check_counterexample(&run, &counterexample, &mut tally);
     tally.failures

@@ -47,6 +47,7 @@ pub(crate) fn names_real_entries(
 ) -> bool {
     let words: Vec<&str> = sentence.split(' ').collect();
     let number = |position: usize| words[position].trim_end_matches([')', '.']).parse().ok();
+
     words.iter().enumerate().all(|(position, word)| {
         let term = match *word {
             "(term" => number(position + 1),
@@ -69,6 +70,7 @@ fn choose_event(run: &Run, rng: &mut Rng) -> Option<u64> {
     let last = run.moment().checked_sub(1)?;
     let start = rng.between(last.saturating_sub(RECENT_EVENTS), last);
     let summaries = run.event_index()?.summaries();
+
     let flags = [
         EventFlags::ELECTION,
         EventFlags::LEADER,
@@ -93,6 +95,7 @@ impl States {
     fn around(run: &Run, number: u64, causes: &[Cause]) -> States {
         let events = causes.iter().map(|cause| cause.event).chain([number]);
         let moments: BTreeSet<u64> = events.flat_map(|event| [event, event + 1]).collect();
+
         let mut cursor = run.cursor_at(*moments.first().unwrap());
         let mut states = BTreeMap::new();
         for moment in moments {
@@ -129,6 +132,7 @@ fn holds(
         matches!(*kind, EventKind::DeadlinePassed { server } if server == id)
     };
     let handled = message(effect.1);
+
     match link {
         CausalLink::Trigger => is_trigger(cause, effect.1),
         CausalLink::TimerReset(server) => {
@@ -137,9 +141,11 @@ fn holds(
                 Some((host.is_up(), host.incarnation(), host.node().timer()))
             };
             // A timeout without a random part can be reset to the same deadline.
-            let mut notes = after.last_event().unwrap().notes.iter();
+            let notes = &after.last_event().unwrap().notes;
             let is_reset = timer(before) != timer(after)
-                || notes.any(|(id, note)| *id == server && is_reset_note(note));
+                || notes
+                    .iter()
+                    .any(|(id, note)| *id == server && is_reset_note(note));
             // A server hides its timer for as long as it may not campaign.
             let is_hidden = host(after, server).node().timer().is_none();
             times_out(server) && is_reset && (is_hidden || timer(after) == timer(effect.0))
@@ -150,10 +156,7 @@ fn holds(
             leads(before) && !leads(after)
         }
         CausalLink::EarlierVote(voter) => {
-            let vote = |world| {
-                let node = host(world, voter).node();
-                (node.term(), node.voted_for())
-            };
+            let vote = |world| term_and_vote(world, voter);
             let is_for_another = handled.is_some_and(|request| {
                 request.to == Address::Server(voter)
                     && vote(after)
@@ -194,18 +197,23 @@ fn is_trigger(cause: (&ScenarioWorld, &ScenarioWorld), effect: &ScenarioWorld) -
     let (before, after) = cause;
     let issues_write = |server: ServerId| {
         let writes = |world: &ScenarioWorld| -> Vec<WriteId> {
-            let hosts = world.host(server).into_iter();
-            let pending = hosts.flat_map(|host| host.disk().pending());
-            pending.map(|write| write.id).collect()
+            world
+                .host(server)
+                .into_iter()
+                .flat_map(|host| host.disk().pending())
+                .map(|write| write.id)
+                .collect()
         };
         let (old, new) = (writes(before), writes(after));
         new.iter().any(|write| !old.contains(write))
     };
+
     if let EventKind::Written { server, .. } | EventKind::WriteFailed { server, .. } =
         effect.last_event().unwrap().kind
     {
         return issues_write(server);
     }
+
     let Some(message) = message(effect) else {
         return false;
     };
@@ -224,17 +232,20 @@ fn is_unanswered(server: ServerId, (before, after): (&ScenarioWorld, &ScenarioWo
     if is_lost(after) {
         return [message.from, message.to].contains(&Address::Server(server));
     }
+
     let Some((candidate, voter)) = message.servers() else {
         return false;
     };
-    let vote = |world| {
-        let node = host(world, voter).node();
-        (node.term(), node.voted_for())
-    };
+    let vote = |world| term_and_vote(world, voter);
     let is_granted = message.kind == MessageKind::RequestVote
         && vote(after) != vote(before)
         && vote(after).1 == Some(candidate);
     candidate == server && !is_granted
+}
+
+fn term_and_vote(world: &ScenarioWorld, voter: ServerId) -> (Term, Option<ServerId>) {
+    let node = host(world, voter).node();
+    (node.term(), node.voted_for())
 }
 
 /// Returns the message that the last event of `world` delivered or lost.
@@ -282,6 +293,7 @@ fn detects_a_timeout_that_is_blamed_on_the_latest_fault() {
         check_causes(causes, &States::around(&run, timeout, causes), &mut tally);
         tally.failures
     };
+
     let mut causes = causes(&run, timeout);
     assert!(failures(&causes).is_empty());
 

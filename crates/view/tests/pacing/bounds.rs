@@ -49,6 +49,7 @@ fn check(name: &str, scenario: Scenario, max_events: u64) -> usize {
             "{name}: {seen:?}"
         );
     }
+
     let wait_ms = film.longest_wait_ms;
     assert!(wait_ms <= MAX_WAIT_MS, "{name}: a wait of {wait_ms} ms");
 
@@ -138,6 +139,7 @@ fn extreme_settings_can_be_read() {
         "at 300ms clog all -> all",
         "at 1ms every 1ms timeout 1",
     ];
+
     for lines in table {
         let text = format!("{lines}\nuntil 3000s\nat 400ms write x=1\nat 500ms crash leader\n");
         let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{lines}: {error}"));

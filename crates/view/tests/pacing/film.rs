@@ -13,6 +13,8 @@ use raftworks_view::timeline::{Pacer, Plan, Progress, ShownMessage, Stop};
 pub(super) const EPSILON_MS: f64 = 0.01;
 /// The time that rule 2 may claim after a label or an action.
 const BEAT_MS: f64 = 700.0;
+/// Number of messages on one link beyond which the pacer may leave some out.
+const MAX_DOTS_PER_LINK: usize = 16;
 /// Number of calls without an event after which playback counts as hung.
 const MAX_IDLE_CALLS: u32 = 100_000;
 
@@ -146,13 +148,17 @@ impl Film {
     }
 
     pub(super) fn labels_of(&self, kind: LabelKind) -> Vec<&Sighting<Label>> {
-        let labels = self.labels.all();
-        labels.filter(|seen| seen.thing.kind == kind).collect()
+        self.labels
+            .all()
+            .filter(|seen| seen.thing.kind == kind)
+            .collect()
     }
 
     pub(super) fn messages_of(&self, kind: WordsKind) -> Vec<&Sighting<Message>> {
-        let messages = self.messages.all();
-        messages.filter(|seen| seen.thing.kind == kind).collect()
+        self.messages
+            .all()
+            .filter(|seen| seen.thing.kind == kind)
+            .collect()
     }
 
     pub(super) fn advance(&mut self, plan: Plan) -> Progress {
@@ -195,23 +201,31 @@ impl Film {
 
     /// Compares the screen with what it showed before.
     fn look(&mut self, follows_event: bool) {
-        let (mut is_delivery, mut is_directed, mut has_sent_news) = (false, false, false);
+        let mut is_delivery = false;
+        let mut is_directed = false;
+        let mut has_sent_news = false;
         if follows_event {
             let event = self.run.world().event();
             is_delivery = matches!(event.kind, EventKind::Delivered { .. });
             is_directed = matches!(event.kind, EventKind::Acted { .. } | EventKind::Narrated);
-            let mut important = self.pacer.messages().filter(|shown| shown.is_important);
-            has_sent_news = important.any(|shown| shown.message.sent_in == event.number);
+            has_sent_news = self
+                .pacer
+                .messages()
+                .any(|shown| shown.is_important && shown.message.sent_in == event.number);
+
             self.events_ms.push(self.elapsed_ms);
             self.was_flooded = self.was_flooded || has_flooded_link(&self.run);
             self.assert_true_to_the_run();
         }
 
-        let worded = self.pacer.messages().filter(|shown| shown.has_words);
-        let messages = worded.map(|shown| Message {
-            id: shown.message.id,
-            kind: shown.words.kind,
-        });
+        let messages = self
+            .pacer
+            .messages()
+            .filter(|shown| shown.has_words)
+            .map(|shown| Message {
+                id: shown.message.id,
+                kind: shown.words.kind,
+            });
         self.messages
             .update(messages.collect(), self.elapsed_ms, is_delivery);
         let labels = self.pacer.labels().map(|shown| shown.label.clone());
@@ -262,10 +276,11 @@ impl Film {
 /// Returns whether the last event has sent a message on a link that has more than are drawn.
 fn has_flooded_link(run: &Run) -> bool {
     run.world().event().sent.iter().any(|sent| {
-        let ids = run.world().in_flight_messages().map(|message| message.id);
-        ids.filter(|id| id.to == sent.to && id.from == sent.from)
-            .count()
-            > 16
+        let on_same_link = run
+            .world()
+            .in_flight_messages()
+            .filter(|message| message.id.to == sent.to && message.id.from == sent.from);
+        on_same_link.count() > MAX_DOTS_PER_LINK
     })
 }
 
@@ -295,6 +310,7 @@ impl<T: PartialEq> Sightings<T> {
             seen.ended_on_delivery = is_delivery;
             self.past.push(seen);
         }
+
         for thing in on_screen {
             if self.current.iter().all(|seen| seen.thing != thing) {
                 self.current.push(Sighting {

@@ -72,11 +72,15 @@ fn the_clock_keeps_running_without_events() {
 #[test]
 fn stops_at_one_time_differ_in_what_they_wait_for() {
     let mut film = healthy("at 201ms crash 2\nthen crash 3");
-    let (moment, time) = (film.run.moment() + 1, ms(201));
+    let moment = film.run.moment() + 1;
+    let time = ms(201);
+
     film.play_to(Stop::Event { moment, time });
     assert_eq!(film.run.moment(), moment);
+
     assert_close(film.play_to(Stop::Time(time)), 0.0);
     assert_eq!(film.run.moment(), moment + 1);
+
     assert_close(film.play_to(Stop::End(time)), 1_200.0);
 }
 
@@ -87,6 +91,7 @@ fn playback_can_stop_before_an_invitation() {
         stops_at_invitation: true,
         ..Plan::default()
     };
+
     film.play(plan, |_| false);
     assert_eq!(
         (film.advance(plan), film.pacer.now()),
@@ -102,8 +107,10 @@ fn a_still_image_has_the_words_and_labels_of_playback() {
     let still = Pacer::at(&film.run, ms(214));
 
     let [played, sought] = [&film.pacer, &still].map(|pacer| {
-        let worded = pacer.messages().filter(|shown| shown.has_words);
-        let words = worded.map(|shown| shown.words.text.to_string());
+        let words = pacer
+            .messages()
+            .filter(|shown| shown.has_words)
+            .map(|shown| shown.words.text.to_string());
         let labels = pacer.labels().map(|shown| shown.label.sentence());
         words.chain(labels).collect::<Vec<_>>()
     });
@@ -223,6 +230,7 @@ fn live_external_nodes_never_run_ahead_of_the_playhead() {
         implementation: Some(External::new(servers.clone())),
         ..Scenario::parse(text).unwrap()
     };
+
     let mut film = Film::new(new_run(scenario), ms(0));
     film.play(Plan::default(), |film| {
         assert!(servers.0.load(Ordering::Relaxed) <= film.pacer.now().0);

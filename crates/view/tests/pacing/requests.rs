@@ -18,6 +18,7 @@ fn write_ms(mut run: Run, count: u32, gap_ms: f64) -> f64 {
             pacer.observe(&run);
             sent += 1;
         }
+
         let mut frame_ms = FRAME_MS;
         while pacer
             .advance(&mut run, &mut frame_ms, Plan::default())

@@ -88,6 +88,7 @@ fn rule_3_two_refusals_of_one_server_take_turns() {
         at 0s timeout 1\nat 1ms timeout 2";
     let mut film = Film::of(text, ms(0));
     film.watch_until(ms(100));
+
     let refusals = film.labels_of(LabelKind::LogBehind);
     let texts: Vec<_> = refusals.iter().map(|seen| &*seen.thing.text).collect();
     assert_eq!(
@@ -118,6 +119,7 @@ fn rule_3_a_timed_caption_is_read_at_any_speed() {
             speed,
             ..Plan::default()
         };
+
         assert_close(play_to_caption(&mut film, plan, 2), 5_000.0);
         assert_close(film.held_ms, held_ms);
     }
@@ -128,6 +130,7 @@ fn rule_3_the_user_can_skip_the_reading_time() {
     let mut film = healthy("at 201ms say \"One.\"\nthen say \"Two.\"");
     play_to_caption(&mut film, Plan::default(), 1);
     film.pacer.start_reading(5_000.0);
+
     film.frame_ms = 16.0;
     film.advance(Plan::default());
     assert_eq!(film.run.world().caption().unwrap().number, 1);
@@ -210,6 +213,7 @@ fn rule_6_a_contested_election_is_one_wave() {
         at 210ms crash 2\nat 250ms timeout 4\nat 251ms timeout 3";
     let mut film = Film::of(text, ms(240));
     film.watch_for(LabelKind::Win);
+
     let elections = film.labels_of(LabelKind::Election);
     assert!(elections.iter().any(|seen| seen.thing.term == Term(4)));
 }
@@ -221,6 +225,7 @@ fn rule_6_the_deciding_vote_is_news_after_any_number_of_elections() {
         ms(0),
     );
     film.watch_for(LabelKind::Win);
+
     let term = film.labels_of(LabelKind::Win)[0].thing.term;
     assert!(term > Term(4) && !film.pacer.is_gray(term));
     assert_eq!(film.messages_of(WordsKind::DecidingVote).len(), 1);
@@ -300,8 +305,12 @@ fn rule_9_a_follower_gets_one_worded_read_check_at_a_time() {
     // The read arrives just before a heartbeat is due.
     let mut film = healthy("at 208ms read x");
     film.watch_until(ms(223));
-    let messages = film.pacer.messages();
-    let checks = messages.filter(|shown| shown.words.kind == WordsKind::ReadCheck);
-    let have_words: Vec<bool> = checks.map(|shown| shown.has_words).collect();
+
+    let have_words: Vec<bool> = film
+        .pacer
+        .messages()
+        .filter(|shown| shown.words.kind == WordsKind::ReadCheck)
+        .map(|shown| shown.has_words)
+        .collect();
     assert_eq!(have_words, [true, true, false, false]);
 }

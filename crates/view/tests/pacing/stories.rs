@@ -87,6 +87,7 @@ fn steps_ms(name: &str, text: &str) -> Vec<(String, f64)> {
         let name = format!("{name}, step {}", steps.position(moment));
         durations_ms.push((name, film.play_to(Stop::Event { moment, time })));
     }
+
     // A scenario opens at its first caption.
     durations_ms.into_iter().skip(1).collect()
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use raftworks_check::Property;
 use raftworks_sim::{Effect, Event};
 
-use super::{Election, NaiveChecker};
+use super::NaiveChecker;
 use crate::differential::plain::has_prefix;
 use crate::differential::view::{PlainEntry, ServerView};
 
@@ -28,6 +28,7 @@ impl NaiveChecker {
                 } => {
                     let applied = self.last_applied.insert(server, last.0).unwrap_or(0);
                     self.check(Property::IndexOrder, first.0 == applied + 1);
+
                     let view = &self.servers[server.0 as usize - 1];
                     let entries = view.log.get(first.0 as usize - 1..last.0 as usize);
                     let mut same = true;
@@ -40,6 +41,7 @@ impl NaiveChecker {
                 _ => {}
             }
         }
+
         let mut same = true;
         for (old, new) in before.iter().zip(&self.servers) {
             let moved = new.applied != old.applied && new.applied > 0;
@@ -53,25 +55,27 @@ impl NaiveChecker {
 
     /// Checks I1, I10 and I11 over all pairs of elections and committed entries.
     pub(super) fn check_history(&mut self) {
-        let pairs = |e: &Election| (e.term, e.leader);
-        let elections: BTreeSet<_> = self.elections.iter().map(pairs).collect();
+        let elections: BTreeSet<_> = self
+            .elections
+            .iter()
+            .map(|election| (election.term, election.leader))
+            .collect();
         let terms: BTreeSet<u64> = elections.iter().map(|(term, _)| *term).collect();
         self.check(Property::ElectionSafety, terms.len() == elections.len());
+
         let logs: Vec<&Rc<Vec<PlainEntry>>> = self
             .directly_committed
             .iter()
             .map(|key| &self.prefixes[key])
             .collect();
-        let comparable = logs.iter().all(|a| {
-            let other = |b: &&Rc<Vec<PlainEntry>>| has_prefix(a, b) || has_prefix(b, a);
-            logs.iter().all(other)
-        });
+        let comparable = logs
+            .iter()
+            .all(|a| logs.iter().all(|b| has_prefix(a, b) || has_prefix(b, a)));
         let complete = self.elections.iter().all(|election| {
-            let earlier = self
-                .directly_committed
+            self.directly_committed
                 .iter()
-                .filter(|(_, term)| *term < election.term);
-            { earlier }.all(|key| has_prefix(&election.log, &self.prefixes[key]))
+                .filter(|(_, term)| *term < election.term)
+                .all(|key| has_prefix(&election.log, &self.prefixes[key]))
         });
         self.check(Property::CommitConsistent, comparable);
         self.check(Property::LeaderCompleteness, complete);

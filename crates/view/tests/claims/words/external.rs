@@ -67,6 +67,7 @@ impl Node for Erratic {
             Input::Propose(number) => outputs.push(Output::Reject(number)),
             _ => {}
         }
+
         let status = Status {
             term: 1,
             role: ROLES.get(tick).copied().unwrap_or_default(),

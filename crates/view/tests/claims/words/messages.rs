@@ -16,6 +16,7 @@ pub(super) fn reasons(facts: &Facts<'_>) -> Vec<String> {
     let Some(request) = facts.delivered() else {
         return Vec::new();
     };
+
     let node = facts.node_before(request.to);
     let is_old = request.term < node.term();
     let mut reasons = vec![
@@ -58,6 +59,7 @@ pub(super) fn reasons(facts: &Facts<'_>) -> Vec<String> {
         }
         _ => return Vec::new(),
     }
+
     reasons
         .into_iter()
         .filter_map(|(holds, reason)| holds.then_some(reason))
@@ -94,6 +96,7 @@ pub(super) fn is_true(
         Some(Tampering::Altered) => "altered",
         Some(Tampering::Replayed | Tampering::Redirected) => "replayed",
     };
+
     let is_short_true = words.short_text == words.text
         || match facts.phrases.parse(&words.short_text).template {
             "pre-vote?" => message.id.kind == MessageKind::RequestPreVote,
@@ -301,13 +304,14 @@ pub(super) fn cell_says(facts: &Facts<'_>, entry: &Entry<Command>, text: &str) -
         }
         Payload::Configuration(configuration) => configuration,
     };
+
     let Some((sign, server)) = text.split_once('S') else {
-        return text
-            == if configuration.is_joint() {
-                "joint"
-            } else {
-                "config"
-            };
+        let expected = if configuration.is_joint() {
+            "joint"
+        } else {
+            "config"
+        };
+        return text == expected;
     };
     let server = ServerId(server.parse().unwrap());
     matches!(

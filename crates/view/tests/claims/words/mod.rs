@@ -19,7 +19,8 @@ use raftworks_scenario::recording::Recording;
 use raftworks_scenario::{Details, Run, Scenario, ScenarioWorld};
 use raftworks_sim::host::host_index;
 use raftworks_sim::{
-    Action, Command, EventKind, Host, Message, Packet, Rule, ServerId, SimNode, Term, Time,
+    Action, Command, EventKind, Host, InFlightMessage, Message, Packet, Rule, ServerId, SimNode,
+    Term, Time,
 };
 use raftworks_view::describe::{MAX_LABEL_CHARS, Narrator};
 use raftworks_view::recording::examples::EXAMPLES;
@@ -85,6 +86,16 @@ impl Facts<'_> {
     }
 }
 
+/// Returns the messages that the latest event has sent.
+fn sent<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a InFlightMessage> {
+    let world = facts.world;
+    world
+        .event()
+        .sent
+        .iter()
+        .filter_map(|&id| world.in_flight_message(id))
+}
+
 /// Returns whether `text` is `full`, or its beginning and an ellipsis. A write may also have a
 /// shortened key.
 fn abbreviates(text: &str, full: &str) -> bool {
@@ -110,6 +121,7 @@ fn first_falsehood(
     let mut run = Run::new(scenario, seed).with_event_index();
     let mut narrator = Narrator::new(run.world());
     let mut reasons = Reasons::new();
+
     while run.moment() < MAX_EVENTS {
         let before = &run.world().hosts().to_vec();
         run.next_event_by(until)?;
@@ -133,12 +145,8 @@ fn first_falsehood(
                 return Some(format!("{label:?}\n  {:?}", world.event()));
             }
         }
-        for message in world
-            .event()
-            .sent
-            .iter()
-            .filter_map(|&id| world.in_flight_message(id))
-        {
+
+        for message in sent(&facts) {
             let mut words = narrator.message_words(world, message);
             words.text = tamper(&words.text).into();
             if !facts.respects_details(&words.text)
@@ -159,6 +167,7 @@ fn first_falsehood(
 fn random_scenario(seed: u64) -> (Arc<Scenario>, Time) {
     let (mut scenario, until) = generate(seed, &mut runs::Rng::new(seed));
     scenario.seed = seed;
+
     let rules = Rule::all();
     if seed % 3 == 1 {
         scenario
@@ -207,11 +216,13 @@ fn every_word_in_the_picture_is_true() {
         let failure = first_falsehood(scenario, until, &phrases, str::to_owned);
         failures.extend(failure.map(|failure| format!("scenario {number}: {failure}")));
     }
+
     for seed in seeds(0..150).chain(REGRESSION_SEEDS) {
         let (scenario, until) = random_scenario(seed);
         let failure = first_falsehood(scenario, until, &phrases, str::to_owned);
         failures.extend(failure.map(|failure| format!("seed {seed}: {failure}")));
     }
+
     if std::env::var_os("CLAIM_SEEDS").is_none() {
         failures.extend(
             phrases
@@ -236,11 +247,13 @@ fn detects_wrong_counts_names_and_reasons() {
     let text =
         "servers 5\nmembers 1 2 3 4 5 quorums 4 2\nlog 5: 1\nlog 1: term 1\nat 1ms timeout 1\n";
     let scenarios = [text, "servers 5\n"].map(|text| Arc::new(Scenario::parse(text).unwrap()));
+
     let detects = |tamper| {
         scenarios.iter().any(|scenario| {
             first_falsehood(Arc::clone(scenario), Time(500_000), &phrases, tamper).is_some()
         })
     };
+
     assert!(!detects(str::to_owned as fn(&str) -> String));
     assert_eq!(tampers.map(detects), [true; 5]);
 }

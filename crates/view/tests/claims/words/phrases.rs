@@ -59,8 +59,11 @@ impl Phrases {
     }
 
     pub(super) fn unseen(&self) -> Vec<&str> {
-        let unseen = self.0.iter().filter(|(_, is_seen)| !is_seen.get());
-        unseen.map(|(template, _)| template.as_str()).collect()
+        self.0
+            .iter()
+            .filter(|(_, is_seen)| !is_seen.get())
+            .map(|(template, _)| template.as_str())
+            .collect()
     }
 }
 
@@ -78,6 +81,7 @@ fn arguments<'a>(template: &str, text: &'a str) -> Option<Vec<&'a str>> {
     if first != b'#' && text.as_bytes().first() != Some(&first) {
         return None;
     }
+
     let mut literals = template.split('#');
     let mut rest = text.strip_prefix(literals.next()?)?;
     let mut arguments = Vec::new();

@@ -22,6 +22,7 @@ fn script(line: &str) -> String {
         "servers 3\n{}\nat 1ms campaign 1\n",
         settings.replace(" + ", "\n")
     );
+
     let mut at_ms = 100;
     for group in actions.split(';') {
         for action in group.split('+').filter(|action| !action.trim().is_empty()) {
@@ -40,9 +41,11 @@ fn retell(text: &str) -> String {
     let mut run = Run::new(scenario, 1).with_event_index();
     let mut narrator = Narrator::new(run.world());
     let mut story = String::new();
+
     while run.next_event_by(until).is_some() {
         let world = run.world();
         narrator.observe(world);
+
         let mut parts = Vec::new();
         for label in narrator.labels(world) {
             parts.push(format!("{} ({:?})", label.sentence(), label.kind));
@@ -53,6 +56,7 @@ fn retell(text: &str) -> String {
                 parts.push(format!("{}: “{}” ({:?})", id.from, words.text, words.kind));
             }
         }
+
         parts.dedup();
         if !parts.is_empty() {
             writeln!(story, "{}", parts.join(" ")).unwrap();

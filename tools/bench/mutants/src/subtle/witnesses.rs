@@ -18,7 +18,7 @@ name = "witnesses"
 edition = "2024"
 
 [lib]
-path = "../core/tests/mutant_witnesses.rs"
+path = "../core/tests/mutant_witnesses/mod.rs"
 
 [dependencies]
 raftworks-core = { path = "../core" }
@@ -37,11 +37,16 @@ pub fn verify(folder: &Path, mutants: &[(u32, &HandwrittenMutant)]) -> Outcome {
         return Err(format!("a witness fails without any mutant:\n{report}"));
     }
 
+    let list = list_tests(&program)?;
     let mut unverified = Vec::new();
     for &(id, mutant) in mutants {
-        // A missing witness succeeds too, because the filter then selects no test.
-        let witness = mutant.name.replace('-', "_");
-        if run(&program, id, Some(&witness))?.status.success() {
+        // The name of a test starts with its module.
+        let suffix = format!("::{}", mutant.name.replace('-', "_"));
+        let witness = list
+            .lines()
+            .filter_map(|line| line.strip_suffix(": test"))
+            .find(|test| test.ends_with(&suffix));
+        if witness.is_none() || run(&program, id, witness)?.status.success() {
             unverified.push(mutant.name);
         }
     }
@@ -83,6 +88,15 @@ fn build(folder: &Path) -> Outcome<PathBuf> {
 fn executable(line: &str) -> Option<PathBuf> {
     let message: Value = serde_json::from_str(line).ok()?;
     message["executable"].as_str().map(PathBuf::from)
+}
+
+/// Returns the program's list of tests, which has a line `NAME: test` for each.
+fn list_tests(program: &Path) -> Outcome<String> {
+    let output = Command::new(program)
+        .arg("--list")
+        .output()
+        .map_err(|error| format!("{}: {error}", program.display()))?;
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 /// Runs one witness, or all of them, with mutant `id` active.

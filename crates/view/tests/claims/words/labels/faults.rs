@@ -9,7 +9,9 @@ use super::Claim;
 impl Claim<'_> {
     pub(super) fn fault(&self) -> Option<bool> {
         let Claim { old_host, host, .. } = self;
-        let (disk, rate) = (host.disk(), host.clock().rate_permille());
+        let disk = host.disk();
+        let rate_permille = host.clock().rate_permille();
+
         Some(
             match (self.phrase.template, &self.facts.world.event().kind) {
                 ("crashes", _) | ("stops: disk write failed", EventKind::WriteFailed { .. }) => {
@@ -22,8 +24,10 @@ impl Claim<'_> {
                 ("is reconnected", EventKind::Acted { .. }) => {
                     let world = self.facts.world;
                     let is_open = |from, to| world.link(from, to).is_none_or(|link| !link.cut);
-                    let mut peers = world.hosts().iter();
-                    peers.all(|peer| is_open(self.id, peer.id()) && is_open(peer.id(), self.id))
+                    world
+                        .hosts()
+                        .iter()
+                        .all(|peer| is_open(self.id, peer.id()) && is_open(peer.id(), self.id))
                 }
                 ("is paused", _) => host.is_paused(),
                 ("resumes", _) => old_host.is_paused() && host.is_running(),
@@ -41,10 +45,10 @@ impl Claim<'_> {
                 ("has a failing disk", _) => disk.state() == DiskState::Failing,
                 ("has a lying disk", _) => disk.is_lying(),
                 ("has a corrupt disk", _) => disk.is_corrupt(),
-                ("has a steady clock", _) => rate == 1_000,
-                ("has a stopped clock", _) => rate == 0,
-                ("has a slow clock", _) => rate < 1_000,
-                ("has a fast clock", _) => rate > 1_000,
+                ("has a steady clock", _) => rate_permille == 1_000,
+                ("has a stopped clock", _) => rate_permille == 0,
+                ("has a slow clock", _) => rate_permille < 1_000,
+                ("has a fast clock", _) => rate_permille > 1_000,
                 ("rejects: not authentic", EventKind::Lost { reason, .. }) => {
                     *reason == LossReason::Forged
                 }

@@ -6,14 +6,12 @@ mod requests;
 
 use raftworks_sim::external::MessageInfo;
 use raftworks_sim::host::host_index;
-use raftworks_sim::{
-    Action, Address, Body, Host, InFlightMessage, Index, Mode, Packet, Role, ServerId, SimNode,
-};
+use raftworks_sim::{Action, Address, Body, Host, Index, Mode, Packet, Role, ServerId, SimNode};
 use raftworks_view::describe::Label;
 
-use super::Facts;
 use super::messages::{cell_says, is_shown, names_entries, reasons};
 use super::phrases::Phrase;
+use super::{Facts, sent};
 
 pub(super) fn is_true(facts: &Facts<'_>, label: &Label) -> bool {
     let id = match label.at {
@@ -22,6 +20,7 @@ pub(super) fn is_true(facts: &Facts<'_>, label: &Label) -> bool {
             return requests::client_result(facts, client, &label.text) == Some(true);
         }
     };
+
     let phrase = facts.phrases.parse(&label.text);
     let Some(old_host) = facts.before.get(host_index(id)) else {
         return phrase.template == "starts";
@@ -73,19 +72,22 @@ struct Claim<'a> {
     new: &'a SimNode,
 }
 
-fn sent<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a InFlightMessage> {
-    let world = facts.world;
-    world
-        .event()
-        .sent
-        .iter()
-        .filter_map(|&id| world.in_flight_message(id))
+/// The part that a server has in a configuration.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Membership {
+    Absent,
+    Learner,
+    Voter,
 }
 
 impl Claim<'_> {
     fn voters(&self) -> Vec<ServerId> {
-        let ids = self.facts.world.hosts().iter().map(Host::id);
-        ids.filter(|&id| self.new.configuration().is_voter(id))
+        self.facts
+            .world
+            .hosts()
+            .iter()
+            .map(Host::id)
+            .filter(|&id| self.new.configuration().is_voter(id))
             .collect()
     }
 
@@ -102,6 +104,7 @@ impl Claim<'_> {
         let is_due = self.old.timer().is_some_and(|timer| timer <= now);
         let runs = self.has_become(Role::Candidate);
         let asks = self.new.role() == Role::PreCandidate;
+
         Some(match self.phrase.template {
             "times out, now candidate" => is_due && runs,
             "times out, tries again" => is_due && runs && self.old.role() == Role::Candidate,
@@ -123,7 +126,8 @@ impl Claim<'_> {
                 runs && request.body == Body::TimeoutNow && request.from == self.phrase.server()
             }
             "wins with # of # votes" => {
-                let (votes, voters) = (self.winning_votes()?, self.voters());
+                let votes = self.winning_votes()?;
+                let voters = self.voters();
                 let distinct = voters.iter().filter(|id| votes.contains(id)).count();
                 (distinct as u64, voters.len() as u64)
                     == (self.phrase.number(0), self.phrase.number(1))
@@ -180,6 +184,7 @@ impl Claim<'_> {
             "refuses: #" => self.phrase.arguments[0],
             _ => return None,
         };
+
         let compared = match request.body {
             Body::RequestVote { last, .. } | Body::RequestPreVote { last, .. } => [
                 (request.from, last.index),
@@ -190,6 +195,7 @@ impl Claim<'_> {
             }
             _ => return None,
         };
+
         Some(
             reasons(self.facts).iter().any(|known| known == reason)
                 && (self.phrase.template == "refuses: #" || request.from == self.phrase.server())
@@ -310,6 +316,7 @@ impl Claim<'_> {
             .take_while(|entry| new.contains(entry.position()))
             .count();
         let certainly_kept = if new.base() == old.base() { kept } else { 0 };
+
         (certainly_kept..=kept).any(|kept| {
             let mut removed = entries[kept..].to_vec();
             let counts_all = self.phrase.arguments[0] == format!("{} entries", removed.len());
@@ -321,20 +328,28 @@ impl Claim<'_> {
     }
 
     fn membership(&self) -> Option<bool> {
+        use Membership::{Absent, Learner, Voter};
+
         let (old, new) = (self.old.configuration(), self.new.configuration());
-        // 0 is no member, 1 a learner and 2 a voter.
-        let ranks = || {
+        let change = || {
+            let server = self.phrase.server();
             [old, new].map(|members| {
-                u8::from(members.contains(self.phrase.server()))
-                    + u8::from(members.is_voter(self.phrase.server()))
+                if members.is_voter(server) {
+                    Voter
+                } else if members.contains(server) {
+                    Learner
+                } else {
+                    Absent
+                }
             })
         };
+
         let is_true = match self.phrase.template {
-            "adds S# as a learner" => ranks() == [0, 1],
-            "adds S# as a voter" => ranks() == [0, 2],
-            "makes S# a voter" => ranks() == [1, 2],
-            "makes S# a learner" => ranks() == [2, 1],
-            "removes S#" => matches!(ranks(), [1 | 2, 0]),
+            "adds S# as a learner" => change() == [Absent, Learner],
+            "adds S# as a voter" => change() == [Absent, Voter],
+            "makes S# a voter" => change() == [Learner, Voter],
+            "makes S# a learner" => change() == [Voter, Learner],
+            "removes S#" => matches!(change(), [Learner | Voter, Absent]),
             "starts joint consensus" => new.is_joint(),
             "ends joint consensus" => {
                 // With a rule disabled, it starts and ends in the same event.
@@ -372,6 +387,7 @@ impl Claim<'_> {
             "steps down" => return Some(self.is_deposed()),
             _ => {}
         }
+
         sent(self.facts).find_map(|message| {
             let Packet::External(reply) = &message.packet else {
                 return None;

@@ -6,8 +6,8 @@ use raftworks_sim::{
 };
 
 use super::super::messages::request_text;
-use super::super::{Facts, abbreviates};
-use super::{Claim, sent};
+use super::super::{Facts, abbreviates, sent};
+use super::Claim;
 
 impl Claim<'_> {
     /// Returns the responses that the event has sent to manual clients, with the modes of reads.
@@ -106,11 +106,14 @@ pub(super) fn client_result(facts: &Facts<'_>, client: ClientId, text: &str) -> 
             _ => return None,
         },
     };
+
     let record = history.get_by_sequence(client, sequence)?;
     let request = request_text(&record.invocation);
     let phrase = facts.phrases.parse(text.trim_start_matches("read "));
-    let mut pending = facts.world.clients()[client.0 as usize].in_flight().iter();
-    let pending = pending.find(|operation| operation.invocation.sequence() == sequence);
+    let pending = facts.world.clients()[client.0 as usize]
+        .in_flight()
+        .iter()
+        .find(|operation| operation.invocation.sequence() == sequence);
 
     let is_true = match (phrase.template, body) {
         ("# retried at S#", None) => pending?.target.0 == phrase.number(1),
@@ -122,15 +125,15 @@ pub(super) fn client_result(facts: &Facts<'_>, client: ClientId, text: &str) -> 
             matches!(outcome, CommandResult::Mismatch { .. })
         }
         ("# got #" | "# got stale #", Some(ResponseBody::Value { value, applied })) => {
-            let mut writes = history
+            let has_missed = history
                 .records()
-                .filter(|write| write.invocation.key() == record.invocation.key());
-            let has_missed = writes.any(|write| {
-                write
-                    .effect
-                    .as_ref()
-                    .is_some_and(|effect| effect.index > *applied)
-            });
+                .filter(|write| write.invocation.key() == record.invocation.key())
+                .any(|write| {
+                    write
+                        .effect
+                        .as_ref()
+                        .is_some_and(|effect| effect.index > *applied)
+                });
             abbreviates(phrase.arguments[1], value.as_deref().unwrap_or("nil"))
                 && (has_missed || phrase.template == "# got #")
         }
