@@ -46,7 +46,7 @@ fn summaries_match_the_full_events() {
         | EventFlags::REPLY
         | EventFlags::VOTE;
     assert!(
-        seen.intersects(all)
+        seen.contains(all)
             && seen.intersects(EventFlags::STEP_DOWN)
             && !seen.intersects(EventFlags::VIOLATION)
     );
